@@ -144,6 +144,13 @@ async def wait_until(holds: Callable[[], object], what: Callable[[], str] = lamb
         await asyncio.sleep(0.01 + min(0.1, waited_s / 10))  # on a busy machine, leave time for what is awaited
 
 
+async def wait_for_posted(app: Program) -> None:
+    """Wait until posted keys and clicks have taken effect. They may still be behind a slow message in the queue."""
+    queued = asyncio.Event()
+    app.call_later(queued.set)
+    await wait_until(lambda: not app._running or (queued.is_set() and not app.presses.is_at_work), lambda: "the keys")
+
+
 class QuietPilot(Pilot[ReturnType]):
     """Textual's pilot, but it waits until the program is at rest."""
 

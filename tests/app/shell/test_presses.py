@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 import pytest_asyncio
-from quiet_pilot import wait_for_rest, wait_until
+from quiet_pilot import wait_for_posted, wait_for_rest, wait_until
 from textual import events
 from textual.widgets import Input
 from wallet_player import play_with_coins
@@ -28,13 +28,11 @@ PASSWORD = "violet tractor 81"
 
 async def burst(program: ChainroomApp, *keys: str) -> None:
     """Queue keys by name and texts by letter before the first one is handled, and wait until the last one is."""
-    before = program.presses._turns
     for key in keys:
         for letter in [key] if key in ("enter", "backspace", "ctrl+u", "down", "slash", "escape", "alt+a") else key:
             program.post_message(events.Key(letter, letter[-1] if len(letter) == 1 or "alt" in letter else None))
     program.post_message(events.Paste(""))  # comes after the last key and does nothing
-    await wait_until(lambda: program.presses.is_at_work or program.presses._turns is not before)  # it may be quick
-    await wait_until(lambda: not program.presses.is_at_work)
+    await wait_for_posted(program)
 
 
 async def click(program: ChainroomApp, x: float, y: float) -> None:

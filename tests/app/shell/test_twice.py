@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quiet_pilot import paint, wait_until
+from quiet_pilot import paint, wait_for_posted, wait_until
 from textual import events
 from textual.command import CommandPalette
 from textual.widgets import Input, TextArea
@@ -68,9 +68,8 @@ class Hands:
 
     async def rest(self) -> None:
         """Wait until all keys have taken effect."""
-        self.app.post_message(events.Paste(""))
-        await asyncio.sleep(0.001)
-        await wait_until(lambda: not self.app.presses.is_at_work)
+        self.app.post_message(events.Paste(""))  # its turn ends when commands without a key have taken effect, too
+        await wait_for_posted(self.app)
         paint(self.app)
         assert self.app._exception is None
         assert not self.app._exit
