@@ -298,6 +298,7 @@ async def test_a_visitor_with_a_phone_sends_a_picture_finds_the_same_coins_again
     await expect(phone.locator("#caption")).to_contain_text("simulated network, without real coins. Faucet paid")
 
     # A lesson names keys to press, and the phone's keyboard completes words.
+    await phone.set_viewport_size({"width": 360, "height": 800})  # 60 columns, even if letters are whole pixels wide
     await phone.evaluate("location.hash = '#lesson=gossip'")
     asked = phone.locator("#asked button")
     await asked.get_by_text("i").click()

@@ -162,6 +162,8 @@ function fit() {
   if (!width) return; // it is hidden
   const columns = width < 600 ? 60 : 80;
   terminal.options.fontSize = Math.max(7, Math.min(16, Math.floor((width / columns / 0.603) * 4) / 4, height / 24 / 1.17));
+  const isNarrow = () => terminal.fit.proposeDimensions().cols < columns; // some browsers round letters to whole pixels
+  while (terminal.options.fontSize > 7 && isNarrow()) terminal.options.fontSize -= 0.25;
   terminal.fit.fit();
 }
 
