@@ -49,6 +49,17 @@ def test_a_quorum_is_the_arrival_of_the_vote_that_completes_it() -> None:
     assert add(table, Vote(5, b"A", (9, 9, 9, 9, 9)), 5) == []
 
 
+def test_many_votes_in_batches_of_any_size_count_also_if_some_never_arrive() -> None:
+    table, luck, arrivals = MessageTable(NODES), np.random.default_rng(27), []
+    for size, longest_us in (2, 10**6), (1, 10**6), (130, 10**6), (60, NEVER), (1, 10**6):
+        for row in luck.integers(longest_us, size=(size, NODES)).tolist():
+            add(table, Vote(len(arrivals), b"A", row), len(arrivals))
+            arrivals.append(row)
+        stack = table.tallies[TOPIC].get_stack(None)
+        ranked = [stack.compute_quorum_us(count + 1) for count in range(len(arrivals))]
+        assert np.array_equal(ranked, np.sort(arrivals, axis=0))
+
+
 def test_nodes_that_wait_are_told_once_and_in_order() -> None:
     table = MessageTable(NODES)
     for node in (3, 1, 4):
