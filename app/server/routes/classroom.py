@@ -1,6 +1,7 @@
 """Shared by the routes of a class: access, and the state and map that all pages show. Also the projector's page."""
 
 import time
+from functools import lru_cache
 from typing import Annotated, Any, Final
 from urllib.parse import unquote
 
@@ -217,12 +218,17 @@ is_projector: Final = [Depends(_check_projector)]
 """Dependencies for routes."""
 
 
+@lru_cache(maxsize=4)  # the projector keeps asking, and the whole class would wait each time
+def _draw_code(link: str) -> str:
+    return str(segno.make(link, micro=False).svg_data_uri(border=2, light="white"))
+
+
 @projector.get("/screen", dependencies=is_projector)
 async def get_screen(room: Room, connection: HTTPConnection) -> ScreenModel:
     """Return the projector's state. Other readers can't see it, because it contains the code to join."""
     world, now_us = room.host.world, room.host.now_us
     url, code = get_url(room, connection), room.codes.compute()
-    picture = segno.make(f"{url}/#code={code}", micro=False).svg_data_uri(border=2, light="white")
+    picture = _draw_code(f"{url}/#code={code}")
     teams = class_pages.list_teams(world, now_us).items()
     people = {node: " · ".join(filter(None, (world.tables.owners[node].name, team))) for node, team in teams}
     people |= class_pages.name_robbery(world, now_us)
