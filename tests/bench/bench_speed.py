@@ -27,7 +27,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 from statistics import median
 from typing import Any
@@ -83,9 +83,11 @@ def read_cpu_s(process: int) -> float:
 
 
 def bench_opening() -> None:
-    with tempfile.TemporaryDirectory() as home:
-        terminal = Terminal([*CHAINROOM, "play", "classroom", "--seed", "7"], home)
-        try:
+    command = [*CHAINROOM, "play", "classroom", "--seed", "7"]
+    with tempfile.TemporaryDirectory() as first_home, tempfile.TemporaryDirectory() as home:
+        with closing(Terminal(command, first_home)) as terminal:  # compiles the modules, as installing would
+            terminal.wait_for(lambda seen: b"up to date" in seen)
+        with closing(Terminal(command, home)) as terminal:
             terminal.wait_for(lambda seen: b"up to date" in seen)
             opened_s = read_cpu_s(terminal.process.pid)
             for _ in range(2):  # in the first seconds, it still prepares the other pages
@@ -93,8 +95,6 @@ def bench_opening() -> None:
                 while time.perf_counter() < end_s:
                     size += len(terminal.read(0.1))
             share = (read_cpu_s(terminal.process.pid) - before_s) / WATCHED_S
-        finally:
-            terminal.close()
     tell("opening classroom", opened_s, "s", 0.9)
     tell("interface at 5×", 100 * share, "% of a core", 8)
     tell("output to the terminal at 5×", size / WATCHED_S / 1000, "kB/s", 40)
