@@ -26,6 +26,7 @@ import httpx2
 import pytest
 import pytest_asyncio
 from hypothesis import HealthCheck, settings
+from hypothesis.internal.conjecture import providers
 
 from chain.consensus import mining
 from chain.crypto import signatures
@@ -48,6 +49,8 @@ settings.register_profile(
 )
 settings.register_profile("stories", settings.get_profile("chainroom"), max_examples=40 if IS_FULL else 5)
 settings.load_profile("chainroom")
+if not IS_FULL:  # Hypothesis would read all imported source for numbers and texts to try, so examples would vary
+    providers._get_local_constants = lambda: providers._local_constants
 
 LONG = (
     "test_browser.py",
@@ -146,6 +149,8 @@ PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touc
 DESKTOP = {"viewport": {"width": 1280, "height": 800}}
 PATIENCE_MS = 120_000
 """Maximum time for a step on a page, on a busy machine."""
+CHROMIUM = ("chromium-headless-shell", "chromium", "chromium-browser", "google-chrome")
+"""The first one builds no windows around its pages, which saves a third of the time of a class."""
 QUIET = (
     "--disable-background-networking",
     "--disable-component-update",
@@ -225,7 +230,7 @@ async def open_page() -> AsyncIterator[OpenPage]:
     from playwright.async_api import async_playwright, expect
 
     expect.set_options(timeout=PATIENCE_MS)
-    chromium, mistakes = find_program("chromium", "chromium-browser", "google-chrome"), []
+    chromium, mistakes = find_program(*CHROMIUM), []
     is_root = hasattr(os, "geteuid") and os.geteuid() == 0
     async with async_playwright() as playwright:
         browser = await playwright.chromium.launch(
@@ -236,6 +241,7 @@ async def open_page() -> AsyncIterator[OpenPage]:
             page = await (await browser.new_context(reduced_motion="reduce", **device)).new_page()
             page.set_default_timeout(PATIENCE_MS)
             page.on("pageerror", mistakes.append)
+            page.context.on("console", lambda message: print(message.text))  # for the report of a failed test
             return page
 
         yield open_as
