@@ -16,8 +16,6 @@ Offsets = npt.NDArray[np.signedinteger[Any]]
 """Times in µs after another one."""
 LONGEST_US: Final = (1 << 31) - 1
 """Largest offset that fits 32 bits."""
-AT_ONCE: Final = 48
-"""Number of messages that are copied together. More would not fit into the processor's cache."""
 
 
 @dataclass(slots=True)
@@ -52,7 +50,7 @@ class Stack:
     They are in µs after the first message, because 32 bits halve the time to read and sort them.
     """
 
-    __slots__ = ("_new", "_room", "_rows", "_weight", "_weights", "rows_by_sender", "since_us", "total")
+    __slots__ = ("_new", "_rows", "_weight", "_weights", "rows_by_sender", "since_us", "total")
 
     def __init__(self, records: list[MessageRecord]) -> None:
         self.rows_by_sender: dict[int, int] = {}
@@ -62,7 +60,6 @@ class Stack:
         """Time of the first message."""
         self._new: list[MessageRecord] = []  # not yet in _rows
         self._rows: Offsets = np.empty((0, 0), dtype=np.int32)  # a column of memory per node, which is read and sorted
-        self._room = self._rows  # the same with spare columns, so that more messages need no copy
         self._weights: Times = np.empty(0, dtype=np.int64)
         self._weight = 0  # of each message, if they are the same
         for record in records:
@@ -83,23 +80,14 @@ class Stack:
     def _fill(self) -> Offsets:
         """Append new messages to the arrays, and return the arrivals with a row per node."""
         if new := self._new:
-            self._new, count = [], len(self._weights)
-            for place in range(0, len(new), AT_ONCE):
-                self._append([record.spread.arrival for record in new[place : place + AT_ONCE]], count + len(new))
+            arrival, self._new = np.stack([record.spread.arrival for record in new]), []
+            arrival -= self.since_us
+            kind = self._rows.dtype if int(arrival.max()) <= LONGEST_US else np.int64
+            rows = arrival.T.astype(kind, order="C")
+            self._rows = np.concatenate((self._rows, rows), axis=1) if len(self._weights) else rows
             self._weights = np.append(self._weights, [record.weight for record in new])
             self._weight = self._weights.item(0) if (self._weights == self._weights[0]).all() else 0
         return self._rows
-
-    def _append(self, arrivals: list[Times], senders: int) -> None:
-        """Append columns. ``senders`` is their number after all new messages."""
-        block, count = np.array(arrivals), self._rows.shape[1]
-        block -= self.since_us
-        kind, nodes = self._rows.dtype if int(block.max()) <= LONGEST_US else np.dtype(np.int64), block.shape[1]
-        if senders > self._room.shape[1] or kind != self._room.dtype:
-            self._room = np.empty((nodes, max(senders, min(2 * senders, nodes))), dtype=kind)
-            self._room[: len(self._rows), :count] = self._rows
-        self._rows = self._room[:, : count + len(block)]
-        self._rows[:, count:] = block.T
 
     def compute_weight(self, node: int, at_us: int) -> int:
         """Return the weight of the messages a node had at a time."""
