@@ -28,6 +28,7 @@ import pytest_asyncio
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
+from app.contracts.contracts import ContractLibrary, get_library
 from chain.consensus import mining
 from chain.crypto import signatures
 
@@ -143,6 +144,16 @@ def environment(tmp_path_factory: pytest.TempPathFactory) -> Iterator[None]:
         if os.environ.get("CHAINROOM_HOME") == HOME:  # no module has its own
             monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path_factory.getbasetemp() / f"home-{next(NUMBERS)}"))
         yield
+
+
+@pytest.fixture(autouse=True)
+def library(environment: None) -> Iterator[ContractLibrary]:
+    """The contract library, which all programs in a process share. It forgets the contracts that a test has added."""
+    library = get_library()
+    yield library
+    if library.own:
+        library.own.clear()
+        library._found.clear()
 
 
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True}

@@ -3,13 +3,12 @@
 import json
 from pathlib import Path
 
-import pytest
 from textual import events
 from textual.widgets import Button, Input, OptionList
 
 from app.cli.sources import read_scenario
 from app.contracts.calls import build_call, describe_call
-from app.contracts.contracts import ContractLibrary, get_library, list_deployed
+from app.contracts.contracts import ContractLibrary, list_deployed
 from app.contracts.screens.contracts import ContractsView
 from app.contracts.screens.debugger import DebuggerScreen
 from app.contracts.screens.desk import ContractDesk
@@ -31,14 +30,6 @@ from chain.wallet.secret import Secret
 VIEWS = ("contracts",)
 LEDGER = json.loads((Path(__file__).parents[2] / "contracts" / "material" / "Ledger.json").read_text())
 TWO = {"contracts": {"Ledger.sol": {"Ledger": LEDGER, "Twin": LEDGER}}}
-
-
-@pytest.fixture(autouse=True)
-def library():
-    """The program's contract library, without contracts from other tests."""
-    get_library().own.clear()
-    get_library()._found.clear()
-    return get_library()
 
 
 class Person:

@@ -9,7 +9,7 @@ from textual.widgets import Button, Input, TextArea
 from app.contracts import contracts as present
 from app.contracts.calls import build_call
 from app.contracts.compiler import is_compiler_installed
-from app.contracts.contracts import ContractLibrary, get_library
+from app.contracts.contracts import ContractLibrary
 from app.contracts.failures import LARGE_BLOCKS
 from app.contracts.own_contracts import read_own
 from app.contracts.screens.contracts import ContractsView
@@ -34,13 +34,6 @@ from chain.wallet.secret import Secret
 VIEWS = ("contracts",)
 SIZES = [(80, 24), (120, 36)]
 RUN = {"scenario": "token-launch", "seconds": 240}
-
-
-@pytest.fixture(autouse=True)
-def library():
-    """The program's contract library, without contracts from other tests."""
-    get_library().own.clear()
-    return get_library()
 
 
 async def go(app, pilot, *keys):
