@@ -3,7 +3,7 @@
 usage: python tools/generate.py          reference pages, the glossary and compiled contracts
        python tools/generate.py --all    also the slow ones: pictures and shipped saves
 
-Four scripts are run on their own: make_lock.py upgrades dependencies, record_defaults.py belongs to a release,
+Four scripts are run on their own: make_lock.py upgrades dependencies, record_defaults.py begins a rules version,
 make_world_map.py needs Natural Earth's data, and train_diagnosis.py needs tables of `chainroom lab dataset`.
 """
 

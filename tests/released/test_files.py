@@ -5,6 +5,7 @@ JSON output for them.
 import asyncio
 import csv
 import json
+import os
 import shutil
 from pathlib import Path
 from typing import Any
@@ -31,12 +32,30 @@ from chain.wallet.payment_link import PaymentLink, parse_link
 
 pytestmark = pytest.mark.statistics
 
-FOLDERS = [Path(__file__).parent / "files" / release for release in ("71ae197", "3c2de5d", "2f5a946c")]
-DIGESTS = {folder.name: json.loads((folder / "digests.json").read_text(encoding="utf-8")) for folder in FOLDERS}
-GRADES = json.loads((FOLDERS[2] / "grades.json").read_text(encoding="utf-8"))
+FILES = Path(__file__).parent / "files"
+RELEASES = ("71ae197", "3c2de5d", "2f5a946c", "f298316f")
+IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 MAIN = decode_address("cr1qrwk93y3tz7xp226ly2hxpzmhk60jr0rznpx8v8")
 BAKERY = decode_address("cr1q6z9rvu6husv9gef076yp6hxmfkkss22m04yczn")
 OMAR = decode_address("cr1qcrl7uqqqqqqqqqqqqqqqqqqqqqqqqqqqafnq07")
+
+
+def read_json(release: str, name: str) -> Any:
+    return json.loads((FILES / release / name).read_text(encoding="utf-8"))
+
+
+def list_homework() -> list[Any]:
+    """Ana has solved every lesson, so a sample of hers is enough by default. Each of the others is a special case."""
+    cases = []
+    for release in RELEASES[2:]:
+        for index, grade in enumerate(read_json(release, "grades.json")):
+            is_special = grade["student"] != "Ana Ruiz" or grade["lesson"] in ("my-forks", "outage")
+            if IS_FULL or is_special or release == "2f5a946c" or index % 8 == 0:
+                cases.append(pytest.param(release, grade, id=f"{release} {grade['file']}"))
+    return cases
+
+
+DIGESTS = {release: read_json(release, "digests.json") for release in RELEASES}
 
 
 @pytest.mark.parametrize(("release", "name"), [(release, name) for release, table in DIGESTS.items() for name in table])
@@ -127,7 +146,7 @@ async def test_the_interface_resumes_a_released_run(files: Path) -> None:
 # What 71ae197 did not have -------------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("release", ["3c2de5d", "2f5a946c"])
+@pytest.mark.parametrize("release", RELEASES[1:])
 async def test_a_released_class_resumes_from_its_journal(files: Path, release: str) -> None:
     """Each participant has the same node, coins and payments, and pays again with the same token."""
     saves = Saves(files / "home/saves")
@@ -149,14 +168,14 @@ async def test_a_released_class_resumes_from_its_journal(files: Path, release: s
     assert saves.read("last")["commands"][-1]["command"]["command"] == "submit-transaction"
 
 
-@pytest.mark.parametrize("release", ["3c2de5d", "2f5a946c"])
+@pytest.mark.parametrize("release", RELEASES[1:])
 def test_an_account_for_ethereum_tools_still_pays(chainroom: Any, release: str) -> None:
     result = chainroom(f"wallet send {encode_address(OMAR)} 1.5 --account 'Tools 🔧' --run wallet --for 40s --json")
     assert result.exit_code == 0, result.output
     assert json.loads(result.stdout)["confirmations"] > 0
 
 
-@pytest.mark.parametrize("release", ["3c2de5d", "2f5a946c"])
+@pytest.mark.parametrize("release", RELEASES[1:])
 def test_released_moments_homework_and_contracts_still_open(chainroom: Any, files: Path, release: str) -> None:
     line = (files / "line.txt").read_text(encoding="utf-8")
     assert read_save(line)["end_us"] == 60 * SECOND
@@ -178,10 +197,36 @@ def test_released_moments_homework_and_contracts_still_open(chainroom: Any, file
     ]
 
 
-@pytest.mark.parametrize("release", ["2f5a946c"])
-@pytest.mark.parametrize("grade", GRADES, ids=lambda grade: grade["file"])
+@pytest.mark.parametrize(("release", "grade"), list_homework())
 def test_homework_gets_the_same_grade(chainroom: Any, files: Path, release: str, grade: dict[str, str]) -> None:
     result = chainroom(f"lesson grade 'homework/{grade['file']}' --csv grades.csv")
     assert result.exit_code == 0, result.output
     [row] = csv.DictReader((files / "grades.csv").read_text(encoding="utf-8-sig").splitlines())
     assert {column: row[column.upper()] for column in grade} == grade
+
+
+@pytest.mark.parametrize("release", ["f298316f"])
+async def test_a_released_class_continues_in_the_middle_of_a_step(files: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Step 1 was ended for all. The teacher's attempt at step 2 has stopped one node, and has yet to stop two more."""
+    home = files / "class-in-lesson"
+    monkeypatch.setenv("CHAINROOM_HOME", str(home))
+    saves = Saves(home / "saves")
+    access = Authenticator(read_secret(home / "server.key"))
+    host = SessionHost(open_session(saves, None, None, lambda _: None), saves)
+    transport = httpx2.ASGITransport(build_api(host, access))
+    headers = {"Authorization": f"Bearer {access.issue('teacher', 'teacher')}"}
+    async with httpx2.AsyncClient(transport=transport, base_url="http://localhost/api/v1", headers=headers) as client:
+        clock = asyncio.create_task(host.run())
+        guide = (await client.get("/class")).json()["guide"]
+        assert (guide["can_retry"], guide["is_waiting"], guide["step_form"]) == (True, False, None)
+        host.session.speed = 100
+        await client.post("/class/clock", json={"is_playing": True})
+        async with asyncio.timeout(120):
+            while guide["step_form"] is None:
+                await asyncio.sleep(0.05)
+                guide = (await client.get("/class")).json()["guide"]
+        clock.cancel()
+    await host.close()
+    assert guide["step_form"]["label"] == "Answer"
+    stops = [entry for entry in saves.read("last")["commands"] if entry["command"]["command"] == "stop"]
+    assert [entry["time_us"] // SECOND for entry in stops] == [1, 41]
