@@ -20,20 +20,23 @@ from click.testing import CliRunner
 
 from app.cli.root import cli
 
-RELEASE = "2f5a946c"
+RELEASE = "f298316f"
 CALLS = """
 analyse wallet --json
-lab attack double-spend --attempts 20 --json
-lab attack nothing
+check --chaos 1 --seed 1 --json
+inspect genesis --json
+inspect nothing
+inspect segwit --json
 lesson assign one-block --class class.csv --json
 lesson check nowhere
 lesson draft "classroom future 2"
+lesson grade homework --marks marks.csv
 lesson list --json
 run classroom --until 30s --fault "5s partition europe for 10s" --json
 run classroom --until 30s --fault "5s nothing"
-saves export "classroom future 2" run.csv
-serve --dev --class
-serve --certificate line.txt
+run token-market --until 1m --json
+saves delete wallet --yes
+saves list --json
 wallet account "Tools 🔧" --json
 wallet balance --run wallet --json
 wallet history "Tools 🔧" --run wallet --json

@@ -307,7 +307,7 @@ def test_promised_entry_points_exist() -> None:
 
 @pytest.mark.parametrize(
     ("release", "line"),
-    [(release, line) for release in ("71ae197", "3c2de5d", "2f5a946c") for line in SURFACE[f"calls, {release}"]],
+    [(kind.removeprefix("calls, "), line) for kind in SURFACE if kind.startswith("calls, ") for line in SURFACE[kind]],
 )
 def test_a_command_keeps_its_exit_code_and_json_keys(chainroom: Any, release: str, line: str) -> None:
     exit_code, output = SURFACE[f"calls, {release}"][line]
