@@ -141,9 +141,7 @@ class Board:
         amounts = zip(held.nodes, held.amounts, strict=True)
         total = sum(held.amounts)
         running = sum(amount for node, amount in amounts if self.is_online(node))
-        silent = (total - running) * held.denominator
-        most = total * held.numerator
-        is_enough = silent < most or (silent == most and not held.is_reached_by_equal)
+        is_enough = running >= self.rules.get_quorum(total).amount
         stops = ("stops when silent", f"{held.threshold} of the {held.resource}")
         value = f"{format_share(running, total)} of the {held.resource}"
         self.add("running", value, stops, tone="good" if is_enough else "bad", note="" if is_enough else "halted")

@@ -23,6 +23,7 @@ import msgspec
 
 from chain.consensus.base import Agent, Effects, Finality, LocalView, Publish, Rules, SetTimer, Setup
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.quorums import Quorum, compute_majority, compute_quorum
 from chain.consensus.uptime import RunningAgent
 from chain.consensus.validators import Agents, Holdings, Keyring, is_signed, sign_block
 from chain.encoding import decode, encode
@@ -118,6 +119,10 @@ class AuraRules(Rules[AuraState]):
         nodes = tuple(validator.node for validator in self.keyring.validators)
         return Holdings("signers", (1,) * len(nodes), 1, 2, is_reached_by_equal=False, nodes=nodes)
 
+    def get_quorum(self, total: int) -> Quorum:
+        amount = compute_quorum(total) if self.is_two_thirds else compute_majority(total)
+        return Quorum(amount, is_needed_for_blocks=False)
+
     def finalized(self, view: LocalView) -> BlockRecord:
         record = view.heaviest()
         count = count_unfinal(_iter_signers(record), len(self.keyring.validators), self.is_two_thirds)
@@ -160,6 +165,5 @@ def build(name: str, keyring: Keyring, interval_us: int, is_two_thirds: bool, wa
     agents: dict[NodeId, Agent] = {
         validator.node: Authority(rules, validator.index, watts) for validator in keyring.validators
     }
-    count = len(keyring.validators)
-    depth = (2 * count // 3 if is_two_thirds else count // 2) + 1  # if no signer misses its step
+    depth = rules.get_quorum(len(keyring.validators)).amount  # if no signer misses its step
     return Setup(name, rules, agents, depth)

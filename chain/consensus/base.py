@@ -20,6 +20,7 @@ from typing import Any, ClassVar, Generic, NamedTuple, Protocol, TypeVar
 import msgspec
 
 from chain.consensus.block_tree import BlockRecord, BlockTree, Nodes, Times
+from chain.consensus.quorums import Quorum
 from chain.consensus.validators import Agents, Holdings
 from chain.errors import CommandRefused, InvalidMessage, InvalidScenario
 from chain.ledger.block import Block
@@ -302,6 +303,10 @@ class Rules(ABC, Generic[S]):
     def get_holdings(self, state: S, agents: Agents) -> Holdings:
         """Return how block production is distributed after this state, and the share that breaks the protocol."""
         return Holdings("nodes", (1,) * len(agents), 1, 2, is_reached_by_equal=False, nodes=tuple(agents))
+
+    def get_quorum(self, total: int) -> Quorum:
+        """Return how much of the holdings must take part, given their total. By default, any one holder is enough."""
+        return Quorum(1, is_needed_for_blocks=True)
 
     def check_message(self, view: LocalView, message: Any) -> Envelope:
         """Return a message's topic, value, sender and weight.

@@ -43,6 +43,7 @@ from chain.consensus.producer_elections import (
     promote,
     shuffle_producers,
 )
+from chain.consensus.quorums import Quorum, compute_quorum
 from chain.consensus.stake_book import build_book
 from chain.consensus.uptime import RunningAgent
 from chain.consensus.validators import Agents, Holdings, Keyring, ProtocolContext, build_keyring, is_signed, sign_block
@@ -311,6 +312,10 @@ class DelegatedRules(Rules[DelegatedState]):
         seats = (1,) * len(elected)
         return Holdings("seats", seats, 1, 3, is_reached_by_equal=True, nodes=self.keyring.get_nodes(elected))
 
+    def get_quorum(self, total: int) -> Quorum:
+        amount = compute_quorum(total) if self.is_eos else total - (100 - IRREVERSIBLE_PERCENT) * total // 100
+        return Quorum(amount, is_needed_for_blocks=False)
+
     def finalized(self, view: LocalView) -> BlockRecord:
         record = view.heaviest()
         return record.get_ancestor(record.state.confirmations.irreversible)
@@ -375,6 +380,5 @@ def build(parameters: DelegatedParameters, context: ProtocolContext) -> Setup[An
     electorate = Electorate(tuple(sorted(ballots.items())), build_book(stakes, context.sponsor))
     rules = DelegatedRules(parameters, keyring, elect(ballots, stakes, parameters.producers), electorate)
     agents: dict[NodeId, Agent] = {validator.node: Producer(rules, validator.index) for validator in keyring.validators}
-    count = len(rules.producers)
-    depth = 0 if rules.is_eos else count - (100 - IRREVERSIBLE_PERCENT) * count // 100  # if no slot is missed
+    depth = 0 if rules.is_eos else rules.get_quorum(len(rules.producers)).amount  # if no slot is missed
     return Setup(parameters.protocol, rules, agents, depth)

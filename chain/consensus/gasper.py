@@ -23,6 +23,7 @@ from chain.consensus.beacon_chain import BeaconState
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.casper_ffg import VOTE_DOMAIN, Attestation, Checkpoint, CheckpointVote, Justification, is_slashable
 from chain.consensus.fork_choice import Votes, choose_lmd_ghost_head
+from chain.consensus.quorums import Quorum
 from chain.consensus.slashing import Evidence, apply_slashing, is_slashable_validator
 from chain.consensus.validator_rewards import StakeConstants
 from chain.consensus.validators import Agents, Holdings, Keyring
@@ -353,6 +354,9 @@ class GasperRules(Rules[BeaconState]):
         active = state.registry.get_active(state.epoch)
         stakes = tuple(state.registry.validators[index].effective_balance for index in active)
         return Holdings("stake", stakes, 1, 3, is_reached_by_equal=True, nodes=self.keyring.get_nodes(active))
+
+    def get_quorum(self, total: int) -> Quorum:
+        return Quorum(-(-2 * total // 3), is_needed_for_blocks=False)
 
     def finalized(self, view: LocalView) -> BlockRecord:
         """Return the higher of the heaviest block's finalized checkpoint and the node's latest finalized block."""

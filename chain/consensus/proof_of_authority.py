@@ -44,6 +44,7 @@ from chain.consensus.base import (
     Timed,
 )
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.quorums import Quorum, compute_majority
 from chain.consensus.signing_turns import SigningTurns
 from chain.consensus.uptime import RunningAgent
 from chain.consensus.validators import Agents, Holdings, Keyring, ProtocolContext, build_keyring, is_signed, sign_block
@@ -314,6 +315,9 @@ class CliqueRules(Rules[CliqueState]):
         signers = [self.indexes[signer] for signer in state.snapshot.signers if signer in self.indexes]
         ones = (1,) * len(signers)
         return Holdings("signers", ones, 1, 2, is_reached_by_equal=False, nodes=self.keyring.get_nodes(signers))
+
+    def get_quorum(self, total: int) -> Quorum:
+        return Quorum(compute_majority(total), is_needed_for_blocks=True)
 
     def finalized(self, view: LocalView) -> BlockRecord:
         record = view.heaviest()

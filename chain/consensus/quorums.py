@@ -8,6 +8,17 @@ Istanbul BFT Consensus Algorithm", arXiv:2002.03613, and EEA QBFT, quorum ``⌊(
 Ousterhout 2014, section 5.1 (majority).
 """
 
+from typing import NamedTuple
+
+
+class Quorum(NamedTuple):
+    """What must be running and connected for a protocol to make progress."""
+
+    amount: int
+    """In the unit of ``Rules.get_holdings``."""
+    is_needed_for_blocks: bool
+    """Whether the chain halts without it. Otherwise blocks go on, and only finality stalls."""
+
 
 def compute_quorum(total: int) -> int:
     """Return the smallest power above two thirds of the total: ⌊2n / 3⌋ + 1."""

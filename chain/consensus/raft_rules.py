@@ -13,7 +13,7 @@ import msgspec
 
 from chain.consensus.base import Envelope, Finality, LocalView, Rules
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.quorums import compute_majority
+from chain.consensus.quorums import Quorum, compute_majority
 from chain.consensus.validators import Agents, Holdings, Keyring
 from chain.encoding import decode, encode
 from chain.errors import InvalidBlock, InvalidMessage
@@ -126,6 +126,9 @@ class RaftRules(Rules[RaftState]):
     def get_holdings(self, state: RaftState, agents: Agents) -> Holdings:
         ones = (1,) * len(self.members)
         return Holdings("members", ones, 1, 2, is_reached_by_equal=True, nodes=self.members)
+
+    def get_quorum(self, total: int) -> Quorum:
+        return Quorum(compute_majority(total), is_needed_for_blocks=True)
 
     def get_era(self, now_us: int) -> int:
         """Return the number of the period whose messages are dropped together."""

@@ -39,6 +39,7 @@ from msgspec import Meta
 
 from chain.consensus.base import Agent, Effects, Finality, LocalView, Publish, Rules, SetTimer, Setup, Timed
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.quorums import Quorum
 from chain.consensus.snowball import ALPHA, BETA, K
 from chain.consensus.snowman_polls import PollParameters, Polls
 from chain.consensus.uptime import RunningAgent
@@ -166,6 +167,10 @@ class SnowmanRules(Rules[SnowmanState]):
         size = self.parameters.sample_size
         silent = self.parameters.sample_size - self.parameters.alpha
         return Holdings("stake", powers, silent, size, is_reached_by_equal=False, nodes=nodes)
+
+    def get_quorum(self, total: int) -> Quorum:
+        """Return the stake that answers ``alpha`` times in an average poll. Without it, proposals soon stop."""
+        return Quorum(-(-total * self.parameters.alpha // self.parameters.sample_size), is_needed_for_blocks=True)
 
     def weight(self, state: SnowmanState) -> int:
         return state.height

@@ -21,7 +21,7 @@ from msgspec import Meta
 from chain.consensus.base import Envelope, Finality, LocalView, Rules, Timed
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.proposer_priority import Seats, build_seats, elect, update_seats
-from chain.consensus.quorums import compute_max_faulty, compute_quorum
+from chain.consensus.quorums import Quorum, compute_max_faulty, compute_quorum
 from chain.consensus.stake_book import StakeBook, apply_deposit, apply_exit, drop_due
 from chain.consensus.tendermint_messages import (
     EVIDENCE,
@@ -258,6 +258,9 @@ class TendermintRules(Rules[TendermintState]):
         seated = [index for index, power in enumerate(state.powers) if power]
         stakes = tuple(state.powers[index] * COIN for index in seated)
         return Holdings("stake", stakes, 1, 3, is_reached_by_equal=True, nodes=self.keyring.get_nodes(seated))
+
+    def get_quorum(self, total: int) -> Quorum:
+        return Quorum(compute_quorum(total), is_needed_for_blocks=True)
 
     def get_proposer(self, state: TendermintState, round_: int) -> int:
         """Return the proposer's index for a round at the height after ``state``: proposer(h, round)."""

@@ -18,7 +18,7 @@ import numpy as np
 import numpy.typing as npt
 
 from chain.errors import InvalidInput
-from chain.network.topology import IntArray, Mask, Pair, Topology, index_links
+from chain.network.topology import IntArray, Mask, Pair, Topology, index_links, label_parts
 from chain.units import NEVER, SECOND
 
 FULL_BANDWIDTH: Final = 1000
@@ -101,6 +101,13 @@ class Links:
         for node in self._node_changes:
             is_online[node] = self.is_online(node, at_us)
         return np.flatnonzero(is_online)
+
+    def compute_groups(self, at_us: int) -> IntArray:
+        """Return a label per node. Nodes that were connected by open links at a time share one."""
+        closed = [link for link in self._link_changes if not self.is_open(link, at_us)]
+        new_links = np.array(self.get_new_links(at_us), dtype=np.int64).reshape(-1, 2)
+        ends = np.delete(self.topology.ends, np.array(closed, dtype=np.int64), axis=0)
+        return label_parts(self.topology.nodes, np.concatenate((ends, new_links)))
 
     def get_online_now(self) -> npt.NDArray[np.intp]:
         """Return the indices of the nodes that are online after the last change."""
