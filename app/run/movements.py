@@ -1,0 +1,88 @@
+"""The coins and tokens that a transaction in a block has moved, apart from its fee.
+
+Receipts record the transfers of tokens, but not those of coins between contracts. For these, the transaction is
+executed again, once.
+"""
+
+from collections.abc import Mapping
+from typing import Final, NamedTuple
+
+from app.run.cache import per_world
+from chain.consensus.block_tree import BlockRecord
+from chain.contracts.evm.message import Log
+from chain.crypto.keccak import compute_keccak
+from chain.simulation.world import World
+from chain.units import Address
+
+TRANSFER: Final = compute_keccak(b"Transfer(address,address,uint256)")
+_MOVING_CALLS: Final = ("MESSAGE", "CALL", "CREATE", "CREATE2")
+"""The others run another contract's code on the caller's account, or can't pay."""
+
+
+class AssetMovement(NamedTuple):
+    """Coins or tokens that went from one account to another."""
+
+    source: Address
+    """The zero address for new tokens."""
+    target: Address | None
+    """None for a stake, which leaves the ledger. The zero address for burned tokens."""
+    amount: int
+    """In units of the coin or the token."""
+    token: Address | None = None
+    """The token's contract; None for coins."""
+    item: int | None = None
+    """The number of a non-fungible token."""
+
+
+def read_token_movement(log: Log) -> AssetMovement | None:
+    """Return the ``Transfer`` of ERC-20 or ERC-721 in a log, if it is one. Contracts can log what they like."""
+    if len(log.topics) < 3 or log.topics[0] != TRANSFER:
+        return None
+    source, target = (Address(topic[-20:]) for topic in log.topics[1:3])
+    if len(log.topics) > 3:
+        return AssetMovement(source, target, 1, log.address, item=int.from_bytes(log.topics[3]))
+    return AssetMovement(source, target, int.from_bytes(log.data[:32]), log.address)
+
+
+_changes = per_world(dict[tuple[int, int], Mapping[Address, int]])
+_traced = per_world(dict[tuple[int, int], tuple[AssetMovement, ...]])
+
+
+def get_coin_changes(world: World, block: BlockRecord, position: int) -> Mapping[Address, int]:
+    """Return by how much a transaction's code has changed balances. This is exact, and much faster than tracing."""
+    known = _changes(world)
+    if (block.index, position) not in known:
+        signed = block.block.transactions[position]
+        run = world.ledger.open_run(block.hash, position)
+        before = run.changes.build_state()
+        run.apply(signed)
+        after = run.changes.accounts
+        changes = {address: after[address].balance - before.get_account(address).balance for address in after}
+        receipt = run.receipts[-1]
+        changes[signed.sender] += receipt.fee
+        if receipt.tip:
+            changes[run.context.proposer] -= receipt.tip
+        known[block.index, position] = {address: change for address, change in changes.items() if change}
+    return known[block.index, position]
+
+
+def trace_coins(world: World, block: BlockRecord, position: int) -> tuple[AssetMovement, ...]:
+    """Return the coins that a transaction's calls have passed on, in order, without those of reverted calls.
+
+    Like the debugger's trace, it ends after ``MAX_STEPS`` steps, and has no call for a ``SELFDESTRUCT``.
+    """
+    from chain.contracts.tracer import trace_message  # slow import that payments do not need
+
+    known = _traced(world)
+    if (block.index, position) not in known:
+        signed = block.block.transactions[position]
+        run = world.ledger.open_run(block.hash, position)
+        reverted = set[int | None]()
+        movements = []
+        for call in trace_message(*run.open_message(signed, signed.transaction.action)).calls:
+            if call.error is not None or call.parent in reverted:
+                reverted.add(call.index)
+            elif call.value and call.kind in _MOVING_CALLS:
+                movements.append(AssetMovement(call.caller, call.address, call.value))
+        known[block.index, position] = tuple(movements)
+    return known[block.index, position]

@@ -1,0 +1,66 @@
+"""What nodes have refused, and by which rule."""
+
+from itertools import islice
+from typing import NamedTuple
+
+from app.run.cache import per_world
+from app.run.reasons import NodeRefusal
+from chain.ledger.transaction import SignedTransaction, decode_transaction
+from chain.simulation.commands import SubmitTransaction
+from chain.simulation.history import Record
+from chain.simulation.world import World
+from chain.units import Hash, NodeId, TimeUs
+
+
+def read_refusal(record: Record) -> NodeRefusal:
+    """Return the refusal in a record of the history, which keeps it as one text because that is part of the digest."""
+    rule, _, message = record.detail.partition(": ")
+    return NodeRefusal(rule, message)
+
+
+class RefusedTransaction(NamedTuple):
+    """A transaction that a command gave to a node, and that the node did not take."""
+
+    signed: SignedTransaction
+    origin: NodeId
+    submitted_us: TimeUs
+    refusal: NodeRefusal
+
+    @property
+    def id(self) -> Hash:
+        return self.signed.id
+
+
+class _RefusedLog:
+    def __init__(self) -> None:
+        self.transactions: list[RefusedTransaction] = []
+        self._commands = 0
+
+    def update(self, world: World) -> None:
+        history = world.history
+        if len(history.commands) == self._commands:
+            return
+        for index, command in list(islice(history.commands.items(), self._commands, None)):
+            if isinstance(command, SubmitTransaction):
+                if index + 1 == len(history.records):  # the engine's thread has not recorded the result yet
+                    return
+                result = history.records[index + 1]
+                if result.kind == "refused-transaction":
+                    signed = decode_transaction(command.transaction)
+                    refused = RefusedTransaction(signed, NodeId(result.node), result.time_us, read_refusal(result))
+                    self.transactions.append(refused)
+            self._commands += 1
+
+
+_get_log = per_world(_RefusedLog, _RefusedLog.update)
+
+
+def list_refused(world: World, at_us: int) -> list[RefusedTransaction]:
+    """Return the refused transactions that no node had taken by a time, oldest first."""
+
+    def is_taken(refused: RefusedTransaction) -> bool:
+        record = world.transactions.get(refused.id)
+        return record is not None and record.submitted_us <= at_us
+
+    until_then = (refused for refused in _get_log(world).transactions if refused.submitted_us <= at_us)
+    return [refused for refused in until_then if not is_taken(refused)]
