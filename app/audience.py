@@ -73,7 +73,7 @@ class Audience(ChainroomApp):
         try:
             lines = [msgspec.json.decode(line, type=dict[str, Any]) for line in whole.splitlines()]
         except msgspec.DecodeError:
-            raise DamagedFile(f"{self._path}: is damaged, so the other chainroom can't be followed") from None
+            raise DamagedFile("is damaged, so the other chainroom can't be followed", self._path) from None
         self._offset += len(whole)
         return lines
 

@@ -66,13 +66,12 @@ BUSY_NOTICE_S: Final = 1.0
 """Delay before a message about a slow block or a run that takes long to open."""
 FAILURE_NOTICE_S: Final = 60.0
 """Duration of the message about an error in the engine."""
-
-OPENING: Final = "Opening "
-"""Beginning of the message while a run is opened."""
+OPENING_NOTICE_S: Final = 3600.0
+"""Duration of the message while a run is opened, by which it is also found and withdrawn."""
 
 
 def _tells_opening(notification: "Notification") -> bool:
-    return str(notification.message).startswith(OPENING)
+    return notification.timeout == OPENING_NOTICE_S
 
 
 def _name_run(source: "Source") -> str:
@@ -380,7 +379,7 @@ class RunApp(WalletProgram):
         self.withdraw(_tells_opening)
         name = "the run" if source.name.startswith("moment:") else source.name[:40]
         name = "your last run" if source.name == LAST else name
-        self.show_notice(f"{OPENING}{name} …{progress}", lasts_s=3600)
+        self.show_notice(f"Opening {name} …{progress}", lasts_s=OPENING_NOTICE_S)
 
     def warn_of_memory(self, text: str) -> None:
         """Warn if a text is a shared moment whose run needs very much memory."""

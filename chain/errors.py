@@ -18,6 +18,7 @@
     │   ├── InvalidMessage          a vote or another consensus message
     │   ├── AccessRefused           a read without permission
     │   └── CommandRefused          a command that cannot be applied at the moment
+    │       └── NodeRefused         because of the nodes that it is given to
     ├── Missing                     a metric that has no value in a run (chain/analytics/view.py)
     ├── SimulationFailed            a command had no effect because of a bug in the engine or a protocol
     └── InvalidReplay               a saved run that cannot be read
@@ -63,7 +64,11 @@ class InvalidMnemonic(InvalidInput):
 
 
 class InvalidAddress(InvalidInput):
-    """A text that is not an address on this network."""
+    """A text that is not an address on this network. ``hint`` helps to find the mistake."""
+
+    def __init__(self, thing: str, value: object, allowed: str, hint: str = "") -> None:
+        self.hint = hint
+        super().__init__(thing, value, f"{allowed}; {hint}" if hint else allowed)
 
 
 class InvalidEncoding(InvalidInput):
@@ -101,6 +106,16 @@ class AccessRefused(RuleBroken):
 
 class CommandRefused(RuleBroken):
     """A command that cannot be applied at the moment."""
+
+
+class NodeRefused(CommandRefused):
+    """A command that does not fit its nodes. ``template`` has a ``{}`` for each, where a class puts people's names."""
+
+    def __init__(self, rule: str, template: str, *nodes: int) -> None:
+        self.template = template
+        self.nodes = nodes
+        noun = "node" if len(nodes) == 1 else "nodes"
+        super().__init__(rule, f"{noun} {template.format(*(f'n{node:02d}' for node in nodes))}")
 
 
 class SimulationFailed(ChainroomError):

@@ -135,6 +135,11 @@ def build_values_csv(readings: Readings) -> str:
     return build_csv(["block", *names], [[str(cell) for cell in row] for row in rows])
 
 
+def _describe_signal(signal: Signal) -> str:
+    value = f"{signal.value:+d}" if signal.value else "0"
+    return f"{signal.name} {value}: {signal.verdict}"
+
+
 def build_choices(analysis: Analysis, name: str, signals: Iterable[Signal] = ()) -> list[Choice]:
     """Return a metric's formula, the formula with values filled in, its signals and the latest blocks behind it."""
     metric = analysis.metrics[name]
@@ -150,6 +155,5 @@ def build_choices(analysis: Analysis, name: str, signals: Iterable[Signal] = ())
     result = f"{values[name.replace('_', ' ')]} {metric.unit}"
     lines = dict.fromkeys((metric.formula, filled, f"= {result}", f"blocks behind it: {len(blocks)}", metric.caveat))
     lines[_describe_old_value(analysis, name)] = None
-    tested = (signal for signal in signals if not signal.verdict.startswith("Not tested"))
-    lines |= dict.fromkeys(f"{signal.name} {signal.value:+d}: {signal.verdict}".replace("+0", "0") for signal in tested)
+    lines |= dict.fromkeys(_describe_signal(signal) for signal in signals if signal.is_tested)
     return [*(Choice("", part) for line in lines for part in wrap(line, 66)), *list_block_choices(blocks)]

@@ -104,7 +104,7 @@ def read_file(path: Path) -> Secret[str]:
     """Return the first line of a file. Raises MissingFile, and StorageError if it is empty."""
     line = read_secrets(path).partition("\n")[0]
     if not line:
-        raise StorageError(f"{path}: The first line is empty. It must contain the secret.")
+        raise StorageError("The first line is empty. It must contain the secret.", path)
     if line != line.rstrip():
         note(f"The first line of {path} ends in spaces, which are part of the secret.")
     return Secret(line)

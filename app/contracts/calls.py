@@ -84,9 +84,18 @@ def counts_coins(abi: Abi) -> bool:
     return not is_token and (abi.receives or any(function.mutability == "payable" for function in abi.functions))
 
 
+class CallRow(NamedTuple):
+    """A line of a call's description."""
+
+    label: str
+    text: str
+    is_converted: bool = False
+    """Whether it is an amount that is shown in coins or tokens, besides the units that the call has."""
+
+
 def describe_call(
     action: Create | Call, world: World, at_us: TimeUs, library: ContractLibrary, holders: Holders
-) -> list[tuple[str, str]]:
+) -> list[CallRow]:
     """Return contract, function and arguments, decoded from the call data. Amounts get their unit."""
     function = None
     token = None
@@ -94,7 +103,7 @@ def describe_call(
     has_coins = False
     if isinstance(action, Create):
         artifact = library.find_creating(action.code)
-        rows = [("deploys", artifact.name if artifact else f"unknown code of {len(action.code)} bytes")]
+        rows = [CallRow("deploys", artifact.name if artifact else f"unknown code of {len(action.code)} bytes")]
         if artifact is not None:
             function = artifact.abi.constructor
             data = bytes(SELECTOR_BYTES) + action.code[len(artifact.bytecode) :]
@@ -104,23 +113,29 @@ def describe_call(
         function = contract.abi.find_function(data) if contract else None
         token = get_token(world, action.contract, at_us)
         has_coins = contract is not None and counts_coins(contract.abi)
-        rows = [("contract", contract.name if contract else "none yet"), ("", holders.write(action.contract))]
-        rows.append(("calls", function.name if function else "a function that chainroom does not know"))
+        rows = [
+            CallRow("contract", contract.name if contract else "none yet"),
+            CallRow("", holders.write(action.contract)),
+        ]
+        rows.append(CallRow("calls", function.name if function else "a function that chainroom does not know"))
     try:
         values = function.decode_call(data) if function else ()
     except InvalidEncoding:
         function = None
     if function is None:
-        return [*rows, ("data", f"0x{data.hex()}")] if data else rows
+        return [*rows, CallRow("data", f"0x{data.hex()}")] if data else rows
     token = read_token(function, values) if isinstance(action, Create) else token
     for number, (parameter, value) in enumerate(zip(function.inputs, values, strict=True), 1):
-        text = format_value(parameter.type, value, holders.describe_long)
+        label = f"  {clean(parameter.name, 16) or number}"
         if is_amount(parameter) and token is not None and token.decimals:
             is_unlimited = function.name == "approve" and token.is_unlimited(value)
             text = f"unlimited ({value:.3g} units)" if is_unlimited else token.format(value)
+            rows.append(CallRow(label, text, is_converted=True))
         elif is_amount(parameter) and has_coins:
             text = f"{format_coins(value, world.setup.ledger)}, if it means coins ({format_count(value)} units)"
-        rows.append((f"  {clean(parameter.name, 16) or number}", text or "empty"))
+            rows.append(CallRow(label, text, is_converted=True))
+        else:
+            rows.append(CallRow(label, format_value(parameter.type, value, holders.describe_long) or "empty"))
     return rows
 
 

@@ -109,14 +109,12 @@ def build_step_fields(debugger: Debugger, holders: Holders) -> tuple[NamedValue,
     )
 
 
+def _name_contract(call: TracedCall, artifact: Artifact | None, holders: Holders) -> str:
+    return artifact.name if artifact and holders.get(call.address) is None else holders.describe(call.address)
+
+
 def describe_location(call: TracedCall, artifact: Artifact | None, holders: Holders) -> str:
-    known = holders.get(call.address)
-    if known:
-        name = known.name
-    elif artifact:
-        name = artifact.name
-    else:
-        name = holders.describe(call.address)
+    name = _name_contract(call, artifact, holders)
     function = artifact.abi.find_function(call.data) if artifact else None
     return f"{name}.{function.name}" if function else name
 
@@ -168,7 +166,7 @@ def describe_word(word: int, holders: Holders) -> str:
 
 def _build_write_row(debugger: Debugger, change: StorageChange, holders: Holders) -> tuple[Cell, ...]:
     *_, call = debugger.sources.iter_delegating(debugger.trace.calls[change.call])
-    owner = describe_location(call, debugger.get_artifact(call), holders).partition(".")[0]
+    owner = _name_contract(call, debugger.get_artifact(call), holders)
     variables = debugger.sources.find_values(change)
     shown = [
         (describe_path(variable.path, holders), *describe_change(variable, change, holders)) for variable in variables
@@ -203,7 +201,7 @@ def _build_call_row(debugger: Debugger, call: TracedCall, holders: Holders) -> t
     """Return a row of the call tree, with the current call marked."""
     artifact = debugger.get_artifact(call)
     is_here = call is debugger.call
-    name = describe_location(call, artifact, holders).partition(".")[0]
+    name = _name_contract(call, artifact, holders)
     text = describe_data(call.data, _find_abi(debugger, call), holders)
     what = "created" if debugger.creates(call) else text
     tone: Tone

@@ -117,17 +117,16 @@ def _build_missing_block(world: World, block: Hash, at_us: TimeUs) -> Page | Not
             f"Block {shorten_hash(block)}",
             f"No such block has been published by {format_clock(at_us)}. Go forward in time, or search with /.",
         )
-    rule, _, message = refusal.detail.partition(": ")
     title = f"Block #{refused.header.height} {shorten_hash(block)}"
     return Page(
         title=title,
         state="✗ refused",
         tone="bad",
-        meaning=f"{message}. Its peers refused it, so it had no effect.",
-        fields=build_refused_fields(world, refusal, rule, message),
+        meaning=f"{refusal.reason}. Its peers refused it, so it had no effect.",
+        fields=build_refused_fields(world, refusal, refusal.rule, refusal.reason),
         tables=(),
         copy=(block.hex(), "the hash of the refused block"),
-        explain=lambda: Explanation(f"{title} was refused", rule, (), message),
+        explain=lambda: Explanation(f"{title} was refused", refusal.rule, (), refusal.reason),
     )
 
 

@@ -121,9 +121,8 @@ def explain_event(world: World, index: int) -> Explanation:
     record = world.history.records[index]
     title = record.kind.replace("-", " ")
     rest = clean(record.detail, 400)
-    rule, colon, message = rest.partition(": ")
-    if record.kind.startswith("refused-") and colon:
-        return Explanation(title, rule, (), message)
+    if record.kind.startswith("refused-") and record.reason:
+        return Explanation(title, record.rule, (), clean(record.reason, 400))
     return Explanation(title, "", (), rest or f"At {format_clock(record.time_us)}.")
 
 

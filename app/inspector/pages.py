@@ -23,6 +23,8 @@ from app.inspector.stepper import disassemble
 from app.inspector.transactions import BlockProof, RealTransaction, format_bitcoin
 from app.widgets.models import Cell, Column, Explanation, NamedValue, Table, Tone
 
+MERKLE_TREE: Final = "Merkle tree"
+MERKLE_PROOF: Final = "Merkle proof"
 MARKS: Final = {
     CheckOutcome.OK: Cell("✓", "good"),
     CheckOutcome.FAILED: Cell("✗", "bad"),
@@ -194,7 +196,7 @@ def _build_tree(block: RealBlock) -> Table[list[bytes]]:
     text = "Each hash is the double SHA-256 of the two below it. The top one is the root; the lowest are the IDs."
     columns = (Column("hashes", 6, "right"), Column("from the root down to the transactions", 20, is_flexible=True))
     return Table(
-        "Merkle tree", columns, block.tree[::-1], build_row, explain=lambda _: Explanation("Merkle tree", text=text)
+        MERKLE_TREE, columns, block.tree[::-1], build_row, explain=lambda _: Explanation(MERKLE_TREE, text=text)
     )
 
 
@@ -207,7 +209,7 @@ def _build_proof(payment: RealTransaction, inclusion: BlockProof) -> Table[tuple
     root = inclusion.header.merkle_root
     rows.append(("✓ block's root", root, "good") if path[-1] == root else ("✗ block's root", root, "bad"))
     columns = (Column("", 15), Column("hash", 20, is_flexible=True))
-    return Table("Merkle proof", columns, rows, lambda row: (Cell(row[0], row[2]), Cell(row[1].hex(), row[2])))
+    return Table(MERKLE_PROOF, columns, rows, lambda row: (Cell(row[0], row[2]), Cell(row[1].hex(), row[2])))
 
 
 class _FlowRow(NamedTuple):

@@ -133,7 +133,7 @@ def _describe_attack(world: World, since_us: TimeUs, at_us: TimeUs, name: str = 
             if begins != "double-spend" and not is_late:  # an early lead can be luck
                 return ""
             story = attack.story(world, command, time_us, at_us)
-            is_lost = "behind" in story.text
+            is_lost = story.is_hopeless
             ending = "" if wins or is_lost else " The attack has failed."
             return story.text + ending if story.has_succeeded == bool(wins) and (wins or is_late or is_lost) else ""
     return ""

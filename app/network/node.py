@@ -370,16 +370,15 @@ def _see_records(world: World, node: int, at_us: TimeUs) -> Iterator[Timed]:
         if record.kind == "command":
             yield record.time_us, partial(Milestone, "", "", describe_command(world, index), "accent")
             continue
-        rule, _, message = record.detail.partition(": ")
         kinds: dict[str, tuple[str, Kind]] = {
             "refused-transaction": ("tx", "transaction"),
             "refused-block": ("block", "block"),
         }
         what, kind = kinds.get(record.kind, ("command", None))
         name = f"{what} {record.subject.hex()[:4]}".strip()
-        why = Explanation(f"{name} was refused by {name_node(world, node)}", rule, (), message)
+        why = Explanation(f"{name} was refused by {name_node(world, node)}", record.rule, (), record.reason)
         entity = Entity(kind, record.subject) if kind is not None else None
-        text = f"{name} refused: {rule.partition('/')[2]}"
+        text = f"{name} refused: {record.rule.partition('/')[2]}"
         yield record.time_us, partial(Milestone, "", "", text, "bad", entity=entity, why=why)
 
 

@@ -134,9 +134,8 @@ def build_refusals(world: World, at_us: TimeUs) -> Table[Record]:
     """Return the refusals by access lists up to a point in time, newest first."""
 
     def build_row(record: Record) -> tuple[Cell | str, ...]:
-        rule, _, message = record.detail.partition(": ")
         node = name_node(world, record.node) if record.node >= 0 else "–"
-        return (format_clock(record.time_us), Cell(node, "strong"), Cell(rule, "bad"), message)
+        return (format_clock(record.time_us), Cell(node, "strong"), Cell(record.rule, "bad"), record.reason)
 
     records = get_index(world).access_refusals
     refused = records[: bisect_right(records, at_us, key=lambda record: record.time_us)][::-1]
@@ -146,9 +145,8 @@ def build_refusals(world: World, at_us: TimeUs) -> Table[Record]:
 
 def explain_refusal(record: Record) -> Explanation:
     """Return the rule and the message of a refusal."""
-    rule, _, message = record.detail.partition(": ")
     what = record.kind.removeprefix("refused-")
-    return Explanation(f"A {what} was refused", rule, (("when", format_clock(record.time_us)),), message)
+    return Explanation(f"A {what} was refused", record.rule, (("when", format_clock(record.time_us)),), record.reason)
 
 
 # Members only ----------------------------------------------------------------------------------------------------

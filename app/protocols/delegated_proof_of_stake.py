@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from app.entities import Entity
 from app.formatting import format_span, format_stake, name_node, plural, read_amount
 from app.protocols.board import Board, format_left, format_share
-from app.protocols.presentation import NodeChange, Presentation, Wording
+from app.protocols.presentation import NodeChange, Presentation, ProtocolEvent, Wording
 from app.widgets.glyphs import get_bar
 from app.widgets.models import Cell, GridCell, Tone
 from chain.consensus.block_tree import BlockRecord
@@ -23,15 +23,15 @@ MAX_ROUNDS: Final = 12
 """Rounds shown in the grid, one per row."""
 
 
-def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[tuple[int, str, Tone]]:
+def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
     """Yield newly elected producers and those voted out."""
     rules: Any = world.consensus.rules
     before = parent.state.schedule.producers
     after = record.state.schedule.producers
     for index in (producer for producer in after if producer not in before):
-        yield rules.keyring.validators[index].node, "was elected as a producer", "good"
+        yield ProtocolEvent(rules.keyring.validators[index].node, "joined", "was elected as a producer")
     for index in (producer for producer in before if producer not in after):
-        yield rules.keyring.validators[index].node, "is no longer a producer", "warning"
+        yield ProtocolEvent(rules.keyring.validators[index].node, "not elected", "is no longer a producer")
 
 
 # User actions: vote and stake ----------------------------------------------------------------------------------------

@@ -7,11 +7,11 @@ includes events after the cursor.
 
 from bisect import bisect_right
 from collections.abc import Iterator
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from app.formatting import name_maker, name_node
 from app.protocols.finality import describe_undone, get_promise
-from app.protocols.presentation import get_presentation
+from app.protocols.presentation import EventKind, get_presentation
 from app.run.cache import per_world
 from app.widgets.models import Tone
 from chain.consensus.block_tree import BlockRecord
@@ -20,19 +20,39 @@ from chain.simulation.reorgs import find_reorgs
 from chain.simulation.world import World
 from chain.units import Hash, TimeUs
 
+TONES: Final[dict[EventKind, Tone]] = {
+    "queued": "pending",
+    "joined": "good",
+    "leaving": "warning",
+    "left": "muted",
+    "not elected": "warning",
+    "voted out": "warning",
+    "slashed": "attack",
+    "power": "pending",
+    "leader": "good",
+    "difficulty": "pending",
+    "signed twice": "attack",
+    "finality undone": "attack",
+}
+
 
 class MemberEvent(NamedTuple):
     """A change that concerns a participant."""
 
     time_us: TimeUs
     """Publication time of the block that caused it."""
+    kind: EventKind
     text: str
-    """Such as ``n03 was slashed``."""
-    tone: Tone
+    """Such as ``n03 was slashed``. Released lessons wait for parts of it, so its wording must stay."""
     node: int
     block: Hash
     why: str
     """The evidence, as a sentence."""
+
+    @property
+    def tone(self) -> Tone:
+        """The colour of its kind."""
+        return TONES[self.kind]
 
 
 class EventLog:
@@ -50,14 +70,10 @@ class EventLog:
         """Process blocks published since the last update."""
         for record in world.tree.records[self._count :]:
             self._log_undone(world, record)
-            for node, text, tone, why in find_events(world, record):
-                if text != self._last.get(node):  # a competing block may cause the same event
-                    self._last[node] = text
-                    self.events.append(
-                        MemberEvent(
-                            time_us=record.published_us, text=text, tone=tone, node=node, block=record.hash, why=why
-                        )
-                    )
+            for event in find_events(world, record):
+                if event.text != self._last.get(event.node):  # a competing block may cause the same event
+                    self._last[event.node] = event.text
+                    self.events.append(event)
         self._count = len(world.tree)
 
     def _log_undone(self, world: World, record: BlockRecord) -> None:
@@ -83,9 +99,7 @@ class EventLog:
                 earliest_us = self.events[-1].time_us if self.events else 0
                 left = (reorg.time_us for reorg in find_reorgs(world) if reorg.node == undone.node)
                 time_us = max((left_us for left_us in left if earliest_us <= left_us <= time_us), default=time_us)
-            self.events.append(
-                MemberEvent(time_us=time_us, text=text, tone="attack", node=undone.node, block=block, why=why)
-            )
+            self.events.append(MemberEvent(time_us, "finality undone", text, node=undone.node, block=block, why=why))
 
     def get_until(self, at_us: TimeUs) -> list[MemberEvent]:
         """Return the events up to a point in time."""
@@ -95,23 +109,23 @@ class EventLog:
 get_log = per_world(EventLog, EventLog.update)
 
 
-def find_events(world: World, record: BlockRecord) -> Iterator[tuple[int, str, Tone, str]]:
-    """Yield (node, text, tone, reason) for each event that a block caused or reveals."""
+def find_events(world: World, record: BlockRecord) -> Iterator[MemberEvent]:
+    """Yield the events that a block caused or reveals."""
     presentation = get_presentation(world)
     parent = record.parent
     if parent is None:
         return
-    for node, text, tone in presentation.find_events(world, parent, record):
-        yield (
-            node,
-            f"{name_node(world, node)} {text}" if node >= 0 else text,
-            tone,
-            "This block caused the change. Press enter to open it.",
-        )
+    for node, kind, words in presentation.find_events(world, parent, record):
+        text = f"{name_node(world, node)} {words}" if node >= 0 else words
+        why = "This block caused the change. Press enter to open it."
+        yield MemberEvent(record.published_us, kind, text, node=node, block=record.hash, why=why)
     if presentation.unpunished and _has_twin(world, parent, record):
-        why = "It signed two headers for one turn. Press enter to open the second. The fork choice keeps one"
         text = f"{name_maker(world, record)} signed two blocks for one turn"
-        yield int(record.origin), text, "attack", f"{why}, and {presentation.unpunished}"
+        why = (
+            "It signed two headers for one turn. Press enter to open the second. "
+            f"The fork choice keeps one, and {presentation.unpunished}"
+        )
+        yield MemberEvent(record.published_us, "signed twice", text, node=record.origin, block=record.hash, why=why)
 
 
 def _has_twin(world: World, parent: BlockRecord, record: BlockRecord) -> bool:

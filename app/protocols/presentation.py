@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Sequence
 from functools import cache, cached_property
 from importlib import import_module
 from importlib.util import find_spec
-from typing import Any, Final, NamedTuple, Optional
+from typing import Any, Final, Literal, NamedTuple, Optional
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from app.entities import Entity
 from app.protocols.board import Board, describe_block
 from app.run.heads import get_canonical
-from app.widgets.models import NamedValue, Tone
+from app.widgets.models import NamedValue
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent
 from chain.consensus.validators import HasKeyring
@@ -41,6 +41,32 @@ Not final yet.
 members: consensus/fork-choice
 The block this node builds on, and the last one it considers final.
 """
+
+
+EventKind = Literal[
+    "queued",
+    "joined",
+    "leaving",
+    "left",
+    "not elected",
+    "voted out",
+    "slashed",
+    "power",
+    "leader",
+    "difficulty",
+    "signed twice",
+    "finality undone",
+]
+
+
+class ProtocolEvent(NamedTuple):
+    """A change that a block caused."""
+
+    node: int
+    """The participant concerned; -1 for the whole network."""
+    kind: EventKind
+    text: str
+    """What follows the participant's name, such as ``was voted out``; without one, the whole sentence."""
 
 
 class NodeChange(NamedTuple):
@@ -140,8 +166,8 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     """Takes a block and the head above it. Returns a status short of final, such as ``justified``."""
     list_block_values: Callable[[World, BlockRecord], Iterable[tuple[NamedValue, Entity | None]]] = get_nothing
     """Returns protocol-specific fields for the block page, with the entities that Enter opens."""
-    find_events: Callable[[World, BlockRecord, BlockRecord], Iterable[tuple[int, str, Tone]]] = get_nothing
-    """Takes a parent and a block. Returns (node, text, tone) for each event that the block caused."""
+    find_events: Callable[[World, BlockRecord, BlockRecord], Iterable[ProtocolEvent]] = get_nothing
+    """Takes a parent and a block. Returns the events that the block caused."""
     list_changes: Callable[[World, int], Iterable[NodeChange]] = get_nothing
     """Returns protocol-specific changes to a node."""
     draw: Callable[[Board], None] = draw_nodes

@@ -9,7 +9,7 @@ from app.commands import name_key
 from app.entities import Entity
 from app.formatting import format_span, name_maker, name_node, plural
 from app.protocols.board import Board, format_left, format_share
-from app.protocols.presentation import NodeChange, Presentation, Wording
+from app.protocols.presentation import NodeChange, Presentation, ProtocolEvent, Wording
 from app.widgets.glyphs import get_bar
 from app.widgets.models import Cell, GridCell, Tone
 from chain.consensus.aura import AuraRules, count_unfinal
@@ -33,14 +33,16 @@ def get_nodes(world: World) -> dict[Address, int]:
     return {account: node for node, account in enumerate(world.tables.proposers)}
 
 
-def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[tuple[int, str, Tone]]:
+def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
     """Yield the signers that were voted in or out."""
     before = parent.state.snapshot.signers
     after = record.state.snapshot.signers
     if before != after:
         nodes = get_nodes(world)
-        yield from ((nodes[signer], "was voted in as a signer", "good") for signer in after if signer not in before)
-        yield from ((nodes[signer], "was voted out", "warning") for signer in before if signer not in after)
+        added = (nodes[signer] for signer in after if signer not in before)
+        dropped = (nodes[signer] for signer in before if signer not in after)
+        yield from (ProtocolEvent(node, "joined", "was voted in as a signer") for node in added)
+        yield from (ProtocolEvent(node, "voted out", "was voted out") for node in dropped)
 
 
 def list_changes(world: World, node: int) -> Iterator[NodeChange]:

@@ -11,7 +11,7 @@ from typing import Final
 from app.entities import Entity
 from app.formatting import format_span, format_stake, name_node, plural
 from app.protocols.board import Board, describe_block, format_left, format_share
-from app.protocols.presentation import Presentation, Wording
+from app.protocols.presentation import EventKind, Presentation, ProtocolEvent, Wording
 from app.widgets.glyphs import get_bar
 from app.widgets.models import Cell, GridCell, Tone
 from chain.consensus.beacon_chain import NOBODY, BeaconState, get_proposer
@@ -35,16 +35,25 @@ from chain.simulation.world import World
 from chain.units import format_amount
 
 NEXT_PROPOSERS: Final = 4
-STANDINGS: Final[dict[str, tuple[str, Tone, str]]] = {
-    "slashed": ("! slashed", "attack", "was slashed: it contradicted itself, must leave, and will lose about {} coins"),
-    "active": ("● active", "good", "is a validator now"),
-    "leaving": ("◔ leaves", "warning", "is in the exit queue"),
-    "left": ("○ has left", "muted", "has left"),
-    "entering": ("◔ enters", "pending", "waits to become a validator"),
-    "queued": ("◌ queued", "pending", "waits to become a validator"),
-    "none": ("○ no stake", "muted", ""),
+STANDINGS: Final[dict[str, tuple[str, Tone]]] = {
+    "slashed": ("! slashed", "attack"),
+    "active": ("● active", "good"),
+    "leaving": ("◔ leaves", "warning"),
+    "left": ("○ has left", "muted"),
+    "entering": ("◔ enters", "pending"),
+    "queued": ("◌ queued", "pending"),
+    "none": ("○ no stake", "muted"),
 }
-"""Validator statuses: label, tone and event text."""
+"""Validator statuses: label and tone."""
+EVENTS: Final[dict[str, tuple[EventKind, str]]] = {
+    "slashed": ("slashed", "was slashed: it contradicted itself, must leave, and will lose about {} coins"),
+    "active": ("joined", "is a validator now"),
+    "leaving": ("leaving", "is in the exit queue"),
+    "left": ("left", "has left"),
+    "entering": ("queued", "waits to become a validator"),
+    "queued": ("queued", "waits to become a validator"),
+}
+"""The event when a validator reaches a status."""
 
 
 def get_standing(validator: ValidatorRecord, epoch: int) -> str:
@@ -60,7 +69,7 @@ def get_standing(validator: ValidatorRecord, epoch: int) -> str:
     return "queued" if validator.eligibility_epoch < FAR_FUTURE_EPOCH else "none"
 
 
-def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[tuple[int, str, Tone]]:
+def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
     """Yield the validators whose status a block changed."""
     before = parent.state
     after = record.state
@@ -70,11 +79,12 @@ def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Itera
     for index, (old, new) in enumerate(zip(before.registry.validators, after.registry.validators, strict=True)):
         was = get_standing(old, before.epoch)
         now = get_standing(new, after.epoch)
-        _, tone, text = STANDINGS[now]
+        if was == now or now not in EVENTS:
+            continue
+        kind, text = EVENTS[now]
         if now == "slashed":
             text = text.format(_estimate_fines(new, after, rules.constants))  # type: ignore[attr-defined]
-        if was != now and text:
-            yield rules.keyring.validators[index].node, text, tone  # type: ignore[attr-defined]
+        yield ProtocolEvent(rules.keyring.validators[index].node, kind, text)  # type: ignore[attr-defined]
 
 
 def _estimate_fines(validator: ValidatorRecord, state: BeaconState, constants: StakeConstants) -> str:
@@ -162,7 +172,7 @@ def draw(board: Board) -> None:
             ("counts", format_stake(weight, 0)),
             ("inactivity score", at.state.registry.scores[index]),
         )
-        state, tone, _ = STANDINGS[get_standing(validator, at.number)]
+        state, tone = STANDINGS[get_standing(validator, at.number)]
         board.add_member(node, state, tone, cells, *numbers)
 
 

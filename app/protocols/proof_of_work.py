@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from app.formatting import count_zeros, format_count, format_hashes, format_quantity, format_span, plural
 from app.protocols.board import Board
 from app.protocols.mining import TEXTS, add_next_block, describe_cost, draw_race
-from app.protocols.presentation import Presentation, Wording
+from app.protocols.presentation import Presentation, ProtocolEvent, Wording
 from app.widgets.glyphs import get_bar
-from app.widgets.models import NamedValue, Tone
+from app.widgets.models import NamedValue
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.difficulty import MAX_HASH, compute_work, decode_compact
 from chain.simulation.world import World
@@ -48,14 +48,14 @@ def _add_retarget(board: Board) -> None:
     )
 
 
-def find_events(_: World, parent: BlockRecord, record: BlockRecord) -> Iterator[tuple[int, str, Tone]]:
+def find_events(_: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
     """Yield significant changes of difficulty."""
     change = (
         100 * compute_work(decode_compact(record.state.bits)) // compute_work(decode_compact(parent.state.bits)) - 100
     )
     if abs(change) >= 20:  # smaller changes are noise
         pace, way = ("slowly", "fallen") if change < 0 else ("fast", "risen")
-        yield -1, f"Blocks came too {pace}, so the difficulty has {way} by {abs(change)} %", "pending"
+        yield ProtocolEvent(-1, "difficulty", f"Blocks came too {pace}, so the difficulty has {way} by {abs(change)} %")
 
 
 PRESENTATION = Presentation(

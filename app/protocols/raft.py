@@ -10,7 +10,7 @@ from typing import Final
 from app.entities import Entity
 from app.formatting import format_span, name_node, plural
 from app.protocols.board import Board
-from app.protocols.presentation import Presentation, Wording
+from app.protocols.presentation import Presentation, ProtocolEvent, Wording
 from app.widgets.models import Cell, GridCell, Tone
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.raft_rules import AppendEntries, AppendReply, RequestVote, VoteReply
@@ -181,7 +181,7 @@ PRESENTATION: Final = Presentation(
     describe_weight=lambda record: ("term, index", f"{record.state.term}, {record.state.index}"),
     describe_cost=_describe_majority,
     find_events=lambda _world, parent, record: (
-        [(int(record.origin), f"leads, in term {record.state.term}", "good")]
+        [ProtocolEvent(int(record.origin), "leader", f"leads, in term {record.state.term}")]
         if parent.state.term != record.state.term
         else []
     ),

@@ -11,7 +11,7 @@ from typing import Final
 from app.entities import Entity
 from app.formatting import format_delay, format_span, name_node, plural, shorten_hash
 from app.protocols.board import Board, format_share
-from app.protocols.presentation import Presentation, Wording
+from app.protocols.presentation import Presentation, ProtocolEvent, Wording
 from app.widgets.glyphs import get_bar
 from app.widgets.models import Cell, GridCell, Tone
 from chain.consensus.block_tree import BlockRecord
@@ -26,20 +26,21 @@ MAX_ROUNDS: Final = 8
 """Latest rounds shown per height."""
 
 
-def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[tuple[int, str, Tone]]:
+def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
     """Yield the validators whose voting power a block changed."""
     if parent.state.powers == record.state.powers:
         return
     validators = world.consensus.rules.keyring.validators  # type: ignore[attr-defined]
     for index, (old, new) in enumerate(zip(parent.state.powers, record.state.powers, strict=True)):
+        node = validators[index].node
         if index in record.state.convicted and old:
-            yield validators[index].node, "lost its seat: it contradicted itself", "attack"
+            yield ProtocolEvent(node, "slashed", "lost its seat: it contradicted itself")
         elif old and not new:
-            yield validators[index].node, "has left", "muted"
+            yield ProtocolEvent(node, "left", "has left")
         elif new and not old:
-            yield validators[index].node, "joined the validators", "good"
+            yield ProtocolEvent(node, "joined", "joined the validators")
         elif old != new:
-            yield validators[index].node, f"now has a power of {new}", "pending"
+            yield ProtocolEvent(node, "power", f"now has a power of {new}")
 
 
 class _Height:

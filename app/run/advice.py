@@ -6,7 +6,7 @@ from types import MappingProxyType
 from typing import Final
 
 from app.commands import name_key, name_keys
-from app.storage.errors import DamagedFile, NewerFile
+from app.storage.errors import DamagedFile, NewerFile, StorageError
 from app.widgets.text import clean
 from chain.errors import ChainroomError, InvalidAddress, InvalidInput, RuleBroken
 
@@ -53,8 +53,7 @@ def get_advice(rule: str) -> str:
 def explain_mistake(error: ChainroomError, limit: int = 120) -> str:
     """Return an error as text, without file paths and with at most ``limit`` cells of the user's input."""
     if isinstance(error, InvalidAddress) and error.thing == "checksum":
-        hint = error.allowed.partition("; ")[2]
-        return f"this address has a typo; {hint or 'its checksum does not match'}"
+        return f"this address has a typo; {error.hint or 'its checksum does not match'}"
     if isinstance(error, InvalidAddress) and error.thing == "address length":
         return f"this address has {error.value} characters; a complete one has {error.allowed}"
     if isinstance(error, InvalidInput) and type(error).__str__ is Exception.__str__:
@@ -62,7 +61,6 @@ def explain_mistake(error: ChainroomError, limit: int = 120) -> str:
         return f"{error.thing} '{typed}': it must be {error.allowed}" if typed else f"{error.thing}: {error.allowed}"
     if isinstance(error, RuleBroken):
         return error.message
-    head, separator, rest = str(error).partition(": ")
-    if not separator or not head.endswith(".json"):
-        return str(error)
-    return f"{Path(head).name}: {rest}" if isinstance(error, DamagedFile | NewerFile) else rest
+    if isinstance(error, StorageError) and Path(error.where).suffix == ".json":
+        return error.describe() if isinstance(error, DamagedFile | NewerFile) else error.reason
+    return str(error)

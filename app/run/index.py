@@ -92,7 +92,7 @@ class RunIndex:
         for event_index, record in enumerate(world.history.records[records:], records):
             if record.kind not in ("block", "transaction"):
                 self.events.append(event_index)
-            if record.kind.startswith("refused") and record.detail.startswith("access/"):
+            if record.kind.startswith("refused") and record.rule.startswith("access/"):
                 self.access_refusals.append(record)
             if record.kind.startswith("refused-") and record.subject:
                 if record.subject not in self.refusals:

@@ -345,7 +345,7 @@ def _decode_line(line: bytes, path: Path) -> dict[str, Any]:
     """Return the content of a line. Raises NewerFile, DecodeError, TypeError."""
     addition = msgspec.json.decode(line, type=dict[str, Any])
     if addition.get("rules_version", 0) > RULES_VERSION or addition.get("format_version", 0) > FORMAT_VERSION:
-        raise NewerFile(f"{path}: a newer chainroom wrote it, please update; the file was left as it is")
+        raise NewerFile("a newer chainroom wrote it, please update; the file was left as it is", path)
     return addition
 
 
@@ -393,7 +393,7 @@ def _lock(path: Path) -> Any:
         try:
             lock.acquire()
         except Timeout:
-            raise StorageBusy(f"{path}: another chainroom is writing it") from None
+            raise StorageBusy("another chainroom is writing it", path) from None
     return lock
 
 

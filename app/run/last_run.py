@@ -75,10 +75,10 @@ def read_run(saves: Saves, name: str) -> SaveDocument:
     try:
         version = read(document).rules_version
     except InvalidReplay as error:
-        raise DamagedFile(f"{saves.get_entry(name).path}: {error}") from None
+        raise DamagedFile(str(error), saves.get_entry(name).path) from None
     if not OLDEST_RULES_VERSION <= version <= RULES_VERSION:
         known = f"this program has versions {OLDEST_RULES_VERSION} to {RULES_VERSION}"
-        raise NewerFile(f"{saves.get_entry(name).path}: recorded with rules version {version}; {known}")
+        raise NewerFile(f"recorded with rules version {version}; {known}", saves.get_entry(name).path)
     return document
 
 

@@ -122,11 +122,11 @@ def _read(path: Path) -> tuple[Simulation, RunIndex]:
     from chain.snapshot import read_snapshot
 
     if hasattr(os, "getuid") and path.stat().st_uid != os.getuid():
-        raise StorageError(f"{path}: belongs to another user")
+        raise StorageError("belongs to another user", path)
     content = read_whole(path, MAX_TOTAL_BYTES)
     data = content[_SEAL_BYTES:]
     if not hmac.compare_digest(content[:_SEAL_BYTES], _compute_seal(path.name, data)):
-        raise StorageError(f"{path}: is damaged, or from another installation")
+        raise StorageError("is damaged, or from another installation", path)
     return read_snapshot(data, lambda module: module.partition(".")[0] in _PACKAGES)
 
 

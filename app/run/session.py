@@ -395,7 +395,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
             return b""
         record = self.simulation.history.records[-1]
         if record.kind == "refused-transaction":
-            raise InvalidTransaction(*record.detail.split(": ", 1))
+            raise InvalidTransaction(record.rule, record.reason)
         return record.subject
 
     def check_commands(self, earlier: Failure | None) -> None:

@@ -270,7 +270,7 @@ def _get_balance(world: World, address: Address) -> int:
 
 def _list_refusals(world: World) -> list[str]:
     refused = (record for record in world.history.records if record.kind == "refused-command")
-    return [record.detail.partition(": ")[2] for record in refused]
+    return [record.reason for record in refused]
 
 
 def _list_repairs(world: World) -> list[c.Command]:

@@ -8,11 +8,11 @@ from app.lab.attacks import NETWORK_ATTACKS
 from app.lab.war_game import describe_winner
 from app.lessons.actions import MAKER, parse_actions
 from app.run.address_holders import find_people
-from app.run.command_words import describe_effect, insert_names
+from app.run.command_words import describe_effect
 from app.run.faults import list_endings
 from app.server.errors import Refusal
 from app.server.host import SessionHost
-from chain.errors import CommandRefused
+from chain.errors import CommandRefused, NodeRefused
 from chain.simulation.commands import Command, Fault, PlayWarGame
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -76,6 +76,8 @@ async def perform_action(host: SessionHost, text: str) -> None:
         is_game = any(isinstance(command, PlayWarGame) for command in commands)  # its replay ends with the result
         try:
             await host.submit(*commands, caption=describe_winner(host.world, host.now_us) if is_game else "")
+        except NodeRefused as error:
+            names = (name_node(host.world, node, FULL_CELLS) for node in error.nodes)
+            raise CommandRefused(error.rule, to_sentence(error.template.format(*names))) from None
         except CommandRefused as error:
-            reason = insert_names(host.world, error.message.removeprefix("node "))
-            raise CommandRefused(error.rule, to_sentence(reason)) from None
+            raise CommandRefused(error.rule, to_sentence(error.message)) from None

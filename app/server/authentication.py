@@ -87,7 +87,7 @@ def read_secret(path: Path, on_notice: Notice = log_notice) -> bytes:
 def _read_key_file(path: Path) -> bytes:
     secret = read_whole(path, SECRET_BYTES)
     if len(secret) != SECRET_BYTES:
-        raise DamagedFile(f"{path}: is cut off")
+        raise DamagedFile("is cut off", path)
     return secret
 
 

@@ -103,7 +103,7 @@ def read_accounts(database: TinyDB, where: Path) -> list[WalletAccount]:
         try:
             accounts.append(_read_account(document.doc_id - 1, document))
         except (KeyError, TypeError, ValueError, AttributeError, ChainroomError):
-            raise DamagedFile(f"{where}: account {document.doc_id - 1} is damaged") from None
+            raise DamagedFile(f"account {document.doc_id - 1} is damaged", where) from None
     return sorted(accounts, key=lambda account: account.number)
 
 

@@ -48,7 +48,7 @@ def explain_errors(path: Path, failure: str, *, is_writing: bool = False) -> Ite
         yield
     except OSError as error:
         advice = _ADVICE.get(error.errno or 0) if is_writing else None
-        raise StorageError(f"{path}: {failure % error.strerror}" + (f"; {advice}" if advice else "")) from None
+        raise StorageError(failure % error.strerror + (f"; {advice}" if advice else ""), path) from None
 
 
 def make_directory(path: Path) -> None:
@@ -68,15 +68,15 @@ def read_whole(path: Path, limit_bytes: int) -> bytes:
         try:
             descriptor = os.open(path, os.O_RDONLY | getattr(os, "O_NONBLOCK", 0) | _OPEN_FLAGS)
         except FileNotFoundError:
-            raise MissingFile(f"{path}: there is no such file") from None
+            raise MissingFile("there is no such file", path) from None
         with open(descriptor, "rb") as file:
             status = os.fstat(descriptor)
             if not stat.S_ISREG(status.st_mode):
-                raise StorageError(f"{path}: is not a regular file")
+                raise StorageError("is not a regular file", path)
             # Python allocates all of it at once; files in /proc have no size
             data = file.read(min(status.st_size or limit_bytes, limit_bytes) + 1)
     if len(data) > limit_bytes:
-        raise DamagedFile(f"{path}: is larger than the {limit_bytes:,} bytes allowed")
+        raise DamagedFile(f"is larger than the {limit_bytes:,} bytes allowed", path)
     return data
 
 
@@ -111,7 +111,7 @@ def write_new(path: Path, data: bytes, *, mode: int = FILE_MODE) -> None:
             except (OSError, AttributeError) as error:
                 # Without hard links, as in a browser tab, rename: two writers could then race.
                 if isinstance(error, FileExistsError) or path.exists():
-                    raise ExistingFile(f"{path}: exists already; it was not overwritten") from None
+                    raise ExistingFile("exists already; it was not overwritten", path) from None
                 _replace(temporary, path)
         _sync_directory(path.parent)
 

@@ -146,8 +146,9 @@ def change_database(
             return
         if len(after) > LIMIT_BYTES:
             raise StorageError(
-                f"{path}: this {kind.name} is too large: {len(after):,} bytes, and chainroom reads at most "
-                f"{LIMIT_BYTES:,}; nothing was changed; try again with less in it, such as a shorter run"
+                f"this {kind.name} is too large: {len(after):,} bytes, and chainroom reads at most "
+                f"{LIMIT_BYTES:,}; nothing was changed; try again with less in it, such as a shorter run",
+                path,
             )
         keep_as = get_free_name(path, "damaged") if is_damaged else backup_of(path)
         if forget_previous:  # backup first, so that a crash in between leaves the old file
@@ -173,7 +174,7 @@ def lock_file(path: Path, timeout_s: float = LOCK_TIMEOUT_S) -> Iterator[None]:
             lock.acquire()
         except Timeout:
             raise StorageBusy(
-                f"{path}: in use by another chainroom for more than {timeout_s:g} seconds; close it and try again"
+                f"in use by another chainroom for more than {timeout_s:g} seconds; close it and try again", path
             ) from None
     try:
         yield
@@ -274,21 +275,22 @@ def parse_tables(data: bytes, kind: FileKind, where: str) -> Tables:
     header = tables.pop(HEADER_TABLE, None) if isinstance(tables, dict) else None
     header = header.get("1") if isinstance(header, dict) else None
     if not isinstance(header, dict):
-        raise DamagedFile(f"{where}: is not a file of chainroom (it has no header)")
+        raise DamagedFile("is not a file of chainroom (it has no header)", where)
     name = header.get("kind")
     version = header.get("format")
     if name != kind.name:
-        raise DamagedFile(f"{where}: is a {str(name)[:40]!r} file of chainroom, not a {kind.name}")
+        raise DamagedFile(f"is a {str(name)[:40]!r} file of chainroom, not a {kind.name}", where)
     if type(version) is not int or version < 1:
-        raise DamagedFile(f"{where}: its format is {str(version)[:40]!r}, not a positive number")
+        raise DamagedFile(f"its format is {str(version)[:40]!r}, not a positive number", where)
     if version > kind.format:
         raise NewerFile(
-            f"{where}: has format {version}, this chainroom reads up to {kind.format}; "
-            f"a newer chainroom wrote it, please update; the file was left as it is"
+            f"has format {version}, this chainroom reads up to {kind.format}; "
+            f"a newer chainroom wrote it, please update; the file was left as it is",
+            where,
         )
     _check_tables(tables, where)
     if kind.is_checked and header.get("checksum") != _compute_checksum(tables):
-        raise DamagedFile(f"{where}: its checksum does not match; the file was changed or damaged")
+        raise DamagedFile("its checksum does not match; the file was changed or damaged", where)
     return tables  # type: ignore[no-any-return]
 
 
@@ -312,27 +314,27 @@ def _compute_checksum(tables: Tables) -> str:
 def _check_tables(tables: dict[str, Any], where: str) -> None:
     for name, table in tables.items():
         if not isinstance(table, dict):
-            raise DamagedFile(f"{where}: its table {name[:40]!r} is not a table")
+            raise DamagedFile(f"its table {name[:40]!r} is not a table", where)
         for key, document in table.items():
             if not (key.isascii() and key.isdecimal() and len(key) <= 9 and isinstance(document, dict)):
-                raise DamagedFile(f"{where}: its table {name[:40]!r} has a broken document {key[:40]!r}")
+                raise DamagedFile(f"its table {name[:40]!r} has a broken document {key[:40]!r}", where)
 
 
 def _parse_json(data: bytes, where: str) -> object:
     if not data.strip():
-        raise DamagedFile(f"{where}: is empty")
+        raise DamagedFile("is empty", where)
     try:
         return json.loads(data.decode(json.detect_encoding(data)), parse_constant=_refuse_constant)
     except UnicodeDecodeError as error:
-        raise DamagedFile(f"{where}: is not text (byte {error.start} of {len(data)})") from None
+        raise DamagedFile(f"is not text (byte {error.start} of {len(data)})", where) from None
     except json.JSONDecodeError as error:
         is_cut = error.pos >= len(data.rstrip()) - 1 or error.msg.startswith("Unterminated string")
         what = f"is cut off after {len(data)} bytes" if is_cut else f"is not JSON (at character {error.pos})"
-        raise DamagedFile(f"{where}: {what}") from None
+        raise DamagedFile(what, where) from None
     except RecursionError:
-        raise DamagedFile(f"{where}: is nested too deeply") from None
+        raise DamagedFile("is nested too deeply", where) from None
     except ValueError:
-        raise DamagedFile(f"{where}: holds a number that is not allowed") from None
+        raise DamagedFile("holds a number that is not allowed", where) from None
 
 
 def _refuse_constant(text: str) -> NoReturn:

@@ -1,10 +1,21 @@
 """Storage errors. Each message names the file and the problem. No data is lost when one is raised."""
 
+from pathlib import Path
+
 from chain.errors import ChainroomError
 
 
 class StorageError(ChainroomError):
-    """A file cannot be read or written."""
+    """A file cannot be read or written. ``where`` names the file, unless the reason does."""
+
+    def __init__(self, reason: str, where: Path | str = "") -> None:
+        self.reason = reason
+        self.where = str(where)
+        super().__init__(f"{where}: {reason}" if where else reason)
+
+    def describe(self) -> str:
+        """Return the message with the file's name, without its folder."""
+        return f"{Path(self.where).name}: {self.reason}" if self.where else self.reason
 
 
 class StorageBusy(StorageError):

@@ -272,11 +272,11 @@ class Keystore:
 
     def _check_present(self) -> None:
         if not self.exists():
-            raise MissingFile(f"{self.path}: there is no wallet yet; create one with '{name_program()} wallet create'")
+            raise MissingFile(f"there is no wallet yet; create one with '{name_program()} wallet create'", self.path)
 
     def _check_absent(self) -> None:
         if self.exists():
-            raise ExistingFile(f"{self.path}: a wallet already exists; it was not overwritten")
+            raise ExistingFile("a wallet already exists; it was not overwritten", self.path)
 
 
 def _read_copy(source: Path) -> tuple[Tables, list[WalletAccount]]:
@@ -286,7 +286,7 @@ def _read_copy(source: Path) -> tuple[Tables, list[WalletAccount]]:
     check_vault(_read_vault(database, source), source)
     accounts = read_accounts(database, source)
     if not accounts:
-        raise DamagedFile(f"{source}: contains no accounts")
+        raise DamagedFile("contains no accounts", source)
     return tables, accounts
 
 
@@ -298,5 +298,5 @@ def _read_name(database: TinyDB) -> str:
 def _read_vault(database: TinyDB, where: Path) -> dict[str, Any]:
     vault = get_document(database, "vault")
     if vault is None:
-        raise DamagedFile(f"{where}: contains no encrypted recovery phrase")
+        raise DamagedFile("contains no encrypted recovery phrase", where)
     return vault

@@ -49,7 +49,7 @@ def get_saves(option: Path | None = None) -> Path:
     for ancestor in (path, *path.parents):
         if ancestor.is_file():
             advice = "saved runs need a folder (--saves, CHAINROOM_SAVES or CHAINROOM_HOME)"
-            raise StorageError(f"{ancestor}: is a file; {advice}")
+            raise StorageError(f"is a file; {advice}", ancestor)
     return path
 
 

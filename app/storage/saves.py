@@ -211,7 +211,7 @@ class Saves:
         Raises ExistingFile, StorageError, InvalidInput.
         """
         path = self._get_path(check_name(name))
-        taken = ExistingFile(f"{path}: a save of this name exists already; it was not overwritten")
+        taken = ExistingFile("a save of this name exists already; it was not overwritten", path)
         if not overwrite and path.exists():
             raise taken
         with change_database(path, SAVE, on_notice=self.on_notice) as database:
@@ -273,7 +273,7 @@ class Saves:
         """Delete one of the user's saves and its backup. Raises MissingFile, StorageError, InvalidInput."""
         path, is_shipped = self._find(name)
         if is_shipped:
-            raise StorageError(f"{path}: this run is part of chainroom and cannot be deleted")
+            raise StorageError("this run is part of chainroom and cannot be deleted", path)
         delete_database(path)
         return path
 
@@ -328,7 +328,7 @@ def _is_same(saved: SaveDocument | None, document: SaveDocument) -> bool:
 def _get_run(database: TinyDB, path: Path) -> SaveDocument:
     document = get_document(database, _TABLE)
     if document is None:
-        raise DamagedFile(f"{path}: contains no run")
+        raise DamagedFile("contains no run", path)
     return document
 
 

@@ -38,8 +38,9 @@ def decode_text(data: bytes, name: str = "this text") -> str:
     except UnicodeDecodeError as error:
         known = encoding.removesuffix("-sig").upper() if encoding else "UTF-8 or UTF-16"
         raise StorageError(
-            f"{name}: is not text in {known}: byte {error.start + 1} is 0x{data[error.start]:02x}, as in Windows-1252 "
-            "or another older encoding; save it as UTF-8"
+            f"is not text in {known}: byte {error.start + 1} is 0x{data[error.start]:02x}, as in Windows-1252 "
+            "or another older encoding; save it as UTF-8",
+            name,
         ) from None
     return text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
 

@@ -1,6 +1,7 @@
 """Content of the header and the transport bar: run, cursor position and timeline marks."""
 
-from typing import Final
+import re
+from typing import Final, NamedTuple
 
 from app.formatting import format_clock, name_node
 from app.protocols.events import get_log
@@ -34,17 +35,33 @@ MARKED: Final = (
 """Commands shown as marks on the timeline."""
 
 
+class TimelineEntry(NamedTuple):
+    """An event on the timeline."""
+
+    time_us: TimeUs
+    kind: str
+    text: str
+    height: int | None = None
+    """The block that it is about, if any."""
+
+
+def _parse_height(name: str) -> int | None:
+    """Return the block that the user has named in a bookmark, as in ``look at #3``."""
+    typed = re.search(r"#(\d+)", name)
+    return int(typed[1]) if typed else None
+
+
 class TimelineMarks:
     """The timeline marks of one world, updated incrementally."""
 
     def __init__(self) -> None:
-        self._marks: list[tuple[TimeUs, str, str]] = []
+        self._marks: list[TimelineEntry] = []
         self._blocks = self._records = self._changes = 0
 
-    def find(self, session: Session) -> list[tuple[TimeUs, str, str]]:
-        """Return (time, kind, label) for forks, faults, changes of participants and bookmarks."""
+    def find(self, session: Session) -> list[TimelineEntry]:
+        """Return forks, faults, changes of participants and bookmarks."""
         bookmarks = [
-            (bookmark.time_us, "bookmark", bookmark.name)
+            TimelineEntry(bookmark.time_us, "bookmark", bookmark.name, _parse_height(bookmark.name))
             for bookmark in session.bookmarks
             if bookmark.time_us <= session.end_us
         ]
@@ -54,25 +71,28 @@ class TimelineMarks:
         """Return the latest marks with their positions on the timeline."""
         end_us = max(1, session.end_us)
         marks = self.find(session)[-MAX_MARKS:]
-        return tuple(Mark(kind, time_us / end_us, label) for time_us, kind, label in marks)  # type: ignore[arg-type]
+        return tuple(Mark(mark.kind, mark.time_us / end_us, mark.text) for mark in marks)  # type: ignore[arg-type]
 
     def update(self, world: World) -> None:
         """Add new marks."""
         records = world.tree.records
         history = world.history.records
         for fork in find_forks(world, self._blocks):
-            self._marks.append((fork.time_us, "fork", f"fork at #{fork.rival.height}"))
+            height = fork.rival.height
+            self._marks.append(TimelineEntry(fork.time_us, "fork", f"fork at #{height}", height))
         for index in range(self._records, len(history)):
             record = history[index]
             if record.kind == "command" and record.detail in MARKED:
                 node = f"{name_node(world, record.node)} " if record.node >= 0 else ""
-                self._marks.append((record.time_us, "attack", node + describe_command(world, index)))
+                self._marks.append(TimelineEntry(record.time_us, "attack", node + describe_command(world, index)))
         changes = get_log(world).events
         for change in changes[self._changes :]:
-            self._marks.append((change.time_us, "attack" if change.tone == "attack" else "change", change.text))
+            kind = "attack" if change.tone == "attack" else "change"
+            undone = world.tree[change.block].height if change.kind == "finality undone" else None
+            self._marks.append(TimelineEntry(change.time_us, kind, change.text, undone))
         self._changes = len(changes)
         if len(records) > self._blocks or len(history) > self._records:
-            self._marks.sort(key=lambda mark: mark[0])
+            self._marks.sort(key=lambda mark: mark.time_us)
         self._blocks = len(records)
         self._records = len(history)
 
@@ -114,24 +134,26 @@ def build_header(session: Session) -> HeaderView:
     world = session.simulation.world
     at_us = session.cursor_us
     height = get_canonical(world, at_us).height
+    final, finality = get_final(world, at_us)
     return HeaderView(
         facts=get_facts(session),
         short=get_presentation(world).short,
         height=height,
-        final=get_final(world, at_us),
+        final=final,
+        finality=finality,
         moment=format_time(at_us),
         state=get_state(session),
         is_replay=session.replay is not None,
     )
 
 
-def get_final(world: World, at_us: TimeUs) -> str:
-    """Return the height and kind of finality; empty if no block is final yet."""
+def get_final(world: World, at_us: TimeUs) -> tuple[str, str]:
+    """Return the height and kind of finality; both are empty if no block is final yet."""
     promise = get_promise(world)
     if not promise.word:
-        return "never"
+        return "never", ""
     final = get_finalized(world, at_us).height
-    return f"{final} {promise.word}" if final > 0 else ""
+    return (str(final), promise.word) if final > 0 else ("", "")
 
 
 def get_facts(session: Session) -> tuple[str, ...]:

@@ -35,6 +35,8 @@ class ParsedPayments(NamedTuple):
     """Errors, with line numbers."""
     notes: tuple[str, ...] = ()
     """The lines that were left out, and the columns that were used."""
+    bad_line: int = 0
+    """Number of the line with the first problem, from 1; 0 if that concerns the whole text."""
 
     @property
     def amount(self) -> int:
@@ -46,7 +48,9 @@ def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameter
     """Parse a text into payments and errors by line."""
     lines = [(number, line) for number, line in enumerate(text.splitlines(), 1) if line.strip(" \t;,")]
     if huge := [number for number, line in lines if len(line) > csv.field_size_limit()]:
-        return ParsedPayments((), (f"line {huge[0]}: it has more than {csv.field_size_limit():,} characters",))
+        return ParsedPayments(
+            (), (f"line {huge[0]}: it has more than {csv.field_size_limit():,} characters",), bad_line=huge[0]
+        )
     comments = {number for number, line in lines if _is_comment(line, find_address)}
     notes = [f"Left out line {number}, a comment" for number in sorted(comments)]
     lines = [(number, line) for number, line in lines if number not in comments]
@@ -65,7 +69,7 @@ def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameter
     has_commas = any("," in "".join(cells[1:2]) for _, cells in rows)
     has_commas |= any(re.match("[^,\t]*;", line) for _, line in lines)  # usual in locales with decimal commas
     payments: list[Transfer] = []
-    problems: list[str] = []
+    problems: dict[int, str] = {}  # by line
     for number, cells in rows:
         try:
             if has_commas and re.fullmatch(r"\d{1,3}\.\d{3}", "".join(cells[1:2])):
@@ -74,8 +78,8 @@ def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameter
         except ChainroomError as error:
             may_be_heading = number == lines[0][0] and len(rows) > 1 and not re.search(r"\d", "".join(cells))
             advice = " (if this is a heading, begin it with #)" if may_be_heading else ""
-            problems.append(f"line {number}: {explain_mistake(error, 40)}{advice}")
-    return ParsedPayments(tuple(payments), tuple(problems), tuple(notes))
+            problems[number] = f"line {number}: {explain_mistake(error, 40)}{advice}"
+    return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems, default=0))
 
 
 def _is_comment(line: str, find_address: FindAddress) -> bool:

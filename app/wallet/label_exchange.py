@@ -16,7 +16,7 @@ from typing import NamedTuple
 from app.formatting import plural
 from app.storage.accounts import JOINERS, LABEL_LIMIT, STRAY_JOINER, WalletAccount
 from app.storage.errors import StorageError
-from app.wallet.labels import Record, format_labels, parse_labels
+from app.wallet.labels import LabelProblem, Record, format_labels, parse_labels
 from app.wallet.wallet import Wallets
 from chain.errors import InvalidAddress, InvalidInput
 from chain.units import Address
@@ -31,7 +31,7 @@ class Imported(NamedTuple):
     transactions: int
     kept: int
     """Records that this program doesn't use, kept for the next export."""
-    problems: tuple[str, ...]
+    problems: tuple[LabelProblem, ...]
 
     def describe(self) -> str:
         """Return a summary."""
@@ -42,7 +42,7 @@ class Imported(NamedTuple):
         if not self.problems:
             return text
         first, *others = self.problems
-        locations = ", ".join(problem.partition(":")[0] for problem in others)
+        locations = ", ".join(problem.where for problem in others)
         text += f" {plural(len(self.problems), 'line')} had problems, first {first}"
         return f"{text}; also {locations}" if others else text
 
@@ -89,7 +89,7 @@ def import_labels(wallets: Wallets, text: str) -> Imported:
             except InvalidAddress as error:
                 kept.append(record)
                 if record["type"] == "addr" and is_address(ref):  # not one of another blockchain
-                    problems.append(f"'{label}': kept, but not as a contact: {error}")
+                    problems.append(LabelProblem(f"'{label}'", f"kept, but not as a contact: {error}"))
     wallets.address_book.check_room(addresses)
     wallets.labels.add(kept)
     taken = {contact.label for contact in wallets.contacts if contact.address not in addresses}
@@ -104,7 +104,7 @@ def import_labels(wallets: Wallets, text: str) -> Imported:
                 wallets.keystore.rename_account(account.number, label)
         except InvalidInput as error:
             renamed -= 1
-            problems.append(f"account {account.number}: {error}")
+            problems.append(LabelProblem(f"account {account.number}", str(error)))
     wallets.reload()
     transactions = sum(record["type"] == "tx" and len(str(record["ref"])) == 64 for record in kept)
     return Imported(

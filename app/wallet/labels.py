@@ -35,11 +35,22 @@ Record = Mapping[str, Any]
 """One line: ``type``, ``ref``, usually ``label``, and any other fields."""
 
 
+class LabelProblem(NamedTuple):
+    """Something in an import that was left out or changed."""
+
+    where: str
+    """Such as ``line 3``."""
+    reason: str
+
+    def __str__(self) -> str:
+        return f"{self.where}: {self.reason}"
+
+
 class ParsedLabels(NamedTuple):
     """The result of parsing labels."""
 
     records: tuple[Record, ...]
-    problems: tuple[str, ...]
+    problems: tuple[LabelProblem, ...]
     """Errors by line. The other lines are still valid."""
 
 
@@ -48,22 +59,23 @@ def parse_labels(text: str) -> ParsedLabels:
     if len(text) > LIMIT_BYTES:
         raise InvalidInput("length of the labels", len(text), f"at most {LIMIT_BYTES:,} characters")
     records: dict[tuple[str, str, str], Record] = {}
-    problems: list[str] = []
+    problems: list[LabelProblem] = []
     for number, line in enumerate(text.removeprefix("\ufeff").split("\n"), 1):
         if not line.strip():
             continue
         try:
             record = _parse_line(line)
         except InvalidInput as error:
-            problems.append(f"line {number}: {error}")
+            problems.append(LabelProblem(f"line {number}", str(error)))
             continue
         if len(str(record.get("label", ""))) > LABEL_LIMIT:
-            problems.append(f"line {number}: the label was cut to {LABEL_LIMIT} characters")
+            problems.append(LabelProblem(f"line {number}", f"the label was cut to {LABEL_LIMIT} characters"))
             record = {**record, "label": record["label"][:LABEL_LIMIT]}
         key = get_key(record)
         earlier = records.get(key, {})
         if earlier.get("label") and record.get("label", earlier["label"]) != earlier["label"]:
-            problems.append(f"line {number}: it replaces the label '{earlier['label']}' of an earlier line")
+            reason = f"it replaces the label '{earlier['label']}' of an earlier line"
+            problems.append(LabelProblem(f"line {number}", reason))
         records[key] = {**earlier, **record}
     if len(records) > MAX_LABELS:
         raise InvalidInput("number of labels", len(records), f"at most {MAX_LABELS:,}")

@@ -65,7 +65,7 @@ class Wallets:
         self.name = ""
         self.chosen = 0
         """Index of the selected account in ``accounts``."""
-        self.problem: str = ""
+        self.problem: StorageError | None = None
         """Why the wallet file cannot be read; empty if it can, or if there is no file."""
         self.has_timed_out = False
         """Whether the auto-lock timer locked the wallet."""
@@ -118,7 +118,7 @@ class Wallets:
         if number is None:
             number = self.account.number if self.account is not None else 0
         found: Sequence[WalletAccount] = ()
-        self.problem = ""
+        self.problem = None
         self.name = ""
         self._state = self._get_state()
         try:
@@ -127,7 +127,7 @@ class Wallets:
             elif self.keystore.exists():
                 self.name, found = self.keystore.get_public()
         except StorageError as error:
-            self.problem = str(error)
+            self.problem = error
         self._all = tuple(found)
         self.chosen = next((index for index, account in enumerate(self.accounts) if account.number == number), 0)
         self.address_book.reload()
@@ -161,7 +161,7 @@ class Wallets:
         if is_address(text):
             return decode_address(text)
         if self.problem:
-            raise StorageError(self.problem)
+            raise StorageError(self.problem.reason, self.problem.where)
         known = [(account.label, account.address) for account in self.get_all()]
         known += [(contact.label, contact.address) for contact in self.contacts]
         numbers = [(str(account.number), account.address) for account in self.get_all()]
@@ -184,7 +184,7 @@ class Wallets:
         Raises StorageError if the wallet file cannot be read.
         """
         if self.problem:
-            raise StorageError(self.problem)
+            raise StorageError(self.problem.reason, self.problem.where)
         account = self.account
         if account is None:
             phrase = phrase or build_new_phrase(12, "english")

@@ -72,11 +72,11 @@ class HeaderBar(CanvasWidget):
     def _choose_words(self, room: int, *, is_narrow: bool) -> tuple[str, str]:
         """Return the heights and the first fact, in the longest form that fits."""
         view = self.view
-        final = clean(view.final, 20)
+        final = clean(f"{view.final} {view.finality}".strip(), 20)
         first = clean(view.facts[0], 30) if view.facts else ""
         long = f"height {view.height}" + (f" · final {final}" if final else "")
         middle = f"#{view.height}" + (f" · final {final}" if final else "")
-        short = f"#{view.height}" + (f" {FINAL}{final.partition(' ')[0]}" if final else "")
+        short = f"#{view.height}" + (f" {FINAL}{clean(view.final, 20)}" if final else "")
         brief = clean(view.short, 12) or first
         choices = [(middle, first), (middle, brief), (short, first), (short, brief), (short, "")]
         if not is_narrow:

@@ -226,6 +226,8 @@ class HeaderView(NamedTuple):
     """Virtual time."""
     state: Transport = "playing"
     is_replay: bool = False
+    finality: str = ""
+    """The kind of finality that ``final`` has, which narrow screens leave out."""
 
 
 class Bars(NamedTuple):

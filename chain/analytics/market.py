@@ -43,6 +43,7 @@ class Signal:
     result: float = 0.0
     buy_and_hold: float = 0.0
     verdict: str = "Not tested: there is no pool of coins and dollars, or its history is too short."
+    is_tested: bool = False
 
 
 INDICATORS: Final[dict[str, Callable[[Array], Array]]] = {
@@ -145,4 +146,4 @@ def _test(view: BlockWindow, name: str, rule: dict[str, Any], closes: Array, val
     noun = "trade" if trades == 1 else "trades"
     summary = f"{trades} {noun} brought {result:+.1f} %, buying and holding {hold:+.1f} %."
     summary = f"{summary} One run proves nothing." if result > max(0, hold) else f"Worthless here: {summary}"
-    return Signal(*about, trades, result, hold, summary if trades else "It never led to a trade.")
+    return Signal(*about, trades, result, hold, summary if trades else "It never led to a trade.", is_tested=True)

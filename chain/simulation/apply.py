@@ -13,7 +13,7 @@ from chain.adversary.byzantine import OtherView
 from chain.consensus.base import Effects, LocalView
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent
-from chain.errors import ChainroomError, CommandRefused, InvalidEncoding, InvalidInput, InvalidTransaction
+from chain.errors import ChainroomError, CommandRefused, InvalidEncoding, InvalidInput, InvalidTransaction, NodeRefused
 from chain.ledger.actions import Deposit, Exit, SetBalance
 from chain.ledger.parameters import MAINNET, MAX_UNITS
 from chain.ledger.transaction import SignedTransaction, decode_transaction
@@ -78,8 +78,7 @@ def _apply(command: Any, world: World) -> None:
 
 def _check_online(world: World, node: int, is_online: bool = True) -> None:
     if world.network.links.is_online_now(node) != is_online:
-        state = "switched off" if is_online else "already running"
-        raise CommandRefused("command/online", f"node n{node:02d} is {state}")
+        raise NodeRefused("command/online", "{} is switched off" if is_online else "{} is already running", node)
 
 
 def _read_transaction(raw: bytes, world: World) -> SignedTransaction:
@@ -162,7 +161,7 @@ def _(command: c.MineBlock, world: World) -> None:
     node = NodeId(command.node)
     _check_online(world, node)
     if node not in world.consensus.agents:
-        raise CommandRefused("command/proposer", f"node n{node:02d} does not propose blocks")
+        raise NodeRefused("command/proposer", "{} does not propose blocks", node)
     effects = _request_block(world, node)
     world.record_command(command)
     world.apply_effects(node, effects)
@@ -310,7 +309,7 @@ def _(command: c.CutNode | c.CutLink | c.ReconnectNode | c.OpenLink, world: Worl
 def _find_link(world: World, node: int, other: int) -> int:
     link = world.network.topology.get_link(node, other)
     if link is None:
-        raise CommandRefused("command/link", f"nodes n{node:02d} and n{other:02d} are not linked")
+        raise NodeRefused("command/link", "{} and {} are not linked", node, other)
     return link
 
 
@@ -348,7 +347,7 @@ def _(command: c.SetHashRate, world: World) -> None:
         raise CommandRefused("command/hash-rate", f"a hash rate is 0 to 10**18, not {command.hash_rate_per_s}")
     miner = world.consensus.find(HashingAgent, node)
     if miner is None:
-        raise CommandRefused("command/hash-rate", f"node n{node:02d} does not mine")
+        raise NodeRefused("command/hash-rate", "{} does not mine", node)
     world.record_command(command)
     effects = miner.set_hash_rate(world.view(node), command.hash_rate_per_s)
     if world.network.links.is_online_now(node):
@@ -403,7 +402,7 @@ def _(command: c.TurnByzantine, world: World) -> None:
     node = NodeId(command.node)
     agent = world.consensus.agents.get(node)
     if agent is None:
-        raise CommandRefused("command/byzantine", f"node n{node:02d} takes no part in the protocol")
+        raise NodeRefused("command/byzantine", "{} takes no part in the protocol", node)
     refusal = get_refusal(world.consensus.rules, command.behaviour)
     if refusal:
         raise CommandRefused("command/byzantine", refusal)

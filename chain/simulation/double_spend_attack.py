@@ -6,7 +6,7 @@ from msgspec.structs import replace
 
 from chain.adversary.behaviours import get_refusal, turn
 from chain.adversary.double_spending import DoubleSpending
-from chain.errors import CommandRefused
+from chain.errors import CommandRefused, NodeRefused
 from chain.ledger.actions import Transfer
 from chain.ledger.fees import compute_replacement_fee
 from chain.ledger.signing import sign_transaction
@@ -32,8 +32,10 @@ def start_double_spend(world: World, command: DoubleSpend) -> None:
     people = get_people(world)
     agent = world.consensus.agents.get(node) if world.network.links.is_online_now(node) else None
     refusal = get_refusal(world.consensus.rules, "double-spend")
-    if agent is None or refusal:
-        raise CommandRefused("command/attack", refusal or f"node n{node:02d} does not mine")
+    if refusal:
+        raise CommandRefused("command/attack", refusal)
+    if agent is None:
+        raise NodeRefused("command/attack", "{} does not mine", node)
     home = NodeId(command.victim % world.node_count)
     _check_terms(world, command, home)
     paid_to = Address(command.account) or people[command.victim].address

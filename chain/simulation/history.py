@@ -40,6 +40,16 @@ class Record(msgspec.Struct, frozen=True, array_like=True, gc=False):
     detail: str = ""
     """Name of a command, or rule and values of a refusal."""
 
+    @property
+    def rule(self) -> str:
+        """The rule of a refusal, such as ``ledger/nonce``. The digest covers it as the beginning of ``detail``."""
+        return self.detail.partition(": ")[0]
+
+    @property
+    def reason(self) -> str:
+        """The message of a refusal."""
+        return self.detail.partition(": ")[2]
+
 
 class Records(LazyList[Record]):
     """All records, in a few bytes each."""

@@ -77,11 +77,11 @@ def check_data(prefix: str, data: str) -> list[int]:
     values = [CHARSET.index(character) for character in data]
     residue = compute_residue(prefix, values)
     if residue == BECH32_RESIDUE:
-        raise InvalidAddress("checksum", data[-CHECKSUM_LENGTH:], "a bech32m checksum; this one is right for bech32")
+        raise InvalidAddress("checksum", data[-CHECKSUM_LENGTH:], "a bech32m checksum", "this one is right for bech32")
     if residue != BECH32M_RESIDUE:
         wrong = find_wrong_value(prefix, values)
-        hint = "" if wrong is None else f"; if only one character is wrong, it is character {first + wrong}"
-        raise InvalidAddress("checksum", data[-CHECKSUM_LENGTH:], f"the checksum of the characters before it{hint}")
+        hint = "" if wrong is None else f"if only one character is wrong, it is character {first + wrong}"
+        raise InvalidAddress("checksum", data[-CHECKSUM_LENGTH:], "the checksum of the characters before it", hint)
     return values[:-CHECKSUM_LENGTH]
 
 

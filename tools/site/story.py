@@ -74,7 +74,7 @@ def build_sentences(world: World, payment: Any, cut_us: int) -> dict[int, str]:
     return {
         cut_us: f"Europe is cut off. Only the {NUMBERS[len(europe)]} computers there hear of the payment.",
         first.published_us: f"{world.network.places[first.origin].city} wins the race to add the next page of the "
-        f"list: block {first.height}, with the payment (★). In Europe, it looks paid.",
+        f"list: block {first.height}, with the payment{{star}}. In Europe, it looks paid.",
         rival.published_us: f"The other {others} computers carry on without it. Now there are two chains, and both "
         "sides are sure.",
         mended_us - SECOND: f"{others} computers make more blocks than {NUMBERS[len(europe)]}. That matters, because "
@@ -101,10 +101,12 @@ def build_opening() -> dict[str, Any]:
     names = {signer.address: get_person_name(rank) for rank, signer in enumerate(build_signers(SEED, scenario.traffic))}
     payer = names[payment.signed.sender]
     payee = names[spreading.signed.transaction.action.recipient]
-    scenes = [{"scene": build_scene(quiet.world, cut_us, spreading), "sentence": "", "line": write_line(quiet, cut_us)}]
+    opening = build_scene(quiet.world, cut_us, spreading)
+    scenes = [{"scene": opening, "line": write_line(quiet, cut_us), "sentence": "", "unmarked": ""}]
     for at_us, sentence in build_sentences(run.world, payment, cut_us).items():
         scene = build_scene(run.world, TimeUs(at_us + SECOND // 2), payment)
-        scenes.append({"scene": scene, "sentence": sentence, "line": write_line(run, TimeUs(at_us + 1000))})
+        sentences = {"sentence": sentence.format(star=" (★)"), "unmarked": sentence.format(star="")}
+        scenes.append({"scene": scene, "line": write_line(run, TimeUs(at_us + 1000)), **sentences})
     return {
         "geography": build_geography(run.world),
         "payer": payment.origin,

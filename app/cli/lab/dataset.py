@@ -42,7 +42,7 @@ from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
 def write_dataset(protocols: tuple[str, ...], runs: int, seed: int, table: Path) -> None:
     """Run random networks with and without faults, and write what single nodes saw, with the true cause."""
     if str(table) != STANDARD_STREAM and table.exists():  # say so before the work, not after it
-        raise ExistingFile(f"{table}: exists already; it was not overwritten")
+        raise ExistingFile("exists already; it was not overwritten", table)
     cases = list(product(dict.fromkeys(protocols), range(seed, seed + runs)))
     tables = work_through("running", cases, lambda case: [window.to_row() for window in iter_windows(*case)])
     rows = [row for rows in tables for row in rows]

@@ -217,7 +217,8 @@ def _import(source: Path, as_json: bool) -> None:
     """Import the labels in the file SOURCE. Unknown ones are kept for the next export."""
     imported = import_labels(open_wallets(), read_text(source, LABELS_LIMIT_BYTES))
     for problem in imported.problems[:MAX_NOTES]:
-        note(problem)
-    if others := [problem.partition(":")[0] for problem in imported.problems[MAX_NOTES:]]:
+        note(str(problem))
+    if others := [problem.where for problem in imported.problems[MAX_NOTES:]]:
         note(f"{len(others)} more lines had problems: {', '.join(others)}")
-    print_result(as_json, imported._asdict(), imported._replace(problems=()).describe())
+    fields = imported._asdict() | {"problems": [str(problem) for problem in imported.problems]}
+    print_result(as_json, fields, imported._replace(problems=()).describe())

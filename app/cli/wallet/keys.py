@@ -94,7 +94,7 @@ def check_is_free(keystore: Keystore, force: bool) -> None:
     """Check that no wallet exists, before prompting for anything. Raises ExistingFile."""
     if keystore.exists() and not force:
         raise ExistingFile(
-            f"{keystore.path}: A wallet already exists. Add another with --name, or replace it with --force."
+            "A wallet already exists. Add another with --name, or replace it with --force.", keystore.path
         )
 
 

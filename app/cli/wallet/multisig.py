@@ -63,7 +63,7 @@ def _read_proposal(source: Path, save: str | None) -> tuple[MultisigProposal, st
         rows = describe_call(
             action, payments.world, at_us=payments.session.now_us, library=get_library(), holders=holders
         )
-        lines = (f"{label.strip():<10} {value}" for label, value in rows)
+        lines = (f"{row.label.strip():<10} {row.text}" for row in rows)
         return proposal, "\n".join((f"{format_coins(action.amount, proposal.ledger)} for a call", *lines))
     proposal = parse_proposal(text, NINE_DECIMALS)
     return proposal, describe_proposal(proposal)

@@ -262,7 +262,7 @@ class ContractDesk(ContractForm):
         lines = [f"It would succeed with {format_count(result.gas_used)} gas (limit {format_count(trial.gas_limit)})."]
         lines += [" ".join(describe_log(log, abi, self._get_holders())) for log in result.logs[:MAX_EVENTS]]
         rows = self.app.contract_lookup.describe_call(action)
-        lines += [f"{name.strip()} {text}" for name, text in rows if text.endswith(" units)")]
+        lines += [f"{label.strip()} {text}" for label, text, is_converted in rows if is_converted]
         if isinstance(action, Call) and request.function.outputs and result.output:
             values = request.function.decode_output(result.output)
             lines.append(f"returns {', '.join(self._describe_values(request.function, values))}")

@@ -23,6 +23,7 @@ from app.contracts.solidity.toolchain import get_toolchain
 from app.shell.dialogs import ChoiceDialog
 from app.shell.forms import Dialog, Field, Form, Refused, Values
 from app.shell.program import Program
+from app.storage.errors import StorageError
 from app.storage.texts import find_path, read_text
 from app.widgets.keys import bind, build_way_back
 from app.widgets.modal import Modal
@@ -231,7 +232,7 @@ class ArtifactDialog(Dialog):
         try:
             text = read_text(path, MAX_BUILD_BYTES)
         except (ChainroomError, ValueError) as error:
-            why = str(error).replace(str(path), path.name)
+            why = error.describe() if isinstance(error, StorageError) else error
             raise Refused(f"This file was not read: {why}. Check the path, or paste the file's content.") from None
         if path.suffix.lower() == ".vy":
             return NewContract(await run_beside(compile_vyper, text, _fit_name(path.stem)))

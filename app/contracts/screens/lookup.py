@@ -12,6 +12,7 @@ from chain.ledger.transaction import Transaction
 from chain.units import Address
 
 if TYPE_CHECKING:
+    from app.contracts.calls import CallRow
     from app.wallet.signing_warnings import Preview
 
 
@@ -21,7 +22,7 @@ class LibraryLookup:
     def __init__(self, app: WalletProgram) -> None:
         self._app = app
 
-    def describe_call(self, action: Call | Create) -> list[tuple[str, str]]:
+    def describe_call(self, action: Call | Create) -> "list[CallRow]":
         """Return what a contract call does, for the dialogs in which it is signed."""
         from app.contracts.calls import describe_call
         from app.contracts.contracts import get_library

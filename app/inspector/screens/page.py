@@ -5,7 +5,7 @@ from app.explorer.model import Page
 from app.explorer.screens.entity import EntityPage
 from app.inspector.blocks import RealBlock
 from app.inspector.layout import list_parts
-from app.inspector.pages import RealItem
+from app.inspector.pages import MERKLE_PROOF, MERKLE_TREE, RealItem
 from app.inspector.reading import Specimen, flip_bit
 from app.inspector.screens.fetching import Fetching, prepare
 from app.inspector.screens.script import ScriptScreen
@@ -91,7 +91,7 @@ class RealPage(EntityPage):
         if self._entity.kind != "real" or exhibit.specimen is not self._entity.key.specimen:
             self.show_exhibit(exhibit)
         titles = [table.title for table in exhibit.page.tables]
-        merkle = [index for index, title in enumerate(titles) if title.startswith("Merkle")]
+        merkle = [index for index, title in enumerate(titles) if title in (MERKLE_TREE, MERKLE_PROOF)]
         if merkle:
             self._focus_table(merkle[0])
         else:

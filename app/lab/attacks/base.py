@@ -33,6 +33,8 @@ class AttackStatus(NamedTuple):
     """Whether nothing more will happen."""
     since_us: TimeUs = TimeUs(0)
     """When it began."""
+    is_hopeless: bool = False
+    """Whether the attacker is too far behind to win."""
 
 
 class Attack(NamedTuple):

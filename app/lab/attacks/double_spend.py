@@ -25,10 +25,8 @@ HOPELESS: Final = 0.001
 
 _LOSS: Final = "just without this payment. {Victim} has handed over the goods, but the {coins} coins are gone."
 _SENTENCES: Final = {
-    PurchasePhase.WAITING: (
-        "{Thief} pays {victim} {coins} coins. {Victim} waits for {needed} confirmations and sees {seen}."
-    ),
-    PurchasePhase.DELIVERED: "{Victim} sees {needed} confirmations and hands over the goods.",
+    PurchasePhase.WAITING: ("{Thief} pays {victim} {coins} coins. {Victim} waits for {needed} and sees {seen}."),
+    PurchasePhase.DELIVERED: "{Victim} sees {needed} and hands over the goods.",
     PurchasePhase.REVERSED_TOO_EARLY: "{Victim} was still waiting when the payment vanished, and keeps the goods.",
     PurchasePhase.REVERSED_BY_THIEF: "{Thief}, with {share} % of the computing power, shows a longer chain, " + _LOSS,
     PurchasePhase.REVERSED_BY_NETWORK: "The others' chain is longer, " + _LOSS,
@@ -74,20 +72,18 @@ def describe_payment(world: World, command: c.DoubleSpend, since_us: TimeUs, at_
     names = _name_parties(world, command)
     numbers = {
         "coins": format_amount(command.amount, world.setup.ledger),
-        "needed": command.confirmations,
+        "needed": plural(command.confirmations, "confirmation"),
         "seen": purchase.confirmations,
         "share": round(100 * purchase.share),
     }
     if phase is PurchasePhase.GIVEN_UP:
         numbers["chance"] = 100 * compute_double_spend(purchase.share, command.confirmations, 1)
     text = _SENTENCES[phase].format(**names, **numbers)
-    if command.confirmations == 1:
-        text = text.replace(" 1 confirmations", " 1 confirmation")
     if phase in OPEN:
-        return AttackStatus(f"{text} {_describe_plan(purchase, names)}")
+        return AttackStatus(f"{text} {_describe_plan(purchase, names)}", is_hopeless=_is_hopeless(purchase))
     if command.honest_peers and phase is PurchasePhase.REVERSED_TOO_EARLY:
         text = f"An honest peer has relayed the real chain. {text}"
-    return AttackStatus(text, has_succeeded=phase in ROBBED, is_over=True)
+    return AttackStatus(text, has_succeeded=phase in ROBBED, is_over=True, is_hopeless=phase is PurchasePhase.GIVEN_UP)
 
 
 def _name_parties(world: World, command: c.DoubleSpend) -> dict[str, str]:
@@ -111,6 +107,20 @@ def _name_parties(world: World, command: c.DoubleSpend) -> dict[str, str]:
     }
 
 
+def _count_public_blocks(purchase: Purchase) -> int:
+    start = purchase.world.get_canonical(purchase.since_us)
+    return max(0, purchase.head.height - start.height)  # the victim's node may be behind
+
+
+def _is_hopeless(purchase: Purchase) -> bool:
+    """Return whether the thief mines a secret chain that has practically no chance to catch up."""
+    share = purchase.share
+    if purchase.command.eclipse_us or share >= 0.5:
+        return False
+    deficit = max(0, _count_public_blocks(purchase) - purchase.count_secret_blocks())
+    return (share / (1 - share)) ** deficit < HOPELESS
+
+
 def _describe_plan(purchase: Purchase, names: dict[str, str]) -> str:
     """Return what the thief is doing while the outcome is open."""
     command = purchase.command
@@ -118,13 +128,8 @@ def _describe_plan(purchase: Purchase, names: dict[str, str]) -> str:
         return f"{names['Thief']} spends the coins elsewhere, too, but the node still has an honest peer."
     if command.eclipse_us:
         return f"{names['Victim']}'s node only hears {names['the_thief']}, who spends the coins elsewhere."
-    secret = purchase.count_secret_blocks()
-    start = purchase.world.get_canonical(purchase.since_us)
-    public = max(0, purchase.head.height - start.height)  # the victim's node may be behind
-    score = f"{plural(secret, 'block')} against {public}"
-    share = purchase.share
-    deficit = max(0, public - secret)
-    if share < 0.5 and (share / (1 - share)) ** deficit < HOPELESS:
+    score = f"{plural(purchase.count_secret_blocks(), 'block')} against {_count_public_blocks(purchase)}"
+    if _is_hopeless(purchase):
         return f"{names['Thief']}'s secret chain is too far behind to win: {score}."
     return f"In secret, {names['thief']} mines a chain without this payment: {score}."
 

@@ -27,14 +27,14 @@ def _build_equivocation(world: World, is_defended: bool) -> list[c.Command]:
 def _describe_equivocation(world: World, command: c.TurnByzantine, since_us: TimeUs, at_us: TimeUs) -> AttackStatus:
     name = name_node(world, command.node)
     log = get_log(world).get_until(at_us)
-    events = [event.text for event in log if event.node == command.node and event.time_us >= since_us]
-    is_punished = any("contradicted" in event or "voted out" in event for event in events)
+    events = [event for event in log if event.node == command.node and event.time_us >= since_us]
+    is_punished = any(event.kind in ("slashed", "voted out") for event in events)
     recent = (fork for fork in find_forks(world) if since_us <= fork.time_us <= at_us)
     forks = sum(fork.first.origin == fork.rival.origin == command.node for fork in recent)
     text = f"{name} signs two blocks where it may sign one, so it is unclear which one counts."
     if get_presentation(world).unpunished:
         text += " The protocol has no penalty for this."
-    return AttackStatus(" ".join((text, *(f"{event}." for event in events[-1:]))), forks > 0 and not is_punished)
+    return AttackStatus(" ".join((text, *(f"{event.text}." for event in events[-1:]))), forks > 0 and not is_punished)
 
 
 ATTACK: Final = Attack(

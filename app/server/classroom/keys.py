@@ -112,14 +112,14 @@ def import_class(
 
 def _open_keys(vault: object, password: Secret[str], source: Path) -> list[bytes]:
     """Decrypt the keys of an exported class. Raises WrongPassword, DamagedFile, StorageError."""
-    damaged = DamagedFile(f"{source}: the keys of its class are damaged")
+    damaged = DamagedFile("the keys of its class are damaged", source)
     if not isinstance(vault, Mapping):
         raise damaged
     try:
         text, _ = encryption.open_box(vault, password, source)
         keys = [bytes.fromhex(key) for key in json.loads(text.reveal())]
     except WrongPassword:
-        raise WrongPassword(f"{source}: this is not the password that the class was exported with") from None
+        raise WrongPassword("this is not the password that the class was exported with", source) from None
     except (DamagedFile, KeyError, TypeError, ValueError):
         raise damaged from None
     if any(len(key) != SecretBox.KEY_SIZE for key in keys):

@@ -74,6 +74,7 @@ class GameModel(BaseModel):
     nodes: list[str] = Field(
         examples=[["Ana in Quito: block 12, on the best chain"]], description="Nodes of your team."
     )
+    nodes_off: list[str] = Field(description="Those of `nodes` that are off the best chain.")
     rivals: list[str]
     prices: dict[str, int] = Field(examples=[{"partition half": 2}], description="Coins per node and minute.")
     allowance: int = Field(description="How many of your team's coins you may still spend.")
@@ -122,11 +123,12 @@ def _describe_game(room: Classroom, node: int) -> GameModel | None:
     if not (team := teams[node]):
         return None
     members = [other for other in teams if teams[other] == team]
-    nodes = []
+    nodes = {}
+    off = [member for member in members if is_off(world, member, now_us)]
     for member in members:
         height = get_node_head(world, member, now_us).height
-        position = "off" if is_off(world, member, now_us) else "on"
-        nodes.append(
+        position = "off" if member in off else "on"
+        nodes[member] = (
             f"{names[member]} in {world.network.places[member].city}: block {height}, {position} the best chain"
         )
     mates = [names[other] for other in members if other != node]
@@ -134,7 +136,15 @@ def _describe_game(room: Classroom, node: int) -> GameModel | None:
     prices = {write_fault(fault): price for fault, price in PRICES.items()}
     scores = compute_scores(world, now_us)
     allowance = min(room.controls.compute_allowance(world, node), scores[get_team(world, len(scores), node) - 1].coins)
-    return GameModel(team=team, mates=mates, nodes=nodes, rivals=rivals, prices=prices, allowance=allowance)
+    return GameModel(
+        team=team,
+        mates=mates,
+        nodes=[*nodes.values()],
+        nodes_off=[nodes[member] for member in off],
+        rivals=rivals,
+        prices=prices,
+        allowance=allowance,
+    )
 
 
 @page.get("/", include_in_schema=False)

@@ -243,9 +243,10 @@ def _read_output(result: Result, call: tuple[Host, Context, Message]) -> bytes:
 
 def _explain_failure(result: Result) -> RpcError | None:
     """Return the error of a failed call, with its revert data, from which client libraries decode the reason."""
-    error = str(result.error or "")
-    if result.success or (not result.output and "revert" not in error):
-        return None if result.success else RpcError(error)
+    if result.success:
+        return None
+    if not result.output and result.error != Halt.REVERT:
+        return RpcError(str(result.error))
     reason = f": {Abi().explain_revert(result.output)}" if result.output else ""
     return RpcError(f"execution reverted{reason}", REVERTED, "0x" + result.output.hex())
 
@@ -303,7 +304,8 @@ async def _list_accesses(caller: Caller, request: Table, where: Any = "pending",
             (address, tuple(sorted(slots))) for address, slots in seen.slots.items() if slots or address not in warm
         )
         result = execute_message(host, context, replace(message, access_list=accesses), write=False)
-        error = {} if result.success else {"error": str(result.error).replace("reverted", "execution reverted")}
+        reason = "execution reverted" if result.error == Halt.REVERT else str(result.error)
+        error = {} if result.success else {"error": reason}
         return {"accessList": describe_accesses(accesses), "gasUsed": result.gas_used, **error}
 
     return await caller.work(run)

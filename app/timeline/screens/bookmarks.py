@@ -3,7 +3,6 @@
 import re
 from bisect import bisect_left
 from functools import partial
-from typing import NamedTuple
 
 from app.background import IS_POSSIBLE
 from app.commands import name_key
@@ -21,7 +20,7 @@ from app.shell.forms import Dialog, Field, Form, FormButton, Values
 from app.shell.keys_in_force import describe_way
 from app.storage.paths import get_site
 from app.timeline.captions import UNNAMED, build_lines
-from app.timeline.timeline import get_timeline
+from app.timeline.timeline import TimelineEntry, get_timeline
 from app.wallet.payment_history import describe_payment
 from app.wallet.screens.holders import get_holders
 from app.wallet.screens.program import WalletProgram
@@ -43,14 +42,6 @@ CAPTION_AFTER_S = 5
 LONGEST_CODE = 800
 """Maximum length that cameras can still read as a QR code on a screen."""
 DIALOG_ROWS = 8
-
-
-class TimelineEntry(NamedTuple):
-    """An event on the timeline."""
-
-    time_us: TimeUs
-    kind: str
-    text: str
 
 
 def ask_moment(app: WalletProgram) -> None:
@@ -167,10 +158,9 @@ def _go(app: WalletProgram, moment: TimelineEntry) -> None:
     app.run_shown.is_playing = False
     app.run_shown.seek(moment.time_us)
     app.show()
-    height = re.search(r"#(\d+)", moment.text)
-    if height is not None and app.get_view_name() == "chain":
+    if moment.height is not None and app.get_view_name() == "chain":
         blocks = get_index(app.world).get_branch(get_canonical(app.world, moment.time_us))
-        block = blocks[min(int(height[1]), len(blocks) - 1)]
+        block = blocks[min(moment.height, len(blocks) - 1)]
         if moment.kind in ("fork", "reorg"):
             *_, fork = find_forks(app.world, stop=app.world.tree.count_published(moment.time_us))
             block = fork.rival
@@ -181,9 +171,7 @@ def find_moments(app: WalletProgram) -> list[TimelineEntry]:
     """Return forks, reorgs, faults, outcomes, changes, bookmarks and the user's payments in chronological order."""
     session = app.run_shown
     world = session.simulation.world
-    marks = [
-        TimelineEntry(time_us, KINDS.get(kind, kind), text) for time_us, kind, text in get_timeline(world).find(session)
-    ]
+    marks = [mark._replace(kind=KINDS.get(mark.kind, mark.kind)) for mark in get_timeline(world).find(session)]
     return sorted({*marks, *_find_reorgs(world), *_find_outcomes(session), *_find_payments(app)})
 
 
@@ -215,8 +203,9 @@ def _find_reorgs(world: World) -> list[TimelineEntry]:
     for reorgs in branches.values():
         blocks = plural(max(reorg.depth for reorg in reorgs), "block")
         nodes = plural(len({reorg.node for reorg in reorgs}), "node")
-        text = f"{nodes} replaced {blocks}, up to #{max(reorg.new.height for reorg in reorgs)}"
-        found.append(TimelineEntry(min(reorg.time_us for reorg in reorgs), "reorg", text))
+        height = max(reorg.new.height for reorg in reorgs)
+        text = f"{nodes} replaced {blocks}, up to #{height}"
+        found.append(TimelineEntry(min(reorg.time_us for reorg in reorgs), "reorg", text, height))
     return found
 
 

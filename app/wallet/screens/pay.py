@@ -148,8 +148,8 @@ async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentReq
     def read(text: str) -> PaymentRequest:
         reading = parse_payments(text, lambda name: form.read_recipient(name, "f3")[0], app.ledger)
         if reading.problems or not reading.payments:
-            if found := re.match(r"line (\d+)", "".join(reading.problems[:1])):
-                dialog.area.move_cursor((int(found[1]) - 1, 0))
+            if reading.bad_line:
+                dialog.area.move_cursor((reading.bad_line - 1, 0))
             raise ChainroomError((*reading.problems, "Enter at least one line, such as: Omar, 2.5, lunch")[0])
         if reading.notes:
             app.show_notice("\n".join(reading.notes), "warning")

@@ -4,6 +4,7 @@ Storage and the engine are imported on first use, so that they don't delay the f
 """
 
 from abc import abstractmethod
+from collections.abc import Sequence
 from contextlib import suppress
 from functools import cached_property
 from typing import TYPE_CHECKING, Final, Protocol
@@ -30,7 +31,7 @@ MAX_BYTES: Final = 1024 * 1024
 class ContractLookup(Protocol):
     """What the wallet needs to know about contracts, which are a layer above it."""
 
-    def describe_call(self, action: "Call | Create") -> list[tuple[str, str]]:
+    def describe_call(self, action: "Call | Create") -> Sequence[tuple[str, str, bool]]:
         """Return what a contract call does, for the dialogs in which it is signed."""
 
     def preview(self, sender: "Address", transaction: "Transaction") -> "Preview":

@@ -161,7 +161,7 @@ class PhraseFields(Vertical):
                 f"✖{index + 1}" if is_wrong else f"{index + 1:>2}"
             )  # colour alone isn't accessible
             if is_wrong and not field.has_focus:
-                problem = problem or self._describe_unknown(index + 1, word)
+                problem = problem or f"✖ {self._describe_unknown(index + 1, word)}"
             if field.has_focus and word and found != (word,) and not self.app.is_presenting:
                 self._nearest, offer = self._suggest(word, found)
         self.query_one("#suggestions", Static).update(offer)
@@ -172,8 +172,8 @@ class PhraseFields(Vertical):
         """Describe an unknown word. Presenter mode omits the word itself and similar ones."""
         near = ", ".join(map(unify, find_nearest_words(word, self.language)))
         if self.app.is_presenting:
-            return f"✖ Word {number} is not in the {self.language} list."
-        return f"✖ Word {number}, '{clean(word, 24)}', is not in the {self.language} list." + (
+            return f"Word {number} is not in the {self.language} list."
+        return f"Word {number}, '{clean(word, 24)}', is not in the {self.language} list." + (
             near and f" Similar words: {near}"
         )
 
@@ -238,7 +238,7 @@ class PhraseFields(Vertical):
             check_phrase(" ".join(words), self.language)
         except UnknownWord as error:
             problem = self._describe_unknown(error.position, error.word)
-            raise Refused(problem.removeprefix("✖ "), f"word-{error.position - 1}") from None
+            raise Refused(problem, f"word-{error.position - 1}") from None
         return Secret(" ".join(words))
 
 

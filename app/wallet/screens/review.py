@@ -55,7 +55,7 @@ def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | 
             rows.append(("", [(format_coins(payment.amount, ledger), "strong")]))
         rows += _build_row("memo", payment.memo or "none", "text" if payment.memo else "muted")
     if isinstance(action, Call | Create):
-        for label, value in app.contract_lookup.describe_call(action):
+        for label, value, _ in app.contract_lookup.describe_call(action):
             rows += _build_row(label, value)
     elif not payments:
         phrase = describe_action(action, holders)

@@ -7,7 +7,6 @@ visible while the wallet is locked. Actions that need neither the form nor a sel
 
 import sys
 from functools import partial
-from pathlib import Path
 from textwrap import wrap
 from typing import Any, Final
 
@@ -30,6 +29,7 @@ from app.shell.forms import Dialog, Field, Form, Values
 from app.shell.panels import Panel, Panels
 from app.shell.view import View
 from app.storage.accounts import WalletAccount
+from app.storage.errors import StorageError
 from app.storage.persistence import PERSISTENCE
 from app.wallet.balances import AccountView, Payment
 from app.wallet.fee_estimates import FeeChoice
@@ -509,7 +509,7 @@ def _build_button(text: str, key: str, *, compact: bool = True, **options: Any) 
     return Button(text, compact=compact, action=f"app.simulate_key({key!r})", **options)
 
 
-def _build_invitation(problem: str) -> list[Line]:
+def _build_invitation(problem: StorageError | None) -> list[Line]:
     first = "You have no wallet yet."
     rest = [
         "",
@@ -518,8 +518,7 @@ def _build_invitation(problem: str) -> list[Line]:
         "keeps the key to your coins, and takes two minutes.",
     ]
     if problem:
-        folder, _, reason = problem.partition(": ")
-        reasons = wrap(f"{Path(folder).name}: {reason}.", 66)
+        reasons = wrap(f"{problem.describe()}.", 66)
         first = "This wallet file cannot be read."
         rest = [*reasons[:3], f"Press {name_key('wallet.restore')} to restore it from its recovery phrase."]
     lines: list[Line] = [[(text, "text")] for text in rest]

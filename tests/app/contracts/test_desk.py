@@ -269,5 +269,5 @@ def test_an_amount_without_a_unit_is_reviewed_in_coins():
     library = ContractLibrary()
     vault, *_ = list_deployed(world, world.now_us, library, Holders(world))
     call = build_call(vault.address, vault.abi.get_function("propose"), (bytes(20), 5, b""))
-    rows = dict(describe_call(call, world, world.now_us, library, Holders(world)))
+    rows = {row.label: row.text for row in describe_call(call, world, world.now_us, library, Holders(world))}
     assert rows["  amount"] == "0.000000005 CR, if it means coins (5 units)"

@@ -64,7 +64,7 @@ def test_finality_is_described_accurately_under_every_protocol(protocol: str) ->
     assert world.consensus.rules.finality is kind
     assert head is world.get_canonical(at_us)
     assert 0 < final.height <= head.height
-    assert get_final(world, at_us) == f"{final.height} {promise.word}"
+    assert get_final(world, at_us) == (str(final.height), promise.word)
     status = get_block_status(world, final, at_us)
     assert status.state == "final"
     assert words in status.words
@@ -106,7 +106,7 @@ def test_nothing_is_final_without_a_confirmation_depth() -> None:
     simulation = play("proof-of-work", 60, "consensus.confirmations=0")
     world = simulation.world
     at_us = simulation.now_us
-    assert get_final(world, at_us) == "never"
+    assert get_final(world, at_us) == ("never", "")
     assert get_finalized(world, at_us).height == 0
     status = get_block_status(world, get_canonical(world, at_us), at_us)
     assert "never become final" in status.meaning

@@ -37,11 +37,11 @@ def test_advice_refers_only_to_existing_rules() -> None:
         (InvalidInput("label", "x" * 50, "short"), f"label '{'x' * 9}…': it must be short"),
         (InvalidAddress("address length", 41, "42 characters"), "has 41 characters; a complete one has 42 characters"),
         (
-            InvalidAddress("checksum", "dy0x", "…; if only one character is wrong, it is character 42"),
+            InvalidAddress("checksum", "dy0x", "…", "if only one character is wrong, it is character 42"),
             "is character 42",
         ),
         (InvalidTransaction("ledger/memo", "the memo has 300 bytes"), "the memo has 300 bytes"),
-        (StorageError("some/where/wallet.json: is cut off"), "is cut off"),
+        (StorageError("is cut off", "some/where/wallet.json"), "is cut off"),
         (WrongChecksum("english"), "one word is wrong, or two are swapped"),
     ],
 )

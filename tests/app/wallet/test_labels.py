@@ -36,7 +36,7 @@ def test_a_malformed_line_does_not_affect_the_others() -> None:
         '\ufeff{"type":"tx","ref":"aa","label":"one"}\r\n\nnonsense\n[1]\n{"type":"tx"}\n' + "[" * 9999
     )
     assert [record["ref"] for record in reading.records] == ["aa"]
-    assert [problem.split(":")[0] for problem in reading.problems] == ["line 3", "line 4", "line 5", "line 6"]
+    assert [problem.where for problem in reading.problems] == ["line 3", "line 4", "line 5", "line 6"]
 
 
 @pytest.mark.parametrize(
@@ -56,7 +56,7 @@ def test_reports_values_of_the_wrong_type(line: str) -> None:
 def test_truncates_long_labels_and_reports_it() -> None:
     (record,), (problem,) = parse_labels(json.dumps({"type": "tx", "ref": "aa", "label": "x" * 10_000}))
     assert len(record["label"]) == LABEL_LIMIT
-    assert problem == "line 1: the label was cut to 255 characters"
+    assert str(problem) == "line 1: the label was cut to 255 characters"
 
 
 def test_omitted_fields_keep_their_values(tmp_path: Path) -> None:
@@ -98,4 +98,4 @@ def test_labels_round_trip(rows: list[tuple[str, str, str]]) -> None:
 
 @given(st.text(max_size=200))
 def test_arbitrary_text_is_parsed_or_rejected_with_a_message(text: str) -> None:
-    assert all(problem.startswith("line ") for problem in parse_labels(text).problems)
+    assert all(str(problem).startswith("line ") for problem in parse_labels(text).problems)

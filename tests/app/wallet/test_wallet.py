@@ -103,7 +103,7 @@ def test_restoring_sets_an_unreadable_wallet_aside(wallets: Wallets, tmp_path: P
     for name in ("wallet.json", "wallet.json.bak"):
         (tmp_path / name).write_text("{broken")
     wallets.reload()
-    assert "is not JSON" in wallets.problem
+    assert "is not JSON" in wallets.problem.reason
     wallets.create(WORDS, PASSWORD, label="Again")
     assert [account.label for account in wallets.accounts] == ["Again"]
     assert [path for path in tmp_path.iterdir() if "replaced" in path.name]

@@ -159,7 +159,7 @@ function describeTeam({ team, mates }) {
 /** @param {State} state */
 function WarGame(state) {
   const { game, score } = state.seen;
-  const off = game.nodes.filter((text) => text.endsWith("off the best chain"));
+  const off = game.nodes_off;
   const summary = `Your team's nodes on the best chain: ${game.nodes.length - off.length} of ${game.nodes.length}.`;
   const allowance = `You may spend ${plural(game.allowance, "more coin")} of your team's.`;
   const strikes = Object.entries(game.prices).map(([value, price]) => {

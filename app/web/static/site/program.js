@@ -72,7 +72,7 @@ function describeArrival({ route, program, isCaptionClosed }) {
   if (program.problem) return program.problem;
   if (program.hasLeft || !program.isVerified) return "";
   const scene = story.scenes.find(({ line }) => route.target.startsWith(`${line}&`));
-  const about = scene ? `${story.before} ${scene.sentence.replace(" (★)", "")}` : program.payment;
+  const about = scene ? `${story.before} ${scene.unmarked}` : program.payment;
   return `${VERIFIED} This is a simulated network, without real coins. ${about} Press space to see what follows.`;
 }
 

@@ -8,7 +8,7 @@ declare const story: {
   before: string;
   answers: string[];
   right: number;
-  scenes: { scene: Scene; sentence: string; line: string }[];
+  scenes: { scene: Scene; sentence: string; unmarked: string; line: string }[];
   payment: string;
   units: {
     title: string;
