@@ -16,7 +16,7 @@ from chain.simulation import commands as c
 from chain.simulation.world import World
 from chain.units import MINUTE, SECOND, TimeUs, parse_span
 
-PRICES: Final[dict[c.AnyFault, int]] = {
+PRICES: Final[dict[c.LocalFault, int]] = {
     c.Lag(by="10s"): 1,
     c.Churn(): 1,
     c.Partition(): 2,
@@ -44,7 +44,7 @@ def get_team(world: World, teams: int, node: int) -> int:
     return node % teams + 1 if teams and (node in owners or not owners) else 0
 
 
-def compute_price(command: c.AnyFault, nodes: int = 1) -> int:
+def compute_price(command: c.FaultCommand, nodes: int = 1) -> int:
     """Return the price of a fault, or 0 if it is not for sale."""
     if not isinstance(command, c.LocalFault) or not command.duration:
         return 0

@@ -57,7 +57,7 @@ _BETWEEN_NODES: Final[dict[type[Any], Callable[[Any, str], str]]] = {
 _AMOUNTS: Final = {c.RequestCoins: "asked the faucet for {}", c.DepositStake: "{} staked for it"}
 
 
-def describe_fault(fault: c.Fault, is_over: bool = False) -> str:
+def describe_fault(fault: c.FaultCommand, is_over: bool = False) -> str:
     """Return a fault's effect, or that it has ended: ``Europe: cut off from the others …``."""
     return fault.describe(is_over)
 

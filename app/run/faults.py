@@ -92,7 +92,7 @@ def _read_value(parameter: inspect.Field, text: str) -> object:
     return text
 
 
-def write_fault(fault: c.Fault) -> str:
+def write_fault(fault: c.FaultCommand) -> str:
     """Return a fault as text: ``lag europe 2s for 1m``."""
     words = [get_name(fault), re.sub(r"\bn(?=\d\b)", "n0", fault.get_where())]
     words += [_write_parameter(fault, parameter) for parameter in get_parameters(type(fault))]
@@ -101,7 +101,7 @@ def write_fault(fault: c.Fault) -> str:
     return " ".join(filter(None, words))
 
 
-def _write_parameter(fault: c.Fault, parameter: inspect.Field) -> str:
+def _write_parameter(fault: c.FaultCommand, parameter: inspect.Field) -> str:
     """Return the word for a field; empty if it is unset, or a list, which has no text form."""
     value = getattr(fault, parameter.name)
     is_unset = not value and value == parameter.default

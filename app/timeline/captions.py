@@ -210,7 +210,7 @@ def _describe_sides(world: World, at_us: TimeUs) -> str:
     partitions = [
         fault for fault in find_faults(world, at_us) if isinstance(fault.command, Partition) and fault.sides.any()
     ]
-    if not partitions or any(partition.command.where == BRIDGE for partition in partitions):  # type: ignore[union-attr]
+    if not partitions or any(partition.command.get_where() == BRIDGE for partition in partitions):
         return ""
     if at_us - max(partition.since_us for partition in partitions) < STAYS_US:
         return ""

@@ -6,8 +6,8 @@ instructions.
 
 from dataclasses import dataclass
 
+from chain.contracts.evm.jump_map import PUSH0, PUSH32
 from chain.contracts.evm.opcodes import OPCODES, get_opcode_name
-from chain.contracts.evm.program import PUSH0, PUSH32
 
 
 @dataclass(frozen=True, slots=True)

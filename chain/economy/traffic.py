@@ -21,7 +21,8 @@ from chain.access import Right
 from chain.ledger.actions import Commit, Transfer
 from chain.node.payloads import SALT_BYTES, Payload, compute_commitment
 from chain.randomness import draw_below, draw_bytes, draw_exponential, draw_weighted
-from chain.simulation.admission import is_active, may_join, share_payload
+from chain.simulation.access_commands import share_payload
+from chain.simulation.admission import is_active, may_join
 from chain.simulation.event_queue import LANE_TRAFFIC
 from chain.simulation.signer import Signer
 from chain.simulation.world import Actor, World

@@ -14,7 +14,9 @@ import importlib.util
 from collections.abc import Callable
 from functools import cache
 from heapq import heappop, heappush
-from typing import Annotated, Any, Final
+from typing import Any, Final
+
+from chain.network.loops import Short, open_heap
 
 KIND_BITS: Final = 2
 NODE_BITS: Final = 15
@@ -22,8 +24,6 @@ EVENT_BITS: Final = KIND_BITS + NODE_BITS
 """An event is packed into one integer: µs after the start, node, kind."""
 NODE_MASK: Final = (1 << NODE_BITS) - 1
 KIND_MASK: Final = (1 << KIND_BITS) - 1
-Short = Annotated[Any, "int32"]
-"""An array of int32 in a loop that is compiled. Others are of int64."""
 INVENTORY: Final = 0
 REQUEST: Final = 1
 REQUEST_MISSING: Final = 2
@@ -137,11 +137,6 @@ def run_announce(  # noqa: PLR0912, PLR0915 - one loop on purpose: numba compile
                 missing_begin[node] = begin
             arrival[node] = moment
             break
-
-
-def open_heap(_room: Any) -> list[int]:
-    """Return an empty heap. Compiled code uses the given memory instead."""
-    return []
 
 
 def is_numba_installed() -> bool:

@@ -21,7 +21,7 @@ import numpy as np
 import numpy.typing as npt
 from platformdirs import user_cache_path
 
-from chain.network.announce import Short
+from chain.network.loops import Short
 
 IntArray = npt.NDArray[np.int64]
 

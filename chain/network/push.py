@@ -17,8 +17,8 @@ from typing import Any, Final
 import numpy as np
 import numpy.typing as npt
 
-from chain.network.announce import Short, open_heap
 from chain.network.latency import LUCK_SHIFT
+from chain.network.loops import Short, open_heap
 from chain.network.propagation import NO_PARENT
 from chain.network.topology import Topology
 

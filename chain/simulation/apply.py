@@ -19,11 +19,13 @@ from chain.ledger.parameters import MAINNET, MAX_UNITS
 from chain.ledger.transaction import SignedTransaction, decode_transaction
 from chain.randomness import draw
 from chain.simulation import commands as c
-from chain.simulation.admission import apply_access, apply_payload, apply_sending, check_joined, get_joined_links
-from chain.simulation.double_spend_attack import replace_agent, start_double_spend
+from chain.simulation.access_commands import apply_access, apply_payload, apply_sending
+from chain.simulation.admission import check_joined, get_joined_links
+from chain.simulation.agent_changes import replace_agent
+from chain.simulation.double_spend_attack import start_double_spend
 from chain.simulation.facts import is_heaviest_followed
 from chain.simulation.faucet import request_coins, send_from_faucet
-from chain.simulation.faults import begin_fault, end_faults, find_faults, get_payers, switch
+from chain.simulation.faults import begin_fault, end_faults, find_faults, get_payers
 from chain.simulation.world import World
 from chain.units import COIN, DAY, Address, Hash, NodeId
 
@@ -284,7 +286,7 @@ def _(command: c.StopNode | c.StartNode, world: World) -> None:
     starts = isinstance(command, c.StartNode)
     _check_online(world, command.node, not starts)
     world.record_command(command)
-    switch(world, command.node, starts)
+    world.switch_node(command.node, starts)
 
 
 @_apply.register(c.CutNode)

@@ -1,20 +1,17 @@
 """Validators who collude: they keep the honest nodes apart in two groups, and vote with both."""
 
-from typing import TYPE_CHECKING
-
 from chain.adversary.behaviours import turn
 from chain.adversary.byzantine import Byzantine
 from chain.adversary.colluding import Colluding
 from chain.consensus.base import Agent
-from chain.simulation.fault_base import ActiveFault
+from chain.simulation.agent_changes import replace_agent
+from chain.simulation.fault_record import ActiveFault
 from chain.simulation.partitions import FaultTarget, split_groups
+from chain.simulation.world import World
 from chain.units import NodeId
 
-if TYPE_CHECKING:
-    from chain.simulation.world import World
 
-
-def split_honest_nodes(world: "World", colluders: tuple[int, ...]) -> FaultTarget:
+def split_honest_nodes(world: World, colluders: tuple[int, ...]) -> FaultTarget:
     """Return two sides whose honest power is about the same. Each side also gets some of the colluders' nodes."""
     holdings = world.consensus.rules.get_holdings(world.get_canonical().state, world.consensus.agents)
     power = dict.fromkeys(range(world.node_count), 0)
@@ -27,7 +24,7 @@ def split_honest_nodes(world: "World", colluders: tuple[int, ...]) -> FaultTarge
     return split_groups(world, ((*sides[0], *colluders[::2]),))._replace(nodes=colluders)
 
 
-def share_keys(world: "World", fault: ActiveFault) -> None:
+def share_keys(world: World, fault: ActiveFault) -> None:
     """Let one colluder on each side act for those on the other side, too."""
     agents = world.consensus.agents
     members = [NodeId(node) for node in fault.nodes if node in agents]
@@ -37,15 +34,15 @@ def share_keys(world: "World", fault: ActiveFault) -> None:
         if present:
             twins = tuple(_unwrap(agents[node]).build_twin() for node in absent)
             accounts = tuple(world.tables.proposers[node] for node in absent)
-            world.replace_agent(present[0], Colluding(_unwrap(agents[present[0]]), twins, accounts))
+            replace_agent(world, present[0], Colluding(_unwrap(agents[present[0]]), twins, accounts))
 
 
-def end_collusion(world: "World", fault: ActiveFault) -> None:
+def end_collusion(world: World, fault: ActiveFault) -> None:
     """Let each colluder act only for itself again."""
     for node in map(NodeId, fault.nodes):
         agent = world.consensus.agents.get(node)
         if isinstance(agent, Colluding):
-            world.replace_agent(node, turn(agent, "honest"))
+            replace_agent(world, node, turn(agent, "honest"))
 
 
 def _unwrap(agent: Agent) -> Agent:

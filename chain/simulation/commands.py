@@ -5,14 +5,15 @@ command that cannot be applied raises CommandRefused (or InvalidTransaction) and
 index. Faults are commands too: they are defined in ``fault_kinds``, and can be imported from here.
 """
 
-# ruff: noqa: PLC0414  # `import X as X` exports the faults
+# ruff: noqa: PLC0414  # `import X as X` exports it
 
 from typing import TYPE_CHECKING, Annotated, Literal, Union
 
 import msgspec
 
 from chain.adversary.behaviours import BEHAVIOURS
-from chain.simulation.command_base import BaseCommand
+from chain.simulation.command_base import AtNode, BaseCommand
+from chain.simulation.command_base import get_node as get_node
 from chain.simulation.fault_base import Fault as Fault
 from chain.simulation.fault_base import LocalFault as LocalFault
 from chain.simulation.fault_base import PassingFault as PassingFault
@@ -31,6 +32,7 @@ from chain.simulation.fault_kinds import OldKeys as OldKeys
 from chain.simulation.fault_kinds import Partition as Partition
 from chain.simulation.fault_kinds import Stop as Stop
 from chain.simulation.fault_kinds import Traffic as Traffic
+from chain.simulation.fault_record import FaultCommand as FaultCommand
 from chain.units import TimeUs
 
 if TYPE_CHECKING:
@@ -42,33 +44,27 @@ _Word = Annotated[bytes, msgspec.Meta(min_length=32, max_length=32)]
 RightName = Literal["join", "read", "send", "propose"]
 
 
-class _AtNode(BaseCommand, frozen=True):
-    """Base of commands for a node."""
-
-    node: int
-
-
-class _BetweenNodes(_AtNode, frozen=True):
+class _BetweenNodes(AtNode, frozen=True):
     """Base of commands for a node and another."""
 
     other: int
 
 
-class SubmitTransaction(_AtNode, frozen=True):
+class SubmitTransaction(AtNode, frozen=True):
     """Submit a signed transaction to a node, which checks and relays it."""
 
     transaction: bytes
     """The canonical bytes of a SignedTransaction, or an Ethereum transaction (EIP-2718)."""
 
 
-class RequestCoins(_AtNode, frozen=True):
+class RequestCoins(AtNode, frozen=True):
     """Ask the faucet to pay an address, in a transaction that it submits to the node."""
 
     address: bytes
     amount: int
 
 
-class TakeNode(_AtNode, frozen=True):
+class TakeNode(AtNode, frozen=True):
     """Assign a node to a participant, under a name that everyone sees."""
 
     name: str
@@ -76,27 +72,27 @@ class TakeNode(_AtNode, frozen=True):
     """The address that receives its block rewards, unless the protocol ties them to the node's own key."""
 
 
-class LeaveNode(_AtNode, frozen=True):
+class LeaveNode(AtNode, frozen=True):
     """Release a node from its participant, who keeps all coins at that address."""
 
 
-class MineBlock(_AtNode, frozen=True):
+class MineBlock(AtNode, frozen=True):
     """Make a node propose a block now."""
 
 
-class StopNode(_AtNode, frozen=True):
+class StopNode(AtNode, frozen=True):
     """Stop a node. It no longer sends or receives anything."""
 
 
-class StartNode(_AtNode, frozen=True):
+class StartNode(AtNode, frozen=True):
     """Start a stopped node. It then catches up."""
 
 
-class CutNode(_AtNode, frozen=True):
+class CutNode(AtNode, frozen=True):
     """Close all links of a node, which continues alone."""
 
 
-class ReconnectNode(_AtNode, frozen=True):
+class ReconnectNode(AtNode, frozen=True):
     """Reopen the links of a node."""
 
 
@@ -114,7 +110,7 @@ class Heal(BaseCommand, frozen=True, omit_defaults=True):
     fault: int = 0
 
 
-class SetLag(_AtNode, frozen=True):
+class SetLag(AtNode, frozen=True):
     """Add latency to everything a node sends or receives; 0 removes it."""
 
     extra_us: int
@@ -126,7 +122,7 @@ class SetLinkLag(_BetweenNodes, frozen=True):
     extra_us: int
 
 
-class SetHashRate(_AtNode, frozen=True):
+class SetHashRate(AtNode, frozen=True):
     """Change a miner's hash rate, in hashes per second."""
 
     hash_rate_per_s: int
@@ -143,18 +139,18 @@ class WithdrawProposal(_BetweenNodes, frozen=True):
     """Stop a node's vote on another signer; votes already cast remain."""
 
 
-class DepositStake(_AtNode, frozen=True):
+class DepositStake(AtNode, frozen=True):
     """Deposit stake from the faucet for a node's validator (protocols with stake)."""
 
     amount: int
     """In units."""
 
 
-class ExitValidator(_AtNode, frozen=True):
+class ExitValidator(AtNode, frozen=True):
     """Exit a node's validator (proof of stake), or withdraw the faucet's deposit for it."""
 
 
-class TurnByzantine(_AtNode, frozen=True, omit_defaults=True):
+class TurnByzantine(AtNode, frozen=True, omit_defaults=True):
     """Make a node Byzantine, with one of the behaviours in ``chain/adversary``, or ``honest`` again."""
 
     behaviour: Behaviour
@@ -162,7 +158,7 @@ class TurnByzantine(_AtNode, frozen=True, omit_defaults=True):
     """A sanctions list: ``censoring`` and ``boycotting`` then concern only transactions from or to these addresses."""
 
 
-class DoubleSpend(_AtNode, frozen=True, omit_defaults=True):
+class DoubleSpend(AtNode, frozen=True, omit_defaults=True):
     """Make the person at a node pay a merchant, and its miner reverse the payment with a secret branch."""
 
     victim: int
@@ -192,13 +188,13 @@ class SetTraffic(BaseCommand, frozen=True):
     per_1000_s: int
 
 
-class GrantAccess(_AtNode, frozen=True):
+class GrantAccess(AtNode, frozen=True):
     """Let a node join, read or propose, including the rights this requires; or let the people at it send."""
 
     right: RightName
 
 
-class RevokeAccess(_AtNode, frozen=True):
+class RevokeAccess(AtNode, frozen=True):
     """Revoke a right of a node and those that depend on it, or the right to send of the people at it."""
 
     right: RightName
@@ -216,7 +212,7 @@ class RevokeSending(BaseCommand, frozen=True):
     account: bytes
 
 
-class SharePayload(_AtNode, frozen=True):
+class SharePayload(AtNode, frozen=True):
     """Share confidential data with some nodes, and submit a transaction that commits to it."""
 
     transaction: bytes
@@ -236,7 +232,7 @@ class PlayWarGame(BaseCommand, frozen=True):
     """Budget of each team for faults."""
 
 
-class Reorg(_AtNode, frozen=True, omit_defaults=True):
+class Reorg(AtNode, frozen=True, omit_defaults=True):
     """Replace the latest blocks of a node by others, and add one more, so that all other nodes follow.
 
     The transactions in the replaced blocks return to the mempool, or are dropped on a test chain.
@@ -247,7 +243,7 @@ class Reorg(_AtNode, frozen=True, omit_defaults=True):
     """What the new blocks contain: the position of a block, from 0, and a signed transaction."""
 
 
-class SetBalance(_AtNode, frozen=True):
+class SetBalance(AtNode, frozen=True):
     """Set the balance of an account, with a transaction that the faucet submits to the node."""
 
     address: bytes
@@ -255,7 +251,7 @@ class SetBalance(_AtNode, frozen=True):
     """In units."""
 
 
-class SetAccount(_AtNode, frozen=True, omit_defaults=True):
+class SetAccount(AtNode, frozen=True, omit_defaults=True):
     """Set the balance, nonce, code or storage of an account in the state after the node's latest block."""
 
     address: _Address
@@ -267,7 +263,7 @@ class SetAccount(_AtNode, frozen=True, omit_defaults=True):
     """Slots and values."""
 
 
-class SetNextBlock(_AtNode, frozen=True, omit_defaults=True):
+class SetNextBlock(AtNode, frozen=True, omit_defaults=True):
     """Set the base fee and PREVRANDAO of the node's next block, and the gas limit and fee recipient from then on."""
 
     base_fee_per_gas: Annotated[int, msgspec.Meta(ge=0)] | None = None
@@ -277,7 +273,7 @@ class SetNextBlock(_AtNode, frozen=True, omit_defaults=True):
     prev_randao: _Word | None = None
 
 
-class PublishContract(_AtNode, frozen=True):
+class PublishContract(AtNode, frozen=True):
     """Publish a contract's source and ABI, so that everyone who opens the run can read and call it."""
 
     artifact: bytes
@@ -297,11 +293,6 @@ else:  # all the classes above, except bases, and the faults
     _KINDS = [kind for kind in _CLASSES if issubclass(kind, BaseCommand) and kind.__module__ == __name__]
     _FAULTS_AT = _KINDS.index(GrantAccess)  # the order decides what `check --chaos` draws for a seed
     Command = Union[*_KINDS[:_FAULTS_AT], *FAULTS.values(), *_KINDS[_FAULTS_AT:]]
-
-
-def get_node(command: Command) -> int:
-    """Return the node that a command is given to; -1 if it concerns the whole run."""
-    return command.node if isinstance(command, _AtNode) else -1
 
 
 class CommandEntry(msgspec.Struct, frozen=True, forbid_unknown_fields=True):

@@ -12,7 +12,7 @@ from chain.ledger.fees import compute_replacement_fee
 from chain.ledger.signing import sign_transaction
 from chain.ledger.transaction import SignedTransaction, Transaction
 from chain.network.parameters import MAX_DEGREE
-from chain.simulation.agent_changes import replace_agent as replace_agent  # noqa: PLC0414  # re-exported
+from chain.simulation.agent_changes import replace_agent
 from chain.simulation.commands import DoubleSpend, Eclipse
 from chain.simulation.faults import begin_fault, get_payers
 from chain.simulation.signer import Signer

@@ -1,57 +1,25 @@
-"""What all faults have in common: their base classes, their record in a run, and the state that they share.
+"""What all faults have in common: their base classes, and the state that they share.
 
 The faults themselves are in ``fault_kinds``. ``faults`` begins and ends them.
 """
 
-import re
 from collections.abc import Iterable
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import cache
-from typing import TYPE_CHECKING, Annotated, ClassVar, Final, Protocol, runtime_checkable
+from typing import Annotated, ClassVar, Protocol, runtime_checkable
 
 import msgspec
 import numpy as np
 from msgspec import inspect
 
 from chain.errors import InvalidInput
-from chain.network.placement import BRIDGE, SLUGS
-from chain.network.regions import NAMES
+from chain.network.placement import BRIDGE
 from chain.network.topology import IntArray, Mask
-from chain.simulation.command_base import BaseCommand
+from chain.simulation.fault_record import ActiveFault, FaultCommand
 from chain.simulation.partitions import FaultTarget, find_node_target
-from chain.units import DAY, NEVER, TimeUs, parse_span
-
-if TYPE_CHECKING:
-    from chain.simulation.fault_kinds import AnyFault
-    from chain.simulation.signer import Signer
-    from chain.simulation.world import World
-
-_LOCATION_NAMES: Final = {slug: NAMES[region] for slug, region in SLUGS.items()} | {
-    "half": "half of the nodes",
-    "minority": "fewer than half of the nodes",
-    "all": "all nodes",
-    "bridge": "half of the nodes",
-}
-
-
-@dataclass(frozen=True, slots=True, eq=False)
-class ActiveFault:
-    """A fault with its target and duration, also after its end."""
-
-    number: int
-    """From 1."""
-    command: "AnyFault"
-    nodes: tuple[int, ...]
-    """The affected nodes. Empty for faults of links."""
-    links: Mask
-    """The links it closes or disturbs."""
-    since_us: TimeUs
-    until_us: int = NEVER
-    """When it ended, or NEVER while it is active."""
-    rate_before: int = 0
-    """For a change of traffic: the rate of payments between people before it, per 1000 s."""
-    sides: IntArray = field(default_factory=lambda: np.zeros(0, np.int64))
-    """Label per node. A partition separates nodes with different labels."""
+from chain.simulation.signer import Signer
+from chain.simulation.world import World
+from chain.units import DAY, NEVER, parse_span
 
 
 @dataclass(slots=True)
@@ -75,37 +43,16 @@ class LinkEffects:
         self.sides = labels.reshape(-1)
 
 
-class Fault(BaseCommand, frozen=True, omit_defaults=True):
+class Fault(FaultCommand, frozen=True):
     """Base of all faults. One that is no ``PassingFault`` only begins, and is never listed as active."""
 
-    EFFECT: ClassVar[str] = "disturbed"
-    """What the fault does, for captions. Fields may be inserted, as in ``{percent}``."""
-    ENDING: ClassVar[str] = "as before"
-    """The situation after it has ended."""
-    FORMS: ClassVar[dict[str, str]] = {}
-    """How numbers are written in the text form, by field, such as ``{}%``."""
     HAS_SIGNED_SPANS: ClassVar[bool] = False
     """Whether its own spans of time may be negative."""
 
     @classmethod
-    def is_offered(cls, world: "World", where: str) -> bool:  # noqa: ARG003  # for overrides
+    def is_offered(cls, world: World, where: str) -> bool:  # noqa: ARG003  # for overrides
         """Return whether menus offer the fault for a location."""
         return where != BRIDGE
-
-    def get_where(self) -> str:
-        """Return the location as it is typed; empty if the fault has none."""
-        return ""
-
-    def describe_effect(self, is_over: bool) -> str:
-        """Return the effect, or that it has ended, without the location."""
-        template = self.ENDING if is_over else self.EFFECT
-        return template.format_map(msgspec.structs.asdict(self))
-
-    def describe(self, is_over: bool = False) -> str:
-        """Return the location and the effect, or that it has ended: ``Europe: cut off from the others …``."""
-        effect = self.describe_effect(is_over)
-        where = self.get_where()
-        return f"{describe_location(where)}: {effect}" if where else effect
 
     def check_spans(self) -> None:
         """Check the fault's own text fields, which are spans of time. Raises InvalidInput."""
@@ -115,21 +62,21 @@ class Fault(BaseCommand, frozen=True, omit_defaults=True):
                 span_us = abs(read_span(text)) if self.HAS_SIGNED_SPANS else parse_span(text)
                 _check_span(parameter.name, text, span_us, DAY)
 
-    def find_target(self, world: "World") -> FaultTarget:
+    def find_target(self, world: World) -> FaultTarget:
         """Return the nodes and links that the fault would affect. Raises InvalidInput."""
         return find_node_target(world, self.get_where() or "all")
 
-    def find_refusal(self, world: "World") -> str | None:
+    def find_refusal(self, world: World) -> str | None:
         """Return why the fault cannot happen in this run, if so."""
         return None
 
-    def begin(self, world: "World", fault: ActiveFault) -> None:
+    def begin(self, world: World, fault: ActiveFault) -> None:
         """Take effect on nodes and people."""
 
-    def end(self, world: "World", fault: ActiveFault) -> None:
+    def end(self, world: World, fault: ActiveFault) -> None:
         """Undo ``begin``, except for what other active faults still cause."""
 
-    def on_timer(self, world: "World", fault: ActiveFault) -> None:
+    def on_timer(self, world: World, fault: ActiveFault) -> None:
         """Act at a time that the fault has scheduled, while it is active."""
 
     def disturb_links(self, fault: ActiveFault, effects: LinkEffects) -> None:
@@ -174,13 +121,6 @@ def get_parameters(kind: type) -> tuple[inspect.Field, ...]:
     return tuple(parameter for parameter in described.fields if parameter.name not in LocalFault.__struct_fields__)
 
 
-def describe_location(where: str) -> str:
-    """Return a location in words: ``Europe``, ``half of the nodes``."""
-    for word, name in _LOCATION_NAMES.items():
-        where = re.sub(rf"\b{word}\b", name, where)
-    return where
-
-
 def read_span(text: str) -> int:
     """Return a duration in µs, which may be negative. Raises InvalidInput."""
     return -parse_span(text[1:]) if text.startswith("-") else parse_span(text)
@@ -191,28 +131,34 @@ def _check_span(name: str, text: str, span_us: int, max_us: int) -> None:
         raise InvalidInput(name, text, "a span of up to a day, but not 0")
 
 
-def find_faults(world: "World", at_us: int) -> list[ActiveFault]:
+def find_faults(world: World, at_us: int) -> list[ActiveFault]:
     """Return the faults that are active at a given time."""
     return [fault for fault in world.faults if fault.since_us <= at_us < fault.until_us]
 
 
-def find_active(world: "World") -> list[ActiveFault]:
+def find_active(world: World) -> list[ActiveFault]:
     """Return the faults that have not ended."""
     return find_faults(world, NEVER - 1)
 
 
-def end_fault(world: "World", fault: ActiveFault) -> None:
+def get_command(fault: ActiveFault) -> Fault:
+    """Return the command of a fault, with its effects."""
+    assert isinstance(fault.command, Fault)
+    return fault.command
+
+
+def end_fault(world: World, fault: ActiveFault) -> None:
     """End a fault and undo its effect on nodes and people. The caller refreshes the links."""
     world.faults[fault.number - 1] = replace(fault, until_us=world.now_us)
-    fault.command.end(world, fault)
+    get_command(fault).end(world, fault)
 
 
-def find_stopped(world: "World") -> set[int]:
+def find_stopped(world: World) -> set[int]:
     """Return the nodes that active faults keep switched off."""
-    return {node for fault in find_active(world) for node in fault.command.get_stopped(fault)}
+    return {node for fault in find_active(world) for node in get_command(fault).get_stopped(fault)}
 
 
-def restart_nodes(world: "World", nodes: Iterable[int]) -> None:
+def restart_nodes(world: World, nodes: Iterable[int]) -> None:
     """Switch nodes on, except those that an active fault keeps off."""
     stopped = find_stopped(world)
     for node in nodes:
@@ -223,13 +169,13 @@ def restart_nodes(world: "World", nodes: Iterable[int]) -> None:
 class Payers(Protocol):
     """An actor that simulates payments between people."""
 
-    signers: "tuple[Signer, ...]"
+    signers: tuple[Signer, ...]
     per_1000_s: int
 
-    def set_rate(self, world: "World", per_1000_s: int) -> None:
+    def set_rate(self, world: World, per_1000_s: int) -> None:
         """Set the number of payments per 1000 virtual seconds."""
 
 
-def get_payers(world: "World") -> list[Payers]:
+def get_payers(world: World) -> list[Payers]:
     """Return the actors that simulate payments between people."""
     return [actor for actor in world.actors if isinstance(actor, Payers)]

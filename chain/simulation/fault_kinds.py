@@ -1,12 +1,12 @@
 """All faults. Each is one class with its fields, its effect and its words: see docs/adding-a-fault.md.
 
-The methods are explained at ``Fault``, in ``fault_base``.
+The methods are explained at ``Fault``, in ``fault_base``, and at its base in ``fault_record``.
 """
 
 # ruff: noqa: ARG003  # overrides needn't use all their arguments
 
 from dataclasses import replace
-from typing import TYPE_CHECKING, Annotated, ClassVar, Final, get_args
+from typing import Annotated, ClassVar, Final, get_args
 
 import msgspec
 import numpy as np
@@ -18,15 +18,14 @@ from chain.consensus.tendermint_rules import TendermintRules
 from chain.ledger.parameters import TRANSFER_GAS
 from chain.network.placement import BRIDGE
 from chain.randomness import draw_below, draw_exponential
+from chain.simulation.agent_changes import refresh_agent
 from chain.simulation.collusion_attack import end_collusion, share_keys, split_honest_nodes
 from chain.simulation.event_queue import LANE_SCENARIO
 from chain.simulation.fault_base import (
-    ActiveFault,
     Fault,
     LinkEffects,
     LocalFault,
     PassingFault,
-    describe_location,
     end_fault,
     find_active,
     find_stopped,
@@ -34,6 +33,7 @@ from chain.simulation.fault_base import (
     read_span,
     restart_nodes,
 )
+from chain.simulation.fault_record import ActiveFault, describe_location
 from chain.simulation.long_range_attack import forge_history, give_checkpoint, withdraw_stakes
 from chain.simulation.old_keys_attack import rewrite_history
 from chain.simulation.partitions import (
@@ -44,10 +44,8 @@ from chain.simulation.partitions import (
     split_groups,
     split_with_bridge,
 )
+from chain.simulation.world import World
 from chain.units import SECOND, NodeId, parse_span
-
-if TYPE_CHECKING:
-    from chain.simulation.world import World
 
 AWAY: Final = 3
 """Under churn, one in this many nodes is offline on average."""
@@ -64,7 +62,7 @@ class Partition(LocalFault, frozen=True):
     ENDING = "connected again"
 
     @classmethod
-    def is_offered(cls, world: "World", where: str) -> bool:
+    def is_offered(cls, world: World, where: str) -> bool:
         return True
 
     def get_where(self) -> str:
@@ -85,7 +83,7 @@ class Partition(LocalFault, frozen=True):
             return "linked again" if is_over else "all links between them are cut"
         return super().describe_effect(is_over)
 
-    def find_target(self, world: "World") -> FaultTarget:
+    def find_target(self, world: World) -> FaultTarget:
         if not self.where:
             check_groups(world, self.groups)
             return split_groups(world, self.groups)
@@ -93,7 +91,7 @@ class Partition(LocalFault, frozen=True):
             return split_with_bridge(world)
         return find_link_target(world, self.where) or split_groups(world, (select_nodes(world, self.where),))
 
-    def begin(self, world: "World", fault: ActiveFault) -> None:
+    def begin(self, world: World, fault: ActiveFault) -> None:
         """Replace earlier partitions into groups, if this is one too."""
         if not self.groups:
             return
@@ -111,7 +109,7 @@ class Stop(LocalFault, frozen=True):
     EFFECT = "switched off"
     ENDING = "switched on again"
 
-    def find_target(self, world: "World") -> FaultTarget:
+    def find_target(self, world: World) -> FaultTarget:
         """Leave out the nodes that were stopped by hand, so that they stay stopped afterwards."""
         target = super().find_target(world)
         stopped = find_stopped(world)
@@ -121,11 +119,11 @@ class Stop(LocalFault, frozen=True):
     def get_stopped(self, fault: ActiveFault) -> tuple[int, ...]:
         return fault.nodes
 
-    def begin(self, world: "World", fault: ActiveFault) -> None:
+    def begin(self, world: World, fault: ActiveFault) -> None:
         for node in fault.nodes:
             world.switch_node(node, is_online=False)
 
-    def end(self, world: "World", fault: ActiveFault) -> None:
+    def end(self, world: World, fault: ActiveFault) -> None:
         restart_nodes(world, fault.nodes)
 
 
@@ -134,7 +132,7 @@ class Crash(Stop, frozen=True):
 
     EFFECT = "crashed, and the payments in memory are lost"
 
-    def begin(self, world: "World", fault: ActiveFault) -> None:
+    def begin(self, world: World, fault: ActiveFault) -> None:
         crashes = world.tables.crashes
         for node in fault.nodes:
             crashes[node] = (*crashes.get(node, ()), world.now_us)
@@ -148,13 +146,13 @@ class OldKeys(Stop, frozen=True):
     ENDING = "their old keys sign a second history, in which they never left"
 
     @classmethod
-    def is_offered(cls, world: "World", where: str) -> bool:
+    def is_offered(cls, world: World, where: str) -> bool:
         return super().is_offered(world, where) and not cls().find_refusal(world)
 
-    def find_refusal(self, world: "World") -> str | None:
+    def find_refusal(self, world: World) -> str | None:
         return None if isinstance(world.consensus.rules, DelegatedRules) else NO_OLD_KEYS
 
-    def end(self, world: "World", fault: ActiveFault) -> None:
+    def end(self, world: World, fault: ActiveFault) -> None:
         super().end(world, fault)
         rewrite_history(world, fault)
 
@@ -166,25 +164,25 @@ class Collude(LocalFault, frozen=True):
     ENDING = "no longer collude, and the two groups hear each other again"
 
     @classmethod
-    def is_offered(cls, world: "World", where: str) -> bool:
+    def is_offered(cls, world: World, where: str) -> bool:
         return where == "half" and not cls().find_refusal(world)
 
-    def find_target(self, world: "World") -> FaultTarget:
+    def find_target(self, world: World) -> FaultTarget:
         return split_honest_nodes(world, select_nodes(world, self.get_where()))
 
-    def find_refusal(self, world: "World") -> str | None:
+    def find_refusal(self, world: World) -> str | None:
         if len(select_nodes(world, self.get_where())) < 2:
             return "it takes at least two nodes to collude, one for each group"
         return get_refusal(world.consensus.rules, "collude")
 
-    def begin(self, world: "World", fault: ActiveFault) -> None:
+    def begin(self, world: World, fault: ActiveFault) -> None:
         """Share the keys once the links between the groups are closed."""
         world.kernel.schedule(world.now_us, LANE_SCENARIO, "fault", name="share", data=fault.number)
 
-    def on_timer(self, world: "World", fault: ActiveFault) -> None:
+    def on_timer(self, world: World, fault: ActiveFault) -> None:
         share_keys(world, fault)
 
-    def end(self, world: "World", fault: ActiveFault) -> None:
+    def end(self, world: World, fault: ActiveFault) -> None:
         end_collusion(world, fault)
 
     def disturb_links(self, fault: ActiveFault, effects: LinkEffects) -> None:
@@ -206,24 +204,24 @@ class LongRange(LocalFault, frozen=True):
     FORMS: ClassVar = {"newcomer": "newcomer={}"}
 
     @classmethod
-    def is_offered(cls, world: "World", where: str) -> bool:
+    def is_offered(cls, world: World, where: str) -> bool:
         return where == "half" and not cls().find_refusal(world)
 
     def check_spans(self) -> None:
         LocalFault.check_spans(msgspec.structs.replace(self, checkpoint=self.checkpoint or self.after))
 
-    def find_newcomer(self, world: "World") -> int:
+    def find_newcomer(self, world: World) -> int:
         """Return the newcomer's node; -1 if there is none that sells no key."""
         sellers = select_nodes(world, self.get_where())
         others = [node for node in range(world.node_count) if node not in sellers]
         return max((node for node in others if self.newcomer in (0, node)), default=-1)
 
-    def find_target(self, world: "World") -> FaultTarget:
+    def find_target(self, world: World) -> FaultTarget:
         """Leave the newcomer no other peer than the attacker, who runs the first seller's node."""
         sellers = select_nodes(world, self.get_where())
         return split_groups(world, ((sellers[0], self.find_newcomer(world)),))._replace(nodes=sellers)
 
-    def find_refusal(self, world: "World") -> str | None:
+    def find_refusal(self, world: World) -> str | None:
         if not isinstance(world.consensus.rules, TendermintRules):
             return "the long-range attack on a newcomer is simulated for Tendermint"
         if len(select_nodes(world, self.get_where())) > world.node_count - 2:
@@ -232,7 +230,7 @@ class LongRange(LocalFault, frozen=True):
             return "the newcomer must be a node that sells no key"
         return None
 
-    def begin(self, world: "World", fault: ActiveFault) -> None:
+    def begin(self, world: World, fault: ActiveFault) -> None:
         newcomer = self.find_newcomer(world)
         world.switch_node(newcomer, is_online=False)
         others = [node for node in world.network.links.get_online_now().tolist() if node != fault.nodes[0]]
@@ -242,7 +240,7 @@ class LongRange(LocalFault, frozen=True):
         world.kernel.schedule(joining_us, LANE_SCENARIO, "fault", name="join", data=fault.number)
         world.kernel.schedule(joining_us + HEAD_START_US, LANE_SCENARIO, "fault", name="end", data=fault.number)
 
-    def on_timer(self, world: "World", fault: ActiveFault) -> None:
+    def on_timer(self, world: World, fault: ActiveFault) -> None:
         newcomer = self.find_newcomer(world)
         if self.checkpoint:
             give_checkpoint(world, newcomer, parse_span(self.checkpoint))
@@ -250,7 +248,7 @@ class LongRange(LocalFault, frozen=True):
         if world.network.links.is_online_now(fault.nodes[0]):
             forge_history(world, fault.nodes)
 
-    def end(self, world: "World", fault: ActiveFault) -> None:
+    def end(self, world: World, fault: ActiveFault) -> None:
         restart_nodes(world, [self.find_newcomer(world)])
 
     def disturb_links(self, fault: ActiveFault, effects: LinkEffects) -> None:
@@ -265,7 +263,7 @@ class Lag(LocalFault, frozen=True):
     EFFECT = "every message takes {by} longer"
     ENDING = "no longer delayed"
 
-    def find_target(self, world: "World") -> FaultTarget:
+    def find_target(self, world: World) -> FaultTarget:
         return find_link_target(world, self.where) or super().find_target(world)
 
     def disturb_links(self, fault: ActiveFault, effects: LinkEffects) -> None:
@@ -284,7 +282,7 @@ class Loss(LocalFault, frozen=True):
     ENDING = "no message gets lost any more"
     FORMS: ClassVar = {"percent": "{}%"}
 
-    def find_target(self, world: "World") -> FaultTarget:
+    def find_target(self, world: World) -> FaultTarget:
         """Include the links among the nodes, besides those to the others."""
         if between := find_link_target(world, self.where):
             return between
@@ -305,25 +303,32 @@ class ClockSkew(LocalFault, frozen=True):
     ENDING = "clocks correct again"
     HAS_SIGNED_SPANS = True
 
-    def begin(self, world: "World", fault: ActiveFault) -> None:
+    def begin(self, world: World, fault: ActiveFault) -> None:
+        _add_skew(world, fault, read_span(self.by))
         agents = world.consensus.agents
         for node in _list_agent_nodes(world, fault):
             if world.setup.rules_version >= 5:
-                world.refresh_agent(node)
+                refresh_agent(world, node)
             else:
                 agents[node] = WrongClock(agents[node], read_span(self.by))
 
-    def end(self, world: "World", fault: ActiveFault) -> None:
+    def end(self, world: World, fault: ActiveFault) -> None:
+        _add_skew(world, fault, -read_span(self.by))
         agents = world.consensus.agents
         for node in _list_agent_nodes(world, fault):
             agent = agents[node]
             if world.setup.rules_version >= 5:
-                world.refresh_agent(node)
+                refresh_agent(world, node)
             elif isinstance(agent, WrongClock):
                 agents[node] = agent.honest
 
 
-def _list_agent_nodes(world: "World", fault: ActiveFault) -> list[NodeId]:
+def _add_skew(world: World, fault: ActiveFault, skew_us: int) -> None:
+    skews_us = world.skews_us  # shared with copies of the world
+    world.skews_us = {**skews_us, **{node: skews_us.get(node, 0) + skew_us for node in fault.nodes}}
+
+
+def _list_agent_nodes(world: World, fault: ActiveFault) -> list[NodeId]:
     return [NodeId(node) for node in fault.nodes if node in world.consensus.agents]
 
 
@@ -337,7 +342,7 @@ class Eclipse(LocalFault, frozen=True, kw_only=True):
     ENDING = "free again"
 
     @classmethod
-    def is_offered(cls, world: "World", where: str) -> bool:
+    def is_offered(cls, world: World, where: str) -> bool:
         return where not in ("half", BRIDGE)
 
     def describe_effect(self, is_over: bool) -> str:
@@ -345,7 +350,7 @@ class Eclipse(LocalFault, frozen=True, kw_only=True):
             return "attackers take over all links except those to honest peers"
         return super().describe_effect(is_over)
 
-    def find_target(self, world: "World") -> FaultTarget:
+    def find_target(self, world: World) -> FaultTarget:
         victims = select_nodes(world, self.get_where())
         topology = world.network.topology
         neighbours = [other for node in victims for other in topology.get_neighbors(node) if other not in victims]
@@ -368,10 +373,10 @@ class Churn(LocalFault, frozen=True):
     EFFECT = "nodes leave and come back"
     ENDING = "nodes stay online again"
 
-    def begin(self, world: "World", fault: ActiveFault) -> None:
+    def begin(self, world: World, fault: ActiveFault) -> None:
         self._schedule_change(world, fault)
 
-    def on_timer(self, world: "World", fault: ActiveFault) -> None:
+    def on_timer(self, world: World, fault: ActiveFault) -> None:
         seed = world.setup.seed
         key = ("churn", fault.number, world.now_us)
         node = fault.nodes[draw_below(seed, len(fault.nodes), *key)]
@@ -379,10 +384,10 @@ class Churn(LocalFault, frozen=True):
         world.switch_node(node, is_online=not is_away)
         self._schedule_change(world, fault)
 
-    def end(self, world: "World", fault: ActiveFault) -> None:
+    def end(self, world: World, fault: ActiveFault) -> None:
         restart_nodes(world, fault.nodes)
 
-    def _schedule_change(self, world: "World", fault: ActiveFault) -> None:
+    def _schedule_change(self, world: World, fault: ActiveFault) -> None:
         wait_us = draw_exponential(world.setup.seed, parse_span(self.every), "churn-wait", fault.number, world.now_us)
         world.kernel.schedule(world.now_us + max(1, wait_us), LANE_SCENARIO, "fault", name="churn", data=fault.number)
 
@@ -396,23 +401,23 @@ class Traffic(PassingFault, frozen=True):
     ENDING = "people pay each other as before"
     FORMS: ClassVar = {"per_s": "{}/s"}
 
-    def find_refusal(self, world: "World") -> str | None:
+    def find_refusal(self, world: World) -> str | None:
         return None if get_payers(world) else "this scenario has no people who pay each other"
 
-    def begin(self, world: "World", fault: ActiveFault) -> None:
+    def begin(self, world: World, fault: ActiveFault) -> None:
         """Set the rate, and remember the one from before all active changes of traffic."""
         earlier = [other for other in find_active(world) if other is not fault and isinstance(other.command, Traffic)]
         rate_before = earlier[0].rate_before if earlier else get_payers(world)[0].per_1000_s
         world.faults[fault.number - 1] = replace(fault, rate_before=rate_before)
         _set_rate(world, 1000 * self.per_s)
 
-    def end(self, world: "World", fault: ActiveFault) -> None:
+    def end(self, world: World, fault: ActiveFault) -> None:
         """Return to the latest change that is still active, or to the rate from before."""
         remaining = [other.command for other in find_active(world) if isinstance(other.command, Traffic)]
         _set_rate(world, 1000 * remaining[-1].per_s if remaining else fault.rate_before)
 
 
-def _set_rate(world: "World", per_1000_s: int) -> None:
+def _set_rate(world: World, per_1000_s: int) -> None:
     for payers in get_payers(world):
         payers.set_rate(world, per_1000_s)
 
@@ -435,7 +440,7 @@ class BlockSize(Fault, frozen=True):
     def get_where(self) -> str:
         return self.where or "half"
 
-    def begin(self, world: "World", fault: ActiveFault) -> None:
+    def begin(self, world: World, fault: ActiveFault) -> None:
         gas_limit = max(TRANSFER_GAS, world.ledger.parameters.gas_limit * self.percent // 100)
         first_height = self.height or world.get_canonical().height + 1
         limits = world.tables.limits

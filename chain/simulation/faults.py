@@ -4,32 +4,28 @@ Whenever a fault begins or ends, the effect of all active faults on the links is
 closed by hand, so faults can overlap in any way. The end of a fault is also recorded as a command.
 """
 
-from typing import TYPE_CHECKING
-
 import msgspec
 import numpy as np
 
 from chain.errors import CommandRefused, InvalidInput
 from chain.schema import explain
-from chain.simulation.admission import is_active
 from chain.simulation.commands import Heal
 from chain.simulation.event_queue import LANE_SCENARIO, ScheduledEvent
 from chain.simulation.fault_base import (
-    ActiveFault,
     Fault,
     LinkEffects,
     PassingFault,
     end_fault,
     find_active,
     find_faults,
+    get_command,
     get_payers,
     read_span,
 )
 from chain.simulation.fault_kinds import AWAY, AnyFault
-from chain.units import NEVER, NodeId, parse_span
-
-if TYPE_CHECKING:
-    from chain.simulation.world import World
+from chain.simulation.fault_record import ActiveFault, FaultCommand
+from chain.simulation.world import World
+from chain.units import NEVER, parse_span
 
 __all__ = [
     "AWAY",
@@ -46,7 +42,7 @@ __all__ = [
 ]
 
 
-def get_name(command: Fault) -> str:
+def get_name(command: FaultCommand) -> str:
     """Return the name of a fault in ``FAULTS``."""
     return str(command.__struct_config__.tag)
 
@@ -61,7 +57,7 @@ def check_fault(command: Fault) -> None:
     command.check_spans()
 
 
-def begin_fault(world: "World", command: AnyFault) -> None:
+def begin_fault(world: World, command: AnyFault) -> None:
     """Start a fault. Raises CommandRefused."""
     rule = f"command/{get_name(command)}"
     try:
@@ -92,7 +88,7 @@ def _describe_mistake(error: InvalidInput, rules_version: int) -> str:
     return str(error)
 
 
-def end_faults(world: "World", number: int = 0) -> None:
+def end_faults(world: World, number: int = 0) -> None:
     """End the fault with this number, or all of them."""
     for fault in find_active(world):
         if number in (0, fault.number):
@@ -100,7 +96,7 @@ def end_faults(world: "World", number: int = 0) -> None:
     _refresh_links(world)
 
 
-def on_fault(world: "World", event: ScheduledEvent) -> None:
+def on_fault(world: World, event: ScheduledEvent) -> None:
     """End a fault after its duration, or pass on a timer that it has scheduled."""
     fault = world.faults[event.data - 1]
     if fault.until_us < NEVER:
@@ -109,21 +105,15 @@ def on_fault(world: "World", event: ScheduledEvent) -> None:
         world.record_command(Heal(fault.number))
         end_faults(world, fault.number)
     else:
-        fault.command.on_timer(world, fault)
+        get_command(fault).on_timer(world, fault)
 
 
-def switch(world: "World", node: int, is_online: bool) -> None:
-    """Switch a node on or off. Does nothing if it already is."""
-    if world.network.links.is_online_now(node) == is_online:
-        return
-    if not is_online and is_active(world, node):
-        world.silence(NodeId(node))
-    world.refresh_arrivals(world.network.set_online(node, is_online, world.now_us))
-    if is_online and is_active(world, node):
-        world.wake(NodeId(node))
+def switch(world: World, node: int, is_online: bool) -> None:
+    """The released name of ``World.switch_node``."""
+    world.switch_node(node, is_online)
 
 
-def _refresh_links(world: "World") -> None:
+def _refresh_links(world: World) -> None:
     """Recompute the combined effect of all active faults on the links, and which nodes can reach each other."""
     link_count = len(world.network.topology.links)
     effects = LinkEffects(
@@ -134,7 +124,7 @@ def _refresh_links(world: "World") -> None:
         sides=np.zeros(world.node_count, dtype=np.int64),
     )
     for fault in find_active(world):
-        fault.command.disturb_links(fault, effects)
+        get_command(fault).disturb_links(fault, effects)
     delays_us = np.concatenate([effects.link_delay_us, effects.node_delay_us])
     changed = world.network.set_faults(world.now_us, effects.closed, delays_us, effects.loss_percent, effects.sides)
     world.refresh_arrivals(changed)

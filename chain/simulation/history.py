@@ -17,7 +17,7 @@ from chain.crypto.hashing import HASH_BYTES
 from chain.encoding import encode
 from chain.lazy_list import LazyList
 from chain.network.propagation import Spread
-from chain.simulation.commands import Command
+from chain.simulation.command_base import BaseCommand
 from chain.units import TimeUs, format_time
 
 SHORT_DIGEST_BYTES: Final = 4
@@ -108,7 +108,7 @@ class History:
     def __init__(self, *, is_storable: bool = True) -> None:
         """libsodium's hash can be part of a snapshot. That of ``hashlib`` can't, but it is quicker to copy."""
         self.records = Records()
-        self.commands: dict[int, Command] = {}
+        self.commands: dict[int, BaseCommand] = {}
         """Commands by the index of their record. Their canonical bytes are part of the digest."""
         self.short_digests = bytearray()
         self.rolling: list[tuple[int, int, str]] = []

@@ -7,7 +7,7 @@ Source: CometBFT, spec/light-client/verification (trusted headers, and the trust
 """
 
 from fractions import Fraction
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, cast
 
 from chain.adversary.byzantine import OtherView
 from chain.consensus.base import Broadcast, LocalView
@@ -17,17 +17,15 @@ from chain.consensus.tendermint_messages import NOBODY, PRECOMMIT, CommitCertifi
 from chain.consensus.tendermint_rules import TendermintRules, TendermintSeal, TendermintState
 from chain.encoding import encode
 from chain.ledger.actions import Exit
+from chain.simulation.world import World
 from chain.units import NodeId, TimeUs
-
-if TYPE_CHECKING:
-    from chain.simulation.world import World
 
 MAX_FORGED_BLOCKS: Final = 64
 EXIT_TIP_PER_GAS: Final = 400
 MAX_EXITS_UNDER_WAY: Final = 1024
 
 
-def withdraw_stakes(world: "World", nodes: tuple[int, ...], through: NodeId) -> None:
+def withdraw_stakes(world: World, nodes: tuple[int, ...], through: NodeId) -> None:
     """Submit an exit for each of the nodes that still has stake. The faucet owns it."""
     stakes = world.get_canonical().state.book.compute_stakes()
     for node in nodes:
@@ -38,7 +36,7 @@ def withdraw_stakes(world: "World", nodes: tuple[int, ...], through: NodeId) -> 
                 world.submit_transaction(through, signed)
 
 
-def give_checkpoint(world: "World", node: int, age_us: int) -> None:
+def give_checkpoint(world: World, node: int, age_us: int) -> None:
     """Let a node trust the block that was the newest final one some time ago."""
     agent = world.consensus.find(TendermintAgent, node)
     assert agent is not None
@@ -46,7 +44,7 @@ def give_checkpoint(world: "World", node: int, age_us: int) -> None:
     agent.checkpoint = (trusted.height, trusted.hash)
 
 
-def forge_history(world: "World", sellers: tuple[int, ...]) -> None:
+def forge_history(world: World, sellers: tuple[int, ...]) -> None:
     """Sign a second history with the keys of some nodes, and offer it to all from the first of them."""
     rules = world.consensus.rules
     assert isinstance(rules, TendermintRules)
@@ -73,7 +71,7 @@ def _compute_share(state: TendermintState, keys: list[int]) -> Fraction:
     return min(Fraction(sum(powers[key] for key in keys), sum(powers)) for powers in sets)
 
 
-def _sign_block(world: "World", rules: TendermintRules, parent: BlockRecord, keys: list[int]) -> Broadcast:
+def _sign_block(world: World, rules: TendermintRules, parent: BlockRecord, keys: list[int]) -> Broadcast:
     """Return a backdated block with the precommits of all keys."""
     signers = [key for key in keys if parent.state.powers[key]]
     proposer = signers[parent.height % len(signers)]

@@ -6,7 +6,6 @@ chain/node/messages.py.
 """
 
 from itertools import islice
-from typing import TYPE_CHECKING
 
 import numpy as np
 import numpy.typing as npt
@@ -21,14 +20,12 @@ from chain.node.messages import Watch
 from chain.node.view import NodeView
 from chain.simulation.admission import is_active
 from chain.simulation.event_queue import LANE_ARRIVAL, ScheduledEvent
-from chain.simulation.publishing import send_invalid
+from chain.simulation.publishing import publish_block, send_invalid
+from chain.simulation.world_base import WorldBase
 from chain.units import NEVER, Hash, NodeId
 
-if TYPE_CHECKING:
-    from chain.simulation.world import World
 
-
-def broadcast(world: "World", node: NodeId, effect: Broadcast) -> None:
+def broadcast(world: WorldBase, node: NodeId, effect: Broadcast) -> None:
     """Check a consensus message and send it. An invalid one is rejected by its receivers."""
     encoded = encode(effect.message)
     key = _compute_key(node, effect, encoded)
@@ -42,8 +39,8 @@ def broadcast(world: "World", node: NodeId, effect: Broadcast) -> None:
     network = world.network
     now_us = world.now_us
     if effect.block is not None and effect.block.hash not in world.tree:
-        if world.publish_block(node, effect.block, len(encoded)) is None:
-            if world.setup.rules_version >= 4:
+        if publish_block(world, node, effect.block, len(encoded)) is None:
+            if world.consensus.rules_version >= 4:
                 world.apply_effects(node, world.consensus.agents[node].on_refused(world.view(node)))
             return
         spread = world.spreads[effect.block.hash]
@@ -72,7 +69,7 @@ def _compute_key(node: NodeId, effect: Broadcast, encoded: bytes) -> Hash:
     return digest("twin", key + node.to_bytes(4)) if effect.is_from_twin else key
 
 
-def await_quorum(world: "World", node: NodeId, effect: Await) -> None:
+def await_quorum(world: WorldBase, node: NodeId, effect: Await) -> None:
     """Wake a node when it has received a quorum of the given messages."""
     watch = world.messages.watch(node, effect.topic, effect.value, effect.threshold, effect.name)
     if watch.late:
@@ -81,7 +78,7 @@ def await_quorum(world: "World", node: NodeId, effect: Await) -> None:
         _schedule_quorum(world, watch, node if watch.due_us < NEVER else None)
 
 
-def settle_sent(world: "World") -> None:
+def settle_sent(world: WorldBase) -> None:
     """Schedule the arrivals of messages for one node, as if each had been considered at once."""
     sent = world.sent
     world.sent = []
@@ -92,13 +89,13 @@ def settle_sent(world: "World") -> None:
             world.kernel.schedule(at_us, LANE_ARRIVAL, "message", node, data=record.number, serial=serial)
 
 
-def settle_quorums(world: "World") -> None:
+def settle_quorums(world: WorldBase) -> None:
     """Schedule the quorums that late votes have changed, as if each had been considered at once."""
     for watch, time_us, serial in world.messages.catch_up(world.now_us):
         world.kernel.schedule(time_us, LANE_ARRIVAL, "quorum", data=watch.number, serial=serial)
 
 
-def on_message(world: "World", event: ScheduledEvent) -> None:
+def on_message(world: WorldBase, event: ScheduledEvent) -> None:
     """Pass an arrived message to the agent."""
     time_us, _, _, _, node, _, number = event
     message = world.tables.messages.records.get(number)
@@ -110,7 +107,7 @@ def on_message(world: "World", event: ScheduledEvent) -> None:
             world.apply_effects(node, effects)
 
 
-def repeat_messages(world: "World", until_us: int, last_step: int) -> None:
+def repeat_messages(world: WorldBase, until_us: int, last_step: int) -> None:
     """Pass the next message to agents that only have to hear it, up to a time and step, until one has more to do."""
     kernel = world.kernel
     agents = world.consensus.agents
@@ -132,7 +129,7 @@ def repeat_messages(world: "World", until_us: int, last_step: int) -> None:
         kernel.skip(count)
 
 
-def on_quorum(world: "World", event: ScheduledEvent) -> None:
+def on_quorum(world: WorldBase, event: ScheduledEvent) -> None:
     """Wake the agents that have reached a quorum."""
     watch = world.messages.watches.get(event.data)
     if watch is None or watch.due_us != event.time_us:
@@ -146,7 +143,7 @@ def on_quorum(world: "World", event: ScheduledEvent) -> None:
         _schedule_quorum(world, watch)
 
 
-def refresh_messages(world: "World", changed: list[Spread]) -> None:
+def refresh_messages(world: WorldBase, changed: list[Spread]) -> None:
     """Update the arrivals of messages after a change of links."""
     settle_sent(world)
     settle_quorums(world)
@@ -165,7 +162,7 @@ def refresh_messages(world: "World", changed: list[Spread]) -> None:
             _schedule_quorum(world, watch)
 
 
-def _schedule(world: "World", record: MessageRecord, nodes: npt.NDArray[np.intp]) -> None:
+def _schedule(world: WorldBase, record: MessageRecord, nodes: npt.NDArray[np.intp]) -> None:
     """Pass a message to the agents of nodes that it is for, and will reach. Rounding can move past arrivals."""
     agents = world.consensus.agents
     now_us = world.now_us
@@ -175,7 +172,7 @@ def _schedule(world: "World", record: MessageRecord, nodes: npt.NDArray[np.intp]
     world.kernel.schedule_many(due, LANE_ARRIVAL, "message", record.number)
 
 
-def _schedule_quorum(world: "World", watch: Watch, node: int | None = None) -> None:
+def _schedule_quorum(world: WorldBase, watch: Watch, node: int | None = None) -> None:
     """Schedule the next quorum, of all nodes or a new one. Nodes that reach it at the same time share an event."""
     next_us = watch.get_next_us(node)
     if next_us < NEVER and max(next_us, world.now_us) < watch.due_us:

@@ -1,20 +1,18 @@
 """The long-range attack: keys of producers who have left sign a second history, in which they never left."""
 
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from chain.adversary.behaviours import turn
 from chain.adversary.byzantine import OtherView
 from chain.consensus.base import LocalView, Publish, SetTimer
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.delegated_proof_of_stake import DelegatedRules, Producer
-from chain.simulation.fault_base import ActiveFault
+from chain.simulation.fault_record import ActiveFault
+from chain.simulation.world import World
 from chain.units import NodeId
 
-if TYPE_CHECKING:
-    from chain.simulation.world import World
 
-
-def rewrite_history(world: "World", fault: ActiveFault) -> None:
+def rewrite_history(world: World, fault: ActiveFault) -> None:
     """Sign all slots that the producers missed during a fault, starting from the last block before it."""
     rules = world.consensus.rules
     base = world.get_canonical(fault.since_us)
@@ -27,7 +25,7 @@ def rewrite_history(world: "World", fault: ActiveFault) -> None:
             base = _sign_old_slot(world, node, view, slot) or base
 
 
-def _sign_old_slot(world: "World", node: NodeId, view: LocalView, slot: int) -> BlockRecord | None:
+def _sign_old_slot(world: World, node: NodeId, view: LocalView, slot: int) -> BlockRecord | None:
     """Publish a producer's block for a past slot. Return the block to build on next; None if it signs nothing."""
     if world.setup.rules_version >= 5:
         producer = world.consensus.find(Producer, node)

@@ -1,15 +1,13 @@
 """Partitions: the sides into which faults split the network, and the nodes and links that other faults affect."""
 
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 import numpy as np
 
 from chain.errors import InvalidInput
 from chain.network.placement import find_links, find_nodes
 from chain.network.topology import IntArray, Mask
-
-if TYPE_CHECKING:
-    from chain.simulation.world import World
+from chain.simulation.world import World
 
 Groups = tuple[tuple[int, ...], ...]
 
@@ -23,7 +21,7 @@ class FaultTarget(NamedTuple):
     """Label per node; all 0 unless the fault splits the network."""
 
 
-def select_nodes(world: "World", where: str) -> tuple[int, ...]:
+def select_nodes(world: World, where: str) -> tuple[int, ...]:
     """Return the nodes at a location. Raises InvalidInput if there are none."""
     nodes = find_nodes(world.network.places, where)
     if not nodes:
@@ -31,13 +29,13 @@ def select_nodes(world: "World", where: str) -> tuple[int, ...]:
     return nodes
 
 
-def find_node_target(world: "World", where: str) -> FaultTarget:
+def find_node_target(world: World, where: str) -> FaultTarget:
     """Return the nodes at a location, with their links to all other nodes. Raises InvalidInput."""
     target = split_groups(world, (select_nodes(world, where),))
     return target._replace(sides=np.zeros_like(target.sides))
 
 
-def find_link_target(world: "World", where: str) -> FaultTarget | None:
+def find_link_target(world: World, where: str) -> FaultTarget | None:
     """Return the links that a location such as ``europe-asia`` selects; None if it doesn't name links."""
     links = find_links(world.network.topology, world.network.places, where)
     if links is None:
@@ -45,7 +43,7 @@ def find_link_target(world: "World", where: str) -> FaultTarget | None:
     return FaultTarget((), links, np.zeros(world.node_count, dtype=np.int64))
 
 
-def split_groups(world: "World", groups: Groups) -> FaultTarget:
+def split_groups(world: World, groups: Groups) -> FaultTarget:
     """Return a side for each group and one for the remaining nodes, with the links between the sides."""
     sides = np.zeros(world.node_count, dtype=np.int64)
     for label, group in enumerate(groups, start=1):
@@ -55,7 +53,7 @@ def split_groups(world: "World", groups: Groups) -> FaultTarget:
     return FaultTarget(nodes, one != other, sides)
 
 
-def split_with_bridge(world: "World") -> FaultTarget:
+def split_with_bridge(world: World) -> FaultTarget:
     """Return two halves, and the links between them except those of one node."""
     target = split_groups(world, (select_nodes(world, "half"),))
     if not target.links.any():
@@ -72,7 +70,7 @@ def split_with_bridge(world: "World") -> FaultTarget:
     return target._replace(links=target.links & ~(ends == bridge).any(axis=1))
 
 
-def check_groups(world: "World", groups: Groups) -> None:
+def check_groups(world: World, groups: Groups) -> None:
     """Raise InvalidInput unless the groups name existing nodes, each at most once."""
     named = [node for group in groups for node in group]
     if not named or len(set(named)) < len(named) or not all(0 <= node < world.node_count for node in named):

@@ -7,8 +7,6 @@ them and do not relay them. Each rejection is recorded in the history with the v
 """
 
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 import numpy as np
 
@@ -20,42 +18,11 @@ from chain.ledger.block import Block
 from chain.network.propagation import Spread
 from chain.simulation.admission import is_active
 from chain.simulation.event_queue import ALL_NODES, LANE_ARRIVAL, ScheduledEvent
-from chain.units import NEVER, Hash, NodeId, TimeUs
-
-if TYPE_CHECKING:
-    from chain.simulation.world import World
+from chain.simulation.world_base import InvalidItem, WorldBase
+from chain.units import NEVER, Hash, NodeId
 
 
-@dataclass(slots=True)
-class InvalidItem:
-    """An invalid item that was sent."""
-
-    kind: str
-    """``block`` or ``message``."""
-    subject: Hash
-    """Hash of the block, or key of the message."""
-    error: RuleBroken
-    """The violated rule."""
-    spread: Spread
-    block: Block | None = None
-
-
-@dataclass(slots=True)
-class Refusals:
-    """All invalid items of a run, and the rejected blocks."""
-
-    items: list[InvalidItem]
-    index: dict[bytes, int]
-    """Index in ``items`` by the key of the spread."""
-    blocks: list[tuple[TimeUs, NodeId, Block, InvalidBlock]]
-    """Time, node, rejected block and reason."""
-
-    def copy(self) -> "Refusals":
-        """Return an independent copy."""
-        return Refusals([replace(item) for item in self.items], self.index.copy(), self.blocks.copy())
-
-
-def publish_block(world: "World", node: NodeId, block: Block, message_bytes: int = 0) -> BlockRecord | None:
+def publish_block(world: WorldBase, node: NodeId, block: Block, message_bytes: int = 0) -> BlockRecord | None:
     """Check a block and publish it. An invalid one reaches only the neighbours, who reject it.
 
     If ``message_bytes`` is set, the block is part of a message of that size and spreads like one.
@@ -71,7 +38,7 @@ def publish_block(world: "World", node: NodeId, block: Block, message_bytes: int
         rules.check_references(block, tree.get)
         gas_limit = world.tables.get_limit(node, block.header.height)
         header = block.header
-        parameters = world.setup.ledger
+        parameters = world.ledger.parameters
         rewards = rules.pay_rewards(parent.state, header.proposer, header.consensus, parent.height + 1, parameters)
         execution = world.ledger.add(block, rewards, gas_limit)
     except (InvalidBlock, InvalidEncoding) as error:
@@ -91,7 +58,7 @@ def publish_block(world: "World", node: NodeId, block: Block, message_bytes: int
     world.spreads[block.hash] = spread
     weight = rules.weight(state)
     record = tree.add(block, state, weight, node, world.now_us, spread.arrival)
-    world.transactions.include(record, tree, world.now_us - world.setup.ledger.expiry_us)
+    world.transactions.include(record, tree, world.now_us - world.ledger.parameters.expiry_us)
     world.record("block", node, block.hash, "", spread.arrival.tobytes())
     woken = rules.wakes_agents(parent.state, state)
     if woken is not True and world.listeners:
@@ -104,7 +71,7 @@ def publish_block(world: "World", node: NodeId, block: Block, message_bytes: int
     return record
 
 
-def _await_arrivals(world: "World", record: BlockRecord, nodes: Iterable[int]) -> None:
+def _await_arrivals(world: WorldBase, record: BlockRecord, nodes: Iterable[int]) -> None:
     waiting = world.awaited[record.index]
     for node in nodes:
         known_us = int(record.known_us[node])
@@ -114,7 +81,7 @@ def _await_arrivals(world: "World", record: BlockRecord, nodes: Iterable[int]) -
                 world.kernel.schedule(known_us, LANE_ARRIVAL, "block", node, data=record.index)
 
 
-def on_block(world: "World", event: ScheduledEvent) -> None:
+def on_block(world: WorldBase, event: ScheduledEvent) -> None:
     """Pass an arrived block to an agent that waits for it."""
     record = world.tree.records[event.data]
     node = NodeId(event.node)
@@ -127,13 +94,13 @@ def on_block(world: "World", event: ScheduledEvent) -> None:
     wake_with(world, node, record)
 
 
-def wake_with(world: "World", node: NodeId, record: BlockRecord) -> None:
+def wake_with(world: WorldBase, node: NodeId, record: BlockRecord) -> None:
     """Pass a block to a node's agent if it is active."""
     if is_active(world, node):
         world.apply_effects(node, world.consensus.agents[node].on_block(world.view(node), record))
 
 
-def refresh_blocks(world: "World", changed: list[Spread]) -> None:
+def refresh_blocks(world: WorldBase, changed: list[Spread]) -> None:
     """Update the arrivals of blocks after a change of links."""
     tree = world.tree
     first = len(world.tree)
@@ -158,7 +125,7 @@ def refresh_blocks(world: "World", changed: list[Spread]) -> None:
 # Invalid items ---------------------------------------------------------------------------------------------------
 
 
-def send_invalid_block(world: "World", node: NodeId, block: Block, error: InvalidBlock) -> None:
+def send_invalid_block(world: WorldBase, node: NodeId, block: Block, error: InvalidBlock) -> None:
     """Send an invalid block to the neighbours of a node."""
     encoded = encode(block)  # blocks with different bodies can share a header, and thus a hash
     send_invalid(
@@ -173,7 +140,7 @@ def send_invalid_block(world: "World", node: NodeId, block: Block, error: Invali
 
 
 def send_invalid(
-    world: "World", node: NodeId, kind: str, key: Hash, size_bytes: int, error: RuleBroken, block: Block | None = None
+    world: WorldBase, node: NodeId, kind: str, key: Hash, size_bytes: int, error: RuleBroken, block: Block | None = None
 ) -> None:
     """Send an invalid item to the neighbours of a node, unless it was sent before."""
     refusals = world.refusals
@@ -186,7 +153,7 @@ def send_invalid(
     _schedule(world, refusals.index[key], np.flatnonzero(spread.arrival < NEVER).tolist())
 
 
-def refresh_refusals(world: "World", changed: list[Spread]) -> None:
+def refresh_refusals(world: WorldBase, changed: list[Spread]) -> None:
     """Update arrivals after a change of links."""
     for spread in changed:
         index = world.refusals.index.get(spread.key)
@@ -198,14 +165,14 @@ def refresh_refusals(world: "World", changed: list[Spread]) -> None:
             _schedule(world, index, moved.tolist())
 
 
-def _schedule(world: "World", index: int, nodes: list[int]) -> None:
+def _schedule(world: WorldBase, index: int, nodes: list[int]) -> None:
     item = world.refusals.items[index]
     for node in nodes:
         if node != item.spread.origin:
             world.kernel.schedule(item.spread.arrival_us(node), LANE_ARRIVAL, "refusal", node, data=index)
 
 
-def on_refusal(world: "World", event: ScheduledEvent) -> None:
+def on_refusal(world: WorldBase, event: ScheduledEvent) -> None:
     """Record that a node rejects an arrived item."""
     item = world.refusals.items[event.data]
     node = NodeId(event.node)

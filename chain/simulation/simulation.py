@@ -15,10 +15,12 @@ from chain.rules_version import RULES_VERSION as RULES_VERSION  # noqa: PLC0414 
 from chain.simulation.apply import apply_command, leave_stray
 from chain.simulation.commands import Command, CommandEntry, get_node
 from chain.simulation.event_queue import ScheduledEvent
+from chain.simulation.faults import on_fault
 from chain.simulation.history import History, Record
 from chain.simulation.messaging import repeat_messages
 from chain.simulation.rows import build_rows
-from chain.simulation.world import World, WorldSetup, forward
+from chain.simulation.world import World, WorldSetup
+from chain.simulation.world_base import forward
 from chain.units import MILLISECOND, SECOND, Span, TimeUs, format_time, parse_span
 
 
@@ -122,10 +124,14 @@ class Simulation:
         return True
 
     def _handle(self, event: ScheduledEvent) -> None:
-        if event.kind != "scenario":
+        if event.kind == "scenario":
+            self._apply_scenario_command(self.world.setup.events[event.data][1])
+        elif event.kind == "fault":
+            on_fault(self.world, event)
+        else:
             self.world.handle(event)
-            return
-        command = self.world.setup.events[event.data][1]
+
+    def _apply_scenario_command(self, command: Command) -> None:
         try:
             apply_command(self.world, command)
         except CommandRefused as error:

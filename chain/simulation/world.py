@@ -1,18 +1,18 @@
 """The simulated world: tables of everything published, the agents, and the event handlers.
 
-The world applies effects and commands, gets arrival times from the network, and writes the history. All decisions are
-made by rules, agents and the ledger.
+The world applies effects, gets arrival times from the network, and writes the history. All decisions are made by rules,
+agents and the ledger. Commands and faults act on the world, which only keeps their records.
 """
 
 from collections.abc import Callable, Mapping
 from copy import copy
 from dataclasses import dataclass, field, replace
-from operator import attrgetter
 from typing import Any, Protocol, Self
 
 import numpy as np
 
 from chain.access import Access
+from chain.adversary.byzantine import Byzantine
 from chain.consensus.base import (
     Agent,
     Await,
@@ -22,6 +22,7 @@ from chain.consensus.base import (
     Finalize,
     FinalizeFor,
     Forget,
+    LocalView,
     Prefer,
     Publish,
     SetTimer,
@@ -31,7 +32,7 @@ from chain.consensus.base import (
 )
 from chain.consensus.block_tree import BlockRecord, BlockTree
 from chain.encoding import encode
-from chain.errors import InvalidBlock, InvalidTransaction, RuleBroken
+from chain.errors import InvalidTransaction, RuleBroken
 from chain.ledger.actions import Action
 from chain.ledger.block import Block
 from chain.ledger.ledger import Ledger
@@ -40,20 +41,18 @@ from chain.ledger.transaction import SignedTransaction
 from chain.network.network import Network
 from chain.network.parameters import NetworkParameters
 from chain.network.propagation import Spread
-from chain.node.message_records import MessageRecord
 from chain.node.messages import MessageTable
 from chain.node.payloads import PayloadTable
 from chain.node.transaction_records import TransactionRecord
 from chain.node.transactions import TransactionTable
-from chain.node.view import NodeView, ObserverView, Tables, WorldView
+from chain.node.view import Tables
 from chain.rules_version import RULES_VERSION
 from chain.simulation import publishing
 from chain.simulation.admission import begin_admission, is_active
-from chain.simulation.agent_changes import refresh_agent, replace_agent, resume_agent
-from chain.simulation.commands import Command, get_node
-from chain.simulation.event_queue import ALL_NODES, LANE_SCENARIO, LANE_TIMER, Kernel, ScheduledEvent
-from chain.simulation.faults import ActiveFault, on_fault, switch
-from chain.simulation.history import History, Record
+from chain.simulation.command_base import BaseCommand, get_node
+from chain.simulation.event_queue import ALL_NODES, LANE_SCENARIO, LANE_TIMER, ScheduledEvent
+from chain.simulation.fault_record import ActiveFault
+from chain.simulation.history import History
 from chain.simulation.messaging import (
     await_quorum,
     broadcast,
@@ -64,6 +63,7 @@ from chain.simulation.messaging import (
     settle_sent,
 )
 from chain.simulation.signer import Signer
+from chain.simulation.world_base import WorldBase
 from chain.units import NEVER, Address, Hash, NodeId, TimeUs
 
 
@@ -99,7 +99,7 @@ class WorldSetup:
     build_consensus: Callable[[], Setup[Any]]
     build_actors: Callable[[], tuple[Actor, ...]]
     faucet_seed: bytes
-    events: tuple[tuple[TimeUs, Command], ...]
+    events: tuple[tuple[TimeUs, BaseCommand], ...]
     """The scenario's commands with their times."""
     access: Access
     """Initial permissions."""
@@ -111,58 +111,40 @@ class WorldSetup:
     """Whether the run can have a snapshot (chain/snapshot.py). That of ``History``."""
 
 
-def forward(path: str) -> Any:
-    """Return a property with the value of an attribute's attribute, such as ``tables.tree``."""
-    return property(attrgetter(path))
-
-
-class World:
-    """The tables of a run and their event handlers."""
+class World(WorldBase):
+    """The tables of a run, with its actors and its event handlers."""
 
     def __init__(self, setup: WorldSetup) -> None:
         self.setup = setup
-        self.kernel = Kernel()
-        self.history = History(is_storable=setup.is_storable)
         version = setup.rules_version
-        self.network = Network(
+        network = Network(
             setup.network, setup.seed, finds_peers=version >= 4, skips_sender=version >= 5, forgets_lag=version >= 5
         )
         ledger = Ledger(setup.ledger, setup.allocations, setup.codes)
-        self.consensus = replace(setup.build_consensus(), rules_version=version)
-        self.tables = Tables(
+        consensus = replace(setup.build_consensus(), rules_version=version)
+        tables = Tables(
             seed=setup.seed,
             tree=BlockTree(),
             transactions=TransactionTable(),
             ledger=ledger,
             proposers=setup.proposers,
-            rules=self.consensus.rules,
-            messages=MessageTable(self.node_count),
+            rules=consensus.rules,
+            messages=MessageTable(setup.network.nodes),
             draw_counts={},
             access=setup.access.copy(),
             payloads=PayloadTable(),
         )
+        super().__init__(network, consensus, tables, History(is_storable=setup.is_storable))
         self.network.compute_opened = self.access.compute_opened
         self.actors = setup.build_actors()
         self.faucet = Signer(setup.faucet_seed)
-        self.refusals = publishing.Refusals([], {}, [])
-        """Invalid blocks and messages."""
-        self.spreads: dict[Hash, Spread] = {}
-        """Spread by block."""
         self.faults: list[ActiveFault] = []
         """All faults, including past ones, in order of their numbers."""
         self._timers: dict[tuple[int, str], int] = {}
-        self.awaited: dict[int, set[int]] = {}
-        """By block index, the nodes whose agents still wait for its arrival."""
-        self.sent: list[tuple[MessageRecord, int]] = []
-        """Messages for one node whose arrivals are not scheduled yet, with the serials of these events."""
-        self.sent_us: int = NEVER
-        """Until when they can wait."""
-        self.listeners: tuple[int, ...] = ()
-        """Nodes whose agents are woken by every block, regardless of the rules."""
+        self.skews_us: Mapping[int, int] = {}
+        """By node, how far its clock is ahead."""
         self.changed_nodes: frozenset[int] = frozenset()
         """Inactive nodes whose clock or behaviour has changed."""
-        self.is_mesh = setup.network.topology == "complete"
-        """Whether all nodes are directly connected, so that nothing is relayed."""
         self._begin()
 
     def _begin(self) -> None:
@@ -180,41 +162,6 @@ class World:
         for actor in self.actors:
             actor.start(self)
 
-    # Properties and views ----------------------------------------------------------------------------------------
-
-    now_us: TimeUs = forward("kernel.now_us")
-    """Virtual time."""
-    tree: BlockTree = forward("tables.tree")
-    """All valid blocks."""
-    transactions: TransactionTable = forward("tables.transactions")
-    """All transactions that reached the network."""
-    messages: MessageTable = forward("tables.messages")
-    """Consensus messages that are still needed."""
-    ledger: Ledger = forward("tables.ledger")
-    """The ledger, which executes each block once for all nodes."""
-    access: Access = forward("tables.access")
-    """The permissions."""
-    node_count: int = forward("setup.network.nodes")
-    """Number of nodes."""
-    invalid_blocks: list[tuple[TimeUs, NodeId, Block, InvalidBlock]] = forward("refusals.blocks")
-    """Rejected blocks, with time, node and reason."""
-
-    def view(self, node: int, at_us: TimeUs | None = None) -> NodeView:
-        """Return a node's view, now or at a past time."""
-        return NodeView(self.tables, NodeId(node), self.now_us if at_us is None else at_us)
-
-    def stage(self) -> WorldView:
-        """Return the current global view for an ensemble."""
-        return WorldView(self.setup.seed, self.now_us, self.tree, self.network, self.access)
-
-    def get_canonical(self, at_us: TimeUs | None = None) -> BlockRecord:
-        """Return the canonical head: the fork choice of an observer without network delay."""
-        return self.consensus.rules.head(ObserverView(self.tables, self.now_us if at_us is None else at_us))
-
-    def get_finalized(self, at_us: TimeUs | None = None) -> BlockRecord:
-        """Return the highest final block for an observer without network delay."""
-        return self.consensus.rules.finalized(ObserverView(self.tables, self.now_us if at_us is None else at_us))
-
     # Events ------------------------------------------------------------------------------------------------------
 
     def get_next_us(self) -> int | None:
@@ -229,14 +176,13 @@ class World:
         return next_us
 
     def handle(self, event: ScheduledEvent) -> None:
-        """Handle a kernel event."""
+        """Handle a kernel event. Those of scenarios and faults give commands, so ``Simulation`` handles them."""
         getattr(self, f"_on_{event.kind}")(event)
 
     _on_block = publishing.on_block
     _on_refusal = publishing.on_refusal
     _on_message = on_message
     _on_quorum = on_quorum
-    _on_fault = on_fault
 
     def _on_timer(self, event: ScheduledEvent) -> None:
         node = NodeId(event.node)
@@ -256,9 +202,15 @@ class World:
     def wake(self, node: NodeId) -> None:
         """Start a node's agent, at the start of the run or when it comes back online."""
         self.apply_effects(node, self.consensus.agents[node].start(self.view(node)))
-        resume_agent(self, node)
+        self.resume(node)
         if self.consensus.ensemble is not None:
             self.apply_effects(ALL_NODES, self.consensus.ensemble.on_start(self.stage(), node))
+
+    def resume(self, node: NodeId) -> None:
+        """Let a changed agent take up its duties, as soon as its node is active."""
+        if node in self.changed_nodes and is_active(self, node):
+            self.changed_nodes -= {node}
+            self.apply_effects(node, _resume(self.consensus.agents[node], self.view(node)))
 
     def silence(self, node: NodeId) -> None:
         """Cancel all timers of a node that goes offline."""
@@ -268,15 +220,13 @@ class World:
 
     def switch_node(self, node: int, is_online: bool) -> None:
         """Switch a node on or off. Does nothing if it already is."""
-        switch(self, node, is_online)
-
-    def refresh_agent(self, node: NodeId) -> None:
-        """Set a node's clock as the active faults say, and let its agent resume."""
-        refresh_agent(self, node)
-
-    def replace_agent(self, node: NodeId, agent: Agent) -> None:
-        """Give a node another agent, which resumes."""
-        replace_agent(self, node, agent)
+        if self.network.links.is_online_now(node) == is_online:
+            return
+        if not is_online and is_active(self, node):
+            self.silence(NodeId(node))
+        self.refresh_arrivals(self.network.set_online(node, is_online, self.now_us))
+        if is_online and is_active(self, node):
+            self.wake(NodeId(node))
 
     # Effects -----------------------------------------------------------------------------------------------------
 
@@ -391,20 +341,16 @@ class World:
 
     # History -----------------------------------------------------------------------------------------------------
 
-    def record_command(self, command: Command) -> None:
+    def record_command(self, command: BaseCommand) -> None:
         """Record a command that is about to be applied."""
         name = type(command).__struct_config__.tag
         self.history.commands[len(self.history.records)] = command
         self.record("command", get_node(command), b"", str(name), encode(command))
 
-    def record_refusal(self, command: Command, error: RuleBroken) -> None:
+    def record_refusal(self, command: BaseCommand, error: RuleBroken) -> None:
         """Record a scenario's command that could not be applied."""
         detail = f"{error.rule}: {error.message}"
         self.record("refused-command", get_node(command), b"", detail, encode(command))
-
-    def record(self, kind: str, node: int, subject: bytes, detail: str, evidence: bytes = b"") -> None:
-        """Append a record to the history at the current time."""
-        self.history.append(Record(self.now_us, kind, node, subject, detail), evidence)
 
     # Arrivals and copies -----------------------------------------------------------------------------------------
 
@@ -477,3 +423,7 @@ class World:
         other.faults = self.faults.copy()
         other.awaited = {index: nodes.copy() for index, nodes in self.awaited.items()}
         return other
+
+
+def _resume(agent: Agent, view: LocalView) -> Effects:
+    return agent.act(view, _resume) if isinstance(agent, Byzantine) else agent.on_resume(view)

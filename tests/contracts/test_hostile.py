@@ -15,7 +15,7 @@ from hypothesis.strategies import binary, dictionaries, floats, integers, lists,
 
 from chain.contracts.abi import read_abi
 from chain.contracts.artifact import MAX_ARTIFACT_BYTES, read_artifact
-from chain.contracts.evm import Context, Log, Message, Mode, execute_message, program
+from chain.contracts.evm import Context, Log, Message, Mode, execute_message, frame
 from chain.errors import ChainroomError, InvalidEncoding, InvalidInput
 from chain.units import Address, Hash
 
@@ -46,7 +46,7 @@ def test_every_hostile_program_ends_within_its_gas_and_does_the_same_in_every_mo
 def test_memory_expansion_costs_gas(name: str) -> None:
     gas = 200_000
     host, message = CASES[name].open(gas)
-    program.get_program.cache_clear()
+    frame.get_program.cache_clear()
     tracemalloc.start()
     execute_message(host, CONTEXT, message, write=False)
     peak = tracemalloc.get_traced_memory()[1]
@@ -57,14 +57,14 @@ def test_memory_expansion_costs_gas(name: str) -> None:
 def test_code_is_analysed_once_per_message(monkeypatch: pytest.MonkeyPatch) -> None:
     """Many long contracts evict each other from the cache of translated code."""
     visited: list[int] = []
-    real = program.compute_jump_map
+    real = frame.compute_jump_map
 
     def count(code: bytes) -> bytes:
         visited.append(len(code))
         return real(code)
 
-    monkeypatch.setattr(program, "compute_jump_map", count)
-    program.get_program.cache_clear()
+    monkeypatch.setattr(frame, "compute_jump_map", count)
+    frame.get_program.cache_clear()
     pages = build_pages(160)
     host, message = Case(call_pages(160), pages).open(900_000)
     result = execute_message(host, CONTEXT, message, write=False)

@@ -19,9 +19,8 @@ from chain.contracts.evm import (
     interpreter,
     translate,
 )
-from chain.contracts.evm.frame import set_give_way
+from chain.contracts.evm.frame import get_program, set_give_way
 from chain.contracts.evm.opcodes import OPCODES, Opcode
-from chain.contracts.evm.program import get_program
 from chain.units import Address
 
 ALICE = Address(b"\xaa" * 20)

@@ -10,7 +10,7 @@ from app.lab.attacks.base import Attack, AttackStatus, choose_some
 from chain.consensus.tendermint_rules import TendermintRules
 from chain.simulation import commands as c
 from chain.simulation.facts import find_strays, is_ancestor
-from chain.simulation.fault_base import ActiveFault
+from chain.simulation.fault_record import ActiveFault
 from chain.simulation.world import World
 from chain.units import TimeUs, parse_span
 

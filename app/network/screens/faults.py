@@ -11,7 +11,7 @@ from app.shell.run_screen import RunScreen
 from app.widgets.models import Choice
 from chain.errors import InvalidInput
 from chain.network.placement import SLUGS, check_place
-from chain.simulation.commands import AnyFault, Heal, Partition, Stop, get_node
+from chain.simulation.commands import Fault, Heal, Partition, Stop, get_node
 from chain.simulation.faults import find_faults
 from chain.simulation.world import World
 
@@ -47,7 +47,7 @@ def ask_fault(app: Program) -> None:
     )
 
 
-def build_choice(world: World, fault: AnyFault) -> Choice:
+def build_choice(world: World, fault: Fault) -> Choice:
     """Return a fault with its effect. In a class, nodes have their participants' names."""
     text = write_fault(fault)
     more = "region " if getattr(fault, "where", "") in SLUGS else ""

@@ -13,6 +13,7 @@ from chain.contracts.evm.forks import FORK_RULES
 from chain.contracts.evm.frame import (
     CALLED,
     HALTED,
+    AnalysedCode,
     Data,
     Execution,
     Frame,
@@ -38,7 +39,6 @@ from chain.contracts.evm.gas import (
 from chain.contracts.evm.journal import EMPTY, get_delegate
 from chain.contracts.evm.message import ExceptionalHalt, Halt, fail_out_of_gas
 from chain.contracts.evm.precompiles import PRECOMPILES, PRECOMPILES_WITH_BLS
-from chain.contracts.evm.program import AnalysedCode
 
 INVALID_FIRST_BYTE = 0xEF
 """Deployed code must not start with this byte (EIP-3541)."""

@@ -1,14 +1,16 @@
-"""The state of one running call: its stack, memory, gas and position in the call tree."""
+"""The state of one running call: its stack, memory, gas and position in the call tree, and its analysed code."""
 
 from collections.abc import Callable
 from dataclasses import InitVar, dataclass, field
-from typing import Final, Protocol
+from functools import lru_cache
+from typing import Any, Final, Protocol
 
+from chain.contracts.evm.forks import Fork
 from chain.contracts.evm.gas import MEMORY_QUADRATIC_DIVISOR, MEMORY_WORD
 from chain.contracts.evm.host import Context, Host
 from chain.contracts.evm.journal import StateJournal
+from chain.contracts.evm.jump_map import compute_jump_map
 from chain.contracts.evm.message import ExceptionalHalt, Halt, Message, Mode, fail_out_of_gas
-from chain.contracts.evm.program import AnalysedCode, get_program
 from chain.units import Hash
 
 GiveWay = Callable[[], None]
@@ -58,6 +60,58 @@ _VIEW_BYTES: Final = 4096
 _ZERO_WORD: Final = bytes(32)
 UNCACHED_BITS: Final = ~0xFF_FFE0
 """An offset with one of these bits is never in ``Frame.words``: it is unaligned, or beyond 16 MB."""
+
+
+_PADDING: Final = bytes(33)
+"""Code reads as zeros (STOP) beyond its end, even within a PUSH."""
+
+Trace = Callable[["Frame"], int]
+"""A translated part. Runs from its entry and returns the next program counter, or a negative signal."""
+
+
+class AnalysedCode:
+    """A code with its jump destinations and its translated parts.
+
+    That of deployed code is cached, and shared by all accounts and nodes. Initcode runs once and is not cached. The
+    number of runs decides only when a part is translated, never its result.
+    """
+
+    def __init__(self, code: bytes, fork: Fork = "osaka") -> None:
+        self.code = code
+        self.fork = fork
+        self.padded = code + _PADDING
+        self._jump_map: bytes | None = None
+        self.jump_destinations: set[int] = set()
+        """Valid jump destinations that have been used. Keeps only these to save memory."""
+        self.traces: dict[int, Trace | None] = {}
+        """Translated parts by entry; None if a part cannot be translated."""
+        self.names: dict[str, Any] = {}
+        """Globals of the translated parts."""
+        self.visits: dict[int, int] = {}
+        """Number of interpreted runs by entry; 0 if the interpreter has only passed it after a conditional jump."""
+        self.credit = 0
+        """Interpreted opcodes not yet spent on translation. Negative while it is in debt."""
+        self.missing_credit = 0
+        """Credit to wait for, because a region was too large to translate with less."""
+        self.traced = 0
+        """Size of the regions translated so far."""
+
+    def is_jump_destination(self, target: int) -> bool:
+        """Return whether a position is a valid jump destination: a JUMPDEST that is not data of a PUSH."""
+        if target in self.jump_destinations:
+            return True
+        if self._jump_map is None:
+            self._jump_map = compute_jump_map(self.code)
+        if target >= len(self._jump_map) or not self._jump_map[target]:
+            return False
+        self.jump_destinations.add(target)
+        return True
+
+
+@lru_cache(maxsize=128)
+def get_program(code: bytes, fork: Fork = "osaka") -> AnalysedCode:
+    """Return the shared program of a deployed code."""
+    return AnalysedCode(code, fork)
 
 
 @dataclass(slots=True, eq=False, repr=False)

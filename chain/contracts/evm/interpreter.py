@@ -7,10 +7,9 @@ defines the behaviour of programs. ``translate`` is only faster, and falls back 
 from typing import Final
 
 from chain.contracts.evm.calls import fail, finish, receive
-from chain.contracts.evm.frame import HALTED, Execution, Frame
+from chain.contracts.evm.frame import HALTED, AnalysedCode, Execution, Frame, Trace
 from chain.contracts.evm.message import ExceptionalHalt, Halt, Mode
 from chain.contracts.evm.opcodes import CALLS, MAX_STACK, OPCODES, OPCODES_OF, Kind
-from chain.contracts.evm.program import AnalysedCode, Trace
 from chain.contracts.evm.translate import translate
 
 _GAS: Final = [row.gas if row else 0 for row in OPCODES]

@@ -8,9 +8,10 @@ from collections import deque
 from dataclasses import dataclass, field
 from typing import Final
 
+from chain.contracts.evm.frame import AnalysedCode
+from chain.contracts.evm.jump_map import JUMPDEST, PUSH0, PUSH32
 from chain.contracts.evm.line import SymbolicWord, TraceBuilder, make_constant
 from chain.contracts.evm.opcodes import OPCODES, OPCODES_OF, Kind, Opcode
-from chain.contracts.evm.program import JUMPDEST, PUSH0, PUSH32, AnalysedCode
 
 JUMPS: Final = ("JUMP", "JUMPI")
 _MAX_BLOCK: Final = 64
