@@ -32,8 +32,3 @@ def test_reports_packed_code_and_private_words(source: str, problem: str) -> Non
 @pytest.mark.parametrize("source", ["x, y = 1, 2", "left, right = right, left", "rule = '-' * width"])
 def test_accepts_pairs_swaps_and_repeated_text(source: str) -> None:
     assert list_problems(source) == []
-
-
-def test_reports_two_classes_of_the_same_name() -> None:
-    [problem] = TOOL["check_class_names"]({"app/one.py": "class Step: ...", "chain/other.py": "class Step: ..."})
-    assert problem.path == "chain/other.py"

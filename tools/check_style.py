@@ -8,7 +8,6 @@ It prints one line for each problem, and exits with 1 if there is any.
 import ast
 import re
 import sys
-from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -46,8 +45,6 @@ RELEASED_NAMES: Final = {
     "chain/network/timing.py": {"places"},
 }
 """Names that a release has promised, by file."""
-SHARED_CLASS_NAMES: Final = {"SetBalance", "Vote"}
-"""The names of these classes are part of stored or signed bytes."""
 
 
 class Problem(NamedTuple):
@@ -157,19 +154,6 @@ def check_file(path: str, text: str) -> Iterator[Problem]:
                 yield Problem(path, node.lineno, problem)
 
 
-def check_class_names(texts: dict[str, str]) -> Iterator[Problem]:
-    """Yield the classes of the source that share their name with another."""
-    definitions: dict[str, list[tuple[str, int]]] = defaultdict(list)
-    for path, text in texts.items():
-        if path.startswith(SOURCE):
-            for node in ast.parse(text).body:
-                if isinstance(node, ast.ClassDef) and node.name not in SHARED_CLASS_NAMES:
-                    definitions[node.name].append((path, node.lineno))
-    for name, (first, *others) in definitions.items():
-        for path, line in others:
-            yield Problem(path, line, f"{name}: {first[0]} has a class of the same name")
-
-
 def read_files(targets: Iterable[Path]) -> dict[str, str]:
     """Return the Python files in some files and folders, by their path within the project."""
     texts = {}
@@ -185,7 +169,6 @@ def main(arguments: list[str]) -> int:
     """Print the problems of the given paths, or of the whole project. Return the exit code."""
     texts = read_files(map(Path, arguments) if arguments else (ROOT / folder for folder in CHECKED))
     problems = [problem for path, text in texts.items() for problem in check_file(path, text)]
-    problems += check_class_names(texts)
     for path, line, text in sorted(problems):
         print(f"{path}:{line}: {text}")
     return 1 if problems else 0
