@@ -8,16 +8,14 @@ from pathlib import Path
 
 import pytest
 
-REAL = Path(os.environ.get("CHAINROOM_REAL_BLOCKS", Path(__file__).parents[4] / "shared" / "real"))
-
 
 @pytest.fixture
 def real_block() -> Callable[[int], Path]:
     def find(height: int) -> Path:
-        path = REAL / f"block_{height}.bin"
-        if not path.exists():
+        folder = os.environ.get("CHAINROOM_REAL_BLOCKS")
+        if not folder:
             pytest.skip("no folder of real blocks: set CHAINROOM_REAL_BLOCKS")
-        return path
+        return Path(folder) / f"block_{height}.bin"
 
     return find
 
