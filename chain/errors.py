@@ -28,14 +28,41 @@
 """
 
 import copyreg
-from typing import Any, Final
+from collections.abc import Sequence
+from typing import Any, Final, NamedTuple, Self
 
 MAX_SHOWN: Final = 80
 """Characters of an offending value that a message shows."""
 
 
+class Mistake(NamedTuple):
+    """One of the things that are wrong with an input."""
+
+    key: str
+    """Where it is, such as ``network.nodes``; empty for the input as a whole."""
+    reason: str
+    value: object = ""
+    allowed: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.key}: {self.reason}" if self.key else self.reason
+
+
 class ChainroomError(Exception):
     """Base class of all errors that chainroom raises on purpose."""
+
+    _mistakes: Sequence[Mistake] = ()
+
+    @classmethod
+    def gather(cls, mistakes: Sequence[Mistake], message: str = "") -> Self:
+        """Return one error for several mistakes. By default, its message has a line for each."""
+        error = cls.__new__(cls, message or "\n".join(map(str, mistakes)))
+        error._mistakes = mistakes
+        return error
+
+    def list_mistakes(self) -> Sequence[Mistake]:
+        """Return the mistakes that were gathered, or else the error itself as one."""
+        return self._mistakes or [Mistake("", str(self))]
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Make errors picklable regardless of the arguments of ``__init__``."""
@@ -49,10 +76,21 @@ class InvalidInput(ChainroomError):
         self.thing = thing
         self.value = value
         self.allowed = allowed
-        super().__init__(f"{thing}: '{_show(value)}' is not allowed; allowed: {allowed}")
+        reason = f"'{format_value(value)}' is not allowed; allowed: {allowed}"
+        self._mistakes = [Mistake(thing, reason, value, allowed)]
+        super().__init__(f"{thing}: {reason}")
+
+    @classmethod
+    def gather(cls, mistakes: Sequence[Mistake], message: str = "") -> Self:
+        """Return one error for several mistakes, with the attributes of the first."""
+        error = super().gather(mistakes, message)
+        error.thing = mistakes[0].key
+        error.value = mistakes[0].value
+        error.allowed = mistakes[0].allowed
+        return error
 
 
-def _show(value: object) -> str:
+def format_value(value: object) -> str:
     """Return at most ``MAX_SHOWN`` printable characters, without control characters or line breaks."""
     shown = value if isinstance(value, str) else repr(value)
     shown = "".join(letter if letter.isprintable() else ascii(letter)[1:-1] for letter in shown[: MAX_SHOWN + 1])

@@ -165,6 +165,7 @@ NAMES: Final = {
     },
     "chain.node.transactions": {"CHUNK": "chain.node.transaction_records.GROUP"},
     "chain.node.view": {"Stage": "WorldView"},
+    "chain.scenario": {"T": "chain.toml_reader.T"},
     "chain.schema": {"MOST_PARTS": "MAX_PARTS"},
     "chain.simulation.admission": {
         "PAYLOAD_KIND": "chain.simulation.access_commands.PAYLOAD_KIND",

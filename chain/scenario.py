@@ -4,11 +4,10 @@
 allowed. ``[[event]]`` tables are commands with a time: ``at = "30m"``, ``command = "cut-node"``.
 """
 
-import re
 from collections.abc import Iterable, Mapping
 from functools import partial
 from operator import index
-from typing import Annotated, Any, Literal, TypeVar
+from typing import Annotated, Any, Literal
 
 import msgspec
 from msgspec import Meta
@@ -20,22 +19,21 @@ from chain.consortium import MEMBER_COINS, build_access, build_members, check_ac
 from chain.contracts.evm.forks import get_fork_in_version
 from chain.economy.application_parameters import ApplicationParameters, build_application_signers
 from chain.economy.traffic import People, Sharing, TrafficParameters, build_signers
-from chain.errors import InvalidInput, InvalidScenario
+from chain.errors import InvalidScenario
 from chain.ledger.parameters import LedgerParameters
 from chain.network.parameters import NetworkParameters
 from chain.network.placement import build_places, check_place
 from chain.randomness import draw_below, draw_bytes, draw_normal
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION, merge_tables, read_earlier_defaults
-from chain.schema import SPANS, explain, read_toml, suggest
+from chain.schema import read_toml
 from chain.simulation.anchoring import Anchoring
 from chain.simulation.commands import Command, CutLink, Fault, OpenLink, SetLinkLag
 from chain.simulation.faults import check_fault
 from chain.simulation.signer import Signer
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import Actor, WorldSetup
-from chain.units import COIN, COIN_DECIMALS, Address, NodeId, Span, TimeUs, parse_span
-
-T = TypeVar("T")
+from chain.toml_reader import TomlReader
+from chain.units import COIN, COIN_DECIMALS, Address, NodeId, Span, TimeUs
 
 FAUCET_COINS = 10_000_000
 ANCHOR_COINS = 100_000
@@ -70,11 +68,13 @@ class NodeParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 class AccountParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """One ``[[account]]`` table: an account with a balance in the genesis block."""
 
-    address: Annotated[str, Meta(pattern="^0x[0-9a-fA-F]{40}$")]
+    address: Annotated[str, Meta(pattern="^0x[0-9a-fA-F]{40}$", description="0x and 40 hexadecimal digits, in quotes")]
     """The account's address: 20 bytes in hexadecimal, with 0x."""
     coins: Annotated[int, Meta(ge=0, le=10**18)]
     """The balance."""
-    code: Annotated[str, Meta(pattern="^(0x([0-9a-fA-F]{2})*)?$")] = ""
+    code: Annotated[
+        str, Meta(pattern="^(0x([0-9a-fA-F]{2})*)?$", description="0x and hexadecimal bytes, in quotes")
+    ] = ""
     """Bytecode, for a contract that exists from the start."""
 
 
@@ -128,49 +128,31 @@ class Scenario(msgspec.Struct, frozen=True, forbid_unknown_fields=True, repr_omi
 
 
 def load_scenario(text: str, name: str) -> Scenario:
-    """Read a scenario from TOML. Raises InvalidScenario."""
-    try:
-        table = read_toml(text)
-    except (ValueError, RecursionError) as error:  # also raised for an integer with thousands of digits
-        raise _explain_toml(error, text, name) from None
-    return convert_scenario({"name": name} | table)
-
-
-def _explain_toml(error: Exception, text: str, name: str) -> InvalidScenario:
-    what, _, location = str(error).partition(" (at ")
-    lines = text.splitlines() or [""]
-    found = re.match(r"line (\d+)", location)
-    number = min(int(found[1]), len(lines)) if found else len(lines)
-    line = lines[number - 1].strip()
-    shown = line if re.search(r"[=\[]|^\W*$", line) else "another text"  # it may be a password file, given by mistake
-    return InvalidScenario(f"scenario {name}, line {number}", shown, f"TOML ({what})")
+    """Read a scenario from TOML. Raises InvalidScenario with all mistakes and their lines."""
+    with TomlReader(InvalidScenario, text, f"scenario {name}") as reader:
+        return _read_table(reader, {"name": name} | reader.parse(), RULES_VERSION)
 
 
 def convert_scenario(table: dict[str, Any], rules_version: int = RULES_VERSION) -> Scenario:
     """Return the typed scenario of a plain table. Unset keys get the defaults of the rules version.
 
-    Raises InvalidScenario with the name of the key.
+    Raises InvalidScenario with the names of the keys.
     """
+    with TomlReader(InvalidScenario) as reader:
+        return _read_table(reader, table, rules_version)
+
+
+def _read_table(reader: TomlReader, table: dict[str, Any], rules_version: int) -> Scenario:
     nested = merge_tables(read_earlier_defaults(rules_version).get("scenario", {}), table)
     if isinstance(table.get("event"), (list, tuple)):
         nested["event"] = [_nest_command(entry) for entry in table["event"]]
-    scenario = _convert(nested, Scenario)
-    check_scenario(scenario, rules_version)
+    scenario = reader.convert(nested, Scenario)
+    _check_limits(reader, scenario, rules_version)
+    parameters = _read_consensus(reader, scenario.consensus, rules_version)
+    for key in scenario.consensus:  # the table has no types, and so would keep a number's quotes
+        if type(value := getattr(parameters, key, None)) in (int, str):
+            scenario.consensus[key] = value
     return scenario
-
-
-def _convert(table: dict[str, Any], kind: type[T], prefix: str = "") -> T:
-    try:
-        return msgspec.convert(table, kind, dec_hook=_decode_span)
-    except msgspec.ValidationError as error:
-        explained = explain(error, kind, table, prefix)
-    except RecursionError:
-        explained = InvalidScenario(prefix or "the scenario", "nested tables", "fewer levels")
-    thing, value = (
-        re.sub(r"^(event\[\d+\])\.command(?=\.)", r"\1", part) if isinstance(part, str) else part
-        for part in (explained.thing, explained.value)
-    )  # scenario files write a command's keys beside `at`, not in a nested table
-    raise InvalidScenario(str(thing), value, explained.allowed)
 
 
 def to_table(scenario: Scenario) -> dict[str, Any]:
@@ -187,22 +169,29 @@ def apply_settings(scenario: Scenario, settings: Iterable[str] | Mapping[str, An
     """
     table = to_table(scenario)
     given = msgspec.to_builtins(settings, enc_hook=_to_plain) if isinstance(settings, Mapping) else {}
-    for setting in settings:
-        key, equals, text = setting.partition("=")
-        value = given.get(setting, text.strip())
-        path = [part.strip() for part in key.split(".")]
-        if not (equals or given) or not all(path):
-            raise InvalidScenario("setting", setting, "key.name=value, such as network.nodes=40")
-        parent = table
-        for part in path[:-1]:
-            parent = parent.setdefault(part, {})
-            if not isinstance(parent, dict):
-                raise InvalidScenario("setting", key, f"a key that exists; {part} is not a table")
-        parent[path[-1]] = _parse_value(value) if isinstance(value, str) else value
-    scenario = convert_scenario(table)
+    settings = list(settings)
+    with TomlReader(InvalidScenario, "\n".join(settings)) as reader:
+        for setting in settings:
+            with reader.within():
+                _apply_setting(table, setting, given)
+        scenario = _read_table(reader, table, RULES_VERSION)
     if "event" in given or "network.edges" in given:  # in files, events without a link have no effect
         _check_event_links(scenario)
     return scenario
+
+
+def _apply_setting(table: dict[str, Any], setting: str, given: dict[str, Any]) -> None:
+    """Apply ``key=value`` to a table, or a key whose value is in ``given``."""
+    key, equals, text = setting.partition("=")
+    value = given.get(setting, text.strip())
+    path = [part.strip() for part in key.split(".")]
+    if not (equals or given) or not all(path):
+        raise InvalidScenario("setting", setting, "key.name=value, such as network.nodes=40")
+    for part in path[:-1]:
+        table = table.setdefault(part, {})
+        if not isinstance(table, dict):
+            raise InvalidScenario("setting", key, f"a key that exists; {part} is not a table")
+    table[path[-1]] = _parse_value(value) if isinstance(value, str) else value
 
 
 def _check_event_links(scenario: Scenario) -> None:
@@ -227,7 +216,7 @@ def _parse_value(text: str) -> Any:
     """Parse a value as TOML. Unquoted words and durations are strings."""
     try:
         parsed = read_toml(f"value = {text}")
-    except (ValueError, RecursionError):
+    except ValueError:
         return text
     return parsed["value"] if len(parsed) == 1 else text
 
@@ -240,61 +229,65 @@ def _nest_command(entry: Any) -> Any:
     return {key: value for key, value in entry.items() if key == "at"} | {"command": command}
 
 
-def _decode_span(kind: type, value: Any) -> Any:
-    if kind is Span and isinstance(value, str):
-        try:
-            return Span(parse_span(value))
-        except InvalidInput as error:
-            raise ValueError(str(error)) from None  # msgspec adds the path of the key
-    raise ValueError(SPANS)
-
-
 def check_scenario(scenario: Scenario, rules_version: int = RULES_VERSION) -> None:
     """Check the constraints that the types cannot express. Raises InvalidScenario."""
-    nodes = scenario.network.nodes
-    for number, entry in enumerate(scenario.node):
-        if entry.index >= nodes:
-            raise InvalidScenario(f"node[{number}].index", entry.index, f"0 to {nodes - 1}")
-    for number, event in enumerate(scenario.event):
-        for key in ("node", "other"):
-            if not 0 <= getattr(event.command, key, 0) < nodes:
-                raise InvalidScenario(f"event[{number}].{key}", getattr(event.command, key), f"0 to {nodes - 1}")
-        _check_fault(event.command, scenario, f"event[{number}]")
-    if len(scenario.nodes.hash_rates_per_s) > nodes:
-        count = len(scenario.nodes.hash_rates_per_s)
-        raise InvalidScenario("nodes.hash_rates_per_s", f"{count} rates", f"at most {nodes}, one per node")
-    get_consensus_parameters(scenario, rules_version)
-    if scenario.application and scenario.ledger.decimals != COIN_DECIMALS:
-        raise InvalidScenario("ledger.decimals", scenario.ledger.decimals, "9 in scenarios with applications")
-    for number, application in enumerate(scenario.application):
-        from chain.economy.applications import check_application  # slow import that most scenarios do not need
-
-        check_application(application, f"application[{number}].name")
-    check_access(scenario.access, nodes)
-    if scenario.public and scenario.access.kind != "hybrid":
-        raise InvalidScenario("public", ", ".join(scenario.public), "nothing, unless access.kind is hybrid")
-    if scenario.access.kind == "hybrid":
-        get_public_scenario(scenario, rules_version)
+    with TomlReader(InvalidScenario) as reader:
+        _check_limits(reader, scenario, rules_version)
+        _read_consensus(reader, scenario.consensus, rules_version)
 
 
-def _check_fault(command: Command, scenario: Scenario, where: str) -> None:
-    """Check the durations and location of a fault. Raises InvalidScenario."""
+def _check_limits(reader: TomlReader, scenario: Scenario, rules_version: int) -> None:
+    """Check the tables against each other, except for ``consensus``."""
+    with reader.within():
+        for number, entry in enumerate(scenario.node):
+            with reader.within(f"node[{number}]"):
+                _check_node("index", entry.index, scenario)
+    with reader.within():
+        for number, event in enumerate(scenario.event):
+            for key in ("node", "other"):
+                with reader.within(f"event[{number}]"):
+                    _check_node(key, getattr(event.command, key, 0), scenario)
+            with reader.within(f"event[{number}]"):
+                _check_fault(event.command, scenario)
+    with reader.within():
+        if (count := len(scenario.nodes.hash_rates_per_s)) > (nodes := scenario.network.nodes):
+            raise InvalidScenario("nodes.hash_rates_per_s", f"{count} rates", f"at most {nodes}, one per node")
+    with reader.within():
+        if scenario.application and scenario.ledger.decimals != COIN_DECIMALS:
+            raise InvalidScenario("ledger.decimals", scenario.ledger.decimals, "9 in scenarios with applications")
+    with reader.within():
+        for number, application in enumerate(scenario.application):
+            from chain.economy.applications import check_application  # slow import that most scenarios do not need
+
+            with reader.within():
+                check_application(application, f"application[{number}].name")
+    with reader.within():
+        check_access(scenario.access, scenario.network.nodes)
+    with reader.within():
+        if scenario.access.kind == "hybrid":
+            get_public_scenario(scenario, rules_version)
+        elif scenario.public:
+            raise InvalidScenario("public", ", ".join(scenario.public), "nothing, unless access.kind is hybrid")
+
+
+def _check_node(key: str, node: int, scenario: Scenario) -> None:
+    if not 0 <= node < scenario.network.nodes:
+        raise InvalidScenario(key, node, f"0 to {scenario.network.nodes - 1}")
+
+
+def _check_fault(command: Command, scenario: Scenario) -> None:
+    """Check the durations and location of a fault. Raises InvalidInput."""
     if isinstance(command, Fault):
-        try:
-            check_fault(command)
-            if location := getattr(command, "where", ""):
-                check_place(build_places(scenario.network, scenario.seed), location)
-        except InvalidInput as error:
-            raise InvalidScenario(f"{where}.{error.thing}", error.value, error.allowed) from None
+        check_fault(command)
+        if location := getattr(command, "where", ""):
+            check_place(build_places(scenario.network, scenario.seed), location)
 
 
 def get_public_scenario(scenario: Scenario, rules_version: int = RULES_VERSION) -> Scenario:
     """Return the scenario of a hybrid network's public chain. Raises InvalidScenario with keys under ``public``."""
-    try:
-        table = merge_tables({"ledger": {"decimals": scenario.ledger.decimals}}, scenario.public)
+    table = merge_tables({"ledger": {"decimals": scenario.ledger.decimals}}, scenario.public)
+    with TomlReader(InvalidScenario) as reader, reader.within("public"):
         public = convert_scenario(merge_public_table(table, rules_version), rules_version)
-    except InvalidScenario as error:
-        raise InvalidScenario(f"public.{error.thing}", error.value, error.allowed) from None
     if public.access.kind != "public":
         raise InvalidScenario("public.access.kind", public.access.kind, "public")
     if public.ledger.decimals != scenario.ledger.decimals:
@@ -306,13 +299,17 @@ def get_public_scenario(scenario: Scenario, rules_version: int = RULES_VERSION) 
 
 def get_consensus_parameters(scenario: Scenario, rules_version: int = RULES_VERSION) -> Any:
     """Return the typed parameters of the scenario's consensus protocol. Raises InvalidScenario."""
-    protocol = scenario.consensus.get("protocol", "proof-of-work")
-    if not isinstance(protocol, str) or protocol not in registry.PROTOCOLS:
-        names = list(registry.PROTOCOLS)
-        raise InvalidScenario("consensus.protocol", protocol, ", ".join(names) + suggest(protocol, names))
+    with TomlReader(InvalidScenario) as reader:
+        return _read_consensus(reader, scenario.consensus, rules_version)
+
+
+def _read_consensus(reader: TomlReader, table: dict[str, Any], rules_version: int) -> Any:
+    names: Any = Literal[*registry.PROTOCOLS]
+    protocol = reader.convert(table.get("protocol", "proof-of-work"), names, "consensus.protocol")
     kind = registry.PROTOCOLS[protocol].parameters
     defaults = read_earlier_defaults(rules_version).get("consensus", {}).get(protocol, {})
-    return _convert(defaults | _leave_out_other_protocols(scenario.consensus, kind), kind, "consensus")
+    own = _leave_out_other_protocols(table, kind) | {"protocol": protocol}
+    return reader.convert(defaults | own, kind, "consensus")
 
 
 def _leave_out_other_protocols(table: dict[str, Any], kind: type[Any]) -> dict[str, Any]:

@@ -1,55 +1,64 @@
-"""Readable errors for tables that do not match their schema.
+"""Converting plain tables to typed values, with every mistake that they have.
 
-msgspec validates a table and reports where it failed. This module looks the place up in the types, so that users read
-``network.nodes: 'four' is not allowed; allowed: a whole number``. For an unknown key, the message lists the valid keys
-and suggests the closest one.
+msgspec converts a valid table, but stops at the first mistake of any other. ``Conversion`` walks such a table along
+msgspec's description of the type, so that users read ``network.nodes: 'four' is not allowed; allowed: a whole number``
+for each key. On the way, it accepts the forms that can mean only one thing: a number with or without quotes, a choice
+in capitals, and one text for a list of texts. chain/toml_reader.py adds files and lines.
 """
 
 import difflib
 import re
 import tomllib
-from typing import Any
+from collections.abc import Callable
+from contextlib import suppress
+from datetime import time
+from decimal import Decimal
+from typing import Any, Final
 
 import msgspec
 from msgspec import inspect as types
 
-from chain.errors import InvalidScenario
-from chain.units import Span
+from chain.errors import InvalidInput, InvalidScenario, Mistake, format_value
+from chain.units import Span, parse_span
 
 SPANS = 'a span of time in quotes, such as "250ms", "30m", "1h30m", "7d"'
 MISSING = "(missing)"
 MAX_PARTS = 20
-_PART = r"[\w\"'-]+"
-_LONG_KEY = re.compile(rf"^[ \t]*\[*[ \t]*{_PART}(?:[ \t]*\.[ \t]*{_PART}){{{MAX_PARTS}}}", re.MULTILINE)
+MAX_KEY_LETTERS: Final = 200
+MAX_NUMBER_BITS: Final = 4096
+"""Python refuses to write much longer numbers as text."""
+FAULTY: Final[Any] = object()
+"""What a value with a mistake is converted to."""
+UNPARSED: Final = time(0)
+"""Replaces a value that can't be parsed. No type allows it, so its refusal says what belongs there."""
+
+# Not compiled here, since valid files don't need them.
+_PART = r"""(?:[\w-]++|"(?:[^"\\\n]|\\.)*+"|'[^'\n]*+')"""
+_LONG_KEY = rf"(?:^|[{{,])[ \t\[]*+{_PART}(?:[ \t]*+\.[ \t]*+{_PART}){{{MAX_PARTS}}}"
+_NUMBER = r"[+-]?[0-9]{1,80}(_[0-9]{3}){0,30}(\.[0-9]{1,40})?([eE][+-]?[0-9]{1,2})?"
+_THOUSANDS = r"[+-]?[0-9]{1,3}\.[0-9]{3}"
 
 
 def read_toml(text: str) -> dict[str, Any]:
-    """Return the table of a TOML text. Raises ValueError with the position of the error, or RecursionError.
+    """Return the table of a TOML text. Raises ValueError.
 
     tomllib takes quadratic time for dotted keys, so very long ones are rejected.
     """
-    if (long := _LONG_KEY.search(text)) is not None:
-        line = text.count("\n", 0, long.start()) + 1
-        raise ValueError(f"a key of more than {MAX_PARTS} parts (at line {line}, column 1)")
-    return tomllib.loads(text)
+    if any(line.count(".") >= MAX_PARTS and re.search(_LONG_KEY, line) for line in text.split("\n")):
+        raise ValueError(f"a key of more than {MAX_PARTS} parts")
+    try:
+        return tomllib.loads(text.removeprefix("\ufeff"))
+    except RecursionError:
+        raise ValueError("too many lists or tables inside each other") from None
 
 
-def explain(error: msgspec.ValidationError, kind: type, table: Any, prefix: str = "") -> InvalidScenario:
-    """Return the error for a ``table`` that is not a valid ``kind``. ``prefix`` is the key of the table."""
-    match = re.search(r"^(?P<what>.*?)(?: - at `\$(?P<path>[^`]*)`)?$", str(error), re.DOTALL)
-    assert match is not None
-    what = match["what"]
-    path = re.findall(r"[^.\[\]]+", match["path"] or "")
-    found, value = _walk(types.type_info(kind), path, table)
-    value = str(value).lower() if isinstance(value, bool) else value  # TOML spelling
-    field = re.search(r"(unknown|missing required) field `([^`]*)`", what)
-    if field is None:
-        return InvalidScenario(_join(prefix, path), value, describe(found) + suggest(value, _get_names(found)))
-    key = _join(prefix, [*path, field[2]])
-    if field[1] == "unknown":
-        names = _get_names(found)
-        return InvalidScenario("key", key, ", ".join(names) + suggest(field[2], names))
-    return InvalidScenario(key, MISSING, describe(_walk(found, [field[2]], {})[0]))
+def join_key(key: str, part: object) -> str:
+    """Return the key of an entry of a list or a table: ``step[1]``, ``step[1].goal``."""
+    name = f"[{part}]" if isinstance(part, int) else f".{format_value(part)}"
+    return f"{key}{name}".removeprefix(".")[:MAX_KEY_LETTERS]
+
+
+# Words -----------------------------------------------------------------------------------------------------------
 
 
 def suggest(value: object, names: list[str]) -> str:
@@ -59,22 +68,25 @@ def suggest(value: object, names: list[str]) -> str:
 
 
 def describe(info: types.Type) -> str:
-    """Describe the values that a type allows."""
+    """Describe the values that a type allows. ``Meta(description=…)`` replaces the words, as a pattern needs."""
     match info:
+        case types.Metadata():
+            return (info.extra_json_schema or {}).get("description") or describe(info.type)
         case types.IntType():
-            return "a whole number" + _describe_range(info.ge, info.le)
+            return "a whole number" + _describe_range(info)
         case types.FloatType():
-            return "a number" + _describe_range(info.ge, info.le)
+            return "a number" + _describe_range(info)
         case types.BoolType():
             return "true or false"
         case types.StrType():
-            return "a text in quotes"
+            pattern = f" that matches {info.pattern}" if info.pattern else ""
+            return "a text in quotes" + _describe_length(info, "letter", "letters") + pattern
         case types.BytesType():
-            return "bytes, written as base64 in quotes"
+            return "bytes, written as base64 in quotes" + _describe_length(info, "byte", "bytes")
         case types.LiteralType():
             return ", ".join(map(str, info.values))
         case types.VarTupleType():
-            return f"a list, each entry {describe(info.item_type)}"
+            return f"a list{_describe_length(info, 'entry', 'entries')}, each entry {describe(info.item_type)}"
         case types.TupleType():
             return f"a list of {len(info.item_types)}: {'; '.join(map(describe, info.item_types))}"
         case types.CustomType() if info.cls is Span:
@@ -82,16 +94,50 @@ def describe(info: types.Type) -> str:
         case types.StructType():
             return f"a table with the keys {', '.join(_get_names(info))}"
         case types.UnionType():
-            return ", ".join(_get_names(info)) or describe(info.types[0])
+            return ", ".join(_get_names(info)) or " or ".join(map(describe, _list_members(info)))
     return "a table"
 
 
-def _describe_range(least: float | None, most: float | None) -> str:
-    if least is None and most is None:
-        return ""
-    if most is None:
-        return f" of at least {least:g}"
-    return f" from {least or 0} to {most}"
+def _describe_range(info: types.IntType | types.FloatType) -> str:
+    if info.ge is not None and info.le is not None:
+        return f" from {info.ge} to {info.le}"
+    bounds = {"more than": info.gt, "at least": info.ge, "less than": info.lt, "at most": info.le}
+    words = " and ".join(f"{word} {bound}" for word, bound in bounds.items() if bound is not None)
+    return f" of {words}" if words else ""
+
+
+def _describe_length(info: types.StrType | types.BytesType | types.VarTupleType, one: str, many: str) -> str:
+    if info.max_length is None:
+        return f" with at least {_count(info.min_length, one, many)}" if info.min_length else ""
+    longest = _count(info.max_length, one, many)
+    if info.min_length == info.max_length:
+        return f" with {longest}"
+    return f" with {info.min_length} to {longest}" if info.min_length else f" with at most {longest}"
+
+
+def _count(number: int, one: str, many: str) -> str:
+    return f"{number} {one if number == 1 else many}"
+
+
+def _describe_given(value: object, spelling: str | None, info: types.Type) -> str:
+    """Name a refused value, so that it doesn't look like one that the type allows."""
+    if isinstance(value, dict):
+        return "a table"
+    if isinstance(value, list | tuple):
+        return f"a list with {_count(len(value), 'entry', 'entries')}"
+    if isinstance(value, bool):
+        return str(value).lower()
+    if spelling is None:
+        return "such a long number" if isinstance(value, int) else format_value(str(value))
+    match _unwrap(info):
+        case types.StrType(max_length=int(longest)) if len(spelling) > longest:
+            return f"a text with {len(spelling)} letters"
+        case types.VarTupleType() | types.TupleType() | types.DictType() | types.StructType() if isinstance(value, str):
+            return f"the text '{format_value(value)}'"
+    return f"'{format_value(spelling)}'"
+
+
+# Types -----------------------------------------------------------------------------------------------------------
 
 
 def _get_names(info: types.Type) -> list[str]:
@@ -106,40 +152,235 @@ def _get_names(info: types.Type) -> list[str]:
     return []
 
 
-def _walk(info: types.Type, path: list[str], value: Any) -> tuple[types.Type, Any]:
-    """Return the type and the value at a path, or at its deepest known part."""
-    for part in path:
-        value = _get_item(value, part)
-        match info:
-            case types.StructType():
-                fields = {field.encode_name: field.type for field in info.fields}
-                info = fields.get(part, info)
-            case types.VarTupleType():
-                info = info.item_type
-            case types.TupleType():
-                info = info.item_types[int(part)]
-        info = _resolve(info, value)
-    return info, value
+def _list_members(info: types.UnionType) -> list[types.Type]:
+    """Return the types of a union without None, which TOML writes by leaving the key out."""
+    return [member for member in info.types if not isinstance(member, types.NoneType)]
 
 
-def _resolve(info: types.Type, value: Any) -> types.Type:
-    """Return the member of a union that a value selects with its ``command`` tag; the union if it selects none."""
+def _unwrap(info: types.Type) -> types.Type:
+    """Return a type without its description, and without None."""
     if isinstance(info, types.Metadata):
-        return _resolve(info.type, value)
-    if not isinstance(info, types.UnionType):
-        return info
-    tag = value.get("command") if isinstance(value, dict) else None
-    chosen = [member for member in info.types if isinstance(member, types.StructType) and member.tag == tag]
-    return chosen[0] if chosen else info
+        return _unwrap(info.type)
+    if isinstance(info, types.UnionType) and len(members := _list_members(info)) == 1:
+        return _unwrap(members[0])
+    return info
 
 
-def _get_item(value: Any, part: str) -> Any:
-    try:
-        return value[int(part)] if isinstance(value, (list, tuple)) else value[part]
-    except (KeyError, IndexError, ValueError, TypeError):
-        return MISSING
+def _has_length(value: Any, info: types.StrType | types.BytesType | types.VarTupleType) -> bool:
+    return len(value) >= (info.min_length or 0) and (info.max_length is None or len(value) <= info.max_length)
 
 
-def _join(prefix: str, path: list[str]) -> str:
-    text = ".".join([prefix, *path] if prefix else path)
-    return re.sub(r"\.(\d+)(?=\.|$)", r"[\1]", text) or "the scenario"
+def _is_in_range(number: float, info: types.IntType | types.FloatType) -> bool:
+    is_high_enough = (info.ge is None or number >= info.ge) and (info.gt is None or number > info.gt)
+    return is_high_enough and (info.le is None or number <= info.le) and (info.lt is None or number < info.lt)
+
+
+def _convert_plain(value: object, spelling: str, info: types.Type) -> Any:
+    """Return a text or a number as a value of a type, or FAULTY. It may be written with or without quotes."""
+    word = spelling.strip().lower()
+    match info:
+        case types.StrType() if _has_length(spelling, info) and re.search(info.pattern or "", spelling):
+            return spelling
+        case types.IntType() if (whole := _read_whole_number(value, word)) is not None and _is_in_range(whole, info):
+            return whole
+        case types.FloatType() if re.fullmatch(_NUMBER, word) and _is_in_range(float(word), info):
+            return float(word)
+        case types.FloatType() if isinstance(value, int | float) and _is_in_range(value, info):
+            with suppress(OverflowError):
+                return float(value)
+        case types.BoolType() if word in ("true", "false"):
+            return word == "true"
+        case types.LiteralType():
+            return next((choice for choice in info.values if str(choice).lower() == word), FAULTY)
+        case types.CustomType() if info.cls is Span and isinstance(value, str):
+            with suppress(InvalidInput):
+                return Span(parse_span(value))
+        case types.BytesType() if isinstance(value, str):
+            with suppress(msgspec.ValidationError):
+                return _convert_exact(msgspec.convert(value, bytes), info)
+    return FAULTY
+
+
+def _read_whole_number(value: object, word: str) -> int | None:
+    if isinstance(value, int):
+        return value
+    if not re.fullmatch(_NUMBER, word) or re.fullmatch(_THOUSANDS, word):  # 1.000 is a thousand in many countries
+        return None
+    number = Decimal(word)
+    return int(number) if number == int(number) else None
+
+
+def _convert_exact(value: object, info: types.Type) -> Any:
+    """Return a value that is neither a text nor a number if it has the type, or else FAULTY."""
+    if isinstance(info, types.BytesType):
+        return value if isinstance(value, bytes) and _has_length(value, info) else FAULTY
+    return value if isinstance(info, types.BoolType) and isinstance(value, bool) else FAULTY
+
+
+def spell(value: object) -> str | None:
+    """Return a text or a number as text, and None for any other value."""
+    if isinstance(value, bool) or (isinstance(value, int) and value.bit_length() > MAX_NUMBER_BITS):
+        return None
+    return str(value) if isinstance(value, str | int | float) else None
+
+
+# Converting ------------------------------------------------------------------------------------------------------
+
+
+class AlreadyReported(Exception):
+    """A check needs a value whose mistake is known, so that it has nothing to add."""
+
+
+class Incomplete:
+    """Stands in for a struct with mistakes, so that its other fields can still be checked.
+
+    It has the struct's properties and methods. Reading a faulty field raises AlreadyReported.
+    """
+
+    def __init__(self, kind: type[msgspec.Struct], values: dict[str, Any]) -> None:
+        self._kind = kind
+        self._values = values
+
+    def __getattr__(self, name: str) -> Any:
+        if name in self._values:
+            return self._values[name]
+        if name in self._kind.__struct_fields__:
+            raise AlreadyReported
+        return getattr(self._kind, name).__get__(self)
+
+    def map_values(self, change: Callable[[Any], Any]) -> "Incomplete":
+        """Return a copy in which a function has changed each valid field."""
+        return Incomplete(self._kind, {name: change(value) for name, value in self._values.items()})
+
+
+class Conversion:
+    """Converts values, and gives each mistake to ``report``. ``spell`` says how the value at a key was written."""
+
+    def __init__(self, report: Callable[[Mistake], None], spell: Callable[[str, object], str | None]) -> None:
+        self._report = report
+        self._spell = spell
+
+    def convert(self, value: Any, info: types.Type, key: str) -> Any:
+        """Return the typed value at a key. With mistakes, it is FAULTY, or is or contains an Incomplete."""
+        inner = _unwrap(info)
+        if isinstance(inner, types.AnyType) or (value is None and getattr(info, "includes_none", False)):
+            return value
+        members = _list_members(inner) if isinstance(inner, types.UnionType) else [inner]
+        for member in members:
+            match member, value:
+                case types.StructType(), dict():
+                    return self._convert_choice(value, inner, key)
+                case types.DictType(), dict():
+                    return self._convert_table(value, member, key)
+                case types.VarTupleType(), list() | tuple():
+                    items = self._convert_list(value, [member.item_type] * len(value), key)
+                    return items if _has_length(value, member) else self._refuse(value, info, key)
+                case types.VarTupleType(), str() if _has_length([value], member):
+                    if isinstance(_unwrap(member.item_type), types.StrType):
+                        return self._convert_list([value], [member.item_type], key)
+                case types.TupleType(), list() | tuple() if len(value) == len(member.item_types):
+                    return self._convert_list(value, list(member.item_types), key)
+        spelling = self._spell(key, value)
+        # a value that may be a text or a number stays what it is
+        members.sort(key=lambda member: isinstance(member, types.StrType) != isinstance(value, str))
+        for member in members:
+            result = _convert_exact(value, member) if spelling is None else _convert_plain(value, spelling, member)
+            if result is not FAULTY:
+                return result
+        return self._refuse(value, info, key)
+
+    def _refuse(self, value: object, info: types.Type, key: str) -> Any:
+        inner = _unwrap(info)
+        allowed = describe(info)
+        if isinstance(inner, types.LiteralType | types.UnionType):
+            allowed += suggest(value, _get_names(inner))
+            if _get_names(inner) and value == UNPARSED:  # probably one of them, without quotes
+                allowed += ", in quotes"
+        if isinstance(inner, types.VarTupleType) and isinstance(inner.item_type, types.StructType):
+            header = re.sub(r"\[\d+\]", "", key)
+            allowed += f". Begin each with a line [[{header}]]"
+        if value is MISSING:
+            reason = f"this key is missing; allowed: {allowed}"
+        else:
+            reason = f"{_describe_given(value, self._spell(key, value), info)} is not allowed; allowed: {allowed}"
+        self._report(Mistake(key, reason, value, allowed))
+        return FAULTY
+
+    def _convert_list(self, values: list[Any] | tuple[Any, ...], infos: list[types.Type], key: str) -> Any:
+        items = tuple(self.convert(value, infos[index], join_key(key, index)) for index, value in enumerate(values))
+        return FAULTY if any(item is FAULTY for item in items) else items
+
+    def _convert_table(self, table: dict[str, Any], info: types.DictType, key: str) -> Any:
+        entries = {name: self.convert(value, info.value_type, join_key(key, name)) for name, value in table.items()}
+        return FAULTY if any(entry is FAULTY for entry in entries.values()) else entries
+
+    def _convert_choice(self, table: dict[str, Any], info: types.Type, key: str) -> Any:
+        """Convert a table to a struct, or to the struct of a union that its tag names."""
+        if isinstance(info, types.StructType):
+            return self._convert_struct(table, info, key)
+        assert isinstance(info, types.UnionType)
+        members = {member.tag: member for member in info.types if isinstance(member, types.StructType)}
+        tag_field = next(iter(members.values())).tag_field
+        key = key.removesuffix(f".{tag_field}")  # files write the keys of an event's command beside `at`
+        tag = table.get(tag_field or "", MISSING)
+        if not isinstance(tag, str) or tag.lower() not in members:
+            return self._refuse(tag, info, join_key(key, tag_field))
+        return self._convert_struct(table, members[tag.lower()], key)
+
+    def _convert_struct(self, table: dict[str, Any], info: types.StructType, key: str) -> Any:
+        misspelt = self._report_unknown_keys(table, info, key)
+        values = {}
+        for field in info.fields:
+            if field.encode_name in table:
+                value = self.convert(table[field.encode_name], field.type, join_key(key, field.encode_name))
+            elif field.encode_name in misspelt:
+                value = FAULTY
+            elif field.required:
+                value = self._refuse(MISSING, field.type, join_key(key, field.encode_name))
+            else:
+                value = field.default if field.default_factory is msgspec.NODEFAULT else field.default_factory()
+            values[field.name] = value
+        if not any(map(_has_mistake, values.values())):
+            return self._build(info.cls, values)
+        if hasattr(info.cls, "__post_init__"):  # it can't run, so no field is known to be in its range
+            return FAULTY
+        return Incomplete(info.cls, {name: value for name, value in values.items() if value is not FAULTY})
+
+    def _report_unknown_keys(self, table: dict[str, Any], info: types.StructType, key: str) -> set[str]:
+        """Return the keys that the unknown ones were probably meant to be."""
+        names = _get_names(info)
+        meant = set()
+        for name in table:
+            if info.forbid_unknown_fields and name not in names and name != info.tag_field:
+                word = str(name).lower()
+                meant.update(difflib.get_close_matches(word, names, 1))
+                allowed = ", ".join(names) or "no other keys"
+                reason = f"there is no such key{suggest(word, names)}; allowed: {allowed}"
+                self._report(Mistake(join_key(key, name), reason, name, allowed))
+        return meant
+
+    def _build(self, kind: type[msgspec.Struct], values: dict[str, Any]) -> Any:
+        try:
+            return kind(**values)
+        except InvalidInput as error:  # from __post_init__
+            for mistake in error.list_mistakes():
+                self._report(mistake)
+        return FAULTY
+
+
+def _has_mistake(value: object) -> bool:
+    if isinstance(value, tuple | dict):
+        return any(isinstance(item, Incomplete) for item in (value.values() if isinstance(value, dict) else value))
+    return value is FAULTY or isinstance(value, Incomplete)
+
+
+def explain(error: msgspec.ValidationError, kind: type, table: Any, prefix: str = "") -> InvalidScenario:
+    """Return the first mistake of a ``table`` that msgspec has refused as a ``kind``. ``prefix`` is its key.
+
+    A refused command enters the digest with this sentence, so it has the form of every other InvalidInput.
+    """
+    mistakes: list[Mistake] = []
+    Conversion(mistakes.append, lambda _, value: spell(value)).convert(table, types.type_info(kind), prefix)
+    if not mistakes:  # an obvious form, which only files may have
+        return InvalidScenario(prefix or kind.__name__, table, f"values of the exact types ({error})")
+    return InvalidScenario(mistakes[0].key, mistakes[0].value, mistakes[0].allowed)

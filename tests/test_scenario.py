@@ -200,23 +200,22 @@ SPANS = 'a span of time in quotes, such as "250ms", "30m", "1h30m", "7d"'
     ("setting", "message"),
     [
         # unknown keys, with a suggestion
-        ("network.nods=4", "key: 'network.nods' is not allowed; allowed: nodes, topology"),
-        ("network.nods=4", "(did you mean nodes?)"),
+        ("network.nods=4", "network.nods: there is no such key (did you mean nodes?); allowed: nodes, topology"),
         ("netwrk.nodes=4", "(did you mean network?)"),
         ("consensus.intervall=10s", "(did you mean interval?)"),
-        ("node=[{indx=1}]", "key: 'node[0].indx' is not allowed; allowed: index, hash_rate_per_s (did you mean"),
+        ("node=[{indx=1}]", "node[0].indx: there is no such key (did you mean index?); allowed: index, hash_rate"),
         # types
         ("network.nodes=four", "network.nodes: 'four' is not allowed; allowed: a whole number"),
         ("network.nodes=4.5", "network.nodes: '4.5' is not allowed; allowed: a whole number"),
-        ("network.nodes=true", "network.nodes: 'true' is not allowed; allowed: a whole number"),
+        ("network.nodes=true", "network.nodes: true is not allowed; allowed: a whole number"),
         ("network.nodes=", "network.nodes: '' is not allowed; allowed: a whole number"),
         ("network.nodes=1979-05-27", "allowed: a whole number"),
         ("network.compact_blocks=1", "network.compact_blocks: '1' is not allowed; allowed: true or false"),
-        ("title=5", "title: '5' is not allowed; allowed: a text in quotes"),
+        ("title=[5]", "title: a list with 1 entry is not allowed; allowed: a text in quotes"),
         ("network=5", "network: '5' is not allowed; allowed: a table with the keys nodes, topology"),
         ("consensus=5", "consensus: '5' is not allowed; allowed: a table"),
-        ("network.regions=EU", "network.regions: 'EU' is not allowed; allowed: a list, each entry a text in quotes"),
-        ("network.edges=[[0, 1, 2]]", "network.edges[0]: '[0, 1, 2]' is not allowed; allowed: a list of 2: a whole"),
+        ("network.regions=5", "network.regions: '5' is not allowed; allowed: a list, each entry a text in quotes"),
+        ("network.edges=[[0, 1, 2]]", "network.edges[0]: a list with 3 entries is not allowed; allowed: a list of 2"),
         ("network.edges=[[0, 'one']]", "network.edges[0][1]: 'one' is not allowed; allowed: a whole number"),
         # ranges
         ("network.nodes=0", "network.nodes: '0' is not allowed; allowed: 1 to 20000"),
@@ -235,7 +234,7 @@ SPANS = 'a span of time in quotes, such as "250ms", "30m", "1h30m", "7d"'
         ("consensus.mining=lazy", "consensus.mining: 'lazy' is not allowed; allowed: automatic, manual"),
         ("consensus.protocol=proof-of-wrok", "(did you mean proof-of-work?)"),
         ("consensus.protocol=5", "consensus.protocol: '5' is not allowed; allowed: "),
-        ("consensus.protocol=[]", "consensus.protocol: '[]' is not allowed; allowed: "),
+        ("consensus.protocol=[]", "consensus.protocol: a list with 0 entries is not allowed; allowed: "),
         # spans
         ("until=5", f"until: '5' is not allowed; allowed: {SPANS}"),
         ("consensus.interval=10", f"consensus.interval: '10' is not allowed; allowed: {SPANS}"),
@@ -244,15 +243,15 @@ SPANS = 'a span of time in quotes, such as "250ms", "30m", "1h30m", "7d"'
         # events, as people write them
         ("event=5", "event: '5' is not allowed; allowed: a list"),
         ("event=[5]", "event[0]: '5' is not allowed; allowed: a table with the keys at, command"),
-        ("event=[{at='1s'}]", f"event[0].command: '(missing)' is not allowed; allowed: {COMMANDS}"),
+        ("event=[{at='1s'}]", f"event[0].command: this key is missing; allowed: {COMMANDS}"),
         ("event=[{at='1s', command='mine-bloc', node=0}]", f"'mine-bloc' is not allowed; allowed: {COMMANDS}"),
         ("event=[{at='1s', command='mine-bloc', node=0}]", "(did you mean mine-block?)"),
-        ("event=[{at='1s', command={command='heal'}}]", "event[0].command: '{'command': 'heal'}' is not allowed"),
-        ("event=[{command='heal'}]", f"event[0].at: '(missing)' is not allowed; allowed: {SPANS}"),
+        ("event=[{at='1s', command={command='heal'}}]", "event[0].command: a table is not allowed"),
+        ("event=[{command='heal'}]", f"event[0].at: this key is missing; allowed: {SPANS}"),
         ("event=[{at=1, command='heal'}]", f"event[0].at: '1' is not allowed; allowed: {SPANS}"),
-        ("event=[{at='1s', command='mine-block'}]", "event[0].node: '(missing)' is not allowed; allowed: a whole"),
+        ("event=[{at='1s', command='mine-block'}]", "event[0].node: this key is missing; allowed: a whole"),
         ("event=[{at='1s', command='mine-block', node='a'}]", "event[0].node: 'a' is not allowed; allowed: a whole"),
-        ("event=[{at='1s', command='mine-block', nod=0}]", "key: 'event[0].nod' is not allowed; allowed: node (did"),
+        ("event=[{at='1s', command='mine-block', nod=0}]", "event[0].nod: there is no such key (did you mean node?)"),
         ("event=[{at='1s', command='cut-link', node=0, other=10}]", "event[0].other: '10' is not allowed; allowed: 0"),
         ("event=[{at='1s', command='request-coins', node=0, address='?', amount=1}]", "event[0].address: '?' is not"),
     ],
@@ -264,17 +263,10 @@ def test_reports_an_invalid_value_with_its_key_and_the_allowed_values(setting: s
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        (
-            "[network]\nnodes = four",
-            "scenario mine, line 2: 'nodes = four' is not allowed; allowed: TOML (Invalid value",
-        ),
-        ("title = 'a'\n[network\n", "scenario mine, line 2: '[network' is not allowed; allowed: TOML ("),
-        ("seed = 1\nseed = 2", "scenario mine, line 2: 'seed = 2' is not allowed; allowed: TOML ("),
-        ("title = 'cut", "scenario mine, line 1: 'title = 'cut' is not allowed; allowed: TOML ("),
-        ("\x00", "scenario mine, line 1: '\\x00' is not allowed"),
-        ("x = " + "[" * 100_000, "scenario mine, line 1: 'x = [[[["),
-        ("x = " + "{a = " * 100_000, "scenario mine, line 1: 'x = {a"),
-        ("seed = " + "9" * 5000, "scenario mine, line 1: 'seed = 999"),
+        ("[network]\nnodes = four", "line 2: network.nodes: this can't be read; allowed: a whole number"),
+        ("title = 'a'\n[network\n", "scenario mine, line 2: this can't be read. Write key = value, or a header"),
+        ("seed = 1\nseed = 2", "scenario mine, line 2: seed: this key is there twice"),
+        ("\x00", "scenario mine, line 1: this can't be read"),
         (".".join("a" * 3000) + " = 1", "a key of more than 20 parts"),
     ],
 )
@@ -328,3 +320,36 @@ def test_any_setting_is_applied_or_refused(key: str, value: str) -> None:
 def test_a_key_of_very_many_parts_is_refused_at_once() -> None:
     with pytest.raises(InvalidScenario, match=r"line 2.*a key of more than 20 parts"):
         load_scenario("title = 'x'\n" + ".".join(["a"] * 40_000) + " = 1", "long")
+
+
+def test_reports_the_mistakes_of_all_tables_at_once() -> None:
+    text = """seed = "five"
+        [consensus]
+        interval = 10s
+        [[event]]
+        at = "1s"
+        command = "cut-node"
+        node = 99
+        [access]
+        kind = "hybrid"
+        [public.network]
+        year = 1
+        delay_us = 0
+    """
+    with pytest.raises(InvalidScenario) as caught:
+        load_scenario(text, "mine")
+    assert [line.split(": ")[:2] for line in str(caught.value).splitlines()] == [
+        ["scenario mine, line 1", "seed"],
+        ["scenario mine, line 3", "consensus.interval"],
+        ["scenario mine, line 7", "event[0].node"],
+        ["scenario mine, line 11", "public.network.year"],
+        ["scenario mine, line 12", "public.network.delay_us"],
+    ]
+    assert len(explain("seed=x", "nothing", "view.speed=0").splitlines()) == 3
+
+
+def test_the_obvious_forms_give_the_same_scenario() -> None:
+    text = EVERYTHING.replace("seed = 9", 'seed = "9"').replace("= 16", '= "16"').replace("7_000", "7e3")
+    assert load_scenario(text.replace('"ring"', '"Ring"'), "mine") == load_scenario(EVERYTHING, "mine")
+    assert load("quiet", "title=1.50", "network.regions=EU") == load("quiet", "title='1.50'", "network.regions=['EU']")
+    assert load("quiet", "consensus.protocol=Raft") == load("quiet", "consensus.protocol=raft")

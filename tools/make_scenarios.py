@@ -51,6 +51,9 @@ chainroom scenario show classroom       # how a packaged scenario is written; wi
 `--set` changes single keys, as in `chainroom run classroom --set network.nodes=20`. Lengths of time are written like
 `"250ms"`, `"30m"`, `"1h30m"` or `"7d"`.
 
+All mistakes of a file are named at once, each with its line. Numbers may have quotes or not, a choice may have
+capitals, and one text may stand for a list of texts. The same holds for lessons, plans and themes.
+
 `[consensus]` has other keys for each protocol; [their pages](protocols/) list them. Keys that only other protocols have
 are ignored, so a scenario runs under each of them.
 """

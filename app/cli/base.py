@@ -110,8 +110,10 @@ class RootGroup(LazyGroup):
             if state.debug:
                 traceback.print_exc()
             text, code = _describe(error)
+            has_many = isinstance(error, ChainroomError) and len(error.list_mistakes()) > 1
             with contextlib.suppress(OSError):  # standard error may be what has failed
-                click.echo(f"chainroom: {clean_text(text)}", err=True)
+                for line in text.split("\n") if has_many else [text]:
+                    click.echo(f"chainroom: {clean_text(line)}", err=True)
         sys.exit(code if isinstance(code, int) else 0)
 
     def invoke(self, ctx: click.Context) -> Any:

@@ -8,7 +8,6 @@ they change. Contracts that have been found stay known after a rebuild, because 
 import os
 import re
 import time
-import tomllib
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -20,6 +19,7 @@ from app.contracts.build_files import BuildReader, FileStamp, read_file
 from chain.contracts.artifact import Artifact, find_artifact
 from chain.contracts.compiler_output import dig, list_items
 from chain.contracts.evm.frame import give_way
+from chain.schema import read_toml
 
 SCAN_PAUSE: Final = 50
 """After a scan for changed files, known code waits this many times as long for the next, but at most a second."""
@@ -85,8 +85,8 @@ def find_layout(folder: Path) -> ProjectLayout:
 def _read_foundry_layout(root: Path, text: bytes) -> ProjectLayout:
     """Return the folders of all profiles, since another terminal may build with any of them."""
     try:
-        profiles = dict(list_items(tomllib.loads(text.decode(errors="replace")).get("profile")))
-    except (tomllib.TOMLDecodeError, RecursionError):
+        profiles = dict(list_items(read_toml(text.decode(errors="replace")).get("profile")))
+    except ValueError:
         profiles = {}
 
     def list_folders(*names: object) -> list[Path]:

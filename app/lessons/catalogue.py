@@ -28,6 +28,7 @@ COURSE: Final = get_shipped_lessons()
 FIRST_EDITION: Final = COURSE.with_name("first_edition")
 LAST_VERSION_OF_FIRST_EDITION: Final = 4
 UNITS: Final = COURSE.with_name("units")
+ANY_FILE: Final = "*.[tT][oO][mM][lL]"
 MAX_BYTES: Final = 64 * 1024
 UNNUMBERED: Final = 1000
 
@@ -57,7 +58,7 @@ def get_own() -> Path:
 def find_lessons(rules_version: int = RULES_VERSION) -> dict[str, Path]:
     """Return the files of all lessons by name. The user's own replace shipped ones of the same name."""
     shipped = FIRST_EDITION if rules_version <= LAST_VERSION_OF_FIRST_EDITION else COURSE
-    return {path.stem: path for folder in (shipped, get_own()) for path in sorted(folder.glob("*.toml"))}
+    return {path.stem: path for folder in (shipped, get_own()) for path in sorted(folder.glob(ANY_FILE))}
 
 
 def iter_lessons() -> Iterator[Lesson]:
@@ -94,14 +95,18 @@ def find_lesson(name: str) -> Lesson:
     files = find_lessons()
     if name in files:
         return read_lesson(files[name])
-    if not name.endswith(".toml"):
+    if not _is_file_name(name):
         raise MissingFile(f"{name}: there is no lesson with this name. Choose one of {', '.join(files)}")
     return read_lesson(Path(name))
 
 
+def _is_file_name(name: str) -> bool:
+    return name.lower().endswith(".toml")
+
+
 def adopt_lesson(name: str) -> Lesson:
     """Return a lesson that is about to be started. If ``name`` is a path, keep a copy for the runs of that lesson."""
-    if name in find_lessons() or not name.endswith(".toml"):
+    if name in find_lessons() or not _is_file_name(name):
         return find_lesson(name)
     return adopt_text(Path(name).stem, read_text(Path(name), MAX_BYTES))
 
@@ -121,8 +126,8 @@ def adopt_text(name: str, text: str) -> Lesson:
 def read_own_text(lesson: Lesson) -> str:
     """Return the text of a lesson that other computers don't have; empty for one of the course."""
     folder = get_own() / "opened" / lesson.fingerprint if lesson.fingerprint else get_own()
-    path = folder / f"{lesson.name}.toml"
-    return read_text(path, MAX_BYTES) if path.exists() else ""
+    path = next((path for path in folder.glob(ANY_FILE) if path.stem == lesson.name), None)
+    return read_text(path, MAX_BYTES) if path else ""
 
 
 def find_lesson_of(simulation: Simulation) -> Lesson:
@@ -132,7 +137,7 @@ def find_lesson_of(simulation: Simulation) -> Lesson:
     """
     name, fingerprint = split_scenario_name(simulation)
     if fingerprint:
-        paths = [*get_own().glob(f"opened/{fingerprint}/*.toml"), *get_own().glob("*.toml")]
+        paths = [*get_own().glob(f"opened/{fingerprint}/*.toml"), *get_own().glob(ANY_FILE)]
     else:
         paths = list(find_lessons(simulation.rules_version).values())
     for path in paths:

@@ -76,7 +76,7 @@ class Question(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A field of a step's own form: a whole number in a range, or one of some choices."""
 
-    key: Annotated[str, Meta(pattern=r"^[a-z_]+$")]
+    key: Annotated[str, Meta(pattern=r"^[a-z_]+$", description="lower-case letters and underscores, in quotes")]
     label: Short
     min: int = 0
     max: int = 100

@@ -56,7 +56,7 @@ def explain_mistake(error: ChainroomError, limit: int = 120) -> str:
         return f"this address has a typo; {error.hint or 'its checksum does not match'}"
     if isinstance(error, InvalidAddress) and error.thing == "address length":
         return f"this address has {error.value} characters; a complete one has {error.allowed}"
-    if isinstance(error, InvalidInput) and type(error).__str__ is Exception.__str__:
+    if isinstance(error, InvalidInput) and str(error) == str(error.list_mistakes()[0]):  # it has no words of its own
         typed = clean(str(error.value), limit)
         return f"{error.thing} '{typed}': it must be {error.allowed}" if typed else f"{error.thing}: {error.allowed}"
     if isinstance(error, RuleBroken):

@@ -7,11 +7,12 @@ Source: contrast ratio from WCAG 2.2, 1.4.3; colour-blind-safe colours from Okab
 """
 
 import re
-from collections.abc import Callable, Iterable
-from contextlib import suppress
+from collections.abc import Iterable
 from pathlib import Path
-from typing import Any, Final, NamedTuple
+from typing import Annotated, Any, Final, NamedTuple
 
+import msgspec
+from msgspec import Meta
 from textual.app import App
 from textual.color import Color, ColorParseError
 from textual.theme import BUILTIN_THEMES, Theme
@@ -19,7 +20,8 @@ from textual.theme import BUILTIN_THEMES, Theme
 from app.storage.errors import StorageError
 from app.storage.texts import read_text
 from chain.errors import InvalidInput
-from chain.schema import MISSING, read_toml
+from chain.schema import join_key
+from chain.toml_reader import TomlReader
 
 THEMES_FOLDER: Final = Path(__file__).parents[2] / "themes"
 """Folder of the shipped themes."""
@@ -65,7 +67,7 @@ class LoadedThemes(NamedTuple):
     themes: tuple[Theme, ...]
     """Valid themes. A later file replaces an earlier theme with the same name."""
     problems: tuple[str, ...]
-    """One line for each skipped file."""
+    """One message for each skipped file."""
 
 
 def get_variable_defaults(*, dark: bool) -> dict[str, str]:
@@ -73,52 +75,68 @@ def get_variable_defaults(*, dark: bool) -> dict[str, str]:
     return {name: values[0 if dark else 1] for name, values in OWN_VARIABLES.items()}
 
 
-_Rule = tuple[Callable[[Any], object], str]
-"""Whether a value is allowed, and what is, in words."""
-_COLOUR: Final[_Rule] = Color.parse, "a colour such as #57d9b4"
-_SHARE: Final[_Rule] = (lambda value: not isinstance(value, bool) and 0 <= value <= 1), "a number from 0 to 1"
-_STYLE: Final[_Rule] = re.compile(r"[A-Za-z0-9#%$., ()-]{1,80}").fullmatch, "a style value such as '#57d9b4' or 'bold'"
-_VARIABLE: Final[_Rule] = (
-    re.compile(r"[a-z][a-z0-9-]{0,59}").fullmatch,
-    "a name of lower-case letters, digits and dashes",
+_COLOURS: Final = 'a colour in quotes, such as "#57d9b4"'
+_Colour = Annotated[str, Meta(description=_COLOURS)]
+_Share = Annotated[float, Meta(ge=0, le=1)]
+_Name = Annotated[
+    str, Meta(pattern=r"^[a-z0-9][a-z0-9-]{0,39}\Z", description="up to 40 lower-case letters, digits and dashes")
+]
+_Style = Annotated[
+    str, Meta(pattern=r"^[A-Za-z0-9#%$., ()-]{1,80}\Z", description='a style in quotes, such as "#57d9b4" or "bold"')
+]
+_VARIABLE: Final = re.compile(r"[a-z][a-z0-9-]{0,59}")
+_COLOUR_KEYS: Final = (
+    *("primary", "foreground", "background", "secondary", "warning", "error", "success", "accent"),
+    *("surface", "panel", "boost"),
 )
-_REQUIRED: Final = ("name", "primary", "foreground", "background")
-_FIELDS: Final[dict[str, _Rule]] = {
-    "name": (
-        lambda value: re.fullmatch(r"[a-z0-9][a-z0-9-]{0,39}", value) and value not in BUILTIN_THEMES,
-        "lower-case letters, digits and dashes, not the name of one of Textual's own themes",
-    ),
-    **dict.fromkeys((*_REQUIRED[1:], "secondary", "warning", "error", "success", "accent"), _COLOUR),
-    **dict.fromkeys(("surface", "panel", "boost"), _COLOUR),
-    "dark": (lambda value: isinstance(value, bool), "true or false"),
-    "luminosity_spread": _SHARE,
-    "text_alpha": _SHARE,
-    "variables": (lambda value: isinstance(value, dict), "a table of names and values"),
-}
 
 
-def parse_theme(text: str) -> Theme:
+class ThemeFile(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The keys of a theme. Those that it leaves out get Textual's defaults."""
+
+    name: _Name
+    primary: _Colour
+    foreground: _Colour
+    background: _Colour
+    secondary: _Colour | None = None
+    warning: _Colour | None = None
+    error: _Colour | None = None
+    success: _Colour | None = None
+    accent: _Colour | None = None
+    surface: _Colour | None = None
+    panel: _Colour | None = None
+    boost: _Colour | None = None
+    dark: bool | None = None
+    luminosity_spread: _Share | None = None
+    text_alpha: _Share | None = None
+    variables: dict[str, _Style] = {}
+
+
+def parse_theme(text: str, file_name: str = "theme") -> Theme:
     """Parse a theme file. Raises InvalidTheme."""
+    with TomlReader(InvalidTheme, text, file_name) as reader:
+        theme = reader.convert(reader.parse(), ThemeFile)
+        with reader.at("name"):
+            if theme.name in BUILTIN_THEMES:
+                reader.refuse("name", "one of Textual's own themes has this name")
+        for key in _COLOUR_KEYS:
+            with reader.at(key):
+                _check_colour(key, getattr(theme, key))
+        for name, value in theme.variables.items():
+            with reader.at(key := join_key("variables", name)):
+                if not _VARIABLE.fullmatch(name):
+                    reader.refuse(key, "a name has up to 60 lower-case letters, digits and dashes, and a letter first")
+                if name in OWN_VARIABLES:
+                    _check_colour(key, value)
+    return Theme(**{key: value for key, value in msgspec.structs.asdict(theme).items() if value is not None})
+
+
+def _check_colour(key: str, text: str | None) -> None:
     try:
-        table = dict.fromkeys(_REQUIRED, MISSING) | read_toml(text)
-    except (ValueError, RecursionError) as error:
-        raise InvalidTheme("theme", str(error)[:80], "a TOML file") from None
-    for key, value in table.items():
-        if key not in _FIELDS:
-            raise InvalidTheme("key", key, ", ".join(_FIELDS))
-        _check(key, value, _FIELDS[key])
-    for name, value in table.get("variables", {}).items():
-        _check("variable", name, _VARIABLE)
-        _check(name, value, _COLOUR if name in OWN_VARIABLES else _STYLE)
-    return Theme(**table)
-
-
-def _check(key: str, value: object, rule: _Rule) -> None:
-    is_allowed, allowed = rule
-    with suppress(ColorParseError, TypeError):  # TypeError: a number where a text belongs, or the reverse
-        if is_allowed(value):
-            return
-    raise InvalidTheme(key, value, allowed)
+        if text is not None:
+            Color.parse(text)
+    except ColorParseError:
+        raise InvalidTheme(key, text, _COLOURS) from None
 
 
 def load_themes(folders: Iterable[Path] = (THEMES_FOLDER,), name: str = "") -> LoadedThemes:
@@ -131,7 +149,7 @@ def load_themes(folders: Iterable[Path] = (THEMES_FOLDER,), name: str = "") -> L
     for path in (path for folder in folders for path in sorted(folder.glob("*.toml"))):
         try:
             if name in (text := read_text(path, LARGEST_FILE_BYTES)):
-                theme = parse_theme(text)
+                theme = parse_theme(text, path.name)
                 themes[theme.name] = theme
         except (InvalidTheme, StorageError) as error:
             problems.append(f"theme {path.name} skipped: {error}")
@@ -139,7 +157,7 @@ def load_themes(folders: Iterable[Path] = (THEMES_FOLDER,), name: str = "") -> L
 
 
 def install_themes(app: App[Any], folders: Iterable[Path] = (THEMES_FOLDER,), name: str = "") -> tuple[str, ...]:
-    """Register the themes with the application; return the problems, one line each."""
+    """Register the themes with the application; return the problems, one message each."""
     loaded = load_themes(folders, name)
     for theme in loaded.themes:
         app.register_theme(theme)

@@ -11,7 +11,8 @@ from msgspec import Meta
 
 from chain.analytics.analysis import Value, find_metrics
 from chain.errors import InvalidInput
-from chain.schema import explain, read_toml
+from chain.schema import join_key
+from chain.toml_reader import TomlReader
 
 FATAL_BELOW: Final = 75
 """A fatal metric with a lower score than this scales its grade down in proportion."""
@@ -67,22 +68,21 @@ def read_weights(text: str = WEIGHTS) -> dict[str, Weight]:
 
 @lru_cache(maxsize=4)
 def _parse_weights(text: str) -> dict[str, Weight]:
-    try:
-        table = read_toml(text)
-    except (ValueError, RecursionError) as error:
-        example = 'price = {grade = "market", weight = 1, worst = 0, best = 9}'
-        raise InvalidInput("weights", str(error), f"TOML, with lines such as {example}") from None
     weights = {}
-    metrics = find_metrics(table)
-    if len(metrics) != len(table):  # the table is empty or names a metric twice
-        raise InvalidInput("weights", ", ".join(table), "one line for each metric that counts")
-    for metric, (name, row) in zip(metrics, table.items(), strict=True):
-        try:
-            weights[metric] = weight = msgspec.convert(row, Weight)
-        except msgspec.ValidationError as error:
-            raise explain(error, Weight, row, name) from None
-        if weight.worst == weight.best:
-            raise InvalidInput(f"{name}.best", weight.best, "a value other than worst")
+    with TomlReader(InvalidInput, text, "weights") as reader:
+        rows = reader.parse()
+        if not rows:
+            reader.refuse("", 'write one line for each metric, such as price = {grade = "market", weight = 1, …}')
+        metrics = find_metrics()
+        for name, row in rows.items():
+            key = join_key("", name)
+            with reader.at(key):
+                (metric,) = [name] if name in metrics else find_metrics([name])
+                if metric in weights:
+                    reader.refuse(key, f"there is already a line for {metric}")
+                weights[metric] = weight = reader.convert(row, Weight, key)
+                if weight.worst == weight.best:
+                    reader.refuse(f"{key}.best", "it must differ from worst")
     return weights
 
 

@@ -49,15 +49,23 @@ class NetworkParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True,
 
     def __post_init__(self) -> None:
         """Check the parameters. Raises InvalidScenario naming the key."""
-        _check("nodes", self.nodes, 1 <= self.nodes <= MAX_NODES, f"1 to {MAX_NODES}")
-        _check("year", self.year, self.year in YEARS, ", ".join(map(str, YEARS)))
-        _check("shares", self.shares, self.shares in SHARES, ", ".join(SHARES))
-        _check("degrees", self.degrees, self.degrees in ("", *OUT_DEGREES), ", ".join(OUT_DEGREES))
-        _check("regions", self.regions, all(name in REGIONS for name in self.regions), ", ".join(REGIONS))
-        _check("delay_us", self.delay_us, 1 <= self.delay_us <= MAX_DELAY_US, f"1 to {MAX_DELAY_US}")
-        _check("block_bytes", self.block_bytes, 0 <= self.block_bytes <= 10**10, "0 to 10000000000")
-        share = self.rewire_per_mille
-        _check("rewire_per_mille", share, 0 <= share <= 1000, "0 to 1000")
+        rules = {
+            "nodes": (1 <= self.nodes <= MAX_NODES, f"1 to {MAX_NODES}"),
+            "year": (self.year in YEARS, ", ".join(map(str, YEARS))),
+            "shares": (self.shares in SHARES, ", ".join(SHARES)),
+            "degrees": (self.degrees in ("", *OUT_DEGREES), ", ".join(OUT_DEGREES)),
+            "regions": (all(name in REGIONS for name in self.regions), ", ".join(REGIONS)),
+            "delay_us": (1 <= self.delay_us <= MAX_DELAY_US, f"1 to {MAX_DELAY_US}"),
+            "block_bytes": (0 <= self.block_bytes <= 10**10, "0 to 10000000000"),
+            "rewire_per_mille": (0 <= self.rewire_per_mille <= 1000, "0 to 1000"),
+        }
+        errors = [
+            InvalidScenario(f"network.{key}", getattr(self, key), allowed)
+            for key, (fits, allowed) in rules.items()
+            if not fits
+        ]
+        if errors:
+            raise InvalidScenario.gather([mistake for error in errors for mistake in error.list_mistakes()])
         self._check_topology()
 
     def _check_topology(self) -> None:

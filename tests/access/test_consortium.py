@@ -32,7 +32,7 @@ def load(*settings: str, name: str = "quiet") -> Scenario:
         (["kind=private", "send=['n06']"], "access.send[0]: 'n06' is not allowed; allowed: n00 to n05"),
         (["kind=private", "send=['faucet', 'cr1qx']"], "access.send[1]: 'cr1qx' is not allowed; allowed: \"people\""),
         (["kind=private", "anchor_every=0"], "access.anchor_every: '0' is not allowed"),
-        (["sort=private"], "key: 'access.sort' is not allowed; allowed: kind, join"),
+        (["sort=private"], "access.sort: there is no such key; allowed: kind, join"),
     ],
 )  # fmt: skip
 def test_rejects_invalid_lists_with_key_and_value(settings: list[str], words: str) -> None:

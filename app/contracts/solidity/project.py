@@ -2,7 +2,6 @@
 
 import os
 import re
-import tomllib
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -11,6 +10,7 @@ from typing import Final
 from app.storage.errors import StorageError
 from app.storage.texts import read_text
 from chain.contracts.compiler_output import get_list
+from chain.schema import read_toml
 
 MARKS: Final = ("foundry.toml", "remappings.txt", "hardhat.config.js", "hardhat.config.ts", "package.json", ".git")
 """Files at the top of a project."""
@@ -31,8 +31,8 @@ class SolidityProject:
     def _iter_remappings(self) -> Iterator[str]:
         with suppress(StorageError):
             yield from read_text(self.root / "remappings.txt", MAX_SETTINGS_BYTES).splitlines()
-        with suppress(StorageError, tomllib.TOMLDecodeError):
-            settings = tomllib.loads(read_text(self.root / "foundry.toml", MAX_SETTINGS_BYTES))
+        with suppress(StorageError, ValueError):
+            settings = read_toml(read_text(self.root / "foundry.toml", MAX_SETTINGS_BYTES))
             yield from map(str, get_list(settings, "profile", "default", "remappings"))
 
     def locate(self, path: str, importer: str, folder: Path) -> Path | None:

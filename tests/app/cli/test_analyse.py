@@ -148,7 +148,8 @@ def test_custom_weights_define_custom_grades(
     chainroom: Chainroom, run: str, tmp_path: Path, check_failure: Callable[..., None]
 ) -> None:
     file = tmp_path / "mine.toml"
-    file.write_text('BlkCnt = {grade = "long", weight = 1, worst = 0, best = 1}\n', encoding="utf-8")
+    line = 'BlkCnt = {grade = "long", weight = 1, worst = 0, best = 1}'
+    file.write_text(line, encoding="utf-8")
     lines = chainroom("analyse", run, "--metric", "height", "--weights", file).stdout.splitlines()
     assert [line.split() for line in lines[-2:]] == [
         ["A", "long", "100", "of", "100"],
@@ -156,11 +157,11 @@ def test_custom_weights_define_custom_grades(
     ]
     for text, problem in (
         ("", "one line for each metric"),
-        ("blocks = {}\nBlkCnt = {}", "one line for each metric"),
-        ("blocks = ", "TOML"),
+        (f"{line}\n{line.replace('BlkCnt', 'blocks')}", "line 2: blocks: there is already a line"),
+        ("blocks = ", "line 1: blocks: this can't be read"),
         ("blokcs = {}", "did you mean blocks?"),
         ('blocks = {grade = "a", weight = 0, worst = 0, best = 1}', "blocks.weight: '0'"),
-        ('blocks = {grade = "a", weight = 1, worst = 1, best = 1}', "a value other than worst"),
+        ('blocks = {grade = "a", weight = 1, worst = 1, best = 1}', "it must differ from worst"),
     ):
         file.write_text(text, encoding="utf-8")
         check_failure(chainroom("analyse", run, "--weights", file), problem)

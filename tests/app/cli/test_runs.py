@@ -283,11 +283,11 @@ def test_scenario_is_shown_as_written_or_with_every_key(chainroom: Chainroom) ->
 @pytest.mark.parametrize(
     ("content", "message"),
     [
-        (b"[network", "allowed: TOML"),
+        (b"[network", "this can't be read"),
         (b"[network]\nnodes = 0\n", "network.nodes"),
         (b"[netwrok]\nnodes = 3\n", "netwrok"),
         (b"title = '\xff'", "is not text in UTF-8"),
-        (b"a = " + b"[" * 5000, "allowed: TOML"),
+        (b"title = " + b"[" * 5000, "this can't be read"),
     ],
 )
 def test_reports_an_invalid_scenario_without_printing_its_text(

@@ -1,5 +1,6 @@
 """A faulty lesson file is refused with its line and the reason."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -7,6 +8,7 @@ from click.testing import CliRunner
 
 from app.cli.root import cli
 from app.lessons.catalogue import FIRST_EDITION
+from app.lessons.validation import InvalidLesson, parse_lesson
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 
@@ -14,7 +16,7 @@ pytestmark = pytest.mark.usefixtures("first_edition")
 @pytest.mark.parametrize(
     ("right", "faulty", "reason"),
     [
-        ("seed = 3", "seed = = 3", "Invalid value"),
+        ("seed = 3", "seed = = 3", "seed: this can't be read"),
         ("seed = 3", "sede = 3", "did you mean seed?"),
         ("view.speed=2", "view.sped=2", "view.sped"),
         ("right = 2", "right = 4", "there is no answer 4"),
@@ -37,3 +39,58 @@ def test_names_the_line_and_the_reason(tmp_path: Path, verb: str, right: str, fa
     assert result.exit_code == 1
     assert f"mine.toml, line {line}: " in result.stderr
     assert reason in result.stderr
+
+
+SAMPLE = Path(__file__).with_name("sample.toml").read_text(encoding="utf-8")
+
+
+def check(path: Path, text: str) -> list[str]:
+    path.write_text(text, encoding="utf-8")
+    result = CliRunner().invoke(cli, ["lesson", "check", str(path), "--seeds", "1"])
+    assert result.exit_code == 1
+    return result.stderr.splitlines()
+
+
+def test_reports_all_mistakes_at_once_without_their_consequences(tmp_path: Path) -> None:
+    changes = [
+        ("seed = 3", 'scenario = "../nowhere"', "scenario: '../nowhere' is not allowed"),
+        ("right = 2", "right = 4", "question.right: there is no answer 4"),
+        ('button = "Stop members"', 'buton = "Stop members"', "step[0].buton: there is no such key"),
+        ('key = "last"', 'key = "LAST"', "step[0].input[0].key: 'LAST' is not allowed; allowed: lower-case"),
+        ('"seconds >= 30"', '"secnds >= 30"', "step[0].setback[0].holds: "),
+        ('"Members can return."', "“Members can return.”", "step[2].text: this can't be read"),
+        ('["0s heal"]', '["0s explode"]', "step[2].show[0]: "),
+        ('{ is = "puzzle", holds = "number', '{ holds = "number', "step[3].goal: "),
+        ("step = 1", "step = 9", "wrong[0].step: "),
+    ]
+    text = SAMPLE
+    for right, faulty, _ in changes:
+        text = text.replace(right, faulty)
+    for message, (right, _, reason) in zip(check(tmp_path / "MINE.TOML", text), changes, strict=True):
+        line = SAMPLE[: SAMPLE.index(right)].count("\n") + 1
+        assert message.startswith(f"chainroom: MINE.TOML, line {line}: {reason}")
+
+
+def test_a_wrong_value_of_any_key_is_one_mistake_in_its_line() -> None:
+    lines = SAMPLE.splitlines()
+    assignments = [index for index, line in enumerate(lines) if re.match(r"\w+ = .*[^\[]$", line)]
+    assert len(assignments) > 40
+    for index in assignments:
+        key = lines[index].split()[0]
+        text = "\n".join([*lines[:index], f"{key} = 2030-01-02", *lines[index + 1 :]])
+        with pytest.raises(InvalidLesson) as caught:
+            parse_lesson(text, Path("mine.toml"))
+        assert re.fullmatch(rf"mine.toml, line {index + 1}: \S*{key}: 2030-01-02 is not allowed; .*", str(caught.value))
+
+
+def test_counts_only_the_hints_that_the_author_wrote(tmp_path: Path) -> None:
+    one_step = SAMPLE[: SAMPLE.index("[[step.setback]]")]
+    (message,) = check(tmp_path / "mine.toml", one_step)
+    assert "you wrote 1 hint, so add 1 more" in message
+    assert parse_lesson(one_step.replace('hints = ["', 'hints = ["Think.", "'), Path("mine.toml"))
+
+
+def test_accepts_the_obvious_forms() -> None:
+    text = SAMPLE.replace('last = "5"', "last = 5").replace("seed = 3", 'seed = "3"').replace('= "7"', "= 7")
+    text = text.replace('["Count a majority."]', '"Count a majority."')
+    assert parse_lesson(text, Path("mine.toml")) == parse_lesson(SAMPLE, Path("mine.toml"))

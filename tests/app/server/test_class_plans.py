@@ -2,11 +2,10 @@
 
 import re
 from pathlib import Path
-from typing import get_args
 
 import pytest
 
-from app.server.classroom.plans import FORMS, ClassPlan, PlanPart, PlanScene
+from app.server.classroom.plans import PlanPart, parse_plan
 from app.storage.paths import get_home
 
 QUESTION = 'ask = "Why?"\nanswers = ["So", "No"]'
@@ -33,20 +32,19 @@ async def test_the_guide_describes_the_double_period_and_has_a_valid_example(ask
     ("part", "message"),
     [
         ('scene = "lobby', "line 5: "),
-        ("scene = “lobby”", "Texts need straight quotes"),
-        ('scene = "loby"', 'line 5: scene has the wrong form. Write scene = "lobby", or chain'),
-        ('scene = "lobby"\nnotes = "Hello"', 'line 6: notes has the wrong form. Write notes = ["A note"'),
-        (f'{QUESTION}\nright = "No"', "line 7: right has the wrong form. Write right = 1"),
+        ("scene = “lobby”", "between straight quotes"),
+        ('scene = "loby"', "line 5: part[1].scene: 'loby' is not allowed; allowed: chain, lobby"),
+        (f'{QUESTION}\nright = "No"', "line 7: part[1].right: 'No' is not allowed; allowed: a whole number"),
         ('scene = "lobby"\nminuts = 3', "did you mean minutes?"),
-        ("minutes = 3", "line 4: a part needs exactly one of scene, ask and lesson"),
-        (f'scene = "lobby"\n{QUESTION}', "line 4: a part needs exactly one of"),
-        ('scene = "lobby"\nseconds = 30', "line 6: seconds belongs to a question"),
-        ('ask = "Why?"', "line 5: add two to four answers, or repeat an earlier question"),
-        (f"{QUESTION}\nright = 3", "line 7: there is no answer 3, only 2"),
-        ('ask = "Why?"\nanswers = ["So", "So"]', "line 6: two answers are the same"),
-        (f'ask = "Why?"\nanswers = ["{"o" * 121}", "No"]', "line 6: each text in answers must have at most 120"),
-        ('ask = "Why?"\nanswers = ["So"]', "line 6: answers must have at least 2 entries"),
-        ('lesson = "dubble-spend"', "line 5: there is no lesson “dubble-spend” (did you mean double-spend?)"),
+        ("minutes = 3", "line 4: part[1]: a part needs exactly one of scene, ask and lesson"),
+        (f'scene = "lobby"\n{QUESTION}', "line 4: part[1]: a part needs exactly one of"),
+        ('scene = "lobby"\nseconds = 30', "line 6: part[1].seconds: it belongs to a question"),
+        ('ask = "Why?"', "line 5: part[1].ask: add two to four answers, or repeat an earlier question"),
+        (f"{QUESTION}\nright = 3", "line 7: part[1].right: there is no answer 3, only 2"),
+        ('ask = "Why?"\nanswers = ["So", "So"]', "line 6: part[1].answers: two answers are the same"),
+        (f'ask = "Why?"\nanswers = ["{"o" * 121}", "No"]', "line 6: part[1].answers[0]: a text with 121 letters"),
+        ('ask = "Why?"\nanswers = ["So"]', "a list with 1 entry is not allowed; allowed: a list with 2 to 4 entries"),
+        ('lesson = "dubble-spend"', ".lesson: there is no lesson “dubble-spend” (did you mean double-spend?)"),
         ('lesson = "../forks"', "line 5: "),
         ('lesson = "keys"', "needs the whole program"),
     ],
@@ -61,9 +59,17 @@ async def test_refuses_a_faulty_plan_with_its_line(ask, part: str, message: str)
     assert (await teacher.get("/class")).json()["plan"] is None
 
 
-def test_has_an_example_of_every_key_and_scene() -> None:
-    assert FORMS.keys() == {*ClassPlan.__struct_fields__, *PlanPart.__struct_fields__}
-    assert all(scene in FORMS["scene"] for scene in get_args(PlanScene))
+async def test_reports_all_mistakes_of_a_plan_at_once(ask) -> None:
+    text = 'title = “Mine”\n[[part]]\nlesson = "fork"\nminutes = 3 min\n[[part]]\nscene = "chain"\nright = 1'
+    response = await ask("teacher").put("/class/plan", json={"name": "mine.toml", "text": text})
+    assert re.findall(r"^mine.toml, line (\d)", response.json()["detail"], re.MULTILINE) == ["1", "3", "4", "7"]
+
+
+def test_a_repeated_question_keeps_what_it_had_the_first_time() -> None:
+    first = '[[part]]\nask = "Why?"\nanswers = [1, 2]\nright = "2"\nreveal = "So."\nseconds = 9\nnotes = "Ask."'
+    plan = parse_plan(f'\ufefftitle = 7\r\n{first}\n[[part]]\nask = "Why?"\n[[part]]\nscene = "Lobby"')
+    assert plan.part[1] == PlanPart(ask="Why?", answers=("1", "2"), right=2, reveal="So.", seconds=9)
+    assert (plan.title, plan.part[0].notes, plan.part[2].scene) == ("7", ("Ask.",), "lobby")
 
 
 async def test_lists_the_teachers_own_plans_with_their_problems(ask) -> None:

@@ -83,18 +83,18 @@ def test_a_theme_needs_only_name_and_three_colours() -> None:
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("name = ", "a TOML file"),
-        (GOOD + 'colour = "red"', "key: 'colour'"),
+        ("name = ", "line 1: name: this can't be read"),
+        (GOOD + 'colour = "red"', "colour: there is no such key"),
         (GOOD.replace("mine", "Mine!"), "name: 'Mine!'"),
         (GOOD.replace("mine", "nord"), "Textual's own"),
         (GOOD.replace("#f5b942", "amber-ish"), "primary: 'amber-ish' is not allowed; allowed: a colour"),
-        (GOOD.replace('background = "#000000"', ""), "background: '(missing)'"),
+        (GOOD.replace('background = "#000000"', ""), "background: this key is missing"),
         (GOOD + "dark = 1", "true or false"),
         (GOOD + "text_alpha = 7", "from 0 to 1"),
         (GOOD + "variables = 3", "a table"),
         (GOOD + '[variables]\nland = "x; } Screen { display: none"', "land"),
         (GOOD + '[variables]\nborder = "x; } Screen { display: none"', "border"),
-        (GOOD + '[variables]\n"a b" = "red"', "variable: 'a b'"),
+        (GOOD + '[variables]\n"a b" = "red"', "variables.a b: a name has"),
     ],
 )
 def test_an_invalid_theme_is_reported_with_key_value_and_allowed_values(text: str, message: str) -> None:

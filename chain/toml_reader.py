@@ -1,0 +1,239 @@
+"""The one reader of the TOML that users write: scenarios, lessons, plans, themes and weights.
+
+::
+
+    with TomlReader(InvalidPlan, text, "mine.toml") as reader:
+        plan = reader.convert(reader.parse(), ClassPlan)
+        with reader.at("part[0].lesson"):
+            read_lesson(plan.part[0].lesson)
+
+The end of the block raises one error with all mistakes, a line for each, in the order of the file: those of the syntax,
+of the types, and of the format's own checks. A check that needs a faulty value ends silently, since it could only add
+a consequence. Lines are looked up only if there is a mistake, so a valid file costs no more than tomllib and msgspec.
+"""
+
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from functools import cached_property
+from types import TracebackType
+from typing import TYPE_CHECKING, Any, Final, Self, TypeVar
+
+import msgspec
+from msgspec.inspect import type_info
+
+from chain.errors import ChainroomError, InvalidInput, Mistake, format_value
+from chain.schema import FAULTY, UNPARSED, AlreadyReported, Conversion, read_toml, spell
+from chain.units import Span, parse_span
+
+if TYPE_CHECKING:
+    from chain.toml_statements import Location, Statement
+
+T = TypeVar("T")
+
+MAX_SHOWN_MISTAKES: Final = 20
+MAX_MISTAKES: Final = 200
+"""Reading stops here, which limits the work on a file of another kind."""
+
+
+class _TooManyMistakes(Exception):
+    """Ends the reading."""
+
+
+class TomlReader:
+    """Collects the mistakes of a text, and raises them as an ``error_type``. Without a name, it shows no lines."""
+
+    def __init__(self, error_type: type[ChainroomError], text: str = "", file_name: str = "") -> None:
+        self._error_type = error_type
+        self._text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
+        self._file_name = file_name
+        self._mistakes: list[tuple[int, Mistake]] = []
+        """Each with its line, or with 0 if that is the line of its key."""
+        self._unparsed: dict[str, Statement] = {}
+        """The assignments with a mistake of syntax, by key."""
+        self._allowed: dict[str, str] = {}
+        """What their keys allow."""
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, kind: object, error: BaseException | None, traceback: TracebackType | None) -> None:
+        if error is not None and not isinstance(error, AlreadyReported | _TooManyMistakes):
+            return
+        if self._mistakes or self._unparsed:
+            raise self._build_error(is_complete=not isinstance(error, _TooManyMistakes)) from None
+
+    def parse(self) -> dict[str, Any]:
+        """Return the table of the text, as far as it can be read."""
+        try:
+            return read_toml(self._text)
+        except ValueError:
+            return self._parse_statements()
+
+    def convert(self, table: Any, kind: type[T], key: str = "") -> T:
+        """Return the typed value of the table at a key. With mistakes, only its valid fields can be read."""
+        with suppress(msgspec.ValidationError, InvalidInput, RecursionError):
+            return msgspec.convert(table, kind, dec_hook=_decode_span)
+        value: T = Conversion(self.add, self._spell).convert(table, type_info(kind), key)
+        if value is FAULTY:
+            raise AlreadyReported
+        return value
+
+    def add(self, mistake: Mistake, line: int = 0) -> None:
+        """Note a mistake. Its line is by default that of its key."""
+        if mistake.key in self._unparsed and mistake.value == UNPARSED:
+            self._allowed[mistake.key] = mistake.allowed
+        else:
+            self._mistakes.append((line, mistake))
+        self._limit_work()
+
+    def refuse(self, key: str, reason: str) -> None:
+        """Note that a check has failed at a key, such as ``step[1].goal``."""
+        self.add(Mistake(key, reason))
+
+    def is_valid(self, *keys: str) -> bool:
+        """Return whether no check has failed at these keys so far."""
+        return not any(mistake.key in keys for _, mistake in self._mistakes)
+
+    @contextmanager
+    def at(self, key: str) -> Iterator[None]:
+        """Run a check of a key, and note its error instead of raising it."""
+        try:
+            yield
+        except AlreadyReported:
+            pass
+        except ChainroomError as error:
+            for mistake in error.list_mistakes():
+                is_same_key = not mistake.key or f".{key}".endswith(f".{mistake.key}")
+                self.add(mistake._replace(key=key, reason=mistake.reason if is_same_key else str(mistake)))
+
+    @contextmanager
+    def within(self, key: str = "") -> Iterator[None]:
+        """Run a check whose errors name their own keys, inside the table at a key."""
+        try:
+            yield
+        except AlreadyReported:
+            pass
+        except ChainroomError as error:
+            for mistake in error.list_mistakes():
+                self.add(mistake._replace(key=f"{key}.{mistake.key}".strip(".")))
+
+    def _limit_work(self) -> None:
+        if len(self._mistakes) + len(self._unparsed) >= MAX_MISTAKES:
+            raise _TooManyMistakes
+
+    # Lines -------------------------------------------------------------------------------------------------------
+
+    @cached_property
+    def _statements(self) -> "list[Statement]":
+        from chain.toml_statements import list_statements  # valid files don't need its patterns
+
+        return list_statements(self._text)
+
+    @cached_property
+    def _locations(self) -> "dict[str, Location]":
+        return {key: location for statement in self._statements for key, location in statement.locations.items()}
+
+    def _find_line(self, key: str) -> int:
+        """Return the line of a key, or else of the innermost table that should have it."""
+        while key and key not in self._locations:
+            key = key[: max(0, key.rfind("."), key.rfind("["))]
+        return self._locations[key].line if key else 1
+
+    def _spell(self, key: str, value: object) -> str | None:
+        """Return a number as it is written, so that 1.50 and 0xff stay the same as texts."""
+        if isinstance(value, int | float) and spell(value) and key in self._locations:
+            written = self._locations[key].spelling
+            with suppress(ValueError):
+                if read_toml(f"number = {written}")["number"] == value:  # a setting may have replaced it
+                    return written
+        return spell(value)
+
+    # Syntax ------------------------------------------------------------------------------------------------------
+
+    def _parse_statements(self) -> dict[str, Any]:
+        """Parse each statement by itself to find all mistakes of syntax, and then the others together."""
+        lines = self._text.split("\n")
+        assigned: set[str] = set()
+        has_gaps = False
+        for statement in self._statements:
+            replacement = None
+            if statement.is_header:
+                assigned.clear()
+            if statement.written_key in assigned:
+                self.add(Mistake(statement.key, "this key is there twice. Remove one"), statement.line)
+                replacement = ""
+            elif _find_syntax_error(statement.text):
+                replacement = self._replace_unparsed(statement)
+                has_gaps |= not replacement
+            if replacement is not None:
+                count = statement.text.count("\n") + 1
+                lines[statement.line - 1 : statement.line - 1 + count] = [replacement] + [""] * (count - 1)
+            if statement.written_key:
+                assigned.add(statement.written_key)
+        if has_gaps:  # keys might seem to be missing, or to be in the wrong table
+            raise AlreadyReported
+        try:
+            return read_toml("\n".join(lines))
+        except ValueError as error:
+            reason, line = _split_error(error)
+            advice = "Each table and key may be there only once, and the tables of a list need [[double brackets]]"
+            self.add(Mistake("", f"this can't be read ({reason}). {advice}"), line or 1)
+            raise AlreadyReported from None
+
+    def _replace_unparsed(self, statement: "Statement") -> str:
+        """Note a statement that can't be parsed. Return one that can, or nothing if not even its key is clear."""
+        replacement = f"{statement.written_key} = {UNPARSED}"
+        if _find_syntax_error(replacement):
+            self.add(Mistake("", _explain_syntax(statement, "")), statement.line)
+            return ""
+        self._unparsed[statement.key] = statement
+        self._limit_work()
+        return replacement
+
+    # The error ---------------------------------------------------------------------------------------------------
+
+    def _build_error(self, *, is_complete: bool) -> ChainroomError:
+        located = [(line or self._find_line(mistake.key), mistake) for line, mistake in self._mistakes]
+        for key, statement in self._unparsed.items():
+            allowed = self._allowed.get(key, "")
+            located.append((statement.line, Mistake(key, _explain_syntax(statement, allowed), "", allowed)))
+        located.sort(key=lambda entry: entry[0])
+        texts = [*dict.fromkeys(self._format(line, mistake) for line, mistake in located)]
+        shown = texts[:MAX_SHOWN_MISTAKES]
+        if more := len(texts) - len(shown):
+            shown.append(f"and {more} more" if is_complete else f"and at least {more} more")
+        return self._error_type.gather([mistake for _, mistake in located], "\n".join(shown))
+
+    def _format(self, line: int, mistake: Mistake) -> str:
+        text = f"{self._file_name}, line {line}: {mistake}" if self._file_name else str(mistake)
+        return " ".join(text.splitlines())
+
+
+def _decode_span(kind: type, value: Any) -> Any:
+    if kind is Span and isinstance(value, str):
+        return Span(parse_span(value))
+    raise ValueError("not a span")
+
+
+def _split_error(error: ValueError) -> tuple[str, int]:
+    """Return the reason and the line of an error of tomllib, which has them only as text. The line may be 0."""
+    reason, _, position = str(error).partition(" (at ")
+    line = re.match(r"line (\d+)", position)
+    return format_value(reason), int(line[1]) if line else 0
+
+
+def _find_syntax_error(text: str) -> str:
+    try:
+        read_toml(text)
+    except ValueError as error:
+        return _split_error(error)[0]
+    return ""
+
+
+def _explain_syntax(statement: "Statement", allowed: str) -> str:
+    """Say how to correct a statement. It isn't quoted: the file may hold passwords, and be given by mistake."""
+    advice = statement.find_advice()
+    if not advice and allowed:
+        return f"this can't be read; allowed: {allowed}"
+    return f"this can't be read. {advice}" if advice else f"this can't be read ({_find_syntax_error(statement.text)})"
