@@ -6,7 +6,6 @@ never read a snapshot that another person could have written. Runs are shared as
 
 import io
 import pickle
-from collections.abc import Callable
 from functools import partial
 from typing import Any
 
@@ -24,16 +23,9 @@ def write_snapshot(simulation: Simulation, derived: object = None) -> bytes:
     return file.getvalue()
 
 
-def read_snapshot(data: bytes, is_known: Callable[[str], bool]) -> tuple[Simulation, Any]:
-    """Return what ``write_snapshot`` was given. Raises UnpicklingError if it needs a module that is not known."""
-
-    class Unpickler(pickle.Unpickler):
-        def find_class(self, module: str, name: str) -> Any:
-            if not is_known(module):
-                raise pickle.UnpicklingError(module)
-            return super().find_class(module, name)
-
-    simulation, derived = Unpickler(io.BytesIO(data)).load()
+def read_snapshot(data: bytes) -> tuple[Simulation, Any]:
+    """Return what ``write_snapshot`` was given."""
+    simulation, derived = pickle.loads(data)
     return simulation, derived
 
 

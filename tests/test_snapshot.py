@@ -1,7 +1,6 @@
 """A run that is restored from its snapshot goes on exactly as the original does."""
 
 import os
-import pickle
 from contextlib import suppress
 
 import pytest
@@ -21,7 +20,7 @@ PLANS = len(registry.PROTOCOLS) * (30 if os.environ.get("CHAINROOM_FULL") else 1
 
 
 def restore(run):
-    restored, _ = read_snapshot(write_snapshot(run), lambda _: True)
+    restored, _ = read_snapshot(write_snapshot(run))
     return restored
 
 
@@ -64,9 +63,3 @@ def test_a_command_with_a_default_value_is_saved_as_before():
     run = build(read_scenario("classroom"), 7)
     run.submit(Churn())
     assert record(restore(run)) == record(run)
-
-
-def test_refuses_modules_that_are_not_known():
-    data = write_snapshot(build(read_scenario("classroom"), 7))
-    with pytest.raises(pickle.UnpicklingError, match="numpy"):
-        read_snapshot(data, lambda module: not module.startswith("numpy"))

@@ -221,10 +221,12 @@ def import_save(source: Path, name: str | None, password: PasswordSource, force:
 @saves_option
 def delete_save(name: str, yes: bool) -> None:
     """Delete your saved run NAME."""
+    from app.run.erasing import erase_save
+
     found = open_saves()
     entry = found.get_entry(name)
     if not yes and not sys.stdin.isatty():
         raise click.UsageError("Without a terminal, deleting needs --yes")
     if not yes:
         click.confirm(f"Delete {entry.name}?", abort=True, err=True)
-    print_text(f"deleted {found.delete(name)}")
+    print_text(f"deleted {erase_save(found, name)}")

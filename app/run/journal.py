@@ -276,6 +276,22 @@ def _repair(path: Path, intact: _JournalContent) -> tuple[_JournalContent, str]:
     return content, f"{damage}, but the run was restored to its end"
 
 
+def delete_abandoned(directory: Path, is_unwanted: Callable[[SaveDocument], bool]) -> None:
+    """Delete the journals of some runs, also damaged ones, unless a program is writing them. Raises StorageError."""
+    for path in directory.glob(f"*{SUFFIX}"):
+        try:
+            lock = _lock(path)
+        except StorageBusy:
+            continue
+        try:
+            with explain_errors(path, "cannot be deleted: %s"), suppress(FileNotFoundError, NewerFile):
+                if is_unwanted(_read(path).document):
+                    path.unlink()
+                    _delete(_get_mark(path))
+        finally:
+            _release(lock)
+
+
 def _get_mark(path: Path) -> Path:
     """Return the file which says that all that is readable in a damaged journal has been saved."""
     return path.with_name(f"{path.name}.damaged")

@@ -101,7 +101,7 @@ def keep_run(saves: Saves, document: SaveDocument, written_s: float = float("inf
                 saves.on_notice(f"The previous run cannot be read. Its file is kept as {kept}")
                 other = document
                 saved_s = 0.0
-            if not _continues(document, other, has_marks=not is_last):
+            if not continues(document, other, has_marks=not is_last):
                 if saved_s > written_s:
                     _keep_aside(saves, document, written_s, ())
                     return ""
@@ -145,9 +145,9 @@ def _save_aside(saves: Saves, document: SaveDocument, left_s: float, names: Sequ
             other = saves.read(entry.name)
             if not _is_comparable(other):
                 continue
-            if _continues(other, document) and get_notes(document) in ("", get_notes(other)):
+            if continues(other, document) and get_notes(document) in ("", get_notes(other)):
                 return entry.name
-            if is_left(entry.name) and _continues(document, other):
+            if is_left(entry.name) and continues(document, other):
                 outdated.append((entry.name, other))
     name = saves.propose_name(document, left_s)
     saves.write(name, document)
@@ -174,7 +174,7 @@ def get_notes(document: SaveDocument) -> str:
 def is_continued(saves: Saves, name: str, document: SaveDocument) -> bool:
     """Return whether a run continues a saved one, or the save is unreadable anyway."""
     try:
-        return _continues(document, saves.read(name))
+        return continues(document, saves.read(name))
     except ChainroomError:
         return True
 
@@ -187,14 +187,14 @@ def update_save(saves: Saves, name: str, document: SaveDocument) -> bool:
     with saves.lock(name):
         other_tables = {}
         with suppress(ChainroomError):  # missing, or unreadable: ``write`` keeps such a file
-            if not _continues(document, saves.read(name), has_marks=False):
+            if not continues(document, saves.read(name), has_marks=False):
                 return False
             other_tables = saves.read_other_tables(name)
         saves.write(name, document, overwrite=True, other_tables=other_tables)
     return True
 
 
-def _continues(document: SaveDocument, other: SaveDocument, *, has_marks: bool = True) -> bool:
+def continues(document: SaveDocument, other: SaveDocument, *, has_marks: bool = True) -> bool:
     """Return whether a run continues another one. With ``has_marks``, it must also contain the other's bookmarks."""
     try:
         has_same_start = document["seed"] == other["seed"] and _has_same_scenario(document, other)
@@ -328,7 +328,7 @@ def save_killed(saves: Saves) -> list[SaveDocument]:
 def is_requested(document: SaveDocument, wanted: Scenario | SaveDocument, seed: int | None) -> bool:
     """Return whether a run began as the requested one: with the same scenario and settings, or from the same save."""
     if not isinstance(wanted, Scenario):
-        return _is_comparable(wanted) and _continues(document, wanted)
+        return _is_comparable(wanted) and continues(document, wanted)
     try:
         scenario = convert_scenario(document["scenario"], document["rules_version"])
     except ChainroomError:

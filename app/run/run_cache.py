@@ -7,6 +7,9 @@ snapshot that is missing, damaged or from another installation is ignored. Its f
 
 ``ORIGIN`` is a hash of rules, scenario and seed; ``HISTORY`` one of the digests of so many records, and of so many
 commands. So the name says which saves pass through this state, such as that of a program that was killed later.
+
+Reading a snapshot can execute anything, so each begins with a seal: an HMAC under a random key that only the user can
+read. The seal also covers the installation, since a snapshot fits only the code that wrote it.
 """
 
 import hashlib
@@ -16,7 +19,7 @@ import re
 import shutil
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
@@ -29,14 +32,16 @@ import numpy as np
 import chain
 from app.background import IS_POSSIBLE
 from app.run.index import RunIndex, get_index
-from app.storage.atomic import make_directory, read_whole, write_whole
+from app.storage.atomic import explain_errors, make_directory, read_whole, write_whole
 from app.storage.errors import StorageError
-from app.storage.paths import get_cache
-from chain.replay import Replay
-from chain.scenario import Scenario, to_table
+from app.storage.paths import get_cache, get_home
+from chain.errors import ChainroomError
+from chain.replay import Replay, RunDocument
+from chain.scenario import Scenario, convert_scenario, to_table
 from chain.simulation.commands import CommandEntry
 from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.simulation import Simulation
+from chain.simulation.world import World
 
 MAX_TOTAL_BYTES = 500_000_000
 MAX_FILES: Final = 100
@@ -44,10 +49,10 @@ DISK_SHARE: Final = 0.1
 """How much of the free space the cache may take. Saves need it more."""
 MIN_WORK = 500
 """Runs with fewer events and commands, for every dozen nodes, are computed again in a moment."""
+KEY_FILE: Final = "cache.key"
+_KEY_BYTES: Final = 32
 _SEAL_BYTES: Final = 32
 _NAME: Final = re.compile(r"[0-9a-f]+-(\d+)-(\d+)-[0-9a-f]+\.run")
-_PACKAGES: Final = ("app", "array", "builtins", "chain", "collections", "copyreg", "functools", "msgspec", "numpy")
-"""Those whose version a snapshot is tied to. A run with someone's own protocol is always computed again."""
 _STARTED_NS: Final = time.time_ns()
 
 
@@ -60,7 +65,7 @@ class CachedRun(NamedTuple):
     def write(self) -> None:
         """Put it into the cache, and make room by removing what was used least recently. Never fails."""
         with suppress(OSError, StorageError):
-            content = _compute_seal(self.name, self.data) + self.data
+            content = _compute_seal(_provide_key(), self.name, self.data) + self.data
             if _make_room(self.name, len(content)):
                 try:
                     write_whole(_get_folder() / self.name, content)
@@ -72,15 +77,21 @@ def take_snapshot(simulation: Simulation) -> CachedRun | None:
     """Return the snapshot of a run, or None if it needs none or can't have one. The run must not change meanwhile."""
     world = simulation.world
     work = (world.kernel.steps + len(simulation.log)) * max(1, world.node_count // 12)
-    if not IS_POSSIBLE or work < MIN_WORK or simulation.failure is not None:
+    if not IS_POSSIBLE or work < MIN_WORK or simulation.failure is not None or _has_foreign_code(world):
         return None
     from chain.snapshot import write_snapshot
 
     try:
-        name = _name_state(_name_origin(simulation), bytes(simulation.history.short_digests), simulation.log)
+        name = _name_state(_name_run(simulation), bytes(simulation.history.short_digests), simulation.log)
         return CachedRun(name, write_snapshot(simulation, get_index(world)))
     except Exception:  # such as a protocol whose agents can't be pickled
         return None
+
+
+def _has_foreign_code(world: World) -> bool:
+    """Return whether a run has someone's own protocol or actors. Their code can change without breaking the seal."""
+    parts = (world.consensus.rules, *world.consensus.agents.values(), *world.actors)
+    return any(not type(part).__module__.startswith("chain.") for part in parts)
 
 
 def cache_run(simulation: Simulation) -> None:
@@ -93,7 +104,7 @@ def skip_ahead(replay: Replay) -> None:
     """Move a new replay to the latest state of its run that is in the cache, if there is one."""
     if not (IS_POSSIBLE and replay.is_comparable):
         return
-    for path in _list_snapshots(replay):
+    for path in _list_snapshots(_name_run(replay.simulation), replay.document):
         with suppress(Exception):  # whatever is wrong with it, the run can still be computed
             simulation, index = _read(path)
             if replay.skip_to(simulation):
@@ -102,10 +113,25 @@ def skip_ahead(replay: Replay) -> None:
                 return
 
 
-def _list_snapshots(replay: Replay) -> list[Path]:
+def keep_only(documents: Iterable[RunDocument]) -> None:
+    """Delete all files of the cache, except the snapshots that these runs pass through. Raises StorageError.
+
+    Those hold nothing that the runs don't. Of any other file, it can't be known what it holds without unpickling it.
+    """
+    if not (IS_POSSIBLE and _get_folder().is_dir()):
+        return
+    kept: set[Path] = set()
+    for document in documents:
+        with suppress(ChainroomError, ValueError, OSError):  # this release can't open it
+            scenario = convert_scenario(document.scenario, document.rules_version)
+            kept.update(_list_snapshots(_name_origin(document.rules_version, scenario, document.seed), document))
+    with explain_errors(_get_folder(), "cannot be emptied: %s"):
+        for path in set(_get_folder().iterdir()) - kept:
+            path.unlink(missing_ok=True)
+
+
+def _list_snapshots(origin: str, document: RunDocument) -> list[Path]:
     """Return the snapshots that a saved run passes through, the latest first."""
-    document = replay.document
-    origin = _name_origin(replay.simulation)
     short = bytes.fromhex(document.digests.short)
     found = []
     with suppress(OSError):
@@ -121,13 +147,11 @@ def _list_snapshots(replay: Replay) -> list[Path]:
 def _read(path: Path) -> tuple[Simulation, RunIndex]:
     from chain.snapshot import read_snapshot
 
-    if hasattr(os, "getuid") and path.stat().st_uid != os.getuid():
-        raise StorageError("belongs to another user", path)
     content = read_whole(path, MAX_TOTAL_BYTES)
     data = content[_SEAL_BYTES:]
-    if not hmac.compare_digest(content[:_SEAL_BYTES], _compute_seal(path.name, data)):
-        raise StorageError("is damaged, or from another installation", path)
-    return read_snapshot(data, lambda module: module.partition(".")[0] in _PACKAGES)
+    if not hmac.compare_digest(content[:_SEAL_BYTES], _compute_seal(_read_key(), path.name, data)):
+        raise StorageError("is damaged, or from another user or installation", path)
+    return read_snapshot(data)
 
 
 def _make_room(name: str, size_bytes: int) -> bool:
@@ -151,10 +175,13 @@ def _get_folder() -> Path:
     return get_cache() / "runs"
 
 
-def _name_origin(simulation: Simulation) -> str:
+def _name_run(simulation: Simulation) -> str:
     assert isinstance(simulation.scenario, Scenario)
-    origin = (simulation.rules_version, to_table(simulation.scenario), simulation.seed)
-    return _hash(msgspec.json.encode(origin, order="sorted"))
+    return _name_origin(simulation.rules_version, simulation.scenario, simulation.seed)
+
+
+def _name_origin(rules_version: int, scenario: Scenario, seed: int) -> str:
+    return _hash(msgspec.json.encode((rules_version, to_table(scenario), seed), order="sorted"))
 
 
 def _name_state(origin: str, short_digests: bytes, commands: Sequence[CommandEntry]) -> str:
@@ -166,13 +193,35 @@ def _hash(data: bytes) -> str:
     return hashlib.blake2b(data, digest_size=12).hexdigest()
 
 
-def _compute_seal(name: str, data: bytes) -> bytes:
-    return hmac.digest(_identify_installation() + name.encode(), data, "sha256")
+def _compute_seal(key: bytes, name: str, data: bytes) -> bytes:
+    seal = hmac.new(key, _identify_installation() + f"{name}/".encode(), "sha256")
+    seal.update(data)
+    return seal.digest()
+
+
+def _read_key() -> bytes:
+    """Return the user's key. Raises OSError, or StorageError if it is damaged or others may know it."""
+    path = get_home() / KEY_FILE
+    status = path.stat()
+    if hasattr(os, "getuid") and (status.st_uid != os.getuid() or status.st_mode & 0o077):
+        raise StorageError("is not private", path)
+    key = read_whole(path, _KEY_BYTES)
+    if len(key) != _KEY_BYTES:
+        raise StorageError("is cut off", path)
+    return key
+
+
+def _provide_key() -> bytes:
+    """Return the user's key, or a new one if there is none that can be trusted. Raises OSError, StorageError."""
+    with suppress(OSError, StorageError):
+        return _read_key()
+    write_whole(get_home() / KEY_FILE, os.urandom(_KEY_BYTES))
+    return _read_key()
 
 
 @cache
 def _identify_installation() -> bytes:
-    """Return a value that changes with any file of the engine, and that someone on another computer can't know.
+    """Return a value that changes with any file of the engine, or with a library whose objects it stores.
 
     Raises StorageError after an upgrade while this program is running, since the files are then not its code.
     """

@@ -26,7 +26,7 @@ from tinydb import TinyDB
 from tinydb.storages import MemoryStorage
 from tinydb.table import Document
 
-from app.storage.atomic import explain_errors, keep_copy, make_directory, read_whole, write_whole
+from app.storage.atomic import explain_errors, keep_copy, make_directory, read_whole, remove_leftovers, write_whole
 from app.storage.errors import DamagedFile, MissingFile, NewerFile, StorageBusy, StorageError
 from chain.errors import ChainroomError
 
@@ -160,6 +160,11 @@ def change_database(
             on_notice(f"{path}: the damaged file was kept as {keep_as.name}")
 
 
+def get_lock_path(path: Path) -> Path:
+    """Return the empty file that ``lock_file`` locks."""
+    return path.with_name(f".{path.name}.lock")
+
+
 @contextlib.contextmanager
 def lock_file(path: Path, timeout_s: float = LOCK_TIMEOUT_S) -> Iterator[None]:
     """Hold the inter-process lock of ``path``. Raises StorageBusy, StorageError."""
@@ -168,7 +173,7 @@ def lock_file(path: Path, timeout_s: float = LOCK_TIMEOUT_S) -> Iterator[None]:
         return
     from filelock import FileLock, Timeout  # imported here because it takes 80 ms and readers don't need it
 
-    lock = FileLock(str(path.with_name(f".{path.name}.lock")), timeout=timeout_s, mode=0o600)
+    lock = FileLock(str(get_lock_path(path)), timeout=timeout_s, mode=0o600)
     with explain_errors(path, "cannot be locked: %s; nothing was changed"):
         try:
             lock.acquire()
@@ -203,6 +208,7 @@ def delete_database(path: Path) -> None:
     """Delete the file, its symbolic link and its backup. The backup goes first, so that it cannot restore the file."""
     target = path.resolve()
     with lock_file(target), explain_errors(path, "cannot be deleted: %s"):
+        remove_leftovers(target)
         for name in (backup_of(target), target, path):
             name.unlink(missing_ok=True)
 

@@ -270,7 +270,10 @@ class Saves:
         return name
 
     def delete(self, name: str) -> Path:
-        """Delete one of the user's saves and its backup. Raises MissingFile, StorageError, InvalidInput."""
+        """Delete one of the user's saves and its backup. Raises MissingFile, StorageError, InvalidInput.
+
+        This is for a run that lives on under another name. app/run/erasing.py deletes a run with its copies.
+        """
         path, is_shipped = self._find(name)
         if is_shipped:
             raise StorageError("this run is part of chainroom and cannot be deleted", path)

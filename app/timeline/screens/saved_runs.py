@@ -12,6 +12,7 @@ from app.formatting import format_clock, format_span
 from app.lab.attacks import describe_attack
 from app.protocols.presentation import get_presentation
 from app.run.branches import compare, find_parting
+from app.run.erasing import erase_save
 from app.run.last_run import find_own, is_continued, is_own
 from app.run.session import Session
 from app.run.sharing import is_line
@@ -116,7 +117,7 @@ class OpenDialog(ChoiceDialog):
         name = self._get_own_name()
 
         def delete(_: Values) -> bool:
-            self.app.saves.delete(name)
+            erase_save(self.app.saves, name)
             self._follow_change(name, "")
             return True
 
@@ -236,7 +237,7 @@ async def _go(app: WalletProgram, future: Session) -> None:
 def _forget(app: WalletProgram, future: Session) -> None:
     """Remove a future and delete its save. Raises StorageError."""
     if future.name:
-        app.saves.delete(future.name)
+        erase_save(app.saves, future.name)
     app.futures.remove(future)
 
 

@@ -13,9 +13,9 @@ from app.cli.root import cli
 from app.run import run_cache
 from app.run.index import get_index
 from app.run.last_run import continue_document
-from app.run.run_cache import cache_run
+from app.run.run_cache import cache_run, take_snapshot
 from app.run.starting import build_session, read_shipped_scenario
-from app.storage.paths import get_cache
+from app.storage.paths import get_cache, get_home
 from chain.errors import ReplayDiverged
 from chain.replay import record
 from chain.scenario import build
@@ -133,18 +133,47 @@ def test_a_damaged_snapshot_is_ignored(events, damage):
     assert events
 
 
-@pytest.mark.parametrize("other", ["installation", "user"])
-def test_a_snapshot_of_another_installation_or_user_is_never_unpickled(events, monkeypatch, other):
+def get_key_file():
+    return get_home() / run_cache.KEY_FILE
+
+
+CHANGES = {
+    "another installation": lambda patch: patch.setattr(run_cache, "_identify_installation", lambda: b"another"),
+    "another key": lambda _: get_key_file().write_bytes(bytes(32)),
+    "no key": lambda _: get_key_file().unlink(),
+    "a key that others can read": lambda _: get_key_file().chmod(0o640),
+    "another user's key": lambda patch: patch.setattr(os, "getuid", lambda: get_key_file().stat().st_uid + 1),
+}
+
+
+@pytest.mark.parametrize("change", CHANGES if hasattr(os, "getuid") else [*CHANGES][:3])
+def test_a_snapshot_without_the_users_own_seal_is_never_unpickled(events, monkeypatch, change):
     run = build_run()
     cache_run(run)
     unpickled = []
-    monkeypatch.setattr("chain.snapshot.read_snapshot", lambda *given: unpickled.append(given))
-    if other == "user":
-        monkeypatch.setattr(os, "getuid", lambda: list_cache()[0].stat().st_uid + 1, raising=False)
-    else:
-        monkeypatch.setattr(run_cache, "_identify_installation", lambda: b"another")
+    monkeypatch.setattr("chain.snapshot.read_snapshot", unpickled.append)
+    CHANGES[change](monkeypatch)
     reopen(record(run), events)
     assert not unpickled
+
+
+@pytest.mark.parametrize("content", [b"", bytes(31), bytes(33)], ids=len)
+def test_a_damaged_key_is_replaced(events, content):
+    run = build_run()
+    cache_run(run)
+    first = get_key_file().read_bytes()
+    get_key_file().write_bytes(content)
+    cache_run(run)
+    assert get_key_file().read_bytes() not in (first, content)
+    reopen(record(run), events)
+    assert not events
+
+
+def test_a_run_with_someones_own_code_gets_no_snapshot():
+    run = build_run()
+    assert take_snapshot(run) is not None
+    run.world.actors = (*run.world.actors, SimpleNamespace())
+    assert take_snapshot(run) is None
 
 
 def test_the_least_recently_used_snapshot_makes_room(events, monkeypatch):

@@ -4,6 +4,7 @@ from typing import Any
 
 from app.palette import Commands
 from app.run.starting import STARTING_POINTS, build_choices
+from app.storage.paths import get_cache
 from app.timeline.screens.saved_runs import OpenDialog
 
 VIEWS = ("network",)
@@ -22,9 +23,13 @@ async def test_saves_can_be_renamed_and_deleted_in_their_list(start_still: Any) 
 
         await pilot.press("right", "right", "enter")  # past the list, to the first button
         await app.wait_until(lambda: "“ours” will be deleted" in app.get_text())
+        snapshot = get_cache() / "runs" / "0123-1-1-4567.run"
+        snapshot.parent.mkdir(parents=True, exist_ok=True)
+        snapshot.touch()
         await pilot.press("enter")
         await app.wait_until(lambda: isinstance(app.screen, OpenDialog))
         assert not app.saves.is_own("ours")
+        assert not snapshot.exists()
         assert "saved by you" not in app.get_text()
 
 
