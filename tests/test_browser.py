@@ -99,9 +99,9 @@ async def press(page: Page, *keys: str) -> None:
 async def load_wallet(page: Page, path: Path, phrase: str) -> None:
     Keystore(path, cost=CHEAPEST).create(Secret(phrase), Secret(PASSWORD), label=path.name)
     with zipfile.ZipFile(path.with_suffix(".zip"), "w") as archive:
-        archive.write(path, "wallet.json")
+        archive.write(path, "chainroom/wallet.json")  # as the Finder compresses an unpacked export
     await page.locator("#file").set_input_files(path.with_suffix(".zip"))
-    await expect(page.locator("#notice")).to_contain_text("Loaded")
+    await expect(page.locator("#notice")).to_contain_text("Loaded 1 wallet")
 
 
 async def unlock(page: Page) -> None:

@@ -1,17 +1,20 @@
 """Importing into a browser's files (app/tab/merge.py), which needs no browser."""
 
 from collections.abc import Callable
+from io import BytesIO
 from pathlib import Path
+from zipfile import ZipFile
 
 import pytest
 
 from app.contracts.own_contracts import read_own, write_own
+from app.storage.archives import UnreadableArchive
 from app.storage.encryption import CHEAPEST
 from app.storage.keystore import Keystore
 from app.storage.saves import LAST, Saves
 from app.storage.settings import Settings
 from app.storage.wallet_files import choose_path, list_wallets
-from app.tab.merge import import_archive, read_archive
+from app.tab.merge import import_archive, read_export
 from app.wallet.address_book import AddressBook
 from app.wallet.labels import LabelBook
 from app.wallet.scheduled_payments import Schedule
@@ -106,6 +109,34 @@ def test_reports_skipped_files(fill: Fill) -> None:
     assert (home / "good.txt").exists()
 
 
-def test_rejects_a_damaged_archive() -> None:
-    with pytest.raises(ValueError, match="damaged"):
-        read_archive(b"PK")
+def pack(files: dict[str, bytes]) -> bytes:
+    packed = BytesIO()
+    with ZipFile(packed, "w") as archive:
+        for name, content in files.items():
+            archive.writestr(name, content)
+    return packed.getvalue()
+
+
+@pytest.mark.parametrize("folder", ["", "chainroom/", "Downloads\\chainroom 2\\"])
+def test_imports_an_export_that_was_compressed_again(fill: Fill, folder: str) -> None:
+    export = read_files(fill("Omar"))
+    fill("Maya")
+    repacked = {folder + name: content for name, content in export.items()} | {"__MACOSX/._chainroom": b""}
+    files = read_export(pack(repacked))
+    assert files == export
+    assert import_archive(files).startswith("Loaded 1 wallet and 2 runs.")
+
+
+def test_says_that_another_zip_file_is_not_an_export(fill: Fill) -> None:
+    home = fill("Maya")
+    message = import_archive(read_export(pack({"project/Token.sol": b"contract"})))
+    assert message.startswith("This is not an export")
+    assert (home / message.partition("~/")[2]).read_bytes() == b"contract"
+
+
+@pytest.mark.parametrize(
+    ("content", "reason"), [(b"PK", "damaged"), (pack({".DS_Store": b""}), "no files")], ids=["damaged", "empty"]
+)
+def test_rejects_a_damaged_or_empty_archive(content: bytes, reason: str) -> None:
+    with pytest.raises(UnreadableArchive, match=reason):
+        read_export(content)

@@ -5,34 +5,30 @@ from students: no name in them becomes a path, and what they unpack to is limite
 """
 
 import re
-import shutil
-import zlib
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
 from itertools import count
 from pathlib import Path
 from typing import Final, NamedTuple
 from unicodedata import normalize
-from zipfile import ZIP_DEFLATED, ZIP_STORED, BadZipFile, ZipFile, ZipInfo
 
+from app.storage.archives import (
+    ZIP_HEAD,
+    Allowance,
+    ArchiveEntry,
+    RefusedArchive,
+    UnreadableArchive,
+    is_litter,
+    list_entries,
+)
 from app.storage.database import HEADER_TABLE
 from app.storage.saves import SAVE
 
-MAX_DEPTH: Final = 4
-"""How many zip files may be inside each other."""
 MAX_BYTES: Final = 2**30
-MAX_FILES: Final = 20_000
 """What a zip file may unpack to, with those inside it."""
-INNER_SHARE: Final = 16
-"""A zip file inside another one may use this fraction of the limits, so that one student's can't block the others."""
 HEAD_BYTES: Final = 256
-ZIP_HEAD: Final = b"PK\3\4"
 FILE_KIND: Final = re.compile(rf'"{HEADER_TABLE}":.*"kind": ?"([^"]*)"'.encode(), re.DOTALL)
-LITTER: Final = re.compile(r"\..*|__MACOSX|Thumbs\.db|desktop\.ini|.*\.(lock|tmp)", re.IGNORECASE | re.DOTALL)
-UTF_8_FLAG: Final = 0x800
 NO_SAVE: Final = "it is not a saved lesson, and contains none"
-_ZIP_ERRORS: Final = (BadZipFile, RuntimeError, OSError, EOFError, ValueError, NotImplementedError, zlib.error)
 
 
 class Submission(NamedTuple):
@@ -43,25 +39,6 @@ class Submission(NamedTuple):
     path: Path | None
     """Where to read the save; None if there is a problem."""
     problem: str = ""
-
-
-@dataclass
-class _Allowance:
-    """What a zip file may still unpack to."""
-
-    size_bytes: int
-    files: int
-    outer: "_Allowance | None" = None
-
-    def spend(self, size_bytes: int, files: int) -> bool:
-        """Return whether there is enough left here and in the zip files around, and if so, use it up."""
-        if size_bytes > self.size_bytes or files > self.files:
-            return False
-        if self.outer is not None and not self.outer.spend(size_bytes, files):
-            return False
-        self.size_bytes -= size_bytes
-        self.files -= files
-        return True
 
 
 def find_submissions(paths: Iterable[Path], scratch: Path) -> list[Submission]:
@@ -76,7 +53,7 @@ def find_submissions(paths: Iterable[Path], scratch: Path) -> list[Submission]:
             continue
         for file in sorted(path.rglob("*")):
             parts = file.relative_to(path).parts
-            if file.is_file() and not _is_litter(parts):
+            if file.is_file() and not is_litter(parts):
                 found += finder.iter_file(file, (path.name, *parts))
     return found
 
@@ -86,10 +63,6 @@ def name_files(submissions: Sequence[Submission]) -> list[str]:
     names = [submission.parts[-1] for submission in submissions]
     shown = (entry.parts[-2:] if names.count(entry.parts[-1]) > 1 else entry.parts[-1:] for entry in submissions)
     return [normalize("NFC", "/".join(filter(None, parts))) for parts in shown]
-
-
-def _is_litter(parts: Sequence[str]) -> bool:
-    return any(LITTER.fullmatch(part) for part in parts)
 
 
 def _is_save(name: str, head: bytes) -> bool:
@@ -102,12 +75,9 @@ def _is_archive(name: str, head: bytes) -> bool:
     return head.startswith(ZIP_HEAD) or (name.casefold().endswith(".zip") and not FILE_KIND.search(head))
 
 
-def _split_name(member: ZipInfo) -> tuple[str, ...]:
-    name = member.filename
-    if not member.flag_bits & UTF_8_FLAG:
-        with suppress(UnicodeError):  # macOS writes UTF-8 without saying so
-            name = name.encode("cp437").decode()
-    return tuple(part for part in re.split(r"[/\\]", name) if part not in ("", ".", ".."))
+def _refuse(parts: tuple[str, ...], error: UnreadableArchive) -> Submission:
+    advice = ". Unpack it, and use the folder" if isinstance(error, RefusedArchive) else ""
+    return Submission(parts, None, f"{error}{advice}")
 
 
 class _Finder:
@@ -116,55 +86,38 @@ class _Finder:
     def __init__(self, scratch: Path) -> None:
         self._free_paths = (scratch / str(number) for number in count())
 
-    def iter_file(
-        self, path: Path, parts: tuple[str, ...], outer: _Allowance | None = None, depth: int = 0
-    ) -> Iterator[Submission]:
+    def iter_file(self, path: Path, parts: tuple[str, ...], outer: Allowance | None = None) -> Iterator[Submission]:
         head = b""
         with suppress(OSError):  # grading says why
             if path.is_file():
                 with path.open("rb") as file:
                     head = file.read(HEAD_BYTES)
-        if not _is_archive(parts[-1], head):
-            yield Submission(parts, path) if _is_save(parts[-1], head) else Submission(parts, None, NO_SAVE)
-        elif depth == MAX_DEPTH:
-            yield Submission(parts, None, f"it is a zip file inside {MAX_DEPTH} others")
+        if _is_archive(parts[-1], head):
+            yield from self._list_archive(path, parts, Allowance(MAX_BYTES, outer))
         else:
-            share = 1 if outer is None else INNER_SHARE
-            yield from self._iter_archive(path, parts, _Allowance(MAX_BYTES // share, MAX_FILES // share, outer), depth)
+            yield Submission(parts, path) if _is_save(parts[-1], head) else Submission(parts, None, NO_SAVE)
 
-    def _iter_archive(self, path: Path, parts: tuple[str, ...], left: _Allowance, depth: int) -> Iterator[Submission]:
+    def _list_archive(self, path: Path, parts: tuple[str, ...], allowance: Allowance) -> list[Submission]:
+        found = []
         try:
-            with ZipFile(path) as archive:
-                if not left.spend(0, len(archive.infolist())):
-                    yield Submission(parts, None, "it contains too many files. Unpack it, and use the folder")
-                    return
-                found = []
-                for member in sorted(archive.infolist(), key=lambda member: member.filename):
-                    names = _split_name(member)
-                    if names and not member.is_dir() and not _is_litter(names):
-                        found += self._unpack(archive, member, parts + names, left, depth)
-        except _ZIP_ERRORS:
-            yield Submission(parts, None, "it is a damaged zip file")
-            return
+            with path.open("rb") as file:
+                for entry in list_entries(file, allowance):
+                    found += self._unpack(entry, parts + entry.parts, allowance)
+        except UnreadableArchive as error:
+            return [_refuse(parts, error)]
+        except OSError as error:
+            return [Submission(parts, None, f"it can't be unpacked: {error.strerror}")]
         is_document = all(entry.problem == NO_SAVE for entry in found) and not parts[-1].casefold().endswith(".zip")
-        yield from [Submission(parts, None, NO_SAVE)] if is_document or not found else found
+        return [Submission(parts, None, NO_SAVE)] if is_document or not found else found
 
-    def _unpack(
-        self, archive: ZipFile, member: ZipInfo, parts: tuple[str, ...], left: _Allowance, depth: int
-    ) -> list[Submission]:
-        if member.compress_type not in (ZIP_STORED, ZIP_DEFLATED):  # Python unpacks the others without a limit
-            return [Submission(parts, None, "its zip file has an unusual compression. Unpack it, and use the folder")]
+    def _unpack(self, entry: ArchiveEntry, parts: tuple[str, ...], allowance: Allowance) -> list[Submission]:
         try:
-            with archive.open(member) as source:
-                head = source.read(HEAD_BYTES)
-                if not (_is_archive(parts[-1], head) or _is_save(parts[-1], head)):
-                    return [Submission(parts, None, NO_SAVE)]
-                if not left.spend(member.file_size, 0):
-                    return [Submission(parts, None, "its zip file is too large. Unpack it, and use the folder")]
-                path = next(self._free_paths)
-                with path.open("wb") as target:
-                    target.write(head)
-                    shutil.copyfileobj(source, target)
-        except _ZIP_ERRORS:
-            return [Submission(parts, None, "its zip file is damaged or has a password. Unpack it, and use the folder")]
-        return list(self.iter_file(path, parts, left, depth + 1))
+            head = entry.read_head(HEAD_BYTES)
+            if not (_is_archive(parts[-1], head) or _is_save(parts[-1], head)):
+                return [Submission(parts, None, NO_SAVE)]
+            path = next(self._free_paths)
+            with path.open("wb") as target:
+                entry.copy_to(target)
+        except UnreadableArchive as error:
+            return [_refuse(parts, error)]
+        return list(self.iter_file(path, parts, allowance))

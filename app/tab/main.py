@@ -5,7 +5,7 @@ import io
 import os
 import time
 import zipfile
-from collections.abc import Awaitable, Callable, Coroutine
+from collections.abc import Awaitable, Callable, Coroutine, Mapping
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
@@ -17,12 +17,13 @@ from app.app import ChainroomApp
 from app.lessons.saving import build_hand_in
 from app.run.journal import SUFFIX
 from app.run.last_run import is_own
+from app.storage.archives import UnreadableArchive
 from app.storage.paths import get_home
 from app.storage.persistence import PERSISTENCE
 from app.tab.bridge import open_saves, send, send_file
 from app.tab.driver import TabDriver
 from app.tab.loop import TabLoop
-from app.tab.merge import Merge, import_archive, read_archive
+from app.tab.merge import Merge, import_archive, read_export
 from app.tab.page import PageHost
 from app.tab.program import Opening, build_program, continue_throwaway, report_state, send_link
 from app.web.history import read_visits
@@ -195,7 +196,7 @@ def hand_in() -> None:
 
 def restore(name: str, content: Any) -> None:
     """Add the files of an exported archive, and continue its run. Store any other file. Nothing is replaced."""
-    if not name.endswith(".zip"):
+    if not name.lower().endswith(".zip"):
         merge = Merge("imported")
         merge.add({name: content.to_bytes()})
         if name in merge.paths:
@@ -203,14 +204,14 @@ def restore(name: str, content: Any) -> None:
         send("notice", merge.describe("Stored."))
         return
     try:
-        files = read_archive(content.to_bytes())
-    except ValueError as error:
+        files = read_export(content.to_bytes())
+    except UnreadableArchive as error:
         send("notice", f"This file cannot be loaded: {error}")
     else:
         _switch(partial(_restore, files), can_skip=False)
 
 
-async def _restore(files: dict[str, bytes]) -> None:
+async def _restore(files: Mapping[str, bytes]) -> None:
     visit.throwaway = None  # the page has asked
     send("imported", import_archive(files))
 

@@ -4,9 +4,6 @@ Wallets and saved runs get a free name. Lists, such as the address book, get the
 and any list that can't be added completely, is kept beside the user's own.
 """
 
-import io
-import zipfile
-import zlib
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
@@ -17,9 +14,11 @@ from typing import Final
 
 from app.commands import name_key
 from app.contracts import own_contracts
+from app.formatting import plural
 from app.run.journal import take_abandoned
 from app.run.last_run import keep_run
 from app.storage.accounts import LABEL_LIMIT
+from app.storage.archives import UnreadableArchive, read_archive, unwrap
 from app.storage.atomic import make_directory, write_new, write_whole
 from app.storage.database import backup_of, change_database, get_document, put_document, read_database
 from app.storage.errors import StorageError
@@ -42,18 +41,16 @@ _WALLETS: Final = (FIRST_FILE, *(f"wallet-{number}.json" for number in range(2, 
 _LAST_RUN: Final = f"saves/{LAST}.json"
 _SETTINGS: Final = "settings.json"
 _BACKUP: Final = ".bak"
+_OWN_FILES: Final = (*_WALLETS, _SETTINGS, CONTACTS_FILE, labels.LABELS_FILE, SCHEDULE_FILE, own_contracts.FILE)
+_OWN_FOLDERS: Final = ("saves/", "lessons/", "themes/")
 
 
-def read_archive(content: bytes) -> dict[str, bytes]:
-    """Return the files of a ZIP archive by name. Raises ValueError."""
-    try:
-        with zipfile.ZipFile(io.BytesIO(content)) as archive:
-            files = [member for member in archive.infolist() if not member.is_dir()]
-            if sum(member.file_size for member in files) > LIMIT_BYTES:
-                raise ValueError(f"it holds more than {LIMIT_BYTES >> 20} MB")
-            return {member.filename: archive.read(member) for member in files}
-    except (zipfile.BadZipFile, zlib.error, EOFError, RuntimeError) as error:
-        raise ValueError(f"it is damaged or no plain ZIP archive ({error})") from None
+def read_export(content: bytes) -> Mapping[str, bytes]:
+    """Return the files of an export, even if it was unpacked and compressed again. Raises UnreadableArchive."""
+    files = unwrap(read_archive(content, LIMIT_BYTES), _is_exported)
+    if not files:
+        raise UnreadableArchive("it contains no files")
+    return files
 
 
 def import_archive(files: Mapping[str, bytes]) -> str:
@@ -65,7 +62,22 @@ def import_archive(files: Mapping[str, bytes]) -> str:
     merge.add(files)
     with suppress(ChainroomError):  # unwritable settings leave the choice as it is
         merge.choose_wallet(files)
-    return merge.describe("Loaded.")
+    return merge.describe(_describe_import(files, list(merge.paths.values())))
+
+
+def _is_exported(name: str) -> bool:
+    """Return whether the program reads a file with this path."""
+    return name.removesuffix(_BACKUP) in _OWN_FILES or name.startswith(_OWN_FOLDERS)
+
+
+def _describe_import(files: Mapping[str, bytes], paths: list[str]) -> str:
+    """Say what an import has brought. ``paths`` is where its files are now."""
+    if not any(map(_is_exported, files)):
+        where = f" Its files are stored, the first as ~/{paths[0]}" if paths else ""
+        return f"This is not an export: it has no wallet, run or settings.{where}"
+    wallets = sum(path in _WALLETS for path in paths)
+    runs = sum(PurePosixPath(path).parent.name == "saves" and path.endswith(".json") for path in paths)
+    return f"Loaded {plural(wallets, 'wallet')} and {plural(runs, 'run')}."
 
 
 class Merge:

@@ -3,17 +3,18 @@
 import sys
 import sysconfig
 from importlib import invalidate_caches
-from io import BytesIO
+from pathlib import Path
 from typing import Final
-from zipfile import BadZipFile, ZipFile
 
 import js
 from pyodide.ffi import JsException
 
+from app.storage.archives import UnreadableArchive, read_archive
 from chain.errors import ChainroomError
 
 ARCHIVES: Final = {"btclib": "bitcoin.dat", "ecc": "bitcoin.dat"}
 """The site's ZIP file for each package, as tools/site/packages.py writes them."""
+MAX_BYTES: Final = 64 << 20
 
 
 class DownloadFailed(ChainroomError):
@@ -31,12 +32,15 @@ class _Downloader:
         if archive is None or archive in self._unpacked:
             return
         try:
-            with ZipFile(BytesIO(js.downloadNow(archive).to_bytes())) as files:
-                files.extractall(sysconfig.get_path("purelib"))
-        except (JsException, BadZipFile):
+            files = read_archive(js.downloadNow(archive).to_bytes(), MAX_BYTES)
+        except (JsException, UnreadableArchive):
             raise DownloadFailed(
                 "This needs a small download, which has failed. Try again when you are online."
             ) from None
+        for relative, content in files.items():
+            path = Path(sysconfig.get_path("purelib"), relative)
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_bytes(content)
         self._unpacked.add(archive)
         invalidate_caches()
 

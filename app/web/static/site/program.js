@@ -26,7 +26,7 @@ const BarButton = (label, onclick, title = "") => h("button", { type: "button", 
 
 async function importFile({ target }) {
   const [file] = target.files;
-  const endsThrowaway = store.state.hasThrowaway && file?.name.endsWith(".zip");
+  const endsThrowaway = store.state.hasThrowaway && file?.name.toLowerCase().endsWith(".zip");
   if (file && (!endsThrowaway || confirm(THROWAWAY)))
     call("restore", file.name, new Uint8Array(await file.arrayBuffer()));
   target.value = "";
