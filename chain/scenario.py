@@ -150,7 +150,7 @@ def _read_table(reader: TomlReader, table: dict[str, Any], rules_version: int) -
     _check_limits(reader, scenario, rules_version)
     parameters = _read_consensus(reader, scenario.consensus, rules_version)
     for key in scenario.consensus:  # the table has no types, and so would keep a number's quotes
-        if type(value := getattr(parameters, key, None)) in (int, str):
+        if type(value := getattr(parameters, str(key), None)) in (int, str):
             scenario.consensus[key] = value
     return scenario
 

@@ -285,6 +285,11 @@ def test_rejects_excessively_nested_tables(key: str) -> None:
         convert_scenario({"name": "deep", key: deep})
 
 
+def test_rejects_a_key_that_is_not_a_text() -> None:
+    with pytest.raises(InvalidScenario, match="there is no such key"):
+        convert_scenario({"name": "any", "consensus": {1: 2}})
+
+
 @pytest.mark.parametrize("seed", [-1, 1 << 63])
 def test_a_seed_has_63_bits(seed: int) -> None:
     with pytest.raises(InvalidScenario, match=f"seed: '{seed}' is not allowed; allowed: 0 to {(1 << 63) - 1}"):

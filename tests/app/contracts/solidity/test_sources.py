@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from app.contracts.compiler import CompileFailed
+from app.contracts.solidity.project import SolidityProject
 from app.contracts.solidity.sources import NeedsOpenZeppelin, SourceOrigin, SourceSet
 
 OWNABLE = "@openzeppelin/contracts/access/Ownable.sol"
@@ -75,3 +76,8 @@ def test_the_files_of_an_artifact_stand_in_for_missing_ones(tmp_path: Path, monk
     monkeypatch.chdir(tmp_path)
     origin = SourceOrigin(name="src/Main.sol", carried={"src/A.sol": "carried"})
     assert SourceSet('import "./A.sol";', origin).get_texts()["src/A.sol"] == "carried"
+
+
+def test_ignores_a_foundry_toml_that_is_nested_too_deeply(tmp_path: Path) -> None:
+    (tmp_path / "foundry.toml").write_text("remappings = " + "[" * 50_000, encoding="utf-8")
+    assert SolidityProject(tmp_path).locate("lib/A.sol", "B.sol", tmp_path) is None
