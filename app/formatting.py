@@ -1,6 +1,7 @@
 """Format times, amounts, hashes and node names, and parse typed times and amounts."""
 
 import re
+from collections.abc import Sequence
 from math import floor, log10
 from typing import Final, NamedTuple
 
@@ -28,6 +29,8 @@ from chain.units import (
 
 NAME_CELLS: Final = 12
 """Maximum width of a node's name in tables and on the map."""
+MAX_NAMES: Final = 4
+"""Number of names in a list before the rest are counted."""
 FULL_CELLS: Final = 48
 """Enough for a participant's full name."""
 
@@ -118,6 +121,13 @@ def format_count(number: int) -> str:
 def plural(count: int, one: str, many: str = "") -> str:
     """Return a count and its noun: ``1 block``, ``3 blocks``."""
     return f"{format_count(count)} {one if count == 1 else many or one + 's'}"
+
+
+def join_names(names: Sequence[str]) -> str:
+    """Return names as a list in a sentence: ``Ana and Ben``, ``Ana, Ben, Cem and 3 others``."""
+    if len(names) > MAX_NAMES:
+        names = [*names[: MAX_NAMES - 1], f"{len(names) - MAX_NAMES + 1} others"]
+    return " and ".join(filter(None, (", ".join(names[:-1]), *names[-1:])))
 
 
 def to_sentence(text: str) -> str:

@@ -149,7 +149,7 @@ def _build_stages(world: World, record: TransactionRecord, steps: list[SafetyMil
     depths = {stage: index / (len(stages) - 1) for index, stage in enumerate(stages)}
     numbers = tuple((str(step.reached), format_clock(step.time_us)) for step in steps)
     text = promise.keeps if stage == promise.final else promise.waits
-    reached = str(stage).removesuffix(" at once").capitalize()
+    reached = "Final" if stage == promise.final else str(stage).capitalize()
     return SafetyCurve(
         (f"{reached} {format_span(since_us - record.submitted_us)} after it was sent.", ""),
         tuple((depth, stage) for stage, depth in depths.items()),

@@ -56,7 +56,7 @@ def grade(path: Path) -> HomeworkGrade:
     try:
         document = read_save_file(path)
     except StorageError as error:
-        reason = str(error).removeprefix(f"{path}: ")
+        reason = error.reason
         result = f"unreadable: {reason}" if reason.startswith(("there ", "its ")) else f"unreadable: it {reason}"
         return HomeworkGrade(student="", lesson="", steps="", result=result, file=path.name)
     try:

@@ -5,8 +5,8 @@ from itertools import count
 from app.lessons.lesson import get_save_name
 from app.run.last_run import is_continued, update_save
 from app.run.session import Session
+from app.run.starting import record_session
 from app.storage.saves import SUFFIX, Saves
-from chain.replay import record
 
 
 def save_lesson(saves: Saves, session: Session, name: str) -> str:
@@ -15,7 +15,7 @@ def save_lesson(saves: Saves, session: Session, name: str) -> str:
     Return the name of the save. Raises StorageError.
     """
     session.settle()
-    document = record(session.simulation, tuple(session.bookmarks))
+    document = record_session(session)
     stem = get_save_name(session.simulation)
     candidates = (f"{stem} {number}" if number > 1 else stem for number in count(1))
     free = (candidate for candidate in candidates if is_continued(saves, candidate, document))

@@ -27,9 +27,10 @@ from app.network.map import list_dishonest
 from app.network.permissions import build_reading_field
 from app.protocols.finality import get_promise
 from app.protocols.presentation import describe_role, get_hash_rate, get_power, get_presentation
-from app.run.command_words import describe_command
+from app.run.command_words import describe_recorded
 from app.run.heads import get_canonical, get_node_finalized, get_node_head, name_block
 from app.run.index import get_index
+from app.run.session import Session
 from app.run.transaction_status import explain_queue
 from app.widgets.glyphs import get_sparkline
 from app.widgets.models import Cell, Column, Explanation, Milestone, NamedValue, Table, Tone
@@ -305,9 +306,14 @@ Timed = tuple[int, Callable[[], Milestone]]
 """Virtual time, and a function that describes the event."""
 
 
-def build_events(world: World, node: int, at_us: TimeUs, most: int = MAX_EVENTS) -> tuple[Milestone, ...]:
+def build_events(session: Session, node: int, at_us: TimeUs, most: int = MAX_EVENTS) -> tuple[Milestone, ...]:
     """Return the node's latest events, newest first."""
-    seen = [*_see_blocks(world, node, at_us), *_see_records(world, node, at_us), *_see_transactions(world, node, at_us)]
+    world = session.simulation.world
+    seen = [
+        *_see_blocks(world, node, at_us),
+        *_see_records(session, node, at_us),
+        *_see_transactions(world, node, at_us),
+    ]
     seen.sort(key=lambda entry: -entry[0])
     return tuple(build_event()._replace(time=_format_moment(time_us)) for time_us, build_event in seen[:most])
 
@@ -358,8 +364,13 @@ def _see_transactions(world: World, node: int, at_us: TimeUs) -> Iterator[Timed]
             yield seen_us, partial(build_milestone, record, seen_us)
 
 
-def _see_records(world: World, node: int, at_us: TimeUs) -> Iterator[Timed]:
+def _build_command_event(session: Session, index: int, at_us: TimeUs) -> Milestone:
+    return Milestone("", "", describe_recorded(session, index, at_us), "accent")
+
+
+def _see_records(session: Session, node: int, at_us: TimeUs) -> Iterator[Timed]:
     """Yield the refusals and commands in the node's history."""
+    world = session.simulation.world
     records = world.history.records
     events = get_index(world).events
     stop = bisect_right(records, at_us, key=lambda record: record.time_us)
@@ -368,7 +379,7 @@ def _see_records(world: World, node: int, at_us: TimeUs) -> Iterator[Timed]:
         if record.node != node:
             continue
         if record.kind == "command":
-            yield record.time_us, partial(Milestone, "", "", describe_command(world, index), "accent")
+            yield record.time_us, partial(_build_command_event, session, index, at_us)
             continue
         kinds: dict[str, tuple[str, Kind]] = {
             "refused-transaction": ("tx", "transaction"),

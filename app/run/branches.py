@@ -4,13 +4,12 @@ from collections.abc import Iterable, Iterator
 from itertools import count
 from typing import Any, NamedTuple
 
-from app.formatting import format_clock, format_coins, name_node
-from app.run.command_words import describe_command
+from app.formatting import format_clock, format_coins
+from app.run.command_words import describe_recorded
 from app.run.session import Session
 from app.storage.saves import Saves, build_stem
 from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.report import compute_report
-from chain.simulation.world import World
 from chain.units import Address, TimeUs
 
 SUFFIX = " future "
@@ -47,7 +46,7 @@ def find_parting(one: Session, other: Session) -> Divergence:
     """Return when two futures diverge, and why."""
     histories = [session.simulation.history for session in (one, other)]
     index = _count_shared_events(*(bytes(history.short_digests) for history in histories))
-    if reasons := list(_find_reasons((one.simulation.world, other.simulation.world), index)):
+    if reasons := list(_find_reasons((one, other), index)):
         time_us, reason = min(reasons)
         return Divergence(TimeUs(time_us), reason)
     next_us = [history.records[index].time_us for history in histories if index < len(history.records)]
@@ -64,14 +63,13 @@ def _count_shared_events(one: bytes, other: bytes) -> int:
     return length // size
 
 
-def _find_reasons(worlds: Iterable[World], start: int) -> Iterator[tuple[int, str]]:
+def _find_reasons(sessions: Iterable[Session], start: int) -> Iterator[tuple[int, str]]:
     """Yield each run's first command after the given number of events."""
-    for world in worlds:
-        records = world.history.records
+    for session in sessions:
+        records = session.simulation.history.records
         found = next((index for index in range(start, len(records)) if records[index].kind == "command"), None)
         if found is not None:
-            node = f"{name_node(world, records[found].node)}: " if records[found].node >= 0 else ""
-            yield records[found].time_us, node + describe_command(world, found)
+            yield records[found].time_us, describe_recorded(session, found, session.now_us)
 
 
 def compare(futures: tuple[Session, Session], accounts: Iterable[tuple[str, Address]]) -> list[tuple[str, ...]]:

@@ -5,7 +5,7 @@ whose form it has, and any field can be given as ``name=value``. The remaining w
 """
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any, Final
 
 import msgspec
@@ -92,9 +92,9 @@ def _read_value(parameter: inspect.Field, text: str) -> object:
     return text
 
 
-def write_fault(fault: c.FaultCommand) -> str:
-    """Return a fault as text: ``lag europe 2s for 1m``."""
-    words = [get_name(fault), re.sub(r"\bn(?=\d\b)", "n0", fault.get_where())]
+def write_fault(fault: c.FaultCommand, name: Callable[[int], str] = "n{:02d}".format) -> str:
+    """Return a fault as text: ``lag europe 2s for 1m``. ``name`` names its nodes."""
+    words = [get_name(fault), re.sub(r"\bn([0-9]{1,6})\b", lambda node: name(int(node[1])), fault.get_where())]
     words += [_write_parameter(fault, parameter) for parameter in get_parameters(type(fault))]
     if isinstance(fault, c.PassingFault) and fault.duration:
         words.append(f"for {_write_span(fault.duration)}")

@@ -20,7 +20,16 @@ from app.commands import name_key
 from app.run.journal import NOTES, PAUSED, Abandoned, list_pauses, take_abandoned
 from app.run.run_cache import skip_ahead
 from app.run.session import Session
-from app.run.starting import DEFAULT_SCENARIO, FILE, LIVE, Source, build_session, is_experiment
+from app.run.starting import (
+    DEFAULT_SCENARIO,
+    FILE,
+    LIVE,
+    Source,
+    build_session,
+    is_experiment,
+    read_own_from,
+    record_session,
+)
 from app.storage.database import set_aside
 from app.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
 from app.storage.import_export import read_path
@@ -49,7 +58,7 @@ def build_document(session: Session) -> SaveDocument | None:
     if session.replay is not None:
         return None
     session.settle()
-    document = record(session.simulation, tuple(session.bookmarks))
+    document = record_session(session)
     texts = [(RESULT, msgspec.json.encode(result).decode()) for result in session.results.items()]
     texts += [(NOTES, notes)] if (notes := session.get_notes()) else []
     document["highlights"] += tuple({"time_us": session.now_us, "kind": kind, "text": text} for kind, text in texts)
@@ -255,6 +264,7 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
     speed = replay.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
     session = Session(replay.simulation, speed=speed, bookmarks=list(replay.document.bookmarks))
     session.cursor_us = TimeUs(session.now_us)
+    session.own_from = read_own_from(replay.document)
     session.is_playing = all(highlight.kind != PAUSED for highlight in replay.document.highlights)
     notes = "".join(highlight.text for highlight in replay.document.highlights if highlight.kind == NOTES)
     session.notes = notes

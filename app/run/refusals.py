@@ -7,15 +7,8 @@ from app.run.cache import per_world
 from app.run.reasons import NodeRefusal
 from chain.ledger.transaction import SignedTransaction, decode_transaction
 from chain.simulation.commands import SubmitTransaction
-from chain.simulation.history import Record
 from chain.simulation.world import World
 from chain.units import Hash, NodeId, TimeUs
-
-
-def read_refusal(record: Record) -> NodeRefusal:
-    """Return the refusal in a record of the history, which keeps it as one text because that is part of the digest."""
-    rule, _, message = record.detail.partition(": ")
-    return NodeRefusal(rule, message)
 
 
 class RefusedTransaction(NamedTuple):
@@ -47,7 +40,8 @@ class _RefusedLog:
                 result = history.records[index + 1]
                 if result.kind == "refused-transaction":
                     signed = decode_transaction(command.transaction)
-                    refused = RefusedTransaction(signed, NodeId(result.node), result.time_us, read_refusal(result))
+                    refusal = NodeRefusal(result.rule, result.reason)
+                    refused = RefusedTransaction(signed, NodeId(result.node), result.time_us, refusal)
                     self.transactions.append(refused)
             self._commands += 1
 

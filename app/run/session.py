@@ -124,6 +124,8 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """The latest exception in the engine, which has paused the clock."""
     is_visit: bool = False
     """Whether the user came here from their own network, and was told the way back."""
+    own_from: int = -1
+    """Position in the log of the first command that the user gave. By default, those so far are somebody else's."""
     _target_us: float = 0.0
     _wanted_us: TimeUs = BEGINNING
     """Target of a seek in a replay that has not been computed that far yet."""
@@ -132,6 +134,10 @@ class Session(msgspec.Struct, eq=False, dict=True):
     _weighed: tuple[tuple[World | None, int], int, int] = (None, 0), 0, 0
     """The world and its number of blocks, the transactions counted, and the gas of those that run code."""
     _checkpoints: Checkpoints = field(default_factory=Checkpoints)
+
+    def __post_init__(self) -> None:
+        if self.own_from < 0:
+            self.own_from = len(self.simulation.log)
 
     @property
     def now_us(self) -> TimeUs:
@@ -424,6 +430,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
         other = Session(run or self.build_branch(at_us), self.speed, self.is_playing, clock=self.clock)
         other.parent = self
         other.began_us = at_us
+        other.own_from = min(self.own_from, sum(entry.time_us <= at_us for entry in self.simulation.log))
         other.bookmarks = [bookmark for bookmark in self.bookmarks if bookmark.time_us <= at_us]
         other.catch_up_us = at_us
         self.is_playing = False

@@ -56,6 +56,7 @@ class MomentLine(NamedTuple):
     at_us: TimeUs
     events: int
     digest: bytes
+    commands: int
 
     def check(self) -> None:
         """Check that the run has reached the shared state. Raises InvalidReplay."""
@@ -139,7 +140,7 @@ def read_line(text: str) -> MomentLine:
     with _explaining_errors():
         simulation = build(scenario, packed.seed, rules_version=packed.rules_version)
     simulation.feed(packed.commands)
-    return MomentLine(simulation, packed.at_us, packed.events, packed.digest)
+    return MomentLine(simulation, packed.at_us, packed.events, packed.digest, len(packed.commands))
 
 
 def is_reproduced(text: str, simulation: Simulation) -> bool:

@@ -3,6 +3,7 @@
 This module imports the engine, so it must only be imported after the first paint.
 """
 
+import re
 from functools import cache
 from typing import Final, NamedTuple
 
@@ -20,7 +21,7 @@ from app.storage.saves import LAST, SaveDocument, SaveEntry, Saves, is_left
 from app.widgets.models import Choice
 from chain.ledger.parameters import MAINNET
 from chain.randomness import draw_below
-from chain.replay import Replay, record
+from chain.replay import Replay, RunDocument, record
 from chain.scenario import Scenario, build, load_scenario
 from chain.simulation.commands import Command
 from chain.units import HOUR, MINUTE
@@ -47,6 +48,8 @@ HEADINGS: Final = {
 """The groups in the list of runs, in their order."""
 FIRST_ID: Final = 2**20
 """Lowest generated chain ID. Real networks use lower ones."""
+OWN_FROM: Final = "own from"
+"""Highlight kind that keeps ``Session.own_from``."""
 
 
 class Source(NamedTuple):
@@ -74,6 +77,7 @@ def build_session(scenario: Scenario | str | None, seed: int | None, document: S
         skip_ahead(replay)
         speed = replay.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
         session = Session(replay.simulation, speed=speed, replay=replay, bookmarks=list(replay.document.bookmarks))
+        session.own_from = read_own_from(replay.document)
         for highlight in replay.document.highlights:
             if highlight.kind == PAUSED and highlight.time_us < replay.document.end_us:
                 session.seek(highlight.time_us)  # the moment on screen when it was saved
@@ -82,10 +86,27 @@ def build_session(scenario: Scenario | str | None, seed: int | None, document: S
     if isinstance(scenario, str) and is_line(scenario):
         line = read_line(scenario)
         speed = line.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
-        return Session(line.simulation, speed, is_playing=False, catch_up_us=line.at_us, check=line.check)
+        return Session(
+            line.simulation, speed, is_playing=False, catch_up_us=line.at_us, check=line.check, own_from=line.commands
+        )
     if not isinstance(scenario, Scenario):
         scenario = read_shipped_scenario(scenario or DEFAULT_SCENARIO)
     return Session(build(name_chain(scenario, seed), seed), speed=scenario.view.speed)
+
+
+def record_session(session: Session) -> SaveDocument:
+    """Return a session's run with its bookmarks, and with which of the commands are the user's."""
+    document = record(session.simulation, tuple(session.bookmarks))
+    if session.own_from < len(session.simulation.log):
+        document["highlights"] += ({"time_us": session.now_us, "kind": OWN_FROM, "text": str(session.own_from)},)
+    return document
+
+
+def read_own_from(document: RunDocument) -> int:
+    """Return the position of the user's first command in a saved run. A recording has none, so it is the end."""
+    texts = (highlight.text for highlight in document.highlights if highlight.kind == OWN_FROM)
+    count = len(document.commands)
+    return min(count, next((int(text) for text in texts if re.fullmatch("[0-9]{1,9}", text)), count))
 
 
 def name_chain(scenario: Scenario, seed: int | None) -> Scenario:
@@ -215,7 +236,7 @@ def save_session(saves: Saves, session: Session, name: str) -> None:
     """Save a run. Raises ExistingFile, StorageError, InvalidInput."""
     session.settle()
     try:
-        document = record(session.simulation, tuple(session.bookmarks))
+        document = record_session(session)
         document["highlights"] += list_pauses(session)
         saves.write(name.strip(), document)
     except ExistingFile:

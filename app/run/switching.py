@@ -16,8 +16,8 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.formatting import format_clock, format_coins, format_span, name_node, plural
-from app.run.command_words import describe_command
+from app.formatting import format_clock, format_coins, format_span, plural
+from app.run.command_words import name_command
 from app.run.new_run import describe_adaptation, set_protocol, warn_of_memory
 from chain.adversary.byzantine import Byzantine
 from chain.errors import ChainroomError, CommandRefused
@@ -174,14 +174,7 @@ class ProtocolSwitch:
                 raise CommandRefused("command/propose", "nobody can propose a block out of turn")
             self.simulation.submit(command)
         except CommandRefused as error:
-            self._left_out[f"“{self._describe(command)}” ({error.message})"] += 1
-
-    def _describe(self, command: c.Command) -> str:
-        world = self.original.world
-        index = next((index for index, known in world.history.commands.items() if known == command), None)
-        words = str(command.__struct_config__.tag) if index is None else describe_command(world, index)
-        node = c.get_node(command)
-        return words if node < 0 or isinstance(command, c.MineBlock) else f"{name_node(world, node)} {words}"
+            self._left_out[f"“{name_command(self.original.world, command)}” ({error.message})"] += 1
 
     def _is_early(self, command: c.SubmitTransaction) -> bool:
         """Return whether a transaction's node would refuse it now, but perhaps not in a few blocks."""

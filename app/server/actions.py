@@ -8,14 +8,13 @@ from app.lab.attacks import NETWORK_ATTACKS
 from app.lab.war_game import describe_winner
 from app.lessons.actions import MAKER, parse_actions
 from app.run.address_holders import find_people
-from app.run.command_words import describe_effect
+from app.run.command_words import name_command
 from app.run.faults import list_endings
 from app.server.errors import Refusal
 from app.server.host import SessionHost
 from chain.errors import CommandRefused, NodeRefused
-from chain.simulation.commands import Command, Fault, PlayWarGame
+from chain.simulation.commands import PlayWarGame
 from chain.simulation.simulation import Simulation
-from chain.simulation.world import World
 
 FAULTS: Final = (
     ("partition half for 1m", "Split the network", "Each half builds its own chain. In the end, one is lost."),
@@ -48,19 +47,9 @@ def name_action(run: Simulation, text: str) -> str:
         return titles[text]
     [(_, plan)] = parse_actions([f"0s {text}"])
     first, *others = plan(run)
-    title = _describe(run.world, first)
-    if MAKER in text.split():  # its name would change with every block
-        title = f"The newest block's maker: {title.partition(': ')[2]}"
-    title = re.sub(r"^(?!n\d)\w", lambda letter: letter[0].upper(), title)
+    is_maker = MAKER in text.split()  # its name would change with every block
+    title = name_command(run.world, first, (lambda _: "the newest block's maker") if is_maker else None)
     return f"{title} (and {len(others)} more)" if others else title
-
-
-def _describe(world: World, command: Command) -> str:
-    effect = describe_effect(world, command)
-    node = getattr(command, "node", None)
-    if isinstance(command, Fault) or node is None:
-        return effect
-    return f"{name_node(world, node, FULL_CELLS)}: {effect}"
 
 
 async def perform_action(host: SessionHost, text: str) -> None:

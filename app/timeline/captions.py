@@ -2,16 +2,16 @@
 
 import re
 from bisect import bisect_right
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from itertools import islice
-from typing import Final
+from typing import Final, NamedTuple
 
 from app.commands import name_key
-from app.formatting import format_amount, format_clock, name_maker, name_node, plural
+from app.formatting import format_amount, format_clock, join_names, name_maker, plural
 from app.network.map import get_newest, get_spread
 from app.protocols.events import get_log
 from app.protocols.presentation import get_making, get_presentation
-from app.run.command_words import describe_command
+from app.run.command_words import describe_recorded, find_transaction
 from app.run.last_run import is_own
 from app.run.session import Session
 from chain.consensus.block_tree import BlockRecord
@@ -34,8 +34,8 @@ WAY_BACK: Final = (
     f"Press {name_key('run.own')} to see your network before the attack, or {name_key('do.fault')} to end it."
 )
 
-MAX_NAMES: Final = 4
-"""Number of finders named for a fork."""
+RECENT_COMMANDS: Final = 8
+"""Number of commands among which a transaction that has reached a block is still a caption."""
 MAX_RIVALS: Final = 8
 """Branches searched for the longest one after a partition has healed."""
 FULL_BLOCKS: Final = 3
@@ -52,6 +52,16 @@ STEP: Final = r"step (\d+) of (\d+)"
 """Note at the bookmark of a lesson's step, which is not for the presenter."""
 MARK: Final = r"(retry|hint|shown) in step (\d+)|review (\d+)"
 """Note at a bookmark that records a learner's use of help, or the answer to the review question."""
+
+
+class RunCaption(NamedTuple):
+    """A caption, and what it is about."""
+
+    text: str
+    subject: object = None
+    """Equal for captions that follow one block or one attack."""
+    news: str = ""
+    """What is enough for someone who has heard an earlier caption on the subject, if that is less than ``text``."""
 
 
 def build_note(session: Session) -> str:
@@ -71,7 +81,7 @@ def build_lines(session: Session, is_presenting: bool, is_taught: bool) -> tuple
         return (session.away,)
     note = "" if is_presenting or is_taught else build_note(session)
     is_shown = is_presenting or session.replay is not None or bool(note)
-    attack = "" if is_shown else _describe_attack(session, get_stay(session))
+    attack = None if is_shown else _describe_attack(session, _find_command(session)[0])
     if attack and not is_taught and is_own(session):
         from app.lab.attacks import describe_attack
 
@@ -80,18 +90,24 @@ def build_lines(session: Session, is_presenting: bool, is_taught: bool) -> tuple
 
 
 def build_caption(session: Session, since_us: int = 0) -> str:
+    """Return the text of the caption at the cursor."""
+    return choose_caption(session, since_us).text
+
+
+def choose_caption(session: Session, since_us: int = 0, *, has_commands: bool = True) -> RunCaption:
     """Return the caption at the cursor: an attack, an important event, or the newest block.
 
     It leaves out forks that ended before ``since_us``, when the audience began to watch.
     """
     if session.is_over:
-        return "The recording ends here."
+        return RunCaption("The recording ends here.")
     world = session.simulation.world
     at_us = session.cursor_us
     stays_us = get_stay(session)
     if (caption := _find_caption(session)).time_us > at_us - stays_us:
-        return caption.name
-    if attack := _describe_attack(session, stays_us):
+        return RunCaption(caption.name)
+    commanded_us, command = _find_command(session) if has_commands else (-1, None)
+    if attack := _describe_attack(session, commanded_us):
         return attack
     newest = get_newest(world, at_us)
     change = next(reversed(get_log(world).get_until(at_us)), None)
@@ -99,13 +115,16 @@ def build_caption(session: Session, since_us: int = 0) -> str:
     fork = _describe_fork(world, at_us, stays_us)
     if fork[0] < since_us or fork[0] < at_us < changed[0] + stays_us:  # forks are frequent, while changes are rare
         fork = NOTHING
-    candidates = fork, changed, _describe_command(world, at_us)
-    time_us, text = max(candidates, key=lambda candidate: candidate[0])  # the first one wins a tie
-    if text and (not newest.height or at_us - time_us < stays_us):
-        return text
+    time_us, text = max(fork, changed, key=lambda candidate: candidate[0])  # the first one wins a tie
+    if not newest.height or at_us - max(time_us, commanded_us) < stays_us:
+        if command is not None and commanded_us > time_us:
+            return RunCaption(describe_recorded(session, command, at_us))
+        if text:
+            return RunCaption(text)
     if not newest.height:
-        return f"The network has started. {get_presentation(world).beginning}"
-    return _describe_fees(world, at_us) or _describe_block(world, newest, at_us)
+        return RunCaption(f"The network has started. {get_presentation(world).beginning}")
+    fees = _describe_fees(world, at_us)
+    return RunCaption(fees) if fees else _describe_block(world, newest, at_us)
 
 
 def get_stay(session: Session) -> int:
@@ -121,49 +140,50 @@ def _find_caption(session: Session) -> Bookmark:
     return next(named, Bookmark(TimeUs(-NEVER), ""))
 
 
-def _describe_attack(session: Session, stays_us: int) -> str:
-    """Return the status of an attack. Empty some time after its end, and while a later command is shown.
+def _describe_attack(session: Session, commanded_us: int) -> RunCaption | None:
+    """Return the status of an attack. None some time after its end, and while a later command is shown.
 
     A caption at its end replaces it.
     """
     world = session.simulation.world
     at_us = session.cursor_us
+    stays_us = get_stay(session)
     if not world.history.commands:
-        return ""
+        return None
     from app.lab.attacks import describe_attack  # slow to import, and most runs have no attack
 
     attack = describe_attack(world, at_us, is_recent=True)
-    commanded_us, _ = _describe_command(world, at_us)
-    if attack.since_us < commanded_us > at_us - stays_us:
-        return ""
+    if not attack.text or attack.since_us < commanded_us > at_us - stays_us:
+        return None
     # the outcome takes longer to read than other captions
     before_us = TimeUs(max(at_us - 2 * stays_us, min(at_us, _find_caption(session).time_us + SECOND)))
     is_old = attack.is_over and describe_attack(world, before_us, is_recent=True).is_over
-    return "" if is_old else attack.text
+    return None if is_old else RunCaption(attack.text, ("attack", attack.since_us), attack.news)
 
 
-def _describe_command(world: World, at_us: TimeUs) -> tuple[int, str]:
-    """Return the time and description of the latest command."""
-    records = world.history.records
-    stop = bisect_right(records, at_us, key=lambda record: record.time_us)
-    commands = world.history.commands
+def iter_commands_back(world: World, at_us: TimeUs) -> Iterator[int]:
+    """Yield the positions in the history of the commands that an audience is told, latest first."""
+    stop = bisect_right(world.history.records, at_us, key=lambda record: record.time_us)
     is_class = bool(world.tables.owners)
-    shown = (
-        command
-        for command in reversed(commands)
-        if command < stop and not (is_class and isinstance(commands[command], EVERYDAY))
-    )
-    index = next(shown, None)
-    if index is None:
-        return NOTHING
-    node = records[index].node
-    words = describe_command(world, index)
-    who = (
-        f"{name_node(world, node)} in {world.network.places[node].city}: {words}"
-        if node >= 0
-        else re.sub(r"^(?!n\d)\w", lambda letter: letter[0].upper(), words)
-    )
-    return records[index].time_us, f"{who}."
+    for index, command in reversed(world.history.commands.items()):
+        if index < stop and not (is_class and isinstance(command, EVERYDAY)):
+            yield index
+
+
+def _find_command(session: Session) -> tuple[int, int | None]:
+    """Return the time and the position of the latest command. A transaction counts again when a block takes it."""
+    world = session.simulation.world
+    at_us = session.cursor_us
+    recent = [*islice(iter_commands_back(world, at_us), RECENT_COMMANDS)]
+    if not recent:
+        return -1, None
+    given_us = world.history.records[recent[0]].time_us
+    for index in recent:
+        if view := find_transaction(world, index, at_us):
+            if view.block is not None and view.block.published_us >= given_us:
+                return view.block.published_us, index
+            break
+    return given_us, recent[0]
 
 
 def _describe_fork(world: World, at_us: TimeUs, stays_us: int) -> tuple[int, str]:
@@ -247,10 +267,7 @@ def _find_first(world: World, fork: BlockRecord, at_us: TimeUs) -> list[BlockRec
 
 def _name_makers(world: World, blocks: list[BlockRecord]) -> str:
     """Return who found some blocks: ``Ana, Ben and 3 others``."""
-    names = [name_maker(world, block) for block in blocks]
-    if len(names) > MAX_NAMES:
-        names[MAX_NAMES - 1 :] = [f"{len(names) - MAX_NAMES + 1} others"]
-    return " and ".join(filter(None, (", ".join(names[:-1]), names[-1])))
+    return join_names([name_maker(world, block) for block in blocks])
 
 
 def _describe_loss(world: World, tip: BlockRecord, fork: BlockRecord, head: BlockRecord, at_us: TimeUs) -> str:
@@ -291,7 +308,7 @@ def _describe_fees(world: World, at_us: TimeUs) -> str:
     return f"Blocks are full, so the base fee has risen: each payment now burns {fee} coins."
 
 
-def _describe_block(world: World, record: BlockRecord, at_us: TimeUs) -> str:
+def _describe_block(world: World, record: BlockRecord, at_us: TimeUs) -> RunCaption:
     spread = get_spread(world, record)
     known = spread.count_known(at_us) if spread is not None else world.node_count
     payments = plural(len(record.block.transactions), "payment")
@@ -301,4 +318,5 @@ def _describe_block(world: World, record: BlockRecord, at_us: TimeUs) -> str:
     else:
         verb = "has" if known == 1 else "have"
         reached = f"{known} of {world.node_count} nodes {verb} it."
-    return f"{where} {get_making(world)} block {record.height} with {payments}. {reached}"
+    text = f"{where} {get_making(world)} block {record.height} with {payments}. {reached}"
+    return RunCaption(text, ("block", record.index), reached)

@@ -3,12 +3,12 @@
 import re
 from typing import Final, NamedTuple
 
-from app.formatting import format_clock, name_node
+from app.formatting import format_clock
 from app.protocols.events import get_log
 from app.protocols.finality import get_promise
 from app.protocols.presentation import get_presentation
 from app.run.cache import per_world
-from app.run.command_words import describe_command
+from app.run.command_words import describe_recorded
 from app.run.heads import get_canonical, get_finalized
 from app.run.session import Session
 from app.timeline.captions import build_lines
@@ -56,10 +56,17 @@ class TimelineMarks:
 
     def __init__(self) -> None:
         self._marks: list[TimelineEntry] = []
+        self._commands: list[int] = []  # positions in the history; their sentences need the session
         self._blocks = self._records = self._changes = 0
 
     def find(self, session: Session) -> list[TimelineEntry]:
         """Return forks, faults, changes of participants and bookmarks."""
+        if self._commands:
+            for index in self._commands:
+                time_us = session.simulation.history.records[index].time_us
+                self._marks.append(TimelineEntry(time_us, "attack", describe_recorded(session, index, time_us)))
+            self._commands = []
+            self._marks.sort(key=lambda mark: mark.time_us)
         bookmarks = [
             TimelineEntry(bookmark.time_us, "bookmark", bookmark.name, _parse_height(bookmark.name))
             for bookmark in session.bookmarks
@@ -83,8 +90,7 @@ class TimelineMarks:
         for index in range(self._records, len(history)):
             record = history[index]
             if record.kind == "command" and record.detail in MARKED:
-                node = f"{name_node(world, record.node)} " if record.node >= 0 else ""
-                self._marks.append(TimelineEntry(record.time_us, "attack", node + describe_command(world, index)))
+                self._commands.append(index)
         changes = get_log(world).events
         for change in changes[self._changes :]:
             kind = "attack" if change.tone == "attack" else "change"

@@ -397,6 +397,7 @@ class WebLesson(PageRun):
         payments = list_payments(world, now_us, 0, get_people(world)[-1].address) if payment else []
         nodes = range(world.node_count) if world.node_count <= MAX_NAMED_NODES else ()
         bare = Session(self.session.simulation, self.session.speed, cursor_us=now_us)  # bookmarks would be captions
+        bare.own_from = self.session.own_from
         return {
             "scene": build_scene(world, now_us, payment),
             "is_hurried": world.consensus.rules.interval_us / self.session.speed < MIN_ANIMATED_US,

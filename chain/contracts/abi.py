@@ -195,13 +195,26 @@ class Abi:
         """Explain a revert: its message, panic, custom error with values, or raw bytes."""
         if not data:
             return "reverted without a reason"
+        reason = self._decode_revert(data)
+        return f"reverted with {_format_raw(data)}" if reason is None else reason
+
+    def describe_revert_data(self, data: bytes) -> str:
+        """Return only the reason, for a sentence that already says that the call reverted."""
+        reason = self._decode_revert(data)
+        return _format_raw(data) if reason is None else reason
+
+    def _decode_revert(self, data: bytes) -> str | None:
         for error in (ERROR_STRING, PANIC, *self.errors):
             if data[:SELECTOR_BYTES] == error.selector:
                 try:
                     return _describe(error, error.decode(data))
                 except InvalidEncoding:
                     continue
-        return f"reverted with 0x{data[:64].hex()}" + ("…" if len(data) > 64 else "")
+        return None
+
+
+def _format_raw(data: bytes) -> str:
+    return f"0x{data[:64].hex()}" + ("…" if len(data) > 64 else "")
 
 
 def _describe(error: CustomError, values: tuple[Any, ...]) -> str:

@@ -401,6 +401,11 @@ class Traffic(PassingFault, frozen=True):
     ENDING = "people pay each other as before"
     FORMS: ClassVar = {"per_s": "{}/s"}
 
+    def describe_effect(self, is_over: bool) -> str:
+        if self.per_s == 1 and not is_over:
+            return "people pay each other once a second"
+        return super().describe_effect(is_over)
+
     def find_refusal(self, world: World) -> str | None:
         return None if get_payers(world) else "this scenario has no people who pay each other"
 

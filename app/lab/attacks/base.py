@@ -35,6 +35,8 @@ class AttackStatus(NamedTuple):
     """When it began."""
     is_hopeless: bool = False
     """Whether the attacker is too far behind to win."""
+    news: str = ""
+    """What is enough for someone who has heard an earlier status, if that is less than ``text``."""
 
 
 class Attack(NamedTuple):

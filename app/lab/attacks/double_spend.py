@@ -23,9 +23,10 @@ PATIENCE: Final = 3
 HOPELESS: Final = 0.001
 """Chance to catch up below which an attacker is too far behind."""
 
+_PAYMENT: Final = "{Thief} pays {victim} {coins} coins."
 _LOSS: Final = "just without this payment. {Victim} has handed over the goods, but the {coins} coins are gone."
 _SENTENCES: Final = {
-    PurchasePhase.WAITING: ("{Thief} pays {victim} {coins} coins. {Victim} waits for {needed} and sees {seen}."),
+    PurchasePhase.WAITING: ("{Victim} waits for {needed} and sees {seen}."),
     PurchasePhase.DELIVERED: "{Victim} sees {needed} and hands over the goods.",
     PurchasePhase.REVERSED_TOO_EARLY: "{Victim} was still waiting when the payment vanished, and keeps the goods.",
     PurchasePhase.REVERSED_BY_THIEF: "{Thief}, with {share} % of the computing power, shows a longer chain, " + _LOSS,
@@ -80,7 +81,9 @@ def describe_payment(world: World, command: c.DoubleSpend, since_us: TimeUs, at_
         numbers["chance"] = 100 * compute_double_spend(purchase.share, command.confirmations, 1)
     text = _SENTENCES[phase].format(**names, **numbers)
     if phase in OPEN:
-        return AttackStatus(f"{text} {_describe_plan(purchase, names)}", is_hopeless=_is_hopeless(purchase))
+        news = f"{text} {_describe_plan(purchase, names)}"
+        text = f"{_PAYMENT.format(**names, **numbers)} {news}" if phase is PurchasePhase.WAITING else news
+        return AttackStatus(text, is_hopeless=_is_hopeless(purchase), news=news)
     if command.honest_peers and phase is PurchasePhase.REVERSED_TOO_EARLY:
         text = f"An honest peer has relayed the real chain. {text}"
     return AttackStatus(text, has_succeeded=phase in ROBBED, is_over=True, is_hopeless=phase is PurchasePhase.GIVEN_UP)

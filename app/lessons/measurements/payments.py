@@ -21,7 +21,7 @@ def measure_refusals(probe: Probe, rule: str = "") -> int:
     count = 0
     for index, _ in _iter_submissions(probe):
         outcome = records[index + 1]
-        count += outcome.kind == "refused-transaction" and outcome.detail.startswith(rule)
+        count += outcome.kind == "refused-transaction" and outcome.rule.startswith(rule)
     return count
 
 

@@ -19,8 +19,9 @@ from app.network.consensus import build_board, list_changes
 from app.protocols.board import Board
 from app.protocols.events import MemberEvent, get_log
 from app.protocols.presentation import NodeChange
-from app.run.command_words import WAYS, describe_behaviour
+from app.run.command_words import describe_command
 from app.run.session import Session
+from app.run.transaction_words import YOU
 from app.shell.bindings import get_bindings
 from app.shell.dialogs import ChoiceDialog, NameDialog
 from app.shell.forms import Refused
@@ -32,6 +33,7 @@ from app.widgets.field_list import FieldList
 from app.widgets.models import Cell, Choice, Column, Explanation
 from app.widgets.virtual_table import Row, VirtualTable
 from app.widgets.vote_grid import VoteGrid
+from chain.adversary.behaviours import BEHAVIOURS
 from chain.errors import ChainroomError
 from chain.ledger.actions import Action
 from chain.units import Address
@@ -199,7 +201,8 @@ class ConsensusPage(Panels, RunScreen):
         change = self._changes[index]
         title = f"{change.title}: {name_node(self.app.world, self.get_node())}"
         if change.choices:
-            ways = ChoiceDialog(title, [Choice(choice, choice, WAYS.get(choice, "")) for choice in change.choices])
+            summaries = {name: behaviour.summary for name, behaviour in BEHAVIOURS.items()}
+            ways = ChoiceDialog(title, [Choice(choice, choice, summaries.get(choice, "")) for choice in change.choices])
             self.app.push_screen(ways, lambda way: self._try(change, way) if way else None)
         elif change.prompt:
             lead = f"{change.help} Type {change.prompt}."
@@ -224,9 +227,7 @@ class ConsensusPage(Panels, RunScreen):
             refusal = self.app.last_refusal
             raise Refused(refusal.text if refusal is not None else "The change was refused.")
         self.renew()
-        node = name_node(self.app.world, self.get_node())
-        sentence = f"{node} {describe_behaviour(value)}." if change.choices else f"{change.title} of {node}: {value}"
-        self.app.show_notice(sentence if value else change.help)
+        self.app.show_notice(describe_command(self.app.world, commands[0], YOU) if value else change.help)
 
     def _sign(self, change: NodeChange, build: Callable[[str, Address], Action], value: str) -> None:
         """Send a vote or deposit from the user's account. Raises ChainroomError."""

@@ -3,7 +3,7 @@
 from app.entities import Entity
 from app.run.address_holders import find_people
 from app.run.advice import explain_mistake
-from app.run.command_words import describe_fault, insert_names
+from app.run.fault_words import describe_fault, name_nodes
 from app.run.faults import list_endings, list_faults, parse_fault, write_fault
 from app.shell.dialogs import ChoiceDialog
 from app.shell.program import Program
@@ -53,7 +53,8 @@ def build_choice(world: World, fault: Fault) -> Choice:
     more = "region " if getattr(fault, "where", "") in SLUGS else ""
     if isinstance(fault, Partition | Stop):
         more += "outage"
-    return Choice(text, insert_names(world, text), insert_names(world, describe_fault(fault)), more=more)
+    name = name_nodes(world)
+    return Choice(text, write_fault(fault, name), describe_fault(fault, name), more=more)
 
 
 def build_choices(app: Program) -> list[Choice]:

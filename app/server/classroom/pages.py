@@ -9,7 +9,7 @@ from app.lab.attacks import describe_attack
 from app.lab.war_game import compute_scores, describe_winner, get_team
 from app.lessons.goals import Goal
 from app.lessons.ledger_goals import iter_commands
-from app.run.command_words import describe_fault, insert_names
+from app.run.fault_words import describe_fault, name_nodes
 from app.run.heads import get_canonical
 from chain.simulation.commands import DoubleSpend, PassingFault
 from chain.simulation.faults import find_faults
@@ -47,12 +47,23 @@ def list_active_faults(world: World, now_us: TimeUs, speed: float) -> list[Activ
     """Return the active faults with their remaining time."""
     found = []
     for fault in find_faults(world, now_us):
-        text = describe_fault(fault.command)
         left_s = None
         if isinstance(fault.command, PassingFault) and fault.command.duration:
             left_s = round((fault.since_us + parse_span(fault.command.duration) - now_us) / SECOND / speed)
-        text = insert_names(world, text)
+        text = describe_fault(fault.command, name_nodes(world))
         found.append(ActiveFaultModel(number=fault.number, text=text[:1].upper() + text[1:], left_s=left_s))
+    return found
+
+
+def list_own_faults(world: World, node: int, faults: list[ActiveFaultModel]) -> list[ActiveFaultModel]:
+    """Return those of the active faults that affect a participant's node, addressed to that person."""
+    name = name_nodes(world)
+    found = []
+    for shown in faults:
+        fault = world.faults[shown.number - 1]
+        if node in fault.nodes:
+            text = describe_fault(fault.command, lambda other: "your node" if other == node else name(other))
+            found.append(shown.model_copy(update={"text": text[:1].upper() + text[1:]}))
     return found
 
 

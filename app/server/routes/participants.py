@@ -14,7 +14,7 @@ from app.formatting import format_coins, plural, read_amount
 from app.lab.war_game import PRICES, compute_price, compute_scores, get_team, is_off
 from app.lessons.actions import build_contract_action, parse_timed
 from app.run.address_holders import Holders, find_people
-from app.run.command_words import describe_fault, insert_names
+from app.run.command_words import describe_command
 from app.run.faults import parse_fault, write_fault
 from app.run.heads import get_node_head
 from app.server.authentication import Authenticator
@@ -238,7 +238,7 @@ def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_mes
         sent=payments,
         mining=describe_mining(room, node),
         has_messages=has_messages,
-        own_faults=[fault for fault in shared["broken"] if node in world.faults[fault.number - 1].nodes],
+        own_faults=pages.list_own_faults(world, node, shared["broken"]),
     )
 
 
@@ -470,9 +470,9 @@ async def order_strike(room: Classroom, node: int, fault: AnyFault, since: int |
         raise Refusal("minutes", text)
     room.controls.check_allowance(world, node, price)
     room.controls.note_strike(world, node)
-    words = insert_names(world, describe_fault(fault))
+    words = describe_command(world, fault)
     striker = world.tables.owners[node].name
-    caption = f"{striker} strikes for {teams[team - 1].team} and pays {price}. {words}."  # the scores stand beside it
+    caption = f"{striker} strikes for {teams[team - 1].team} and pays {price}. {words}"  # the scores stand beside it
     await room.host.submit(order, caption=caption)
 
 

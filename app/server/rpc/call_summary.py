@@ -141,7 +141,7 @@ def _explain_revert(output: bytes, artifacts: list[Artifact]) -> str:
     for error in (error for artifact in artifacts for error in artifact.abi.errors):
         if output.startswith(error.selector):
             return f"{error.name}({_format_values(error.inputs, output[SELECTOR_BYTES:], has_names=True)})"
-    return Abi().explain_revert(output).removeprefix("reverted with ")
+    return Abi().describe_revert_data(output)
 
 
 def _explain_refusal(artifact: Artifact, call: TracedCall) -> str:

@@ -257,8 +257,7 @@ async def _compare(app: WalletProgram, future: Session) -> None:
     one = app.run_shown
     other = future
     parting = find_parting(one, other)
-    reason = f": {parting.reason}" if parting.reason else ""
-    lead = f"They diverge at {format_clock(parting.time_us)}{reason}."
+    lead = f"They diverge at {format_clock(parting.time_us)}. {parting.reason}".rstrip()
     if ahead_us := abs(one.now_us - other.now_us):
         late = _get_title(app, min(one, other, key=lambda session: session.now_us))
         lead += f" To compare like with like, let {late} run for another {format_span(ahead_us)} first."

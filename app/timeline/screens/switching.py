@@ -104,6 +104,8 @@ async def replay_under(app: WalletProgram, protocol: str) -> None:
     app.action_go(app.get_view_name())  # open pages show blocks of this run
     other = Session(switch.simulation, session.speed, is_playing=False, parent=session)
     other.bookmarks = list(session.bookmarks)
+    if session.own_from == 0:  # otherwise its position is unknown, since commands may have been left out
+        other.own_from = 0
     other.go_live()
     app.futures.append(other)
     await app.switch_future(other)

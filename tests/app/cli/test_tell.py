@@ -30,8 +30,9 @@ def narrate(home: Path, actions: str) -> list[str]:
 def test_reads_actions_from_a_pipe_and_prints_captions(tmp_path: Path) -> None:
     lines = narrate(tmp_path, "pay 5 to Ana\n20s partition half for 1m\n")
     assert lines[0] == "Classroom"
-    assert "00:20 Half of the nodes: cut off from the others, so each side builds its own chain." in lines
-    assert any("Your transaction is in block " in line for line in lines)
+    assert "00:20 You cut half of the nodes off from the others." in lines
+    assert lines[2] == "00:01 Your payment of 5 CR to Ana is waiting for a block."
+    assert any("You paid Ana 5 CR. It is in block " in line for line in lines)
     assert any("All nodes follow one chain again." in line for line in lines)
     assert lines[-1] == "The end."
     assert lines[2:-1] == sorted(lines[2:-1], key=lambda line: line[:5])
@@ -39,9 +40,17 @@ def test_reads_actions_from_a_pipe_and_prints_captions(tmp_path: Path) -> None:
 
 def test_announces_no_fork_for_a_partition_that_leaves_one_chain(tmp_path: Path) -> None:
     output = "\n".join(narrate(tmp_path, "20s partition bridge for 30s\n60s partition europe-asia for 30s\n"))
-    assert "each side builds its own chain" not in output
-    assert "Half of the nodes: they reach the others only through one node" in output
-    assert "Europe-Asia: all links between them are cut." in output
+    assert "off from the others" not in output
+    assert "You split the network into halves that only one node connects." in output
+    assert "You cut the links between Europe and Asia." in output
+
+
+def test_tells_a_double_spend_without_repeating_its_beginning() -> None:
+    narrator = Narrator(build_session("classroom", 7, None))
+    narrator.plan("20s attack double-spend")
+    text = " ".join(text for _, text in narrator.iter_sentences(TimeUs(60 * SECOND)))
+    assert text.count("30 coins.") == 1
+    assert text.count("waits for 6 confirmations") > 1
 
 
 def test_narrates_every_block() -> None:
@@ -70,7 +79,7 @@ def test_a_listener_pauses_acts_and_ends(tmp_path: Path) -> None:
     program.sendline("fly to the moon")
     program.expect("'fly to the moon': it must be a fault")
     program.sendline("stop n03")
-    program.expect("n03: switched off.")
+    program.expect("You switched off n03.")
     program.sendintr()
     program.expect("The end.")
     program.expect(pexpect.EOF)
@@ -80,8 +89,8 @@ def test_a_listener_pauses_acts_and_ends(tmp_path: Path) -> None:
 
 def test_says_why_no_contract_was_created(tmp_path: Path) -> None:
     text = "\n".join(narrate(tmp_path, "deploy token Gold G 9 1000\n"))
-    assert "but no contract was created: out of gas" in text
-    assert "a block holds 420000 (ledger.gas_limit)" in text
+    assert "Your deployment of a contract failed. It used all of its" in text
+    assert "A block holds 420000 gas." in text
 
 
 def test_deploys_and_calls_the_token_of_the_manual() -> None:
@@ -89,4 +98,6 @@ def test_deploys_and_calls_the_token_of_the_manual() -> None:
     narrator.plan("deploy token Gold G 9 1000")
     narrator.plan("1m call token transfer Ana 5")
     sentences = [text for _, text in narrator.iter_sentences(TimeUs(120 * SECOND))]
-    assert len([text for text in sentences if re.fullmatch(r"Your transaction is in block \d+\.", text)]) == 2
+    assert (
+        len([text for text in sentences if re.fullmatch(r"You (deployed|called) .*\. It is in block \d+\.", text)]) == 2
+    )

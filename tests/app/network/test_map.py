@@ -275,7 +275,7 @@ def test_lag_reflects_the_latest_command(run: Simulation) -> None:
 
 def test_events_are_in_order_and_never_from_the_future(run: Simulation) -> None:
     for at_us in (30 * SECOND, 115 * SECOND, run.now_us):
-        times = [event.time for event in build_events(run.world, 7, TimeUs(at_us))]
+        times = [event.time for event in build_events(Session(run), 7, TimeUs(at_us))]
         assert times == sorted(times, reverse=True)
         assert times[0] <= format_clock(at_us)[-9:-2]
 
@@ -286,7 +286,7 @@ def test_a_refusal_is_listed_with_its_reason() -> None:
     world = simulation.world
     signed = world.transactions.records[0].signed
     world.submit_transaction(NodeId(3), signed)
-    event = build_events(world, 3, simulation.now_us)[0]
+    event = build_events(Session(simulation), 3, simulation.now_us)[0]
     assert event.why is not None
     assert event.why.rule == "mempool/known"
     assert event.tone == "bad"

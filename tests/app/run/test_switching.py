@@ -113,7 +113,7 @@ def test_keeps_faults_and_names_what_is_left_out() -> None:
     replay = switch(original, "tendermint")
     assert not replay.simulation.world.network.links.is_online_now(5)
     notes = " ".join(replay.notes)
-    assert "Left out 2 times: “told to propose a block now”" in notes
+    assert "Left out 2 times: “Have n01 mine a block”" in notes
     assert "node n02 does not mine" in notes
     assert "nothing becomes final" not in notes
 

@@ -113,5 +113,5 @@ async def test_a_student_spends_only_a_part_of_the_budget_and_the_victim_sees_th
     for minutes in 1, 2, 3:
         await room.do("Chen", "POST", "/class/me/strikes", text=f"lag @Dara 10s for {minutes}m")
     ben = await room.do("Ben", "GET", "/class/me")
-    assert [fault["text"][:12] for fault in ben["own_faults"]] == ["Ben: cut off"]
+    assert [fault["text"][:18] for fault in ben["own_faults"]] == ["Your node: cut off"]
     assert ben["game"]["allowance"] == 10

@@ -194,7 +194,7 @@ async def test_the_network_freezes_and_a_miner_keeps_blocks_secret(
     assert await teacher.do("/class/clock", is_playing=False) == 200
     assert await ana.do("/class/clock", is_playing=True) == 403
     assert await teacher.do("/run/actions", text="partition @Ana Ruiz for 1m") == 201
-    assert (await ana.read("/class/me"))["caption"].startswith("Ana Ruiz: cut off")
+    assert (await ana.read("/class/me"))["caption"] == "The teacher cut Ana Ruiz off from the others."
     assert await ana.do("/class/me/withholding", is_on=True) == 200
     me = await ana.read("/class/me")
     assert (me["is_playing"], me["is_withholding"]) == (False, True)
@@ -481,7 +481,7 @@ async def test_teams_pay_to_cut_each_other_off(host: SessionHost, room: tuple[Cl
     for text in ("heal", "play-war-game teams=0 coins=0"):
         assert await teacher.do("/run/actions", text=text) == 201
     strike, end = (bookmark.name for bookmark in host.session.bookmarks)
-    assert "Ana Ruiz strikes for Red and pays 4. Ben: cut off" in strike
+    assert "Ana Ruiz strikes for Red and pays 4. Ben was cut off" in strike
     assert end == (await ben.read("/class/me"))["result"]
     assert end.startswith("The war game is over. Red wins with ")
 

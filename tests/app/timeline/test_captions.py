@@ -37,7 +37,7 @@ def test_a_partition_caption_counts_both_sides_and_then_the_lost_blocks(seed: in
     session = open_run(seed)
     world = session.simulation.world
     session.submit(parse_fault("partition half"))
-    assert play(session, 1) == "Half of the nodes: cut off from the others, so each side builds its own chain."
+    assert play(session, 1) == "You cut half of the nodes off from the others."
     for _ in range(10):
         caption = play(session, 15)
         if caption.startswith("Two"):

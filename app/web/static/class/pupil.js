@@ -89,13 +89,8 @@ function Purse(me) {
     h("h1", { id: "name" }, me.name),
     h("div", { id: "balance" }, me.coins),
     h("p", { id: "place", class: "weak" }, describeNode(me)),
-    h("p", { id: "struck", role: "status" }, describeOwnFaults(me)),
+    h("p", { id: "struck", role: "status" }, describeFaults(me.own_faults).join(" ")),
   );
-}
-
-function describeOwnFaults({ own_faults: faults, name }) {
-  const reword = (text) => (text.startsWith(`${name}:`) ? `Your node${text.slice(name.length)}` : text);
-  return describeFaults(faults).map(reword).join(" ");
 }
 
 function Verdict({ own, right }) {
@@ -203,7 +198,7 @@ function explainBlocks(blocks) {
 function Network({ geography }, me, chainPx) {
   const isOwn = ({ number }) => me.own_faults.some((fault) => fault.number === number); // those are at the top
   const faults = describeFaults(me.broken.filter((fault) => !isOwn(fault))).join(" ");
-  const isRepeated = me.notice === me.caption || describeFaults(me.broken).join(" ").includes(me.caption);
+  const isRepeated = me.notice === me.caption;
   const words = Object.entries(WORDS).map(([word, text]) => h("p", null, h("b", null, `${word}: `), text));
   return h(
     "section",
