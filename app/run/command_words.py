@@ -26,6 +26,7 @@ from chain.simulation.double_spend_attack import get_people
 from chain.simulation.fault_base import read_span
 from chain.simulation.world import World
 from chain.units import Address, Hash, NodeId, TimeUs
+from chain.wallet.address import ADDRESS_BYTES
 
 TEACHER: Final = "The teacher"
 NOBODY: Final = ""
@@ -166,8 +167,9 @@ def _list_values(world: World, command: c.Command, name: NameNode) -> dict[str, 
         values["number"] = f"n{fields['node']:02d}"
     if "amount" in fields:
         values["coins"] = format_coins(fields["amount"], world.setup.ledger)
-    if address := fields.get("address") or fields.get("account"):
-        values["account"] = Holders(world).describe(Address(address))
+    address = fields.get("address", fields.get("account"))
+    if isinstance(address, bytes):  # a button's command has not been checked yet
+        values["account"] = Holders(world).describe(Address(address)) if len(address) == ADDRESS_BYTES else "nobody"
     if isinstance(command, c.Fault):
         where = command.get_where()
         is_plural = where.lower() in (*HALVES, BRIDGE) or len(list_locations(where, name)) > 1

@@ -5,6 +5,7 @@ from collections.abc import AsyncIterator
 import pytest
 import pytest_asyncio
 
+from app.server.actions import name_action
 from app.server.authentication import Authenticator
 from app.server.classroom.members import NAMES_PER_DEVICE
 from app.storage.saves import Saves
@@ -115,3 +116,12 @@ async def test_a_student_spends_only_a_part_of_the_budget_and_the_victim_sees_th
     ben = await room.do("Ben", "GET", "/class/me")
     assert [fault["text"][:18] for fault in ben["own_faults"]] == ["Your node: cut off"]
     assert ben["game"]["allowance"] == 10
+
+
+async def test_buttons_and_refusals_name_the_participant(room: SmallClass) -> None:
+    run = room.host.session.simulation
+    assert name_action(run, f"stop-node node={room.nodes['Ben']}") == "Switch off Ben"
+    assert name_action(run, "stop maker") == "Switch off the newest block's maker"
+    assert (
+        await room.refuse("teacher", "POST", "/run/actions", text="start-node node=@Ben") == "Ben is already running."
+    )
