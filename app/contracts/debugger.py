@@ -11,6 +11,7 @@ from typing import Final
 
 from app.contracts.contracts import ContractLibrary
 from app.run.index import get_including_block
+from app.run.movements import has_run_code
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.artifact import Artifact
 from chain.contracts.evm.frame import give_way
@@ -18,10 +19,8 @@ from chain.contracts.evm.message import Halt, Result
 from chain.contracts.source_map import SourceRange
 from chain.contracts.source_steps import SourceSteps, is_creation, list_failed_calls
 from chain.contracts.tracer import Trace, TracedCall, TraceStep, trace_message
-from chain.ledger.actions import Create, Transfer
+from chain.ledger.actions import Create
 from chain.ledger.block import Receipt
-from chain.ledger.block_run import runs_code
-from chain.ledger.transaction import SignedTransaction
 from chain.simulation.world import World
 from chain.units import Hash, TimeUs
 
@@ -166,13 +165,6 @@ class Debugger:
             self.go(0)
         else:
             self.go(failure if failure is not None and failure > self.index else len(self.trace))
-
-
-def has_run_code(world: World, block: Hash, signed: SignedTransaction) -> bool:
-    """Return whether a transaction ran code. A payment from an Ethereum account to a contract does, too."""
-    action = signed.transaction.action
-    is_plain = isinstance(action, Transfer) and not world.ledger.state(block).get_code(action.recipient)
-    return runs_code(signed.transaction) and not is_plain
 
 
 def find_debugged(world: World, transaction: Hash, at_us: TimeUs) -> tuple[BlockRecord, int] | None:

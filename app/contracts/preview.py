@@ -12,6 +12,7 @@ from app.contracts.failures import describe_failure
 from app.contracts.tokens import TokenReader
 from app.formatting import format_amount
 from app.run.address_holders import Holders
+from app.run.movements import read_token_movement
 from app.wallet.effects import Effects, Flow
 from app.wallet.payments import Payments
 from app.wallet.signing_warnings import Preview, find_acquaintances, find_warnings
@@ -21,14 +22,12 @@ from chain.contracts.abi import Abi
 from chain.contracts.evm.host import Host
 from chain.contracts.evm.message import Log, Message
 from chain.contracts.evm.transaction import execute_message
-from chain.crypto.keccak import compute_keccak
 from chain.errors import InvalidTransaction
 from chain.ledger.actions import Action, Call, Create, Transfer
 from chain.ledger.transaction import Transaction
 from chain.simulation.world import World
 from chain.units import COIN_SYMBOL, Address, NodeId, TimeUs
 
-TRANSFER: Final = compute_keccak(b"Transfer(address,address,uint256)")
 MAX_QUERIED_TOKENS: Final = 8
 """Contracts whose balances are compared, in case they move tokens without a log."""
 
@@ -140,17 +139,17 @@ def _iter_token_flows(
     """Yield the owner's transfers in the logs, and then the changes of balances that the logs don't explain."""
     logged = Counter[Address]()
     for log in logs:
-        if len(log.topics) < 3 or log.topics[0] != TRANSFER:
+        movement = read_token_movement(log)
+        if movement is None:
             continue
-        source, receiver = (Address(topic[-20:]) for topic in log.topics[1:3])
+        source, receiver, amount, _, item = movement
         if (source == owner) == (receiver == owner):
             continue
         token = after.read_token(log.address)
-        is_item = len(log.topics) > 3
-        amount = 1 if is_item else int.from_bytes(log.data[:32])
+        is_item = item is not None
         what = f"{token.format_whole(amount)} {token.unit}"
         if is_item:
-            what = f"{token.unit} #{int.from_bytes(log.topics[3])}"
+            what = f"{token.unit} #{item}"
         logged[log.address] += -amount if source == owner else amount
         yield Flow(what, source == owner, None if receiver in (owner, NOBODY) else receiver, is_singular=is_item)
     for contract in list(dict.fromkeys(contracts))[:MAX_QUERIED_TOKENS]:

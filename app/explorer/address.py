@@ -10,16 +10,19 @@ from app.contracts.tokens import get_token
 from app.entities import Entity
 from app.explorer.contract_tables import build_contract_fields, build_contract_tables
 from app.explorer.model import Page
-from app.explorer.status import get_block_status, get_status
+from app.explorer.status import get_block_status
 from app.formatting import format_amount, format_bytes, format_clock, format_coins, name_node, plural, shorten_hash
 from app.run.actions import describe_action
 from app.run.address_holders import HolderKind, Holders
 from app.run.heads import get_canonical
-from app.run.index import get_including_block, get_index
+from app.run.index import get_index
+from app.run.payment import Payment, read_payment
+from app.run.transaction_view import TransactionViews
+from app.run.transaction_words import STATE_MARKS
+from app.wallet.payment_history import format_change
 from app.widgets.models import Cell, Column, Explanation, NamedValue, Table, Tone
 from app.widgets.text import clean
 from chain.consensus.block_tree import BlockRecord
-from chain.ledger.block_run import runs_code
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -186,12 +189,8 @@ def _count_waiting(world: World, payments: Sequence[TransactionRecord], at_us: T
     """Return the number of unexpired payments that are not in a block."""
     oldest_us = at_us - world.ledger.parameters.expiry_us
     recent = payments[bisect_right(payments, oldest_us, key=lambda record: record.submitted_us) :]
-    state = world.ledger.state(get_canonical(world, at_us).hash)
-    return sum(
-        get_including_block(world, record, at_us) is None
-        and record.signed.transaction.nonce >= state.get_account(record.signed.sender).nonce
-        for record in recent
-    )
+    views = TransactionViews(world, at_us)
+    return sum(views.get(record).is_waiting for record in recent)
 
 
 # History ---------------------------------------------------------------------------------------------------------
@@ -212,16 +211,20 @@ def _build_history(
 ) -> Table[TransactionRecord]:
     """Return the address's transactions, newest first."""
 
+    views = TransactionViews(world, at_us)
+
     def build_row(record: TransactionRecord) -> tuple[Cell, ...]:
-        mark, block, tone = _describe_location(world, record, at_us)
-        side = _get_side(holders, address, record)
+        view = views.get(record)
+        mark, tone = STATE_MARKS[view.state]
+        side = _get_side(holders, read_payment(view, address))
+        outside = "waiting" if view.is_waiting else view.state
         return (
             Cell(mark, tone),
             Cell(format_clock(record.submitted_us), "muted"),
             Cell(side.arrow),
             Cell(side.other),
-            Cell(side.amount, "text" if side.arrow == "→" else "good"),
-            Cell(block, tone),
+            Cell(side.amount, "muted" if view.ending else side.tone),
+            Cell(outside if view.block is None else f"#{view.height}", tone),
             Cell(side.note, "muted"),
         )
 
@@ -243,37 +246,20 @@ class _Side(NamedTuple):
     arrow: str
     other: str
     amount: str
+    tone: Tone
     note: str
 
 
-def _get_side(holders: Holders, address: Address, record: TransactionRecord) -> _Side:
-    ledger = holders.ledger
-    action = record.signed.transaction.action
-    sender = record.signed.sender
-    payments = action.get_payments()
-    phrase = describe_action(action, holders)
-    note = clean(payments[0].memo if len(payments) == 1 else phrase.note, 60)
-    if sender != address:
-        got = sum(payment.amount for payment in payments if payment.recipient == address)
-        return _Side("←", holders.describe(sender), f"+{format_amount(got, ledger, 4)}", note)
-    if len(payments) == 1 and payments[0].recipient == address:
-        return _Side("↻", "itself", format_amount(action.amount, ledger, 4), note)
-    other = phrase.object if phrase.verb == "pay" else f"{phrase.verb} {phrase.object}"
-    return _Side("→", other, f"−{format_amount(action.amount, ledger, 4)}", note)
-
-
-def _describe_location(world: World, record: TransactionRecord, at_us: TimeUs) -> tuple[str, str, Tone]:
-    """Return a status mark, the transaction's block or state, and the tone of both."""
-    block = get_including_block(world, record, at_us)
-    if block is not None:
-        status = get_block_status(world, block, at_us)
-        if runs_code(record.signed.transaction):
-            receipts = world.ledger.receipts(block.hash)
-            if not next(receipt for receipt in receipts if receipt.transaction == record.id).is_success:
-                return "✖", f"#{block.height}", "bad"
-        return ("✔" if status.state == "final" else "✓"), f"#{block.height}", status.tone
-    state = get_status(world, record, at_us).state
-    return ("◔", "waiting", "pending") if state in ("pending", "queued") else ("✗", state, "bad")
+def _get_side(holders: Holders, payment: Payment) -> _Side:
+    phrase = describe_action(payment.action, holders)
+    is_payment = bool(payment.action.get_payments())
+    note = clean(payment.memo if is_payment else phrase.note, 60)
+    amount = format_change(payment, holders.ledger, 4)
+    if payment.is_own:
+        return _Side("↻", "itself", amount, "text", note)
+    if not payment.is_outgoing:
+        return _Side("←", holders.describe(payment.other), amount, "good" if payment.amount >= 0 else "text", note)
+    return _Side("→", phrase.object if is_payment else f"{phrase.verb} {phrase.object}", amount, "text", note)
 
 
 _MINED_COLUMNS: Final = (

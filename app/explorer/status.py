@@ -11,7 +11,8 @@ from app.protocols.finality import get_promise
 from app.protocols.presentation import get_presentation
 from app.run.heads import get_canonical, get_finalized
 from app.run.index import get_index
-from app.run.transaction_status import State, TransactionOutcomes
+from app.run.transaction_view import TransactionView, TransactionViews
+from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_reason
 from app.run.tree import get_conflicting, get_rivals
 from app.widgets.models import BlockState, Tone
 from chain.consensus.block_tree import BlockRecord
@@ -108,68 +109,56 @@ def format_title(record: BlockRecord, status: BlockStatus) -> str:
 
 # Transactions ----------------------------------------------------------------------------------------------------
 
-_LOOKS: Final[dict[State, tuple[str, Tone]]] = {
-    "final": ("✔", "final"),
-    "confirmed": ("✓", "good"),
-    "pending": ("◔", "pending"),
-    "queued": ("◌", "pending"),
-    "replaced": ("✗", "bad"),
-    "expired": ("✗", "bad"),
-}
+_IN_THE_MEMPOOLS: Final = "Anyone can read it in the mempools, but a real chain shows only addresses, not names."
 
 
 class Status(NamedTuple):
-    """Status of a transaction."""
+    """A transaction's view, in the explorer's words."""
 
-    state: State
-    words: str
-    meaning: str
-    rule: str
-    block: BlockRecord | None = None
-    """Canonical block that includes it."""
-    confirmations: int = 0
+    view: TransactionView
 
     @property
     def tone(self) -> Tone:
-        return _LOOKS[self.state][1]
+        return STATE_MARKS[self.view.state][1] if self.view.obstacle is None else "warning"
+
+    @property
+    def rule(self) -> str:
+        return "consensus/finality" if self.view.reason is None else self.view.reason.rule
+
+    @property
+    def words(self) -> str:
+        """Its state in a line."""
+        view = self.view
+        world = view.observer.world
+        if view.block is not None:
+            where = "failed in block" if view.has_failed else "in block"
+            parts = [f"{where} #{view.height}", get_block_status(world, view.block, view.observer.at_us).words]
+        elif view.state == "pending":
+            parts = ["pending", f"seen by {view.nodes_reached} of {plural(world.node_count, 'node')}"]
+        elif view.state == "replaced":
+            parts = ["replaced: another transaction has its nonce"]
+        else:
+            parts = [view.state]
+        if view.obstacle is not None:
+            parts.append(name_reason(view.obstacle))
+        if view.is_waiting and view.lost_block is not None:
+            parts.append(f"was in #{view.lost_block.height}′, which went stale")
+        return " · ".join(parts)
+
+    @property
+    def meaning(self) -> str:
+        """Why it is in its state, and what that guarantees."""
+        view = self.view
+        world = view.observer.world
+        if view.block is not None:
+            guarantees = get_block_status(world, view.block, view.observer.at_us).meaning
+            return f"{describe_reason(view.trouble, world)} {guarantees}".strip()
+        return f"{describe_why(view)} {_IN_THE_MEMPOOLS}" if view.state == "pending" else describe_why(view)
 
     def __str__(self) -> str:
-        return f"{_LOOKS[self.state][0]} {self.words}"
+        return f"{STATE_MARKS[self.view.state][0]} {self.words}"
 
 
 def get_status(world: World, record: TransactionRecord, at_us: TimeUs) -> Status:
-    """Return the status of a transaction."""
-    state, rule, message, block = TransactionOutcomes(world, at_us).get(record)
-    if block is not None:
-        found = get_block_status(world, block, at_us)
-        words = f"in block #{block.height} · {found.words}"
-        return Status(
-            state=state,
-            words=words,
-            meaning=found.meaning,
-            rule="consensus/finality",
-            block=block,
-            confirmations=found.confirmations,
-        )
-    if state != "pending":
-        is_late = state == "expired"
-        is_used = (state, rule) == ("replaced", "ledger/nonce")
-        if is_late:
-            why = ""
-        elif is_used:
-            why = ": another transaction has its nonce"
-        else:
-            why = f": {message}"
-        return Status(state, f"{state}{why}", message, rule)
-    words = f"pending · seen by {record.spread.count_known(at_us)} of {plural(world.node_count, 'node')}"
-    meaning = (
-        "It is in the mempools and waits for a block with enough space. The highest tips go first. Anyone can read it, "
-        "but a real chain shows only addresses, not names."
-    )
-    blocks = (world.tree.records[block_index] for block_index in record.blocks)
-    stale = [block for block in blocks if block.published_us <= at_us]
-    if not stale:
-        return Status("pending", words, meaning, "mempool/selection")
-    lost = f"#{stale[-1].height}"
-    meaning = f"Block {lost} {shorten_hash(stale[-1].hash)} went stale, so it is pending again. {meaning}"
-    return Status("pending", f"{words} · was in {lost}′, which went stale", meaning, "consensus/fork-choice")
+    """Return the status of a transaction on the canonical branch."""
+    return Status(TransactionViews(world, at_us).get(record))

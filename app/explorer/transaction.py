@@ -5,7 +5,6 @@ from typing import Any, Final
 
 from app.commands import name_key
 from app.contracts.contracts import Interaction, get_library
-from app.contracts.debugger import has_run_code
 from app.entities import Entity
 from app.explorer.block import build_nodes_table, build_refused_fields, describe_reach
 from app.explorer.contract_tables import build_call_fields, build_event_table
@@ -29,20 +28,21 @@ from app.formatting import (
     shorten_hash,
 )
 from app.network.permissions import build_commitment_fields
+from app.run import reasons
 from app.run.actions import describe_action
 from app.run.address_holders import Holders
 from app.run.index import get_index
+from app.run.movements import has_run_code
+from app.run.refusals import list_refused
 from app.widgets.models import Explanation, Milestone, NamedValue, Table
 from app.widgets.text import clean
-from chain.errors import InvalidEncoding
 from chain.ledger.actions import Call, Create
 from chain.ledger.block import Receipt
 from chain.ledger.fees import compute_needed_gas
 from chain.ledger.multisig import Policy
 from chain.ledger.parameters import LedgerParameters
-from chain.ledger.transaction import SignedTransaction, compute_signing_hash, decode_transaction
+from chain.ledger.transaction import SignedTransaction, compute_signing_hash
 from chain.node.transaction_records import TransactionRecord
-from chain.simulation.commands import SubmitTransaction
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import Address, Hash, TimeUs
@@ -57,15 +57,12 @@ def build_transaction_page(
     if record is None or record.submitted_us > at_us:
         return _build_refused_page(simulation, holders, transaction, at_us)
     status = get_status(world, record, at_us)
-    is_void = status.state in ("replaced", "expired") and not record.blocks
+    view = status.view
     interaction = None
     tables: list[Table[Any]] = []
-    if status.block is not None:
-        position = status.block.block.transactions.index(record.signed)
-        interaction = Interaction(
-            status.block, position, record.signed, world.ledger.receipts(status.block.hash)[position]
-        )
-        tables.append(build_changes_table(world, holders, status.block, position))
+    if view.block is not None and view.receipt is not None:
+        interaction = Interaction(view.block, view.position, record.signed, view.receipt)
+        tables.append(build_changes_table(world, holders, view.block, view.position))
         if interaction.receipt.logs:
             tables.append(build_event_table(world, holders, interaction, get_library()))
     tables.append(
@@ -84,7 +81,7 @@ def build_transaction_page(
         copy=(transaction.hex(), "the hash of the transaction"),
         explain=lambda: _explain(world, record, status, at_us),
         timeline=build_history(world, record, status, at_us),
-        build_safety=None if is_void else partial(build_safety_curve, world, record, at_us),
+        build_safety=None if view.is_void and not record.blocks else partial(build_safety_curve, world, record, at_us),
     )
 
 
@@ -100,19 +97,18 @@ def _build_fields(
     fields = [NamedValue("state", "status", str(status), status.tone, has_why=True, entity=entity)]
     if record.id in holders.notes:
         fields.append(NamedValue("label", "your label", clean(holders.notes[record.id], 120), "accent"))
-    if status.block is not None:
-        value = f"#{status.block.height} {shorten_hash(status.block.hash)}"
-        note = plural(status.confirmations, "confirmation")
-        fields.append(
-            NamedValue("block", "block", value, "accent", note=note, entity=Entity("block", status.block.hash))
-        )
+    view = status.view
+    if view.block is not None:
+        value = f"#{view.block.height} {shorten_hash(view.block.hash)}"
+        note = plural(view.confirmations, "confirmation")
+        fields.append(NamedValue("block", "block", value, "accent", note=note, entity=Entity("block", view.block.hash)))
     if interaction is not None and has_run_code(world, interaction.block.hash, record.signed):
         fields += build_call_fields(world, holders, interaction, get_library())
     clock = format_clock(record.submitted_us)
     node = Entity("node", record.origin)
     return [
         *fields,
-        *build_signed_fields(holders, record.signed),
+        *build_signed_fields(holders, record.signed, is_paid=view.ending is None),
         *build_commitment_fields(world, record.signed, at_us),
         *build_fee_fields(record.signed, interaction.receipt if interaction is not None else None, world.setup.ledger),
         NamedValue("node", "submitted to", name_node(world, record.origin), "accent", note=clock, entity=node),
@@ -123,13 +119,12 @@ def _build_fields(
 def _explain(world: World, record: TransactionRecord, status: Status, at_us: TimeUs) -> Explanation:
     """Return an explanation of the transaction's status."""
     numbers = [
-        ("known by", f"{record.spread.count_known(at_us)} of {plural(world.node_count, 'node')}"),
+        ("known by", f"{status.view.nodes_reached} of {plural(world.node_count, 'node')}"),
         ("time since submission", format_span(at_us - record.submitted_us)),
     ]
-    if status.state == "pending":
-        pending = [signed.id for signed in world.view(record.origin, at_us).compute_mempool().pending]
-        if record.id in pending:
-            numbers.append(("rank by tip", f"{pending.index(record.id) + 1} of {len(pending)}"))
+    turn = status.view.reason
+    if isinstance(turn, reasons.NextBlock | reasons.Outbid):
+        numbers.append(("rank by tip", f"{turn.rank} of {turn.waiting}"))
     return Explanation(
         f"Transaction {shorten_hash(record.id)}: {status.words}", status.rule, tuple(numbers), status.meaning
     )
@@ -148,8 +143,10 @@ def _build_refused_page(simulation: Simulation, holders: Holders, transaction: H
             f"No node had received this transaction by {clock}. Go forward, or press {name_key('go.find')} to search."
         )
         return NotThere(title, message)
-    rule, _, message = refusal.detail.partition(": ")
-    signed = find_submitted(simulation, transaction)
+    rule = refusal.rule
+    message = refusal.reason
+    submitted = (refused.signed for refused in list_refused(simulation.world, at_us) if refused.id == transaction)
+    signed = next(submitted, None)  # of those that simulated people sent, only the hash is known
     node = name_node(simulation.world, refusal.node)
     fields = build_refused_fields(simulation.world, refusal, rule, message)
     clock = format_clock(refusal.time_us)
@@ -158,7 +155,7 @@ def _build_refused_page(simulation: Simulation, holders: Holders, transaction: H
         state=f"✗ refused by {node}",
         tone="bad",
         meaning=f"{message}. It was not relayed and had no effect.",
-        fields=(*fields, *build_signed_fields(holders, signed)) if signed is not None else fields,
+        fields=(*fields, *build_signed_fields(holders, signed, is_paid=False)) if signed is not None else fields,
         tables=(build_raw_table(signed),) if signed is not None else (),
         copy=(transaction.hex(), "the hash of the refused transaction"),
         explain=lambda: Explanation(f"{title} was refused by {node}", rule, (), message),
@@ -167,19 +164,6 @@ def _build_refused_page(simulation: Simulation, holders: Holders, transaction: H
             Milestone(mark="✗", time=clock, text=f"refused: {rule}", tone="bad", note=message),
         ),
     )
-
-
-def find_submitted(simulation: Simulation, transaction: Hash) -> SignedTransaction | None:
-    """Return a transaction that a user submitted, even if it was refused. None if only its hash is known."""
-    for entry in simulation.log:
-        if isinstance(entry.command, SubmitTransaction):
-            try:
-                signed = decode_transaction(entry.command.transaction)
-            except InvalidEncoding:
-                continue
-            if signed.id == transaction:
-                return signed
-    return None
 
 
 MAX_SHOWN: Final = 20
@@ -192,7 +176,7 @@ _TYPES: Final = {
 }
 
 
-def build_signed_fields(holders: Holders, signed: SignedTransaction) -> list[NamedValue]:
+def build_signed_fields(holders: Holders, signed: SignedTransaction, *, is_paid: bool) -> list[NamedValue]:
     """Return the fields covered by the signature."""
     transaction = signed.transaction
     action = signed.transaction.action
@@ -212,6 +196,7 @@ def build_signed_fields(holders: Holders, signed: SignedTransaction) -> list[Nam
     for index, payment in enumerate(payments[:MAX_SHOWN]):
         note = " · ".join(filter(None, (format_coins(payment.amount, holders.ledger), clean(payment.memo, 24))))
         others.append((f"to-{index}" if index else "to", "to", payment.recipient, note if len(payments) > 1 else ""))
+    amount = format_coins(action.amount, holders.ledger)
     prefix = "" if signed.envelope is None else "0x"
     type_fields = [] if kind is None else [NamedValue("type", "type", f"{kind}: {_TYPES[kind]}", note="Ethereum")]
     return [
@@ -220,7 +205,7 @@ def build_signed_fields(holders: Holders, signed: SignedTransaction) -> list[Nam
         NamedValue("action", "does", f"{phrase.verb} {phrase.object}", "strong", note=type(action).__name__.lower()),
         name_holder("from", "from", signed.sender),
         *(name_holder(*other) for other in others),
-        NamedValue("amount", "amount", format_coins(action.amount, holders.ledger), "strong"),
+        NamedValue("amount", "amount", amount, "strong" if is_paid else "muted", note="" if is_paid else "not paid"),
         NamedValue("memo", "memo", clean(memo, 256) or "–", "text" if memo else "muted"),
         NamedValue("nonce", "nonce", str(transaction.nonce), note=earlier, why=_explain_nonce(signed)),
         _build_signature_field(signed),

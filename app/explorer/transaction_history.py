@@ -25,8 +25,10 @@ from app.formatting import (
 )
 from app.protocols.finality import get_promise
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical, get_finalized
+from app.run.heads import get_canonical
 from app.run.index import get_index, get_submitted
+from app.run.transaction_view import TransactionView
+from app.run.transaction_words import name_reason
 from app.widgets.models import Explanation, Milestone, Tone
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
@@ -51,7 +53,7 @@ def build_history(world: World, record: TransactionRecord, status: Status, at_us
     origin = Milestone("●", format_clock(start_us), f"submitted to {name_node(world, record.origin)}", "strong")
     reach = _list_reach(record.spread.arrival, start_us, at_us)
     blocks = _list_blocks(world, record, at_us)
-    return (origin, *reach, *(step for _, step in blocks), *_list_end(world, status, at_us))
+    return (origin, *reach, *(step for _, step in blocks), *_list_end(world, status))
 
 
 def _list_reach(arrival_us: Times, start_us: TimeUs, at_us: TimeUs) -> list[Milestone]:
@@ -86,24 +88,32 @@ def _build_inclusion(world: World, record: TransactionRecord, block: BlockRecord
     )
 
 
-def _list_end(world: World, status: Status, at_us: TimeUs) -> list[Milestone]:
+def _list_end(world: World, status: Status) -> list[Milestone]:
     """Return the current status and pending steps."""
-    if status.block is not None:
-        steps = _list_confirmations(world, status.block, at_us)
-        return steps or [Milestone("✓", format_clock(get_canonical(world, at_us).published_us), status.words, "good")]
-    if status.state in ("pending", "queued"):
-        return [Milestone("◌", "", "waiting for a block" if status.state == "pending" else status.words, "pending")]
+    view = status.view
+    if view.block is not None:
+        steps = _list_confirmations(world, view, view.block)
+        steps = steps or [Milestone("✓", format_clock(view.observer.head.published_us), status.words, "good")]
+        if view.has_failed:
+            return [
+                Milestone("✖", format_clock(view.block.published_us), "failed: only the fee is paid", "bad"),
+                *steps,
+            ]
+        return steps
+    if view.is_waiting:
+        text = "waiting for a block" if view.obstacle is None else f"waiting for a block: {name_reason(view.obstacle)}"
+        return [Milestone("◌", "", text, status.tone)]
     return [Milestone(mark="✗", time="", text=status.words, tone="bad", note=status.meaning)]
 
 
-def _list_confirmations(world: World, block: BlockRecord, at_us: TimeUs) -> list[Milestone]:
+def _list_confirmations(world: World, view: TransactionView, block: BlockRecord) -> list[Milestone]:
     """Return the confirmations up to the final one."""
-    head = get_canonical(world, at_us)
+    head = view.observer.head
     finality = world.consensus.rules.finality
     depth = world.consensus.depth if finality is Finality.DEPTH else 0
     branch = get_index(world).get_branch(head)
     steps = []
-    for count in range(2, min(depth, head.height - block.height + 1) + 1):
+    for count in range(2, min(depth, view.confirmations) + 1):
         on_top = branch[block.height + count - 1]
         is_final = count == depth
         text = f"{count} confirmations" + (" · final by depth" if is_final else "")
@@ -121,20 +131,18 @@ def _list_confirmations(world: World, block: BlockRecord, at_us: TimeUs) -> list
             )
         )
     if not depth:
-        return [_build_decision(world, block, at_us)]
-    missing = depth - (head.height - block.height + 1)
+        return [_build_decision(world, view)]
+    missing = depth - view.confirmations
     if missing > 0:
         steps.append(Milestone("◌", "", f"final by depth after {plural(missing, 'more block')}", "pending"))
     return steps
 
 
-def _build_decision(world: World, block: BlockRecord, at_us: TimeUs) -> Milestone:
+def _build_decision(world: World, view: TransactionView) -> Milestone:
     """Return whether a block is final, for protocols in which this does not depend on depth."""
     promise = get_promise(world)
-    if block.height <= get_finalized(world, at_us).height:
-        times = range(block.published_us, at_us + 1)
-        index = bisect_left(times, block.height, key=lambda time_us: get_finalized(world, TimeUs(time_us)).height)
-        return Milestone("▣", format_clock(times[min(index, len(times) - 1)]), promise.final, "final")
+    if view.final_us is not None:
+        return Milestone("▣", format_clock(view.final_us), promise.final, "final")
     return Milestone("◌", "", promise.waits, "pending")
 
 
@@ -161,7 +169,7 @@ def build_history_page(simulation: Simulation, holders: Holders, transaction: Ha
         timeline=(
             *_list_beginning(simulation, holders, record),
             *_list_way(world, record, at_us),
-            *_list_end(world, status, at_us),
+            *_list_end(world, status),
         ),
     )
 

@@ -7,10 +7,9 @@ slow motion, and while nothing but waiting happens, the clock accelerates.
 from typing import Final
 
 from app.follow.journey import Journey, Stage
-from app.network.map import HALTED_INTERVALS
-from app.run.heads import get_canonical
+from app.run.liveness import get_interval_us
+from app.run.reasons import Outage
 from app.run.session import SPEEDS, Session
-from app.wallet.fee_estimates import get_interval_us
 from chain.simulation.world import World
 from chain.units import SECOND, TimeUs
 
@@ -36,8 +35,7 @@ def choose_speed(world: World, journey: Journey) -> float | None:
     if journey.stage in (Stage.SPREADING, Stage.BLOCK):
         return _round(slow)
     interval_us = get_interval_us(world)
-    silence_us = journey.at_us - get_canonical(world, journey.at_us).published_us
-    if not interval_us or silence_us > HALTED_INTERVALS * interval_us:
+    if not interval_us or isinstance(journey.view.obstacle, Outage):
         return None
     awaited = "depth" if world.consensus.depth else "votes"
     fastest = BLOCKS_PER_S["mempool" if journey.stage is Stage.MEMPOOL else awaited] * interval_us / SECOND

@@ -17,7 +17,7 @@ from app.run.actions import describe_action
 from app.run.address_holders import Holders
 from app.run.heads import get_canonical, get_node_finalized
 from app.run.index import get_index
-from app.run.transaction_status import TransactionOutcomes
+from app.run.transaction_view import TransactionViews
 from app.widgets.glyphs import BLOCK, FINAL, PAYMENT
 from app.widgets.journey_models import Conveyor, Crate, Heading, RailStop
 from app.widgets.models import MapKey, MapView, Pulse
@@ -59,12 +59,15 @@ def build_heading(holders: Holders, signed: SignedTransaction) -> Heading:
 def build_stops(world: World, journey: Journey) -> tuple[RailStop, ...]:
     """Return the stages, each with the time after the signature at which it began."""
     stops = []
+    signed_us = journey.view.submission.submitted_us
     for stage, name in name_stages(world).items():
         start_us = journey.starts_us.get(stage)
-        time = f"+{format_span(start_us - journey.traveller.submitted_us)}" if stage and start_us is not None else ""
+        time = f"+{format_span(start_us - signed_us)}" if stage and start_us is not None else ""
         if journey.dead_end and stage == journey.stage + 1:
             stops.append(RailStop(journey.dead_end, "failed"))
-        elif stage > journey.stage:
+        elif stage is Stage.BLOCK and journey.view.has_failed:
+            stops.append(RailStop("failed", "failed", time))
+        elif stage > journey.stage or (stage is Stage.SPREADING and journey.view.nodes_reached == 1):
             stops.append(RailStop(name, "ahead"))
         elif stage is Stage.FINAL:
             stops.append(RailStop(name, "final", time))
@@ -84,7 +87,7 @@ def build_map(presenter: NetworkPresenter, journey: Journey, glow_us: int, *, ha
     network = presenter.build_network(at_us)
     states = _list_states(world, journey)
     nodes = tuple(node._replace(mark=_MARKS[state]) for node, state in zip(network.nodes, states, strict=True))
-    counts = Counter(states)
+    counts = Counter(states[node] for node in world.network.links.get_online(at_us).tolist())
     words = {"block": "in a block", "final": get_wording(world).final}
     keys = (
         MapKey(*mark, f"{words.get(state, state)} {counts[state]}") for state, mark in _MARKS.items() if counts[state]
@@ -95,12 +98,12 @@ def build_map(presenter: NetworkPresenter, journey: Journey, glow_us: int, *, ha
         offline=network.offline,
         keys=tuple(keys),
     )
-    record = journey.traveller.record
+    record = journey.view.record
     if record is None or journey.dead_end or journey.stage is Stage.FINAL:
         return view
     if journey.block is None:
         return _add_wave(view, record.spread, "payment", at_us)
-    if journey.confirmations > 1:
+    if journey.view.confirmations > 1:
         return view._replace(pulses=build_pulses(world, at_us, glow_us))
     return _add_wave(view, world.spreads[journey.block.hash], "carrier", at_us)
 
@@ -119,7 +122,7 @@ def _add_wave(view: MapView, spread: Spread, kind: str, at_us: int) -> MapView:
 
 def _list_states(world: World, journey: Journey) -> list[str]:
     """Return what each node knows, as a key of ``_MARKS``."""
-    record = journey.traveller.record
+    record = journey.view.record
     if record is None:
         return ["unaware"] * world.node_count
     at_us = journey.at_us
@@ -136,7 +139,7 @@ def _list_states(world: World, journey: Journey) -> list[str]:
         followed = next((block for block in blocks if is_ancestor(world, block, world.tree.records[head])), None)
         if followed is not None:
             states[node] = "final" if _is_final_for(world, journey, node, followed) else "block"
-        elif journey.block is not None and not journey.confirmations and journey.block.known_us[node] <= at_us:
+        elif journey.block is not None and not journey.view.confirmations and journey.block.known_us[node] <= at_us:
             states[node] = "block"  # a proposal, which is nobody's head until it is decided
     return states
 
@@ -144,7 +147,7 @@ def _list_states(world: World, journey: Journey) -> list[str]:
 def _has_dropped(world: World, record: TransactionRecord, node: NodeId, at_us: TimeUs) -> bool:
     if world.node_count > MAX_ASKED_NODES:
         return True
-    return TransactionOutcomes(world, at_us, node).get(record).state in ("replaced", "expired")
+    return TransactionViews(world, at_us, node).get(record).is_void
 
 
 def _is_final_for(world: World, journey: Journey, node: int, block: BlockRecord) -> bool:
@@ -158,7 +161,7 @@ def _is_final_for(world: World, journey: Journey, node: int, block: BlockRecord)
 
 def build_conveyor(world: World, journey: Journey, mempool: Mempool) -> Conveyor:
     """Return the mempool of the transaction's node, and the chain up to its newest confirmation."""
-    transaction = journey.traveller.signed.id
+    transaction = journey.view.id
     waiting = (*mempool.view.pending, *(hindrance.signed for hindrance in mempool.view.queued))
     title = f"mempool of {name_node(world, mempool.node)}"
     pool = Crate(title, f"{len(waiting)} waiting", "pending", len(waiting), _find_position(waiting, transaction))
@@ -167,22 +170,22 @@ def build_conveyor(world: World, journey: Journey, mempool: Mempool) -> Conveyor
     top = min(head.height, world.get_canonical(end_us).height) if end_us < journey.at_us else head.height
     records = get_index(world).get_branch(head)[max(0, top - MAX_CRATES) : top + 1]
     block = journey.block
-    if block is not None and not journey.confirmations:
+    if block is not None and not journey.view.confirmations:
         records = [*islice(world.tree.iter_branch(block), MAX_CRATES)][::-1]
     elif block is not None and block.height < records[0].height:
         records = [block, *records]
     crates = [_build_crate(world, journey, record) for record in records]
-    if block is None and journey.stale is not None:
-        crates.append(_build_crate(world, journey, journey.stale))
+    if block is None and journey.view.lost_block is not None:
+        crates.append(_build_crate(world, journey, journey.view.lost_block))
         crates.sort(key=lambda crate: (crate.height, crate.state != "stale"))
     is_over = bool(journey.dead_end) or journey.stage is Stage.FINAL
-    is_awaited = not is_over and (block is None or bool(journey.confirmations))
+    is_awaited = not is_over and (block is None or bool(journey.view.confirmations))
     return Conveyor(pool, tuple(crates), Crate("next", "", "pending", height=top + 1) if is_awaited else None)
 
 
 def _build_crate(world: World, journey: Journey, block: BlockRecord) -> Crate:
     transactions = block.block.transactions
-    marked = _find_position(transactions, journey.traveller.signed.id)
+    marked = _find_position(transactions, journey.view.id)
     is_on_top = journey.block is not None and block.height > journey.block.height
     return Crate(
         title=name_carrier(world, block, journey.at_us),

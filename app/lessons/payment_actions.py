@@ -19,7 +19,7 @@ from app.lessons.accounts import (
     read_lesson_account,
     sign_with,
 )
-from app.run.transaction_status import TransactionOutcomes
+from app.run.transaction_view import TransactionViews
 from app.wallet.fee_estimates import compute_fees
 from chain.errors import InvalidInput
 from chain.ledger.actions import Action, Transfer
@@ -69,9 +69,9 @@ def build_replay(world: World, name: str, options: str, find_address: FindAddres
 
 def build_bids(world: World, tips: str) -> list[Command]:
     """Return a payment for each tip. Each is from a person who hasn't paid yet, so that none waits for another."""
-    outcomes = TransactionOutcomes(world, world.now_us, NodeId(0))
+    views = TransactionViews(world, world.now_us, NodeId(0))
     others = get_people(world)[:-1]
-    idle = (person for person in reversed(others) if not outcomes.get_next_nonce(person.address))
+    idle = (person for person in reversed(others) if not views.get_next_nonce(person.address))
     base_fee = world.ledger.next_base_fee(world.get_canonical(world.now_us).hash) // world.setup.ledger.price_step
     commands = []
     for tip in tips.split():
@@ -115,6 +115,6 @@ def _submit(
         fee = replace(fee, tip_per_gas=tip, max_fee_per_gas=compute_fee_cap(fee.base_fee_per_gas, tip))
     if "cap" in options:
         fee = replace(fee, max_fee_per_gas=int(options["cap"]) * step)
-    next_nonce = TransactionOutcomes(world, world.now_us, node).get_next_nonce(account.address)
+    next_nonce = TransactionViews(world, world.now_us, node).get_next_nonce(account.address)
     transaction = fee.build_transaction(world, account.authority, int(options.get("nonce", next_nonce)), action)
     return SubmitTransaction(node, encode_transaction(sign_with(transaction, keys)))

@@ -7,7 +7,6 @@ from app import formatting
 from app.entities import Entity
 from app.formatting import format_coins, format_count, format_span, name_node, plural, shorten_hash
 from app.run.index import RunIndex
-from app.run.transaction_status import explain_queue
 from app.widgets.models import NamedValue
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.fees import compute_effective_tip
@@ -76,8 +75,9 @@ def compute_interval_us(world: World, index: RunIndex, head: BlockRecord) -> int
 
 
 def _describe_queue(view: NodeMempool) -> str:
-    """Return what most queued transactions wait for."""
-    reasons = Counter(queued.rule for queued in explain_queue(view)).most_common(1)
+    """Return what most queued transactions wait for: behind an earlier one of their sender, what that waits for."""
+    causes = {queued.signed.sender: queued.rule for queued in view.queued if queued.rule != "ledger/nonce"}
+    reasons = Counter(causes.get(queued.signed.sender, queued.rule) for queued in view.queued).most_common(1)
     what = {"ledger/fee-cap": "lower fees", "ledger/balance": "coins"}
     return f"wait for {what.get(reasons[0][0], 'an earlier one')}" if reasons else ""
 

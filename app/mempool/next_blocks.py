@@ -1,10 +1,4 @@
-"""The next blocks that a node would build from its current mempool, and the transactions that wait for them.
-
-Transactions with the highest tips come first, and the base fee changes from block to block as in EIP-1559.
-
-Simplification: Blocks are filled in mempool order, which respects nonces. A transaction that does not fit waits for the
-next block, with all later ones from its sender.
-"""
+"""The next blocks that a node would build from its current mempool, and the transactions that wait for them."""
 
 from bisect import bisect_right
 from collections.abc import Iterable, Sequence
@@ -15,19 +9,19 @@ from app.entities import Entity
 from app.formatting import format_amount, format_price, format_span, format_tip, name_node, shorten_hash
 from app.mempool.mempool import Mempool, get_arrival_us, get_tip
 from app.run.address_holders import Holders
+from app.run.block_projection import Filling, iter_fillings
 from app.run.index import RunIndex
-from app.run.transaction_status import explain_queue
-from app.widgets.models import Bar, Cell, Column, Explanation, Table
+from app.run.transaction_view import TransactionViews
+from app.run.transaction_words import explain_transaction
+from app.widgets.models import Bar, Cell, Column, Table
 from chain.consensus.block_tree import BlockRecord
-from chain.ledger.fees import compute_base_fee
-from chain.ledger.parameters import TRANSFER_GAS, LedgerParameters
+from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import SignedTransaction
 from chain.simulation.world import World
-from chain.units import COIN_SYMBOL, Address
+from chain.units import COIN_SYMBOL
 
 BAND_EDGES: Final = (30, 80, 150, 300)
 """Lower bounds of the fee bands after the first, as effective tips in price steps."""
-PROJECTED_BLOCKS: Final = 4
 
 
 class ProjectedBlock(NamedTuple):
@@ -43,51 +37,27 @@ class ProjectedBlock(NamedTuple):
     gas_by_band: tuple[int, ...]
 
 
-def project_blocks(mempool: Mempool, count: int = PROJECTED_BLOCKS) -> tuple[ProjectedBlock, ...]:
-    """Return up to ``count`` blocks that the node would build, without empty ones."""
-    blocks: list[ProjectedBlock] = []
-    waiting = list(mempool.view.pending)
-    base_fee = mempool.base_fee
-    while waiting and len(blocks) < count:
-        block, waiting = _fill_block(waiting, mempool.head.height + 1 + len(blocks), base_fee, mempool.ledger)
-        blocks.append(block)
-        base_fee = compute_base_fee(mempool.ledger.gas_limit, block.gas, base_fee)
-    return tuple(blocks)
+def project_blocks(mempool: Mempool) -> tuple[ProjectedBlock, ...]:
+    """Return the next few blocks that the node would build."""
+    fillings = iter_fillings(mempool.view.pending, mempool.base_fee, mempool.ledger.gas_limit)
+    heights = enumerate(fillings, mempool.head.height + 1)
+    return tuple(_build_block(filling, height, mempool.ledger) for height, filling in heights)
 
 
-def _fill_block(
-    waiting: list[SignedTransaction], height: int, base_fee: int, ledger: LedgerParameters
-) -> tuple[ProjectedBlock, list[SignedTransaction]]:
-    taken = []
-    tips = []
-    left = []
-    gas = 0
+def _build_block(filling: Filling, height: int, ledger: LedgerParameters) -> ProjectedBlock:
+    tips = tuple(get_tip(signed, filling.base_fee) for signed in filling.transactions)
     by_band = [0] * (len(BAND_EDGES) + 1)
-    held_up = set[Address]()
-    for index, signed in enumerate(waiting):
-        if gas + TRANSFER_GAS > ledger.gas_limit:
-            left += waiting[index:]
-            break
-        tip = get_tip(signed, base_fee)
-        needed = signed.transaction.gas_limit
-        if tip < 0 or gas + needed > ledger.gas_limit or signed.sender in held_up:
-            left.append(signed)
-            held_up.add(signed.sender)
-            continue
-        taken.append(signed)
-        tips.append(tip)
-        gas += needed
-        by_band[get_band(tip, ledger)] += needed
-    block = ProjectedBlock(
+    for signed, tip in zip(filling.transactions, tips, strict=True):
+        by_band[get_band(tip, ledger)] += signed.transaction.gas_limit
+    return ProjectedBlock(
         height=height,
-        transactions=tuple(taken),
-        base_fee=base_fee,
-        gas=gas,
+        transactions=filling.transactions,
+        base_fee=filling.base_fee,
+        gas=filling.gas,
         gas_limit=ledger.gas_limit,
-        tips=tuple(tips),
+        tips=tips,
         gas_by_band=tuple(by_band),
     )
-    return block, left
 
 
 def get_band(tip: int, ledger: LedgerParameters) -> int:
@@ -144,8 +114,6 @@ class WaitingTransaction(NamedTuple):
     signed: SignedTransaction
     mark: Cell
     """Position of the projected block that includes it."""
-    why: Explanation | None = None
-    """Reason that it is held back."""
 
 
 def build_waiting_table(
@@ -153,18 +121,16 @@ def build_waiting_table(
 ) -> Table[WaitingTransaction]:
     """Return the node's transactions: pending ones by projected block, then queued, then refused."""
     view = mempool.view
-    title = f"Held back at {name_node(world, mempool.node)}"
+    views = TransactionViews(world, mempool.at_us, mempool.node)
+    title = f"Waiting at {name_node(world, mempool.node)}"
     taken = {signed.id: number for number, block in enumerate(blocks, 1) for signed in block.transactions}
     numbered = [(signed, taken.get(signed.id)) for signed in view.pending]
     entries = []
     for signed, block_number in numbered:
         text = f"+{block_number}" if block_number else "…"
         entries.append(WaitingTransaction(signed, Cell(text, "good" if block_number == 1 else "pending")))
-    for hindrances, mark in ((explain_queue(view), Cell("◌ ?", "pending")), (view.refused, Cell("✗ ?", "bad"))):
-        entries += [
-            WaitingTransaction(hindrance.signed, mark, Explanation(title, hindrance.rule, (), hindrance.message))
-            for hindrance in hindrances
-        ]
+    for hindrances, mark in ((view.queued, Cell("◌ ?", "pending")), (view.refused, Cell("✗ ?", "bad"))):
+        entries += [WaitingTransaction(hindrance.signed, mark) for hindrance in hindrances]
 
     def build_row(entry: WaitingTransaction) -> tuple[Cell, ...]:
         signed = entry.signed
@@ -187,5 +153,5 @@ def build_waiting_table(
         build_row=build_row,
         name_entity=lambda entry: Entity("transaction", entry.signed.id),
         empty="The mempool is empty. Send a payment (s)",
-        explain=lambda entry: entry.why,
+        explain=lambda entry: explain_transaction(views, entry.signed.id, title),
     )

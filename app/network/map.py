@@ -15,8 +15,8 @@ from app.commands import name_key
 from app.formatting import format_span, name_node, plural
 from app.protocols.presentation import count_proposers, get_hash_rate, get_making, get_presentation
 from app.run.heads import get_canonical, get_finalized, name_block
+from app.run.liveness import get_interval_us, is_halted
 from app.run.tree import build_tree
-from app.wallet.fee_estimates import get_interval_us
 from app.widgets.models import BlockSpread, ChainBlock, HeadGroup, MapFlight, MapLink, MapNode, MapView, Pulse
 from chain.adversary.byzantine import Byzantine
 from chain.adversary.double_spending import DoubleSpending
@@ -36,8 +36,6 @@ RECENT_TRANSACTIONS: Final = 80
 BLOCK_WINDOW_US: Final = HOUR
 TRANSACTION_WINDOW_US: Final = MINUTE
 STRIP_HEIGHTS: Final = 24
-HALTED_INTERVALS: Final = 6
-"""Intervals without a block after which a chain is called halted. Single validators often miss their turn."""
 
 
 class Mining(NamedTuple):
@@ -53,8 +51,8 @@ class Mining(NamedTuple):
     """Name of their role; empty under proof of work."""
     secret: int = 0
     """Miners who don't show their blocks. They are not counted among the others."""
-    halted_us: int = 0
-    """Time without a block if there should have been several, except under proof of work."""
+    halted_us: int | None = None
+    """Time without a block if the chain has halted, except under proof of work."""
 
 
 class Groups(NamedTuple):
@@ -284,14 +282,12 @@ def compute_mining(world: World, at_us: TimeUs) -> Mining:
     # the next block takes about as much work as the last one
     work = get_presentation(world).get_work(get_canonical(world, at_us).state)
     mean_us = work * SECOND // total if total else 0
-    interval_us = get_interval_us(world)
     waited_us = at_us - get_canonical(world, at_us).published_us
-    mining = Mining(miners, mean_us, interval_us is None, secret=len(secret))
+    mining = Mining(miners, mean_us, get_interval_us(world) is None, secret=len(secret))
     if get_making(world) == "found":
         return mining
     proposers, role = count_proposers(world, at_us)
-    is_halted = interval_us is not None and waited_us > HALTED_INTERVALS * interval_us
-    return mining._replace(proposers=proposers, role=role, halted_us=waited_us if is_halted else 0)
+    return mining._replace(proposers=proposers, role=role, halted_us=waited_us if is_halted(world, at_us) else None)
 
 
 def _is_secret(world: World, node: NodeId, at_us: TimeUs) -> bool:
@@ -310,9 +306,10 @@ def describe_mining(mining: Mining) -> str:
         return f"manual mining · press {name_key('do.mine')}"
     if mining.role and not mining.proposers:
         return f"no {mining.role} is running"
+    if mining.halted_us is not None:
+        return f"halted · no block for {format_span(mining.halted_us // SECOND * SECOND or mining.halted_us)}"
     if mining.role:
-        halted = f"halted · no block for {format_span(mining.halted_us // SECOND * SECOND)}"
-        return halted if mining.halted_us else f"{plural(mining.proposers, mining.role)} at work"
+        return f"{plural(mining.proposers, mining.role)} at work"
     if not mining.miners:
         return "no miner is running"
     who = plural(mining.miners, "honest miner") if mining.secret else f"{plural(mining.miners, 'miner')} at work"

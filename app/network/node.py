@@ -31,7 +31,8 @@ from app.run.command_words import describe_recorded
 from app.run.heads import get_canonical, get_node_finalized, get_node_head, name_block
 from app.run.index import get_index
 from app.run.session import Session
-from app.run.transaction_status import explain_queue
+from app.run.transaction_view import TransactionViews
+from app.run.transaction_words import explain_transaction
 from app.widgets.glyphs import get_sparkline
 from app.widgets.models import Cell, Column, Explanation, Milestone, NamedValue, Table, Tone
 from chain.adversary.byzantine import Byzantine
@@ -271,10 +272,7 @@ def build_mempool_table(world: World, node: int, at_us: TimeUs) -> Table[int]:
     mempool = view.compute_mempool(head)
     base_fee = world.ledger.next_base_fee(head.hash)
     waiting = [*mempool.pending, *(queued.signed for queued in mempool.queued)]
-    whys = [None] * len(mempool.pending) + [
-        Explanation(f"tx {reason.signed.id.hex()[:4]} waits", reason.rule, (), reason.message)
-        for reason in explain_queue(mempool)
-    ]
+    views = TransactionViews(world, at_us, NodeId(node))
 
     def build_row(index: int) -> tuple[Cell, ...]:
         signed = waiting[index]
@@ -285,7 +283,7 @@ def build_mempool_table(world: World, node: int, at_us: TimeUs) -> Table[int]:
             Cell(shorten_hash(signed.id), "strong"),
             Cell(format_amount(transaction.action.amount, world.setup.ledger, 3)),
             Cell(format_tip(tip, world.setup.ledger)),
-            Cell("pending", "pending") if whys[index] is None else Cell("queued ?", "warning"),
+            Cell("pending", "pending") if index < len(mempool.pending) else Cell("queued ?", "warning"),
         )
 
     return Table(
@@ -295,7 +293,7 @@ def build_mempool_table(world: World, node: int, at_us: TimeUs) -> Table[int]:
         build_row=build_row,
         name_entity=lambda index: Entity("transaction", waiting[index].id),
         empty="The mempool is empty",
-        explain=lambda index: whys[index],
+        explain=lambda index: explain_transaction(views, waiting[index].id, f"tx {waiting[index].id.hex()[:4]} waits"),
     )
 
 

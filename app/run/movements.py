@@ -11,8 +11,11 @@ from app.run.cache import per_world
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.evm.message import Log
 from chain.crypto.keccak import compute_keccak
+from chain.ledger.actions import Transfer
+from chain.ledger.block_run import runs_code
+from chain.ledger.transaction import SignedTransaction
 from chain.simulation.world import World
-from chain.units import Address
+from chain.units import Address, Hash
 
 TRANSFER: Final = compute_keccak(b"Transfer(address,address,uint256)")
 _MOVING_CALLS: Final = ("MESSAGE", "CALL", "CREATE", "CREATE2")
@@ -42,6 +45,14 @@ def read_token_movement(log: Log) -> AssetMovement | None:
     if len(log.topics) > 3:
         return AssetMovement(source, target, 1, log.address, item=int.from_bytes(log.topics[3]))
     return AssetMovement(source, target, int.from_bytes(log.data[:32]), log.address)
+
+
+def has_run_code(world: World, block: Hash, signed: SignedTransaction) -> bool:
+    """Return whether a transaction ran code. A payment from an Ethereum account to a contract does, too."""
+    action = signed.transaction.action
+    if not runs_code(signed.transaction):
+        return False
+    return not isinstance(action, Transfer) or bool(world.ledger.state(block).get_code(action.recipient))
 
 
 _changes = per_world(dict[tuple[int, int], Mapping[Address, int]])

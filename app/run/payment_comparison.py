@@ -9,7 +9,8 @@ from collections.abc import Generator, Iterator
 from typing import Final, NamedTuple
 
 from app.run.switching import PATIENCE_BLOCKS, advance, get_patience_us
-from app.run.transaction_status import TransactionOutcomes
+from app.run.transaction_view import State, TransactionViews
+from app.run.transaction_words import describe_reason
 from chain.ledger.actions import Action, Transfer
 from chain.ledger.transaction import decode_transaction
 from chain.simulation.commands import RequestCoins, SubmitTransaction
@@ -32,8 +33,7 @@ class PaymentCourse(NamedTuple):
     action: Action
     is_from_faucet: bool
     sent_us: TimeUs
-    state: str
-    """A state of ``transaction_status``, or ``refused``."""
+    state: State
     reason: str = ""
     """Why no block has it."""
     height: int = 0
@@ -95,26 +95,25 @@ def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, Hash, PaymentCourse]]
         else:
             continue
         event = world.history.records[index + 1]
-        state = "pending" if event.kind == "transaction" else "refused"
-        reason = event.detail.partition(": ")[2]
-        course = PaymentCourse(action, isinstance(command, RequestCoins), event.time_us, state, reason)
+        state: State = "pending" if event.kind == "transaction" else "refused"
+        course = PaymentCourse(action, isinstance(command, RequestCoins), event.time_us, state, event.reason)
         yield (*name, seen[name]), Hash(event.subject), course
         seen[name] += 1
 
 
 def _read_payments(world: World) -> dict[PaymentKey, PaymentCourse]:
-    outcomes = TransactionOutcomes(world, world.now_us)
-    final_times_us = compute_final_times(world, list(world.tree.iter_branch(outcomes.head))[-2::-1])
+    views = TransactionViews(world, world.now_us)
+    final_times_us = compute_final_times(world, list(world.tree.iter_branch(views.head))[-2::-1])
     payments = {}
     for key, transaction, sent in list(_iter_sent(world))[-2 * MAX_PAYMENTS :]:  # the other run may have fewer
         record = world.transactions.get(transaction)
         course = sent
         if sent.state != "refused" and record is not None:
-            outcome = outcomes.get(record)
-            course = course._replace(state=outcome.state, reason=outcome.message)
-            if outcome.block is not None:
-                course = course._replace(height=outcome.block.height, included_us=outcome.block.published_us)
-            if outcome.state == "final" and course.height <= len(final_times_us):
+            view = views.get(record)
+            course = course._replace(state=view.state, reason=describe_reason(view.trouble, world))
+            if view.block is not None:
+                course = course._replace(height=view.block.height, included_us=view.block.published_us)
+            if view.standing == "final" and course.height <= len(final_times_us):
                 course = course._replace(final_us=final_times_us[course.height - 1])
         payments[key] = course
     return payments

@@ -18,7 +18,7 @@ class _Reason(Struct, frozen=True):
 
 
 class NodeRefusal(NamedTuple):
-    """A node did not take a transaction, a block or a command."""
+    """Its node did not take it."""
 
     rule: str
     message: str
@@ -28,7 +28,7 @@ class NodeRefusal(NamedTuple):
 class Replaced(_Reason, frozen=True):
     """Another transaction has its nonce."""
 
-    rule = "ledger/nonce"
+    rule = "mempool/replacement"
     nonce: int
     rival: Hash | None
     """None if the nonce was used up in another way, as by a delegation."""
@@ -93,8 +93,15 @@ class EarlierNonce(_Reason, frozen=True):
     """What that one waits for; None if the node doesn't have it."""
 
 
+class CrowdedOut(_Reason, frozen=True):
+    """The node's mempool is full of higher tips. It returns when there is room."""
+
+    rule = "mempool/full"
+    capacity: int
+
+
 class NotHeld(_Reason, frozen=True):
-    """The node received it, but its mempool is full, was lost in a crash, or no longer admits the sender."""
+    """The node received it, but lost it in a crash, or no longer admits the sender."""
 
     node: int
 
@@ -184,7 +191,7 @@ class Confirming(_Reason, frozen=True):
 
 
 Ending = NodeRefusal | Replaced | Expired | Reverted
-Hindrance = BelowBaseFee | TooFewCoins | Outbid | EarlierNonce | NotHeld
+Hindrance = BelowBaseFee | TooFewCoins | Outbid | EarlierNonce | CrowdedOut | NotHeld
 Outage = NodeOff | TooFewValidators | Partitioned | Halted
 UsualCourse = NotReceived | ManualMining | NextBlock | Undecided | Confirming
 Reason = Ending | Hindrance | Outage | UsualCourse

@@ -1,4 +1,4 @@
-"""What nodes have refused, and by which rule."""
+"""The transactions that nodes have refused. The run keeps them only in its commands."""
 
 from itertools import islice
 from typing import NamedTuple
@@ -41,8 +41,7 @@ class _RefusedLog:
                 if result.kind == "refused-transaction":
                     signed = decode_transaction(command.transaction)
                     refusal = NodeRefusal(result.rule, result.reason)
-                    refused = RefusedTransaction(signed, NodeId(result.node), result.time_us, refusal)
-                    self.transactions.append(refused)
+                    self.transactions.append(RefusedTransaction(signed, NodeId(result.node), result.time_us, refusal))
             self._commands += 1
 
 

@@ -14,6 +14,7 @@ final      in a final block; under proof of work, it can still be undone at a co
 Making a view costs a few lookups. Everything else is computed when it is asked for.
 """
 
+from bisect import bisect_left
 from collections.abc import Mapping
 from functools import cached_property
 from itertools import count
@@ -27,13 +28,12 @@ from app.run.cache import per_world
 from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
 from app.run.index import get_including_block, get_index, get_submitted
 from app.run.liveness import Liveness, get_interval_us
-from app.run.movements import AssetMovement, get_coin_changes, read_token_movement, trace_coins
+from app.run.movements import AssetMovement, get_coin_changes, has_run_code, read_token_movement, trace_coins
 from app.run.refusals import RefusedTransaction, list_refused
 from app.run.tree import get_conflicting, get_rivals
 from chain.consensus.block_tree import BlockRecord
-from chain.ledger.actions import Action, Deposit, Transfer
+from chain.ledger.actions import Action, Deposit
 from chain.ledger.block import Receipt
-from chain.ledger.block_run import runs_code
 from chain.ledger.transaction import SignedTransaction
 from chain.node.mempool import NodeMempool, compute_mempool
 from chain.node.transaction_records import TransactionRecord
@@ -45,9 +45,12 @@ Standing = Literal["final", "confirmed", "pending", "queued", "replaced", "expir
 """How far a published transaction has come, whatever its code did."""
 State = Standing | Literal["failed", "refused"]
 Submission = TransactionRecord | RefusedTransaction
+Turn = reasons.NextBlock | reasons.Outbid | reasons.CrowdedOut
 
 _positions = per_world(dict[tuple[int, Hash], int])
 """Positions of transactions in blocks, by the block's index."""
+_final_times = per_world(dict[int, int])
+"""When blocks became final, by index. Finding it takes dozens of fork choices."""
 
 
 class TransactionView(Struct, frozen=True, dict=True, eq=False):
@@ -128,6 +131,20 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
     def nodes_reached(self) -> int:
         return 0 if self.record is None else self.record.spread.count_known(self.observer.at_us)
 
+    @property
+    def final_us(self) -> int | None:
+        """When its block became final on the canonical branch; None if it is not final."""
+        if self.block is None or self.standing != "final":
+            return None
+        world = self.observer.world
+        known = _final_times(world)
+        block = self.block
+        if block.index not in known or known[block.index] > self.observer.at_us:
+            times = range(block.published_us, self.observer.at_us + 1)
+            index = bisect_left(times, block.height, key=lambda time_us: world.get_finalized(TimeUs(time_us)).height)
+            known[block.index] = times[min(index, len(times) - 1)]
+        return known[block.index]
+
     @cached_property
     def undecided_block(self) -> BlockRecord | None:
         """The latest block with it that is not on the observer's branch, but may still get there."""
@@ -188,12 +205,8 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
 
     @property
     def has_run_code(self) -> bool:
-        """Whether a block has run code for it. A payment from an Ethereum account to a contract does, too."""
-        if self.block is None or not runs_code(self.signed.transaction):
-            return False
-        action = self.action
-        state = self.observer.world.ledger.state(self.block.hash)
-        return not isinstance(action, Transfer) or bool(state.get_code(action.recipient))
+        """Whether a block has run code for it. The head's state tells, since an old one would have to be rebuilt."""
+        return self.block is not None and has_run_code(self.observer.world, self.observer.head.hash, self.signed)
 
     @property
     def coin_movements(self) -> tuple[AssetMovement, ...]:
@@ -226,8 +239,8 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
     def reason(self) -> reasons.Reason | None:
         """Why it has not simply succeeded for good; None if it has. It may need a node's whole mempool."""
         observer = self.observer
-        if known := self.ending or self.obstacle:
-            return known
+        if self.trouble is not None:
+            return self.trouble
         if self.standing == "final":
             return None
         if self.block is not None:
@@ -237,6 +250,11 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
             return reasons.Undecided(self.undecided_block.height)
         assert self.record is not None
         return observer.find_turn(self.record)
+
+    @property
+    def trouble(self) -> reasons.Reason | None:
+        """The reason if it has ended or is held up, but not its turn in a mempool. Cheap enough for lists."""
+        return self.ending or self.obstacle
 
     @cached_property
     def ending(self) -> reasons.Ending | None:
@@ -251,7 +269,7 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
 
     @cached_property
     def obstacle(self) -> reasons.Hindrance | reasons.Outage | None:
-        """What keeps it from a block or from finality, other than a queue. Cheap enough for each row of a list."""
+        """What keeps it from a block or from finality, other than the competition for room."""
         if self.record is None or self.is_void or self.standing == "final":
             return None
         if self.standing == "queued":
@@ -270,7 +288,7 @@ class TransactionViews:
         final = get_finalized(world, at_us) if node is None else get_node_finalized(world, node, at_us)
         self._final_height = final.height
         self._sent: dict[tuple[NodeId, Address], tuple[NodeMempool, Mapping[Hash, Standing]]] = {}
-        self._queues: dict[NodeId, dict[Hash, reasons.NextBlock | reasons.Outbid]] = {}
+        self._queues: dict[NodeId, dict[Hash, Turn]] = {}
 
     def get(self, submission: Submission) -> TransactionView:
         """Return the view of a transaction that was submitted by now."""
@@ -427,18 +445,23 @@ class TransactionViews:
                 return reasons.EarlierNonce(transaction.nonce, earlier.transaction.nonce, cause)
         return turn
 
-    def _read_queue(self, node: NodeId) -> dict[Hash, reasons.NextBlock | reasons.Outbid]:
-        """Return the turn of each transaction that is pending at a node."""
+    def _read_queue(self, node: NodeId) -> dict[Hash, Turn]:
+        """Return the turn of each transaction that competes for a block at a node."""
         if node not in self._queues:
-            pending = self.world.view(node, self.at_us).compute_mempool(self.head).pending
-            fillings = iter_fillings(pending, self.base_fee, self.world.ledger.parameters.gas_limit)
+            parameters = self.world.ledger.parameters
+            mempool = self.world.view(node, self.at_us).compute_mempool(self.head)
+            fillings = iter_fillings(mempool.pending, self.base_fee, parameters.gas_limit)
             blocks = {signed.id: number for number, block in enumerate(fillings, 1) for signed in block.transactions}
-            self._queues[node] = {
-                signed.id: reasons.NextBlock(rank, len(pending))
-                if blocks.get(signed.id) == 1
-                else reasons.Outbid(rank, len(pending), blocks.get(signed.id))
-                for rank, signed in enumerate(pending, 1)
-            }
+            crowded = (refused.signed.id for refused in mempool.refused if refused.rule == "mempool/full")
+            queue: dict[Hash, Turn] = dict.fromkeys(crowded, reasons.CrowdedOut(parameters.max_transactions))
+            waiting = len(mempool.pending)
+            for rank, signed in enumerate(mempool.pending, 1):
+                number = blocks.get(signed.id)
+                if number == 1:
+                    queue[signed.id] = reasons.NextBlock(rank, waiting)
+                else:
+                    queue[signed.id] = reasons.Outbid(rank, waiting, number)
+            self._queues[node] = queue
         return self._queues[node]
 
 

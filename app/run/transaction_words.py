@@ -15,14 +15,25 @@ from app.formatting import (
 from app.run import reasons
 from app.run.actions import describe_action
 from app.run.address_holders import Holders
-from app.run.transaction_view import TransactionView
+from app.run.transaction_view import State, TransactionView, TransactionViews
+from app.widgets.models import Explanation, Tone
 from app.widgets.text import clean
 from chain.contracts.abi import Abi
 from chain.ledger.actions import Batch, Call, Create, Deposit, Exit, Transfer, Vote
 from chain.simulation.world import World
-from chain.units import SECOND
+from chain.units import SECOND, Hash
 
 YOU: Final = "You"
+STATE_MARKS: Final[dict[State, tuple[str, Tone]]] = {
+    "final": ("✔", "final"),
+    "confirmed": ("✓", "good"),
+    "failed": ("✖", "bad"),
+    "pending": ("◔", "pending"),
+    "queued": ("◌", "pending"),
+    "replaced": ("✖", "stale"),
+    "expired": ("✖", "stale"),
+    "refused": ("✖", "bad"),
+}
 
 # What it did ---------------------------------------------------------------------------------------------------------
 
@@ -61,7 +72,7 @@ def describe_deed(view: TransactionView, holders: Holders, who: str = "", functi
         recipients = view.recipients
         whom = holders.describe(recipients[0]) if len(recipients) == 1 else plural(len(recipients), "recipient")
     elif isinstance(action, Call) and function:
-        whom = clean(function, 40)
+        whom = clean(function, 80)
     values = {
         "who": who,
         "whose": "Your" if who == YOU else f"{who}'s",
@@ -94,6 +105,7 @@ _TITLES: Final[dict[type, str]] = {
     reasons.TooFewCoins: "too few coins",
     reasons.Outbid: "outbid",
     reasons.EarlierNonce: "behind an earlier one",
+    reasons.CrowdedOut: "the mempool is full",
     reasons.NotHeld: "not in the mempool",
     reasons.NodeOff: "the node is off",
     reasons.Partitioned: "the network is split",
@@ -113,6 +125,22 @@ def name_reason(reason: reasons.Reason) -> str:
     if isinstance(reason, reasons.TooFewValidators):
         return f"too few {_name_holders(reason.turnout)}"
     return _TITLES[type(reason)]
+
+
+def describe_why(view: TransactionView) -> str:
+    """Return why a transaction is in its state, after what a reorg did to it; nothing if it has succeeded for good."""
+    reason = describe_reason(view.reason, view.observer.world)
+    if view.block is not None or view.lost_block is None:
+        return reason
+    return f"It was in block #{view.lost_block.height}′, which went stale. {reason}"
+
+
+def explain_transaction(views: TransactionViews, transaction: Hash, title: str) -> Explanation | None:
+    """Return the reason for a transaction's state with its rule, for the ``?`` key."""
+    view = views.find(transaction)
+    if view is None or view.reason is None:
+        return None
+    return Explanation(title, view.reason.rule, (), describe_why(view))
 
 
 def describe_reason(reason: reasons.Reason | None, world: World) -> str:
@@ -145,6 +173,8 @@ def _describe_hindrance(reason: reasons.Hindrance, world: World) -> str:
             if blocks is None:
                 return f"It is number {rank} of {waiting} waiting, and higher tips fill the next blocks."
             return f"It is number {rank} of {waiting} waiting, and higher tips go first. That is {blocks} blocks away."
+        case reasons.CrowdedOut(capacity):
+            return f"The mempool is full with {plural(capacity, 'transaction')}, and its tip displaces none."
         case reasons.NotHeld(node):
             return f"{_name(world, node)} no longer holds it, but other nodes may."
 

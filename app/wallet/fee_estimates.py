@@ -10,8 +10,7 @@ from typing import Final
 from msgspec import Struct
 
 from app.formatting import format_span
-from chain.consensus.ghost import GhostRules
-from chain.consensus.proof_of_work import ProofOfWorkRules
+from app.run.liveness import get_interval_us
 from chain.ledger.actions import Action
 from chain.ledger.fees import compute_effective_tip, compute_fee_cap
 from chain.ledger.multisig import Policy
@@ -113,10 +112,3 @@ def _find_tip(waiting: Sequence[tuple[int, int]], gas_ahead: int) -> int:
         if passed > gas_ahead:
             return tip + 1
     return 0
-
-
-def get_interval_us(world: World) -> int | None:
-    """Return the protocol's target block interval; None if blocks are mined manually."""
-    rules = world.consensus.rules
-    is_manual = isinstance(rules, ProofOfWorkRules | GhostRules) and rules.parameters.mining == "manual"
-    return None if is_manual else rules.interval_us

@@ -15,8 +15,11 @@ from app.run.address_holders import NO_LABELS, Holders
 from app.run.advice import get_advice
 from app.run.csv_export import format_number, make_harmless
 from app.run.lookalikes import find_distinct_parts
+from app.run.payment import Payment
+from app.run.transaction_view import State, TransactionView
+from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_reason
 from app.storage.accounts import WalletAccount
-from app.wallet.balances import AccountView, Payment, State
+from app.wallet.balances import AccountView
 from app.widgets.glyphs import get_bar
 from app.widgets.models import Cell, Column, Explanation, Tone
 from app.widgets.text import clean
@@ -50,20 +53,6 @@ TIGHT_HISTORY_COLUMNS: Final = (
     Column("", 17, is_flexible=True),
 )
 """For the room beside a lesson."""
-NARROW_CELLS: Final = 34
-"""Width of the last narrow column in a window of 80 columns."""
-_LOOKS: Final[dict[State, tuple[str, Tone]]] = {
-    "final": ("✔", "final"),
-    "confirmed": ("✓", "good"),
-    "failed": ("✖", "bad"),
-    "pending": ("◔", "pending"),
-    "queued": ("◌", "pending"),
-    "replaced": ("✖", "stale"),
-    "expired": ("✖", "stale"),
-    "refused": ("✖", "bad"),
-}
-VOID: Final = ("replaced", "expired", "refused")
-"""States in which neither the amount nor the fee is paid."""
 
 
 def build_account_row(
@@ -126,11 +115,11 @@ def build_history_row(
     parts: Mapping[Address, str] = NO_LABELS,
 ) -> tuple[Cell, ...]:
     """Return a row of ``HISTORY_COLUMNS`` or ``NARROW_HISTORY_COLUMNS``. A cramped one has only the progress."""
-    glyph, tone = _LOOKS[payment.state]
+    glyph, tone = STATE_MARKS[payment.state]
     state = Cell(f"{glyph} {payment.state}", tone)
     other = describe_other(payment, holders)
     label = label or ("" if payment.memo and other.endswith(payment.memo) else payment.memo)  # "← faucet"
-    if other.startswith("⇢"):  # the verb would leave no room for the contract's name
+    if _is_deed(payment):  # the verb would leave no room for the contract's name
         phrase = describe_action(payment.action, holders)
         other = f"⇢ {phrase.object}"
         label = label or phrase.verb
@@ -138,22 +127,31 @@ def build_history_row(
         other = f"{other[0]} {parts[payment.other]}"
     who = Cell(other, "text")
     change = format_change(payment, holders.ledger, 2 if is_narrow else 4)
-    amount = Cell(change, "text" if payment.is_outgoing else "good")
-    detail = Cell(describe_progress(payment, promise, label, is_narrow=is_narrow), tone if tone == "bad" else "muted")
+    is_unpaid = payment.view.ending is not None
+    amount_tone: Tone = "text" if payment.is_outgoing else "good"
+    amount = Cell(change, "muted" if is_unpaid else amount_tone)
+    detail_tone: Tone = "muted" if payment.view.obstacle is None else "warning"
     if is_cramped:
-        detail = detail._replace(text=detail.text.rpartition(" · ")[2].removeprefix("seen by "))
+        progress = _summarize_progress(payment.view, promise)
+    else:
+        progress = describe_progress(payment.view, promise, label, is_narrow=is_narrow)
+    detail = Cell(progress, tone if tone == "bad" else detail_tone)
     if is_narrow:
         return state, who, amount, detail
-    is_paid = payment.is_outgoing and payment.state not in VOID and not payment.part
-    fee = format_amount(round_up(payment.fee, holders.ledger), holders.ledger, 4) if is_paid else ""
+    fee = format_amount(round_up(payment.own_fee, holders.ledger), holders.ledger, 4) if payment.own_fee else ""
     return state, Cell(format_clock(payment.time_us).split(".")[0], "muted"), who, amount, Cell(fee, "muted"), detail
+
+
+def _is_deed(payment: Payment) -> bool:
+    """Return whether the account does something other than paying, such as calling a contract."""
+    return payment.is_outgoing and not payment.action.get_payments()
 
 
 def describe_other(payment: Payment, holders: Holders) -> str:
     """Return direction and counterparty: ``→ Omar``, ``← faucet``."""
     if payment.is_own:
         return "↺ yourself"
-    if payment.is_outgoing and not payment.action.get_payments():
+    if _is_deed(payment):
         phrase = describe_action(payment.action, holders)
         return f"⇢ {phrase.verb} {phrase.object}"
     arrow = "→" if payment.is_outgoing else "←"
@@ -167,9 +165,9 @@ def describe_payment(payment: Payment, holders: Holders) -> str:
 
 def format_change(payment: Payment, ledger: LedgerParameters, decimals: int | None = None) -> str:
     """Return a payment's signed effect on the account's balance."""
-    if payment.is_own:
+    if payment.is_own or payment.view.has_failed:
         return format_amount(0, ledger)
-    return format_signed(-payment.amount if payment.is_outgoing else payment.amount, ledger, decimals)
+    return format_signed(payment.signed_amount, ledger, decimals)
 
 
 def format_signed(amount: int, ledger: LedgerParameters, decimals: int | None) -> str:
@@ -177,49 +175,71 @@ def format_signed(amount: int, ledger: LedgerParameters, decimals: int | None) -
     return ("−" if amount < 0 else "+") + format_amount(abs(amount), ledger, decimals)
 
 
-def describe_progress(payment: Payment, promise: Promise, label: str = "", *, is_narrow: bool = False) -> str:
+def compute_row_key(payment: Payment) -> object:
+    """Return all that can change in a payment's row, so that an unchanged history need not be drawn again."""
+    view = payment.view
+    reached = view.nodes_reached if view.is_waiting else 0
+    return view.id, view.block, view.standing, view.confirmations, payment.fee, reached, view.trouble
+
+
+def describe_progress(view: TransactionView, promise: Promise, label: str = "", *, is_narrow: bool = False) -> str:
     """Return a payment's progress, after a label. A reason that a narrow line would cut off is left to ``?``."""
     note = clean(label, 16 if is_narrow else 80)
-    lead = f"{note} · " if note else ""
+    parts = [] if view.trouble else [note]
+    if view.block is not None:
+        parts.append(f"block {view.height}")
+    if view.is_void:
+        parts.append("not paid")
+    world = view.observer.world
+    if view.trouble is not None and not is_narrow:
+        parts.append(describe_reason(view.trouble, world))
+    elif view.state == "pending" and view.trouble is None:
+        bar = "" if is_narrow else " " + get_bar(view.nodes_reached / world.node_count, 6)
+        parts.append(f"seen by {_summarize_progress(view, promise)}{bar}")
+        if view.lost_block is not None:
+            parts.append(f"block {view.lost_block.height} became stale")
+    elif view.state == "confirmed" and not is_narrow:
+        parts.append(promise.describe_progress(view.confirmations))
+    else:
+        parts.append(_summarize_progress(view, promise))
+    return " · ".join(filter(None, parts))
 
-    def explain(text: str, separator: str) -> str:
-        is_long = is_narrow and len(text + separator + payment.message) > NARROW_CELLS
-        return f"{text}, ? says why" if is_long else f"{text}{separator}{payment.message}"
 
-    match payment.state:
-        case "final":
-            how = f"{plural(payment.confirmations, 'block')} deep" if promise.depth else promise.word
-            return f"{lead}block {payment.height} · {how}"
-        case "confirmed":
-            progress = promise.describe_progress(payment.confirmations)
-            if is_narrow:
-                progress = f"{payment.confirmations} of {promise.depth} deep" if promise.depth else "not final yet"
-            return f"{lead}block {payment.height} · {progress}"
-        case "failed":
-            return explain(f"block {payment.height} · the contract failed", ": ")
-        case "pending":
-            bar = "" if is_narrow else " " + get_bar(payment.seen / payment.nodes, 6)
-            return f"{lead}seen by {payment.seen}/{payment.nodes} nodes{bar} {payment.message}".rstrip()
-        case "queued":
-            return explain("waits", ": ")
-        case _:
-            return explain("not paid", " · ")
+def _summarize_progress(view: TransactionView, promise: Promise) -> str:
+    if view.trouble is not None:
+        return "? says why" if view.is_void else name_reason(view.trouble)
+    if view.block is None:
+        return f"{view.nodes_reached}/{view.observer.world.node_count} nodes"
+    if view.state == "final":
+        return f"{plural(view.confirmations, 'block')} deep" if promise.depth else promise.word
+    return f"{view.confirmations} of {promise.depth} deep" if promise.depth else "not final yet"
 
 
 def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Explanation:
     """Explain a payment's state, for the ``?`` key. The recipient first reads whether to hand the goods over."""
+    view = payment.view
     holder = None if payment.other is None else holders.get(payment.other)
     is_sale = not payment.is_outgoing and (holder is None or holder.kind != "faucet")
-    missing = plural(max(1, promise.depth - payment.confirmations), "more block")
+    missing = plural(max(1, promise.depth - view.confirmations), "more block")
     wait = f"wait for {missing}" if promise.depth else "wait until it is final"
     if not promise.word:
         wait = "the more they are worth, the more blocks to wait for"
-    progress = promise.describe_progress(payment.confirmations)
-    facts = {"p": payment, "promise": promise, "progress": progress, "wait": wait, "message": payment.message}
-    before, after = (_TO_SELLERS, {}) if is_sale else ({}, _TO_OTHERS)
+    world = view.observer.world
+    facts = {
+        "view": view,
+        "nodes": world.node_count,
+        "promise": promise,
+        "progress": promise.describe_progress(view.confirmations),
+        "wait": wait,
+        "why": describe_why(view),
+        "outlook": promise.waits if view.obstacle is None else describe_reason(view.obstacle, world),
+    }
+    to_others = {} if view.obstacle else _TO_OTHERS
+    before, after = (_TO_SELLERS, {}) if is_sale else ({}, to_others)
     text = f"{before.get(payment.state, '')} {_EXPLAIN[payment.state]} {after.get(payment.state, '')}"
-    advice = get_advice(payment.rule) if payment.state == "refused" else ""
-    return Explanation(describe_payment(payment, holders), payment.rule, (), f"{text.format(**facts)} {advice}".strip())
+    rule = "" if view.trouble is None else view.trouble.rule
+    advice = get_advice(rule) if payment.state == "refused" else ""
+    return Explanation(describe_payment(payment, holders), rule, (), f"{text.format(**facts)} {advice}".strip())
 
 
 _TO_SELLERS: Final[dict[State, str]] = {
@@ -236,23 +256,20 @@ _TO_SELLERS: Final[dict[State, str]] = {
 _TO_OTHERS: Final[dict[State, str]] = {
     "confirmed": "If a rival chain replaces its block, the payment waits again.",
     "pending": (
-        f"The highest tips get into blocks first: press {name_key('wallet.speed-up')} to pay more, "
-        f"or {name_key('wallet.cancel')} to cancel."
+        f"Press {name_key('wallet.speed-up')} to offer a higher tip, or {name_key('wallet.cancel')} to cancel."
     ),
 }
 _EXPLAIN: Final[dict[State, str]] = {
-    "final": "Block {p.height} includes it, and is {promise.final}: {p.confirmations} confirmations, including the "
-    "block itself. {promise.keeps}",
-    "confirmed": "Block {p.height} includes it: {progress}. {promise.waits}",
-    "failed": "Block {p.height} includes it, but the contract reverted: {message}. The gas is paid anyway, because the "
-    "nodes did the work.",
-    "pending": "{p.seen} of {p.nodes} nodes have received it and checked signature, nonce, balance and fee. One of the "
-    "next blocks will include it, if the clock is running (space). {message}",
-    "queued": "The node has it, but it cannot be in the next block: {message}.",
-    "replaced": "Another transaction with the same nonce replaced it, and a nonce can be used only once: {message}. "
-    "Neither its amount nor its fee was paid.",
-    "expired": "Nodes drop transactions that wait too long: {message}. No coins moved. Try again with a higher fee.",
-    "refused": "The node refused it, so it never reached the network and nothing was paid: {message}.",
+    "final": "Block {view.height} includes it, and is {promise.final}: {view.confirmations} confirmations, including "
+    "the block itself. {promise.keeps}",
+    "confirmed": "Block {view.height} includes it: {progress}. {outlook}",
+    "failed": "Block {view.height} includes it. {why} The nodes did the work all the same.",
+    "pending": "{view.nodes_reached} of {nodes} nodes have received it and checked signature, nonce, balance and fee. "
+    "{why}",
+    "queued": "The node has it, but it cannot be in the next block. {why}",
+    "replaced": "{why} A nonce can be used only once, so neither its amount nor its fee was paid.",
+    "expired": "{why} No coins moved. Try again with a higher fee.",
+    "refused": "The node refused it, so it never reached the network and nothing was paid. {why}",
 }
 FEE: Final = Explanation(
     "The fee",
@@ -300,7 +317,7 @@ def filter_payments(
 
 
 def _has_word(payment: Payment, word: str, holders: Holders, get_label: GetLabel) -> bool:
-    parties = [party for party in (payment.other, payment.signed.sender) if party is not None]
+    parties = [party for party in (payment.other, payment.view.sender) if party is not None]
     texts = [
         payment.state,
         "out sent" if payment.is_outgoing else "in received",
@@ -308,7 +325,7 @@ def _has_word(payment: Payment, word: str, holders: Holders, get_label: GetLabel
         *(holders.describe(party) for party in parties),
         payment.memo,
         get_label(payment.id),
-        f"block {payment.height}" if payment.height is not None else "",
+        f"block {payment.view.height}" if payment.view.block is not None else "",
         format_number(payment.amount, holders.ledger),
     ]
     if len(word) >= SHORTEST_CODE:
@@ -327,17 +344,10 @@ def build_csv(payments: Sequence[Payment], holders: Holders, get_label: GetLabel
 
 
 def _build_csv_row(payment: Payment, holders: Holders, label: str) -> list[str]:
-    is_deed = payment.is_outgoing and not payment.action.get_payments()  # such as a call of a contract
-    name = describe_other(payment, holders).removeprefix("⇢ ") if is_deed else holders.describe(payment.other)
-    is_paid = payment.is_outgoing and payment.state not in VOID
-    amount = 0
-    if not payment.is_own:
-        amount = -payment.amount if payment.is_outgoing else payment.amount
-    change = 0
-    if payment.height is not None:
-        moved = 0 if payment.state == "failed" else amount
-        fee_paid = payment.fee if is_paid else 0
-        change = moved - fee_paid
+    phrase = describe_action(payment.action, holders)
+    name = f"{phrase.verb} {phrase.object}" if _is_deed(payment) else holders.describe(payment.other)
+    view = payment.view
+    change = 0 if view.block is None else payment.shown_amount - payment.own_fee
     return [
         format_clock(payment.time_us),
         str(payment.time_us),
@@ -345,13 +355,13 @@ def _build_csv_row(payment: Payment, holders: Holders, label: str) -> list[str]:
         "out" if payment.is_outgoing else "in",
         make_harmless(name),
         holders.write(payment.other) if payment.other is not None else "",
-        format_number(amount, holders.ledger),
-        format_number(payment.fee if is_paid else 0, holders.ledger),
+        format_number(payment.signed_amount, holders.ledger),
+        format_number(payment.own_fee, holders.ledger),
         make_harmless(payment.memo),
         make_harmless(label),
-        "" if payment.height is None else str(payment.height),
-        str(payment.confirmations),
-        str(payment.signed.transaction.nonce),
+        "" if view.block is None else str(view.height),
+        str(view.confirmations),
+        str(view.signed.transaction.nonce),
         payment.id.hex(),
         format_number(change, holders.ledger),
     ]

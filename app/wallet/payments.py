@@ -16,7 +16,7 @@ from app.run.advice import get_advice
 from app.run.session import PAST, Session
 from app.storage.accounts import WalletAccount
 from app.storage.errors import WalletLocked
-from app.wallet.balances import MAX_SHOWN, AccountView, Submissions, compute_account
+from app.wallet.balances import MAX_SHOWN, AccountView, compute_account
 from app.wallet.fee_estimates import FeeChoice, compute_fees
 from app.wallet.scheduled_payments import Scheduled
 from app.wallet.signing import SPARE_PERCENT, open_state, sign, sign_action
@@ -67,7 +67,6 @@ class Payments:
         self.session = session
         self.wallets = wallets
         self._node = None if node is None else NodeId(node)
-        self._submissions = Submissions()
 
     @property
     def world(self) -> World:
@@ -87,10 +86,7 @@ class Payments:
 
     def compute_account(self, address: Address, most: int = MAX_SHOWN) -> AccountView:
         """Return an address's balance and newest payments as the wallet's node sees them."""
-        session = self.session
-        return compute_account(
-            session.simulation, self._submissions, self.node, at_us=session.cursor_us, address=address, most=most
-        )
+        return compute_account(self.world, self.node, self.session.cursor_us, address, most)
 
     def get_fees(
         self,

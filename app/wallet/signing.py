@@ -5,7 +5,7 @@ Simulated people use chain/simulation/signer.py. Both follow the fee rule in cha
 
 from typing import Any, Final
 
-from app.run.transaction_status import TransactionOutcomes
+from app.run.transaction_view import TransactionViews
 from app.wallet.fee_estimates import compute_fees
 from chain.contracts.evm.host import Context, Host
 from chain.ledger.actions import Action
@@ -41,7 +41,7 @@ def sign_action(
     """
     authority = policy or signers[0].public_key
     fee = compute_fees(world, node, world.now_us, gas or compute_intrinsic_gas(action, authority))[1]
-    nonce = TransactionOutcomes(world, world.now_us, node).get_next_nonce(get_address(authority))
+    nonce = TransactionViews(world, world.now_us, node).get_next_nonce(get_address(authority))
     transaction = fee.build_transaction(world, authority, nonce, action)
     return sign(transaction, *(signer.get_key().reveal() for signer in signers))
 

@@ -9,7 +9,10 @@ from app.protocols.finality import get_promise
 from app.run.address_holders import Holders
 from app.run.cache import per_world
 from app.run.index import get_index
-from app.run.transaction_status import TransactionOutcomes
+from app.run.payment import Payment, read_payment
+from app.run.refusals import list_refused
+from app.run.transaction_view import State, Submission, TransactionViews
+from app.run.transaction_words import describe_reason, describe_why
 from chain.ledger.actions import Action, Batch
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.world import World
@@ -19,6 +22,7 @@ NEWEST: Final = 8
 """Number of payments on a page."""
 POOL_MEMO: Final = "share of block"
 """With a height, the message of the payments in which a class's pool shares a reward."""
+_STEPS: Final[dict[State, int]] = {"pending": 0, "queued": 0, "confirmed": 1, "final": 2}
 _POOL_MESSAGE: Final = re.compile(rf"{POOL_MEMO} [0-9]+")
 
 
@@ -28,7 +32,9 @@ class PaymentModel:
 
     text: str = field(metadata={"examples": ["-2.5 CR · Ben · lunch"]})
     step: int = field(metadata={"description": "0: pending; 1: in a block; 2: final; -1: failed."})
-    where: str = field(metadata={"examples": ["31 of 40 nodes have it. It is waiting for a block."]})
+    where: str = field(metadata={"examples": ["31 of 40 nodes have it. There has been no block for 2 min."]})
+    state: State
+    is_held_up: bool = field(metadata={"description": "Whether it waits for more than its turn; `where` says why."})
 
 
 def is_payout(action: Action) -> bool:
@@ -43,14 +49,24 @@ def list_payments(
 
     Of a pool's frequent payments, only the newest is listed.
     """
-    outcomes = TransactionOutcomes(world, now_us, NodeId(node))
+    views = TransactionViews(world, now_us, NodeId(node))
     holders = Holders(world)
-    found = []
-    for record in _select(world, now_us, address):
-        step, where = _locate(outcomes, record, is_own=record.signed.sender == address)
-        text = _describe_payment(world, holders, record, address, has_messages=has_messages)
-        found.append(PaymentModel(text=text, step=step, where=where))
-    return found
+    refused = (
+        refused for refused in list_refused(world, now_us) if (refused.signed.sender, refused.origin) == (address, node)
+    )
+    submissions: list[Submission] = [*reversed(_select(world, now_us, address)), *refused]
+    submissions.sort(key=lambda submission: submission.submitted_us)
+    payments = (read_payment(views.get(submission), address) for submission in reversed(submissions[-NEWEST:]))
+    return [
+        PaymentModel(
+            text=_describe_payment(world, holders, payment, has_messages=has_messages),
+            step=_STEPS.get(payment.state, -1),
+            where=_describe_progress(payment),
+            state=payment.state,
+            is_held_up=payment.view.obstacle is not None,
+        )
+        for payment in payments
+    ]
 
 
 _get_payouts = per_world(dict[int, bool])
@@ -74,58 +90,45 @@ def _select(world: World, now_us: TimeUs, address: Address) -> list[TransactionR
     return [records[index] for index in found]
 
 
-def _describe_payment(
-    world: World, holders: Holders, record: TransactionRecord, address: Address, *, has_messages: bool
-) -> str:
-    """Return the amount, the other party and the memo of a payment, as the owner of ``address`` sees them."""
-    action = record.signed.transaction.action
-    sender = record.signed.sender
-    if sender == address:
-        other = action.recipient  # None for a batch
-        sign = "-"
-        units = action.amount
-    else:
-        other = sender
-        sign = "+"
-        units = sum(payment.amount for payment in action.get_payments() if payment.recipient == address)
-    parts = [sign + format_coins(units, world.setup.ledger) if units else "contract"]
-    if sender == world.faucet.address:
+def _describe_payment(world: World, holders: Holders, payment: Payment, *, has_messages: bool) -> str:
+    """Return the amount, the other party and the memo of a payment."""
+    parts = [_describe_amount(world, payment)]
+    if payment.view.sender == world.faucet.address:
         parts.append("a gift from the network")
-    elif is_payout(action):
-        parts += ["your pool", action.get_payments()[0].memo]
+    elif is_payout(payment.action):
+        parts += ["your pool", payment.action.get_payments()[0].memo]
     else:
-        if other:
-            parts.append(holders.describe(other))
+        if payment.other:
+            parts.append(holders.describe(payment.other))
         if has_messages:
-            parts.append(action.memo)
+            parts.append(payment.memo)
     return " · ".join(filter(None, parts))
 
 
-def _locate(outcomes: TransactionOutcomes, record: TransactionRecord, is_own: bool) -> tuple[int, str]:
-    """Return a payment's progress as a step and a sentence."""
-    world = outcomes.world
-    outcome = outcomes.get(record)
-    promise = get_promise(outcomes.world)
-    if outcome.block is not None:
-        where = f"In block {outcome.block.height}, made by {name_maker(world, outcome.block, FULL_CELLS)}"
-        if is_own:
-            receipt = next(
-                receipt for receipt in world.ledger.receipts(outcome.block.hash) if receipt.transaction == record.id
-            )
-            where += f", for a fee of {format_coins(receipt.fee, world.setup.ledger, 3)}"
-        depth = outcomes.head.height - outcome.block.height + 1
-        if outcome.state == "final":
-            return 2, f"{where}. It is hard to reverse now."
-        return 1, f"{where}: {promise.describe_progress(depth)}."
-    if outcome.state == "replaced":
-        return -1, "Another payment has replaced it, so it will not arrive."
-    if outcome.state == "expired":
-        return -1, "No block included it in time. Send it again."
-    if outcomes.node is not None and record.spread.arrival_us(outcomes.node) > outcomes.at_us:
-        return 0, "Your node has not received it yet."
-    if any(world.tree.records[block].published_us <= outcomes.at_us for block in record.blocks):
-        return 0, "Its block is not on your branch, so it waits for another one."
-    if outcome.state == "queued":
-        return 0, "It waits until an earlier payment is in a block."
-    known = record.spread.count_known(outcomes.at_us)
-    return 0, f"{known} of {plural(world.node_count, 'node')} have it. It is waiting for a block."
+def _describe_amount(world: World, payment: Payment) -> str:
+    coins = format_coins(abs(payment.amount), world.setup.ledger)
+    if payment.view.ending is not None:
+        return f"{payment.state}: {coins} not paid" if payment.amount else payment.state
+    if payment.is_own:
+        return f"{coins} to yourself"
+    if not payment.amount:
+        return "contract"
+    return f"-{coins}" if payment.signed_amount < 0 else f"+{coins}"
+
+
+def _describe_progress(payment: Payment) -> str:
+    view = payment.view
+    world = view.observer.world
+    if view.block is None and view.trouble is not None:
+        return describe_why(view)
+    if view.block is None:
+        return f"{view.nodes_reached} of {plural(world.node_count, 'node')} have it. {describe_why(view)}"
+    where = f"In block {view.height}, made by {name_maker(world, view.block, FULL_CELLS)}"
+    if payment.is_outgoing:
+        where += f", for a fee of {format_coins(view.fee, world.setup.ledger, 3)}"
+    if view.has_failed:
+        return f"{where}. {describe_why(view)}"
+    if view.state == "final":
+        return f"{where}. It is hard to reverse now."
+    progress = get_promise(world).describe_progress(view.confirmations)
+    return f"{where}: {progress}. {describe_reason(view.obstacle, world)}".strip()

@@ -7,17 +7,14 @@ from typing import Final
 
 from app.contracts.contracts import ContractLibrary, get_deployed
 from app.contracts.tokens import get_token
-from app.formatting import format_coins
-from app.lessons.measurements.scams import read_transfer
 from app.lessons.probe import Probe
-from app.run.actions import describe_action
 from app.run.address_holders import Holders
 from app.run.cache import per_world
+from app.run.movements import AssetMovement
+from app.run.transaction_view import TransactionView, TransactionViews
+from app.run.transaction_words import describe_deed, describe_reason
 from chain.consensus.block_tree import BlockRecord
-from chain.contracts.abi import Abi
-from chain.ledger.actions import Action, Call, Create, Transfer
-from chain.ledger.block import Receipt
-from chain.ledger.transaction import SignedTransaction
+from chain.ledger.actions import Action, Call
 from chain.units import Address, Hash
 
 MAX_BLOCKS: Final = 10
@@ -53,6 +50,7 @@ class _SentenceWriter:
         self._probe = probe
         self._world = probe.world
         self._holders = Holders(probe.world)
+        self._views = TransactionViews(probe.world, probe.at_us)
 
     @cached_property
     def _library(self) -> ContractLibrary:
@@ -60,38 +58,40 @@ class _SentenceWriter:
 
     def describe_block(self, record: BlockRecord) -> BlockContents:
         transactions = record.block.transactions
-        pairs = zip(transactions, self._world.ledger.receipts(record.hash), strict=True)
-        sentences = [self._describe_transaction(*pair) for pair in islice(pairs, MAX_TRANSACTIONS)]
+        views = (self._views.find(signed.id) for signed in transactions[:MAX_TRANSACTIONS])
+        sentences = [self._describe_transaction(view) for view in views if view is not None]
         if len(transactions) > MAX_TRANSACTIONS:
             sentences.append(f"… and {len(transactions) - MAX_TRANSACTIONS} more.")
         return BlockContents(record.height, sentences)
 
-    def _describe_transaction(self, signed: SignedTransaction, receipt: Receipt) -> str:
-        sentences = [f"{self._name(signed.sender)} {self._describe_action(signed.transaction.action, receipt)}."]
-        if not receipt.is_success:
-            reason = Abi().explain_revert(receipt.output) if receipt.output else receipt.error
-            sentences.append(f"It fails: {reason}.")
-        for log in receipt.logs:
-            if movement := read_transfer(self._probe, log):
-                source = f"from {self._name(movement.sender)} " if any(movement.sender) else ""
-                target = self._name(movement.receiver) if any(movement.receiver) else "nobody"
-                sentences.append(f"{movement.amount:g} {movement.unit} go {source}to {target}.")
-        return " ".join(sentences)
+    def _describe_transaction(self, view: TransactionView) -> str:
+        created = view.receipt and view.receipt.created
+        named = Holders(
+            self._world,
+            labels={address: self._name(address) for address in view.recipients},
+            name_code=lambda _: self._name(created) if created else "",
+        )
+        deed = describe_deed(view, named, self._name(view.sender), self._name_function(view.action))
+        sentences = [f"{deed}.", describe_reason(view.ending, self._world)]
+        sentences += map(self._describe_tokens, view.token_movements)
+        return " ".join(filter(None, sentences))
 
-    def _describe_action(self, action: Action, receipt: Receipt) -> str:
-        coins = format_coins(action.amount, self._world.setup.ledger)
-        if isinstance(action, Transfer):
-            return f"pays {coins} to {self._name(action.recipient)}"
-        if isinstance(action, Create):
-            return f"creates {self._name(receipt.created) if receipt.created else 'a contract'}"
+    def _describe_tokens(self, movement: AssetMovement) -> str:
+        token = get_token(self._world, movement.token, self._probe.at_us) if movement.token else None
+        if token is None or movement.item is not None:
+            return ""
+        tokens = f"{token.format_whole(movement.amount)} {token.unit}"
+        target = self._name(movement.target) if movement.target and any(movement.target) else "nobody"
+        if not any(movement.source):
+            return f"{tokens} went to {target}."
+        return f"{tokens} went from {self._name(movement.source)} to {target}."
+
+    def _name_function(self, action: Action) -> str:
         if not isinstance(action, Call):
-            phrase = describe_action(action, self._holders)
-            return f"asks to {phrase.verb} {phrase.object}"
+            return ""
         contract = get_deployed(self._world, action.contract, self._probe.at_us, self._library, self._holders)
         function = contract.abi.find_function(action.data) if contract else None
-        name = self._name(action.contract)
-        call = f"calls “{function.name}” of {name}" if function else f"calls {name}"
-        return f"{call}, with {coins}" if action.amount else call
+        return f"“{function.name}” of {self._name(action.contract)}" if function else ""
 
     def _name(self, address: Address) -> str:
         if token := get_token(self._world, address, self._probe.at_us):

@@ -15,12 +15,12 @@ from textual.widgets import Input
 
 from app.app import ChainroomApp
 from app.follow.screens.follow import FollowPage
+from app.run.liveness import get_interval_us
+from app.run.payment import Payment
 from app.run.session import Session
 from app.shell.forms import Field
 from app.storage.encryption import CHEAPEST
 from app.storage.keystore import Keystore
-from app.wallet.balances import Payment
-from app.wallet.fee_estimates import get_interval_us
 from app.wallet.screens.create import CreateWallet
 from app.wallet.screens.dialogs import ReviewDialog
 from app.wallet.screens.steps import WordGrid

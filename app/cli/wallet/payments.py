@@ -15,9 +15,10 @@ from app.cli.wallet.saved_run import SavedRun, go_on_options, run_options
 from app.formatting import MOMENTS, format_clock, format_coins, parse_moment, plural, read_amount
 from app.run.address_holders import Holders
 from app.run.csv_export import write_csv
+from app.run.payment import read_payment
+from app.run.transaction_words import describe_why
 from app.storage.atomic import FILE_MODE
 from app.storage.texts import read_text
-from app.wallet.balances import join_parts
 from app.wallet.batch_payments import parse_payments
 from app.wallet.fee_estimates import NORMAL_TIP
 from app.wallet.payment_history import build_csv, describe_other, filter_payments, format_change
@@ -53,7 +54,7 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
         write_csv(target, build_csv(payments, holders, get_label), mode=FILE_MODE)
         print_text(f"{plural(len(payments), 'payment')} written to {target}", target)
         return
-    shown = {payment.id for payment in payments}
+    views = {payment.id: payment.view for payment in payments}
     fields = [  # one for each transaction
         {
             "transaction": entry.id.hex(),
@@ -64,10 +65,11 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
             "fee": entry.fee,
             "memo": entry.memo,
             "label": get_label(entry.id),
-            "block": entry.height,
+            "block": entry.view.height,
             "address": None if entry.other is None else encode_address(entry.other),
+            "why": describe_why(entry.view),
         }
-        for entry in join_parts(payment for payment in found.payments if payment.id in shown)
+        for entry in (read_payment(view, chosen.address) for view in views.values())
     ]
     rows = [
         (
@@ -79,7 +81,9 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
         )
         for payment in payments
     ]
-    print_result(as_json, fields, [("TIME", "STATE", "WHO", "AMOUNT", "MEMO"), *rows])
+    unsettled = (view for view in views.values() if view.trouble or view.is_waiting)
+    reasons = [f"{format_clock(view.submission.submitted_us)} {view.state}: {describe_why(view)}" for view in unsettled]
+    print_result(as_json, fields, [("TIME", "STATE", "WHO", "AMOUNT", "MEMO"), *rows], *reasons)
 
 
 @wallet.command("balance")

@@ -12,11 +12,12 @@ from app.cli.base import note, open_saves, print_result, saves_option
 from app.cli.run import check_is_free, reopen, run_to
 from app.cli.sources import is_path, read_save
 from app.formatting import format_coins
-from app.run.index import get_including_block
 from app.run.last_run import extend_document
 from app.run.run_cache import cache_run
 from app.run.session import Session
 from app.run.sharing import is_line
+from app.run.transaction_view import TransactionViews
+from app.run.transaction_words import describe_why
 from app.storage.database import Tables
 from app.storage.errors import StorageBusy, StorageError
 from app.storage.saves import get_other_tables, open_save_file
@@ -101,29 +102,31 @@ class SavedRun(NamedTuple):
         tables = self._read_other_tables()
         open_saves().write(self._find_target(), document, overwrite=self.new_name is None, other_tables=tables)
         cache_run(simulation)
-        entry = world.transactions.get(sent.id)
-        assert entry is not None
-        block = get_including_block(world, entry, simulation.now_us)
+        view = TransactionViews(world, simulation.now_us).find(sent.id)
+        assert view is not None
         to = [encode_address(payment.recipient) for payment in sent.transaction.action.get_payments()]
         result = {
             "transaction": sent.id.hex(),
             "from": encode_address(sent.sender),
             "to": to[0] if len(to) == 1 else to,
             "amount": sent.transaction.action.amount,
-            "nodes_reached": entry.spread.count_known(simulation.now_us),
+            "nodes_reached": view.nodes_reached,
             "nodes": world.node_count,
-            "block_height": None if block is None else block.height,
-            "confirmations": 0 if block is None else world.get_canonical().height - block.height + 1,
+            "block_height": view.height,
+            "confirmations": view.confirmations,
+            "state": view.state,
+            "why": describe_why(view),
             "digest": simulation.compute_digest(),
         }
         waits = "not yet in a block on the best chain"
-        print_result(
-            as_json,
-            result,
+        lines = [
             f"sent {format_coins(sent.transaction.action.amount, world.setup.ledger)} to {', '.join(to)}",
-            f"transaction {sent.id.hex()}, known to {result['nodes_reached']} of {world.node_count} nodes",
-            waits if block is None else f"in block {block.height}, {result['confirmations']} confirmations",
-        )
+            f"transaction {sent.id.hex()}, known to {view.nodes_reached} of {world.node_count} nodes",
+            waits if view.block is None else f"in block {view.height}, {view.confirmations} confirmations",
+        ]
+        if view.trouble or view.is_waiting:
+            lines.append(describe_why(view))
+        print_result(as_json, result, *lines)
 
 
 def run_options(function: Callable[..., Any]) -> Callable[..., Any]:

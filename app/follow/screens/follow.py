@@ -13,16 +13,17 @@ from textual.containers import Container
 from app.commands import get_command, get_key
 from app.entities import Entity
 from app.follow.captions import Captioner
-from app.follow.journey import Journey, Stage, Traveller, build_journey, find_rival, find_traveller
+from app.follow.journey import Journey, Stage, build_journey, find_rival
 from app.follow.pacing import Pacer, is_shared
 from app.follow.pictures import build_conveyor, build_heading, build_map, build_stops
 from app.mempool.mempool import get_mempool
 from app.network.map import NetworkPresenter
 from app.network.screens.network import GLOW_S
+from app.run.liveness import get_interval_us
 from app.run.session import Session
+from app.run.transaction_view import Submission, find_submission
 from app.shell.panels import Pace
 from app.shell.run_screen import RunScreen
-from app.wallet.fee_estimates import get_interval_us
 from app.wallet.screens.holders import get_holders
 from app.wallet.screens.program import WalletProgram
 from app.widgets.journey import CaptionCard, ConveyorBelt, StageRail
@@ -65,9 +66,11 @@ class FollowPage(RunScreen):
     map = getters.query_one(NetworkMap)
     belt = getters.query_one(ConveyorBelt)
 
-    def __init__(self, session: Session, traveller: Traveller) -> None:
+    def __init__(self, session: Session, traveller: Submission) -> None:
         super().__init__()
         self.traveller = traveller
+        self._signed_us = traveller.submitted_us
+        """NEVER in a future that doesn't have the transaction."""
         self.journey: Journey | None = None
         """The state at the cursor; None before the signature."""
         self._opened_in = session
@@ -93,10 +96,11 @@ class FollowPage(RunScreen):
         self.app.withdraw(lambda notice: notice.severity == "information")
         self.begin(self.traveller)
 
-    def begin(self, traveller: Traveller) -> None:
+    def begin(self, traveller: Submission) -> None:
         """Follow a transaction from its signature on. A class doesn't wait for that, so there it is shown as it is."""
         session = self.app.run_shown
         self.traveller = traveller
+        self._signed_us = traveller.submitted_us
         if not is_shared(session):
             session.seek(traveller.submitted_us)
             self._pacer.pace(build_journey(session.simulation.world, traveller, traveller.submitted_us))
@@ -124,7 +128,7 @@ class FollowPage(RunScreen):
             self._move_to(session)
         self.set_class(0 < self.rail.size.width < SIDE_BY_SIDE_FROM, "-stacked")
         traveller = self.traveller
-        if session.cursor_us < traveller.submitted_us:
+        if session.cursor_us < self._signed_us:
             self._show_nothing(session)
             return
         journey = build_journey(world, traveller, session.cursor_us)
@@ -135,20 +139,21 @@ class FollowPage(RunScreen):
         self.map.is_large = self.app.is_presenting
         glow_us = max(1, round(GLOW_S * session.speed * SECOND))
         self.map.show(build_map(self._presenter, journey, glow_us, has_links=self.map.node_layout != "map"))
-        subject = (traveller.signed.id, journey.stage, journey.dead_end, journey.confirmations, session.is_playing)
+        subject = (traveller.signed.id, journey.stage, journey.dead_end, journey.view.confirmations, session.is_playing)
         if self._words_pace.is_due(session, *subject):
             holders = get_holders(self.app, world)
             mempool = get_mempool(world, traveller.origin, journey.at_us)
             self.rail.show(build_heading(holders, traveller.signed), build_stops(world, journey))
-            self.card.show(Captioner(world, holders, journey, mempool).build(), self._build_prompt(session, journey))
+            self.card.show(Captioner(world, holders, journey).build(), self._build_prompt(session, journey))
             self.belt.show(build_conveyor(world, journey, mempool))
 
     def _move_to(self, session: Session) -> None:
         """Go on in another future, which may not have the transaction."""
         self._pacer.move_to(session)
         self._presenter = NetworkPresenter(session.simulation.world)
-        found = find_traveller(session.simulation, self.traveller.signed.id)
-        self.traveller = found or self.traveller._replace(submitted_us=TimeUs(NEVER), record=None)
+        found = find_submission(session.simulation.world, self.traveller.id, session.now_us)
+        self.traveller = found or self.traveller
+        self._signed_us = TimeUs(NEVER) if found is None else found.submitted_us
 
     def _show_nothing(self, session: Session) -> None:
         """Show a moment at which the transaction doesn't exist."""
@@ -163,7 +168,7 @@ class FollowPage(RunScreen):
     def _build_prompt(self, session: Session, journey: Journey) -> str:
         """Return what the user can do, if nothing more happens without them."""
         world = session.simulation.world
-        if journey.dead_end == "replaced" and find_rival(world, journey) is not None:
+        if journey.dead_end and find_rival(journey.view) is not None:
             return f"Press {_name_key('thing.open')} to follow that one."
         if journey.dead_end or journey.stage is Stage.FINAL:
             return f"Press {_name_key('go.back')} to go back."
@@ -187,15 +192,12 @@ class FollowPage(RunScreen):
 
     def action_open(self) -> None:
         """Open the transaction's page. If another one has replaced it, follow that."""
-        session = self.app.run_shown
         journey = self.journey
-        rival = None
-        if journey is not None and journey.dead_end == "replaced":
-            rival = find_rival(session.simulation.world, journey)
+        rival = find_rival(journey.view) if journey is not None and journey.dead_end else None
         if rival is None:
             super().action_open()
             return
-        self.begin(Traveller(rival.signed, rival.origin, rival.submitted_us, rival))
+        self.begin(rival)
         self.app.show()
 
     @on(StageRail.Turned)
@@ -223,7 +225,7 @@ class FollowPage(RunScreen):
     def _list_starts(self) -> dict[Stage, int]:
         """Return when the stages began, as far as the run has been computed."""
         session = self.app.run_shown
-        if self.traveller.submitted_us > session.now_us:
+        if self._signed_us > session.now_us:
             return {}
         return build_journey(session.simulation.world, self.traveller, session.now_us).starts_us
 
@@ -245,7 +247,7 @@ def _name_key(command_id: str) -> str:
 def follow_transaction(app: WalletProgram, transaction: Hash) -> None:
     """Open the page for a transaction. Raises ChainroomError if the run doesn't have it."""
     session = app.run_shown
-    traveller = find_traveller(session.simulation, transaction)
+    traveller = find_submission(session.simulation.world, transaction, session.now_us)
     if traveller is None:
         raise ChainroomError("This transaction was not submitted in this run.")
     if isinstance(app.screen, FollowPage):

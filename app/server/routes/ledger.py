@@ -5,10 +5,11 @@ from typing import Annotated
 from fastapi import Body, Depends, HTTPException, Path, Query
 from pydantic import BaseModel, Field
 
-from app.explorer.status import get_block_status, get_status
+from app.explorer.status import Status, get_block_status
 from app.run.heads import get_canonical
 from app.run.index import get_block, get_index, get_parties, get_submitted
-from app.run.transaction_status import State
+from app.run.transaction_view import Standing, TransactionViews
+from app.run.transaction_words import describe_reason, describe_why
 from app.server.authentication import allow
 from app.server.host import SessionHost
 from app.server.routes.base import AddressText, Hex, ListPage, NodeNumber, Part, Run, Units, build_router, fill
@@ -56,8 +57,12 @@ class TransactionModel(BaseModel):
     memo: str = Field(description="Untrusted input. Show it as text, never as HTML.")
     submitted_us: int = Field(description="Virtual time, in microseconds.")
     origin: int = Field(description="The node that it was submitted to.")
-    state: State
+    state: Standing = Field(description="How far it has come. Whether its code failed there is in `error`.")
     words: str = Field(examples=["in block #812 · 3 confirmations"])
+    why: str = Field(
+        description="Why it waits, or has no effect. Lists leave it empty while a transaction only waits its turn.",
+        examples=["6 of 12 validators are off, and 9 must vote."],
+    )
     block: Hex | None = Field(description="The block on the best chain that includes it.")
     confirmations: int
     fee: Units | None = Field(None, description="Known once a block includes it.")
@@ -87,22 +92,23 @@ def _find_block(host: SessionHost, key: str) -> BlockRecord:
     return record
 
 
-def _describe_transaction(host: SessionHost, key: bytes) -> TransactionModel:
+def _describe_transaction(host: SessionHost, key: bytes, *, is_listed: bool = False) -> TransactionModel:
     record = get_submitted(host.world, Hash(key), host.now_us)
     if record is None:
         raise HTTPException(404, "There is no such transaction.")
     signed = record.signed
-    status = get_status(host.world, record, host.now_us)
-    block = None
-    receipt = None
-    if status.block is not None:
-        block = status.block.hash
-        index = status.block.block.transactions.index(signed)
-        receipt = host.world.ledger.receipts(block)[index]
-    action = signed.transaction.action
-    raw = encode_transaction(signed)
-    sources = (status, record, signed, signed.transaction, action, receipt)
-    return fill(TransactionModel, *sources, action=type(action).__name__.lower(), block=block, raw=raw)
+    view = TransactionViews(host.world, host.now_us).get(record)
+    return fill(
+        TransactionModel,
+        *(record, signed, signed.transaction, view.action, view.receipt),
+        action=type(view.action).__name__.lower(),
+        state=view.standing,
+        words=Status(view).words,
+        why=describe_reason(view.trouble, host.world) if is_listed else describe_why(view),
+        block=None if view.block is None else view.block.hash,
+        confirmations=view.confirmations,
+        raw=encode_transaction(signed),
+    )
 
 
 def _describe_address(host: SessionHost, address: Address) -> AddressModel:
@@ -135,9 +141,9 @@ async def list_transactions(
             for transaction in _find_block(host, block).block.transactions
             if key in (None, *get_parties(transaction))
         ]
-        return part.cut(found, lambda record: _describe_transaction(host, record.id))
+        return part.cut(found, lambda record: _describe_transaction(host, record.id, is_listed=True))
     records = host.world.transactions.records if key is None else get_index(host.world).get_payments(key, host.now_us)
-    return part.cut(records, lambda record: _describe_transaction(host, record.id))
+    return part.cut(records, lambda record: _describe_transaction(host, record.id, is_listed=True))
 
 
 @transactions.get("/{transaction}")

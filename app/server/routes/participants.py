@@ -64,6 +64,7 @@ SINCE: Final = (
 )
 Device = Annotated[str, Body(max_length=120)]
 Since = Annotated[int | None, Body(ge=0, embed=True, description=SINCE)]
+_STEP_MARKS = {-1: "✗", 0: "◌", 1: "✓", 2: "✓"}
 
 
 class GameModel(BaseModel):
@@ -93,7 +94,7 @@ class OwnModel(PersonModel, SharedModel):
     commands: int = Field(description="Number of commands in the run.")
     calls: list[str] = Field(description="Contract calls of the lesson's step that you can send.")
     step_form: StepFormModel | None = Field(default=None, description="The button of your step in the lesson.")
-    payments: list[str] = Field(examples=[["✓ -2.5 CR · Ben · lunch"]], description="✓: in a block.")
+    payments: list[str] = Field(examples=[["✓ -2.5 CR · Ben · lunch"]], description="✓: paid in a block; ✗: not paid.")
     people: list[str]
     chain: list[ClassBlockModel]
     sent: list[PaymentModel] = Field(description="Payments with their progress.")
@@ -232,7 +233,7 @@ def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_mes
         commands=len(room.host.session.simulation.log),
         calls=[*room.lessons.list_calls(node)],
         step_form=describe_button(find_own_step(room, node), people),
-        payments=[f"{'✓' if payment.step > 0 else '◌'} {payment.text}" for payment in payments],
+        payments=[f"{_STEP_MARKS[payment.step]} {payment.text}" for payment in payments],
         people=people,
         chain=list_blocks(world, now_us, room.share(find_leader), node),
         sent=payments,

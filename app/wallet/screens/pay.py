@@ -16,12 +16,12 @@ from app.commands import name_key
 from app.formatting import MOMENTS, format_clock, format_coins
 from app.run.address_holders import write_address
 from app.run.engine_thread import run_in_turns
+from app.run.payment import Payment
 from app.shell.clipboard import copy_text
 from app.shell.dialogs import SUBMIT_KEY, ChoiceDialog, TextDialog, build_save_dialog
 from app.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
 from app.shell.program import find_page
 from app.storage.import_export import read_text
-from app.wallet.balances import Payment
 from app.wallet.batch_payments import parse_payments
 from app.wallet.multisig_proposals import (
     MultisigProposal,
@@ -113,17 +113,18 @@ async def _watch_spread(app: WalletProgram, signed: SignedTransaction) -> None:
     session.speed = WATCH_SPEED
     while session.speed == WATCH_SPEED and app.session is session:
         mine = payments.compute_account(signed.sender).payments
-        if not any(payment.id == signed.id and payment.is_waiting for payment in mine):
+        if not any(payment.id == signed.id and payment.view.is_waiting for payment in mine):
             session.speed = speed
         await asyncio.sleep(WATCH_EVERY_S)
 
 
 async def replace_payment(app: WalletProgram, payment: Payment | None, is_cancel: bool) -> None:
     """Replace a pending payment with one that pays a higher fee or cancels it."""
-    if payment is not None and payment.is_outgoing and payment.height is not None:
-        text = f"It is too late: block {payment.height} includes this payment. Only the recipient can send it back."
+    if payment is not None and payment.is_outgoing and payment.view.height is not None:
+        height = payment.view.height
+        text = f"It is too late: block {height} includes this payment. Only the recipient can send it back."
         raise ChainroomError(text)
-    if payment is None or not payment.is_outgoing or not payment.is_waiting:
+    if payment is None or not payment.is_outgoing or not payment.view.is_waiting:
         raise ChainroomError("Select one of your pending payments first.")
     draft = app.payments.prepare_replacement(payment.id, is_cancel=is_cancel)
     title = "Cancel by replacing" if is_cancel else "Speed up by replacing"

@@ -22,6 +22,7 @@ from app.entities import Entity
 from app.formatting import format_amount
 from app.protocols.finality import get_promise
 from app.run.address_holders import Holders, write_address
+from app.run.payment import Payment
 from app.run.session import Session
 from app.shell.bindings import get_bindings
 from app.shell.dialogs import ChoiceDialog, build_save_dialog
@@ -31,7 +32,7 @@ from app.shell.view import View
 from app.storage.accounts import WalletAccount
 from app.storage.errors import StorageError
 from app.storage.persistence import PERSISTENCE
-from app.wallet.balances import AccountView, Payment
+from app.wallet.balances import AccountView
 from app.wallet.fee_estimates import FeeChoice
 from app.wallet.payment_history import (
     ACCOUNT_COLUMNS,
@@ -44,6 +45,7 @@ from app.wallet.payment_history import (
     build_account_row,
     build_csv,
     build_history_row,
+    compute_row_key,
     describe_keys,
     explain_payment,
     filter_payments,
@@ -314,7 +316,8 @@ class WalletView(Panels, View):
         is_narrow = self.size.width < 98
         shown = filter_payments(view.payments, self.words, holders, labels.get_transaction_label)
         names = holders.labels, holders.participants, labels.records
-        if self.is_new("history", (shown, empty, self.size.width, self.words, names)):
+        row_keys = [compute_row_key(payment) for payment in shown]
+        if self.is_new("history", (row_keys, empty, self.size.width, self.words, names)):
             promise = get_promise(self.app.payments.world)
             title = f"History · {len(shown)} of {len(view.payments)} with '{clean(self.words, 30)}'"
             table.border_title = Content(title if self.words else "History")
@@ -340,7 +343,7 @@ class WalletView(Panels, View):
             )
             table.show(len(shown), lambda row: build_row(shown[row], label=labels.get_transaction_label(shown[row].id)))
         payment = self.get_payment()
-        can_replace = payment is not None and payment.is_waiting and payment.is_outgoing
+        can_replace = payment is not None and payment.view.is_waiting and payment.is_outgoing
         if self.is_new("buttons", can_replace):
             usual = (("enter open", "enter"), ("? why", "question_mark"))
             keys = (("u speed up", "u"), ("x cancel", "x")) if can_replace else usual

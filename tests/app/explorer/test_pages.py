@@ -11,12 +11,12 @@ from app.explorer import search as finder
 from app.explorer.address import build_address_page
 from app.explorer.block import build_block_page
 from app.explorer.model import NotThere, Page
-from app.explorer.transaction import build_transaction_page, find_submitted
+from app.explorer.transaction import build_transaction_page
 from app.run.address_holders import Holders
 from app.run.index import get_index
 from chain.ledger.transaction import encode_transaction
 from chain.scenario import build, load_scenario
-from chain.units import Address, Hash
+from chain.units import Address
 from chain.wallet.address import encode_address
 
 
@@ -45,9 +45,9 @@ def get_transaction_page(story: Any, holders: Holders, name: str) -> Page:
 @pytest.mark.parametrize(
     ("moment", "state"),
     [
-        ("asked", "◔ pending · seen by 3 of 6 nodes"),
-        ("lost", "✓ in block #2 · 1 of 6 confirmations"),
-        ("ahead", "◔ pending · seen by 3 of 6 nodes · was in #2′, which went stale"),
+        ("asked", "◔ pending · seen by 3 of 6 nodes · the network is split"),
+        ("lost", "✓ in block #2 · 1 of 6 confirmations · the network is split"),
+        ("ahead", "◔ pending · seen by 3 of 6 nodes · the network is split · was in #2′, which went stale"),
         ("healed", "◔ pending · seen by 6 of 6 nodes · was in #2′, which went stale"),
         ("included", "✓ in block #4 · 1 of 6 confirmations"),
         ("deep", "✔ in block #4 · final by depth · 6 confirmations"),
@@ -84,7 +84,7 @@ def test_pending_milestones_come_last_and_have_no_time(story: Any, holders: Hold
     waiting = get_transaction_page(story, holders, "asked").timeline
     assert [(milestone.time, milestone.text) for milestone in waiting[-2:]] == [
         ("", "on 3 of 6 nodes so far"),
-        ("", "waiting for a block"),
+        ("", "waiting for a block: the network is split"),
     ]
     confirmed = get_transaction_page(story, holders, "included").timeline
     assert (confirmed[-1].time, confirmed[-1].text) == ("", "final by depth after 5 more blocks")
@@ -126,7 +126,6 @@ def test_a_rejected_transaction_shows_the_reason(story: Any, holders: Holders) -
     assert get_values(page)["signature"] == "✗ not valid"
     before = build_transaction_page(story.simulation, holders, story.refused, story.moments["included"])
     assert isinstance(before, NotThere)
-    assert find_submitted(story.simulation, Hash(bytes(32))) is None
 
 
 # Blocks ----------------------------------------------------------------------------------------------------------

@@ -31,7 +31,7 @@ async def test_follows_a_signed_payment_until_it_is_final(home: Path) -> None:
         await player.see("Maya → Omar  25 CR  “lunch”", "Maya signed it", "1 of 12 nodes", "Paused. Press space")
         assert player.session.speed < 1
         await player.advance_until(lambda: page.journey is not None and page.journey.stage is Stage.FINAL)
-        await player.see("Final by depth", "Omar received 25 CR.")
+        await player.see("Final by depth", "paid Omar 25 CR.")
         await player.press("left")
         await player.see("1 of 6 confirmations")
         await player.click("mempool   ")
@@ -59,7 +59,7 @@ async def test_shows_a_refusal_and_a_replacement(home: Path) -> None:
         await player.app.run_command("thing.follow")
         page = await player.expect(FollowPage)
         await player.press("0")
-        await player.see("Replaced", "took its place", "✗ dropped 6")
+        await player.see("Replaced", "same nonce, 0", "✗ dropped 6")
         await player.press("enter")
         assert page.traveller.signed.id == player.payments[0].id
         await player.press("0")
@@ -86,7 +86,7 @@ async def test_follows_a_past_transaction_through_a_reorg(start_still: Start, st
         await app.wait_until(lambda: "faucet signed it" in app.get_text())
         assert story.transaction.hex() in app.get_text()
         for moment, texts in (
-            ("asked", ("In the mempool", "3 of 6 nodes")),
+            ("asked", ("The network is split", "3 of 6 nodes")),
             ("rival", ("competes",)),
             ("healed", ("Undone by a reorg", "It was in block #2′ by n04", "stale")),
             ("included", ("1 of 6 confirmations",)),

@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from app.follow.captions import Captioner
-from app.follow.journey import Stage, build_journey, estimate_final_us, find_traveller
+from app.follow.journey import Stage, build_journey, estimate_final_us
 from app.follow.pacing import Pacer
 from app.follow.pictures import build_conveyor
 from app.follow.wording import get_wording
@@ -13,6 +13,7 @@ from app.mempool.mempool import get_mempool
 from app.run.address_holders import Holders
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
+from app.run.transaction_view import find_submission
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import RequestCoins
 from chain.units import COIN, SECOND, Address, Hash, TimeUs
@@ -37,7 +38,8 @@ def test_every_stage_can_be_watched_and_is_named_in_the_protocol_s_terms(protoco
     simulation.run_until(TimeUs(24 * SECOND))
     session = Session(simulation, cursor_us=simulation.now_us, clock=lambda: 0.0)
     world = simulation.world
-    traveller = find_traveller(simulation, Hash(session.submit(RequestCoins(0, Address(bytes(range(20))), COIN))))
+    payment = Hash(session.submit(RequestCoins(0, Address(bytes(range(20))), COIN)))
+    traveller = find_submission(world, payment, simulation.now_us)
     assert traveller is not None
     pacer = Pacer(session)
     frames = Counter[Stage]()
@@ -48,7 +50,7 @@ def test_every_stage_can_be_watched_and_is_named_in_the_protocol_s_terms(protoco
         frames[journey.stage] += 1
         if journey.stage not in captions:
             mempool = get_mempool(world, traveller.origin, journey.at_us)
-            captions[journey.stage] = Captioner(world, Holders(world), journey, mempool).build()
+            captions[journey.stage] = Captioner(world, Holders(world), journey).build()
             conveyor = build_conveyor(world, journey, mempool)
             is_in_a_block = any(crate.marked is not None for crate in conveyor.blocks)
             assert is_in_a_block == (journey.stage >= Stage.BLOCK)

@@ -16,10 +16,11 @@ from chain.ledger.actions import Transfer
 from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
 from chain.ledger.signing import sign_transaction
 from chain.ledger.transaction import SignedTransaction, Transaction
-from chain.node.mempool import Hindrance, NodeMempool
+from chain.node.mempool import NodeMempool
 from chain.scenario import build, load_scenario
 from chain.simulation.simulation import Simulation
-from chain.units import MINUTE, Address, NodeId, TimeUs
+from chain.units import COIN, MINUTE, Address, NodeId, TimeUs
+from tests.app.payer import PAYEE, Payer
 
 
 def sign(person: int, nonce: int, tip: int, cap: int = 10_000) -> SignedTransaction:
@@ -63,14 +64,14 @@ def test_a_transaction_that_cannot_pay_the_base_fee_holds_up_its_sender_only(sto
     assert [signed.sender for signed in first.transactions] == [waiting[2].sender]
 
 
-def test_a_queued_transaction_shows_why_its_predecessor_waits(story: Any) -> None:
-    low = Hindrance(sign(1, 3, 50, cap=99), "ledger/fee-cap", "the fee cap is 99")
-    late = Hindrance(sign(1, 4, 200), "ledger/nonce", "nonce 4 waits for nonce 3")
-    mempool = build_mempool(story)._replace(view=NodeMempool((), (late, low), ()))
-    world = story.simulation.world
-    whys = [entry.why for entry in build_waiting_table(world, Holders(world), mempool, ()).items]
-    assert whys[0].text == "nonce 4 waits for nonce 3. That one waits, too: the fee cap is 99"
-    assert [why.rule for why in whys] == ["ledger/fee-cap"] * 2
+def test_a_queued_transaction_shows_why_its_predecessor_waits() -> None:
+    payer = Payer("tendermint")
+    for coins in (70, 70, 1):
+        last = payer.send(Transfer(PAYEE, coins * COIN))
+    mempool = get_mempool(payer.world, NodeId(0), payer.simulation.now_us)
+    table = build_waiting_table(payer.world, Holders(payer.world), mempool, ())
+    why = table.explain(next(entry for entry in table.items if entry.signed.id == last))
+    assert why.text.startswith("Its nonce 2 waits for nonce 1, which is held up. It may cost 70.0")
 
 
 def test_a_quote_counts_the_transactions_ahead(story: Any) -> None:

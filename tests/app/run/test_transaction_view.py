@@ -195,6 +195,14 @@ def test_an_outbid_payment_gets_into_the_block_that_was_named():
     assert payer.include(cheap).height == payer.include(eager).height == height + 3
 
 
+def test_a_payment_returns_to_a_full_mempool_when_there_is_room():
+    payer = Payer("tendermint", SMALL_BLOCKS, "ledger.max_transactions=8")
+    payer.crowd(8)
+    payment = payer.send(fee_cap=10_000)
+    assert (payer.view(payment).state, payer.view(payment).reason) == ("pending", reasons.CrowdedOut(8))
+    payer.include(payment)
+
+
 def test_a_payment_below_the_base_fee_holds_up_the_next_until_the_fee_falls():
     payer = Payer("tendermint", SMALL_BLOCKS)
     payer.crowd(16)

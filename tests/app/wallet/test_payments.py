@@ -4,13 +4,14 @@ from pathlib import Path
 
 import pytest
 
+from app.run.liveness import get_interval_us
 from app.run.session import Session
 from app.storage.encryption import CHEAPEST
 from app.storage.errors import WalletLocked
 from app.storage.keystore import Keystore
 from app.storage.paths import get_shipped_scenarios
 from app.wallet.balances import AccountView
-from app.wallet.fee_estimates import FeeChoice, get_interval_us
+from app.wallet.fee_estimates import FeeChoice
 from app.wallet.payments import NotSent, Payments, build_action
 from app.wallet.wallet import Wallets
 from chain.contracts.abi_types import encode_value, parse_type
@@ -80,15 +81,15 @@ def test_a_payment_spreads_confirms_and_becomes_final_by_depth(maya: Payments) -
     paid = pay(maya, 25 * COIN)
     payment = compute_view(maya).payments[0]
     balance = compute_view(maya).balance
-    assert (payment.id, payment.state, payment.is_outgoing, payment.seen) == (paid, "pending", True, 1)
+    assert (payment.id, payment.state, payment.is_outgoing, payment.view.nodes_reached) == (paid, "pending", True, 1)
     assert balance.outgoing == 25 * COIN + payment.fee
     assert balance.spendable == 100 * COIN - balance.committed
     assert (balance.nonce, balance.next_nonce) == (0, 1)
     run(session, 5)
-    assert compute_view(maya).payments[0].seen == 6
+    assert compute_view(maya).payments[0].view.nodes_reached == 6
     mine(session)
     payment = compute_view(maya).payments[0]
-    assert (payment.state, payment.confirmations, payment.height) == ("confirmed", 1, 2)
+    assert (payment.state, payment.view.confirmations, payment.view.height) == ("confirmed", 1, 2)
     assert compute_view(maya).balance.confirmed == 75 * COIN - payment.fee
     mine(session, 5)
     assert compute_view(maya).payments[0].state == "final"
@@ -134,7 +135,7 @@ def test_an_invalid_payment_is_predicted_and_rejected_with_its_rule(maya: Paymen
     with pytest.raises(InvalidTransaction, match=r"9 000.*rule: ledger/balance"):
         maya.submit(maya.sign(draft))
     payment = compute_view(maya).payments[0]
-    assert (payment.state, payment.rule) == ("refused", "ledger/balance")
+    assert (payment.state, payment.view.reason.rule) == ("refused", "ledger/balance")
     assert compute_view(maya).balance.next_nonce == 0
     maya.session.seek(0)
     with pytest.raises(CommandRefused, match="session/past"):

@@ -44,7 +44,7 @@ async def sign_and_mine(player: Player) -> None:
     count = len(player.payments)
     await player.press("enter")
     await player.until(lambda: len(player.payments) > count)
-    await player.advance_until(lambda: player.payments[0].height is not None)
+    await player.advance_until(lambda: player.payments[0].view.height is not None)
 
 
 async def review(player: Player, action: Action) -> str:
@@ -117,7 +117,7 @@ async def test_previews_cover_collections_and_coins_that_come_back(home: Path) -
             draft = payments.prepare(account, action, gas_limit=2_000_000)
             preview = preview_in_wallet(payments, account.address, draft.transaction)
             payments.submit(payments.sign(draft))
-            await player.advance_until(lambda: payments.compute_account(account.address).payments[0].height)
+            await player.advance_until(lambda: payments.compute_account(account.address).payments[0].view.height)
             return preview.effects
 
         async def call(name: str, function: str, *arguments: object, value: int = 0) -> tuple[str, ...]:

@@ -11,13 +11,14 @@ from hypothesis import strategies as st
 
 from app.run.address_holders import Holders
 from app.run.csv_export import make_harmless
+from app.run.payment import Payment
 from app.storage.accounts import check_label
 from app.storage.encryption import CHEAPEST
 from app.storage.errors import StorageError
 from app.storage.keystore import Keystore
 from app.storage.paths import get_shipped_scenarios
 from app.wallet.address_book import MAX_CONTACTS, AddressBook
-from app.wallet.balances import Payment, Submissions, compute_account
+from app.wallet.balances import compute_account
 from app.wallet.batch_payments import ParsedPayments, parse_payments
 from app.wallet.label_exchange import export_labels, import_labels, make_label
 from app.wallet.paper_backup import build_paper
@@ -143,7 +144,7 @@ def simulation() -> Simulation:
 
 @pytest.fixture
 def payments(simulation: Simulation) -> tuple[Payment, ...]:
-    return compute_account(simulation, Submissions(), NodeId(0), simulation.now_us, BAKERY).payments
+    return compute_account(simulation.world, NodeId(0), simulation.now_us, BAKERY).payments
 
 
 def test_the_history_is_searched_by_any_word(simulation: Simulation, payments: tuple[Payment, ...]) -> None:

@@ -67,14 +67,14 @@ async def test_a_new_user_makes_a_final_payment_and_finds_it_after_a_restart(hom
         await player.see("Omar", "25 CR", "lunch", "Sign and send")
         await player.sign()
         await player.until(lambda: len(player.payments) == 2, "payment in the history")
-        assert (player.payments[0].state, player.payments[0].seen) == ("pending", 1)
+        assert (player.payments[0].state, player.payments[0].view.nodes_reached) == ("pending", 1)
         await player.see("→ Omar", "1/12 nodes")
         await player.advance(0.4)
         if player.payments[0].state == "pending":
-            assert 1 < player.payments[0].seen <= 12
+            assert 1 < player.payments[0].view.nodes_reached <= 12
         await player.advance_until(lambda: player.payments[0].state == "confirmed")
-        assert player.payments[0].signed.is_signature_valid
-        await player.see(f"block {player.payments[0].height} · 1 of 6")
+        assert player.payments[0].view.signed.is_signature_valid
+        await player.see(f"block {player.payments[0].view.height} · 1 of 6")
         await player.advance_until(lambda: player.payments[0].state == "final")
         await player.see("✔ final", "6 blocks deep")
         paid = player.payments[0].id
@@ -84,7 +84,7 @@ async def test_a_new_user_makes_a_final_payment_and_finds_it_after_a_restart(hom
         player.wallet.history.focus()
         await player.press("enter")
         await player.expect(EntityPage)
-        await player.see(f"#{player.payments[0].height}")
+        await player.see(f"#{player.payments[0].view.height}")
         await player.press("t")
         fields = (await player.expect(TamperPage)).query_one("#tamper-fields", FieldList).fields
         assert fields[0].value == "25", "it begins with one's own payment"
@@ -266,7 +266,7 @@ async def test_the_history_shows_what_a_contract_pays_back(home: Path) -> None:
             signed = payments.sign(payments.prepare(account, action, gas_limit=900_000))
             payments.submit(signed)
             await player.advance_until(lambda signed=signed: player.payments[0].id == signed.id)
-            await player.advance_until(lambda: player.payments[0].height)
+            await player.advance_until(lambda: player.payments[0].view.height)
             await player.see(shown, f"{'call' if made else 'create'} · block")
             assert player.text.count("⇢ fixed_vault") == len(player.payments) - 1, "called as when it was signed"
             world = payments.world
@@ -344,7 +344,7 @@ async def test_a_review_follows_the_fee_while_the_clock_runs(home: Path) -> None
         await player.see(format_coins(shown.action.amount, player.app.ledger), "Sign and send")
         await player.sign()
         await player.until(lambda: player.payments[0].is_outgoing)
-        assert (player.payments[0].signed.transaction, player.payments[0].state) == (shown, "pending")
+        assert (player.payments[0].view.signed.transaction, player.payments[0].state) == (shown, "pending")
 
 
 async def test_a_review_warns_once_the_node_would_refuse(home: Path) -> None:
@@ -376,7 +376,7 @@ async def test_a_pending_payment_is_replaced(home: Path, key: str, title: str) -
         await player.until(lambda: len(player.payments) == 3, "replacement")
         await player.advance_until(lambda: player.payments[0].state == "confirmed")
         assert player.payments[1].state == "replaced"
-        await player.see("✖ replaced", "not paid, ? says why")
+        await player.see("✖ replaced", "not paid · ? says why")
         player.wallet.history.cursor = 1
         await player.press("enter")
         await player.see("another transaction has its nonce")

@@ -75,8 +75,8 @@ def test_a_setback_is_explained_and_can_be_tried_again(saves: Saves) -> None:
 @pytest.mark.parametrize(
     ("name", "values", "sentence"),
     [
-        ("look-alike", {"payee": "The newest entry"}, r"pays 38 CR to ADDRESS\."),
-        ("free-token", {"reply": "Sign, and claim"}, r"“sweep” of .* 500 GOLD go from Tomas to ADDRESS\."),
+        ("look-alike", {"payee": "The newest entry"}, r"paid ADDRESS 38 CR\."),
+        ("free-token", {"reply": "Sign, and claim"}, r"“sweep” of .* 500 GOLD went from Tomas to ADDRESS\."),
     ],
 )
 def test_the_page_shows_the_trail_that_a_setback_names(saves: Saves, name: str, values: dict, sentence: str) -> None:

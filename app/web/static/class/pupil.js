@@ -71,7 +71,7 @@ export function ShownPage(state, me) {
 const getTeamClass = ({ game }) => game && `team-${game.team.toLowerCase()}`;
 
 function describeNode(me) {
-  const areCoinsDue = me.coins === "0 CR" && me.sent.some((payment) => payment.step === 0);
+  const areCoinsDue = me.coins === "0 CR" && me.sent.some((payment) => payment.step === 0 && !payment.is_held_up);
   const behind = me.best_height - me.height;
   if (!me.is_online) return "Your node is switched off.";
   if (!me.is_playing) {

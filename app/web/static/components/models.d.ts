@@ -17,6 +17,8 @@ export interface Payment {
   text: string;
   step: number;
   where: string;
+  state: string;
+  is_held_up: boolean;
 }
 
 export type Point = [x: number, y: number];

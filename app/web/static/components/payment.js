@@ -3,14 +3,18 @@ import { h } from "./dom.js";
 
 /** @import {Payment} from "./models.js" */
 
-const PERCENT_DONE = { "-1": 0, 0: 20, 1: 60, 2: 100 };
+const PERCENT_DONE = { "-1": 100, 0: 20, 1: 60, 2: 100 };
 
 /** @param {Payment[]} payments newest first */
 export function Payments(payments) {
-  const drawPayment = ({ text, step, where }, index) =>
+  const drawPayment = ({ text, step, where, is_held_up }, index) =>
     h(
       "li",
-      { key: `${payments.length - index} ${text}`, style: `--done: ${PERCENT_DONE[step]}%` },
+      {
+        key: `${payments.length - index} ${text}`,
+        class: step < 0 ? "is-unpaid" : is_held_up && "is-held-up",
+        style: `--done: ${PERCENT_DONE[step]}%`,
+      },
       h("span", null, text),
       h("span", { class: "weak" }, where),
     );
