@@ -49,7 +49,7 @@ class Audience(ChainroomApp):
             raise MissingFile("the other chainroom has not written anything yet; try again in a moment")
         first = lines[0]
         scenario = convert_scenario(first["scenario"], first["rules_version"])
-        session = Session(build(scenario, first["seed"], rules_version=first["rules_version"]))
+        session = Session(build(scenario, first["seed"], rules_version=first["rules_version"]), is_copy=True)
         for line in lines:
             self._follow(session, line)
         session.catch_up_us = session.due_us
@@ -82,7 +82,7 @@ class Audience(ChainroomApp):
         self._commands += msgspec.convert(line["commands"], list[CommandEntry])
         session.simulation.feed(self._commands)
         session.due_us = TimeUs(max(0, line["end_us"] - 1))  # more events may follow in the same microsecond
-        session.bookmarks = msgspec.convert(line["bookmarks"], list[Bookmark])
+        session.bookmarks = msgspec.convert(line.get("marks", line["bookmarks"]), list[Bookmark])
         view = line["view"]
         is_live = view["cursor_us"] is None
         session.speed = view["speed"]

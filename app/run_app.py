@@ -90,7 +90,7 @@ class RunApp(WalletProgram):
         self._clock: Timer | None = None
         self._opening: Source | None = None
         self.entry = ""
-        """What the opened link names (app/lessons/links.py), until it is shown."""
+        """What the opened link names (app/homework/links.py), until it is shown."""
         self._due_problem = ""
         """Why a scheduled payment is delayed; empty if none is."""
         self._reported_failure: Failure | None = None

@@ -7,7 +7,7 @@ Save files contain this document (app/storage/saves.py)::
     scenario, seed  the input of the run
     end_us, steps   its end: virtual time, and number of kernel events
     commands        [{time_us, step, command: {command: "mine-block", node: 3}}, …]
-    bookmarks       [{time_us, name}, …]; a ``note`` requires format_version 2
+    bookmarks       [{time_us, name}, …]; a ``note`` requires format_version 2, and ``values`` 3
     digests         rolling: [events, time_us, hash] at intervals; short: its first 4 bytes after every event, in hex
     digest          the final one
     highlights      [{time_us, kind, text}, …]: a summary for programs that do not have the run's rules
@@ -35,7 +35,7 @@ from chain.simulation.unlogged_commands import Hints, find_stray, may_have_stray
 from chain.units import NEVER, TimeUs, format_time
 
 FORMAT: Final = "chainroom-run"
-FORMAT_VERSION: Final = 2
+FORMAT_VERSION: Final = 3
 MAX_HIGHLIGHTS: Final = 500
 LINE: Final = "line"
 """Highlight kind that records the number of events at the time a journal line was written."""
@@ -51,6 +51,8 @@ class Bookmark(msgspec.Struct, frozen=True, forbid_unknown_fields=True, omit_def
     """The caption."""
     note: str = ""
     """Notes that only the presenter sees."""
+    values: dict[str, Any] = {}
+    """What a program records here, such as a step of a lesson. The texts are only for people."""
 
 
 class Digests(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -92,7 +94,10 @@ class RunDocument(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 def get_format_version(bookmarks: Iterable[Bookmark]) -> int:
     """Return the lowest format version that can hold the bookmarks, so that older releases can open the run."""
-    return 2 if any(bookmark.note for bookmark in bookmarks) else 1
+    marks = list(bookmarks)
+    if any(mark.values for mark in marks):
+        return 3
+    return 2 if any(mark.note for mark in marks) else 1
 
 
 def record(simulation: Simulation, bookmarks: tuple[Bookmark, ...] = ()) -> dict[str, Any]:

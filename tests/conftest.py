@@ -364,6 +364,6 @@ def first_edition(monkeypatch: pytest.MonkeyPatch) -> None:
 
     They are also in the format without buttons, in which users have written lessons of their own.
     """
-    from app.lessons import catalogue
+    from app.lessons import catalogue, editions
 
-    monkeypatch.setattr(catalogue, "COURSE", catalogue.FIRST_EDITION)
+    monkeypatch.setattr(catalogue, "COURSE", editions.FOLDER / "first")

@@ -14,9 +14,9 @@ import pytest
 from playwright.async_api import Locator, Page, expect
 
 from app.lessons.catalogue import find_lesson, read_units
+from app.lessons.forms import is_offered, is_plain_payment
 from app.lessons.lesson import Lesson, Step
 from app.lessons.progress import PRESS
-from app.web.step_form import is_offered, is_plain_payment
 from tests.test_browser import see
 from tests.test_browser_storage import run_python
 from tests.web_host import Host, serve_folder

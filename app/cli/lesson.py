@@ -24,8 +24,8 @@ from app.cli.completion import offer
 from app.cli.root import cli
 
 if TYPE_CHECKING:
-    from app.lessons.class_list import ClassList
-    from app.lessons.grading import HomeworkGrade
+    from app.homework.class_list import ClassList
+    from app.homework.grading import HomeworkGrade
 
 GRADE_COLUMNS = ("STUDENT", "LESSON", "STEPS", "RESULT", "FILE", "HELP", "REVIEW", "PERCENT")
 
@@ -76,8 +76,8 @@ def list_lessons(as_json: bool) -> None:
 def start_lesson(name: str, student: str, seed: int | None) -> None:
     """Start the lesson NAME, or the one in a file."""
     from app.cli.root import open_interface
+    from app.homework.assignment import Assignment, parse_student
     from app.lessons.catalogue import adopt_lesson
-    from app.lessons.homework import Assignment, parse_student
     from app.run.sharing import write_line
 
     start = Assignment(adopt_lesson(name), parse_student(student)).build_start(seed)
@@ -101,18 +101,25 @@ def check_lesson(file: str, seeds: int) -> None:
     from app.formatting import format_clock, plural
     from app.lessons.catalogue import find_lesson
     from app.lessons.claims import find_refutations, judge_claims, list_seeds
-    from app.lessons.solving import find_problem, solve
+    from app.lessons.lesson import choose_rules
+    from app.lessons.solving import FaultyLesson, try_lesson
+    from chain.rules_version import RULES_VERSION
 
     found = find_lesson(file)
     if gaps := re.findall(r'TODO: ([^"]+)', msgspec.json.encode(found).decode()):  # from a draft
         raise click.ClickException(
             f"{found.name} is unfinished. Search it for TODO, and add {', '.join(dict.fromkeys(gaps))}."
         )
-    if problem := find_problem(found):
-        raise click.ClickException(f"{found.name}: {problem}")
-    run, progress = solve(found)
-    for index, mark in enumerate(progress.reached):
-        print_text(f"{mark.note}  {format_clock(mark.time_us)}  {progress.describe_reached(run.world, index)}")
+    if found.rules is None and (version := choose_rules(found)) < RULES_VERSION:
+        note(f"It is written like a lesson of an earlier release, so it follows rules version {version}.")
+    try:
+        trial = try_lesson(found)
+    except FaultyLesson as fault:
+        raise click.ClickException(f"{found.name}: {fault}") from None
+    for mark in trial.reached:
+        print_text(f"step {mark.step} of {mark.steps}  {format_clock(mark.time_us)}  {mark.text}")
+    for wrong, setback in trial.setbacks:
+        print_text(f"fails  “{wrong.name}” {setback}".rstrip())
     runs = work_through("testing claims", list_seeds(found, seeds), partial(find_refutations, found))
     verdicts = judge_claims(found, runs)
     for verdict in verdicts:
@@ -163,11 +170,11 @@ def assign_lesson(
 ) -> None:
     """Print each student's seed for the lesson NAME, and the link or command that starts it."""
     from app.formatting import plural
+    from app.homework.assignment import Assignment, choose_seed
+    from app.homework.class_list import read_class_list
+    from app.homework.gradebook import add_links
+    from app.homework.links import write_homework_link
     from app.lessons.catalogue import adopt_lesson
-    from app.lessons.class_list import read_class_list
-    from app.lessons.gradebook import add_links
-    from app.lessons.homework import Assignment, choose_seed
-    from app.lessons.links import write_homework_link
     from app.storage.atomic import STANDARD_STREAM
     from app.storage.installation import name_program
     from app.storage.paths import get_site
@@ -245,8 +252,8 @@ def grade_homework(
 
     With --class, also write a copy of that list with the marks, which Moodle and Canvas can import.
     """
-    from app.lessons.class_list import read_class_list
-    from app.lessons.gradebook import add_marks
+    from app.homework.class_list import read_class_list
+    from app.homework.gradebook import add_marks
     from app.storage.atomic import STANDARD_STREAM
     from app.storage.errors import ExistingFile
 
@@ -279,9 +286,9 @@ def grade_homework(
 def _grade_files(files: tuple[Path, ...], known: "ClassList | None") -> list["HomeworkGrade"]:
     from tempfile import TemporaryDirectory
 
-    from app.lessons.class_results import compute_results
-    from app.lessons.grading import grade_submission
-    from app.lessons.submissions import NO_SAVE, find_submissions
+    from app.homework.class_results import compute_results
+    from app.homework.grading import grade_submission
+    from app.homework.submissions import NO_SAVE, find_submissions
     from app.storage.errors import MissingFile, StorageError
 
     with TemporaryDirectory() as scratch:

@@ -37,7 +37,7 @@ def read_source(
     if warning := warn_of_line(source):
         note(warning)
     if is_link(source):
-        from app.lessons.links import read_link  # slow to import
+        from app.homework.links import read_link  # slow to import
 
         return read_link(source, open_saves())
     if is_line(source):

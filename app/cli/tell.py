@@ -19,7 +19,7 @@ from app.run.advice import explain_mistake
 from chain.errors import ChainroomError
 
 if TYPE_CHECKING:
-    from app.lessons.narrator import Narrator
+    from app.timeline.narrator import Narrator
 
 WORDS_PER_S = 4
 PIPE_S = 0.5
@@ -42,8 +42,8 @@ def narrate_run(source: str, until: str | None, seed: int | None, settings: tupl
     """
     from app.cli.sources import check_is_sound, read_source, reporting_failure
     from app.formatting import format_clock
-    from app.lessons.narrator import Narrator
     from app.run.starting import build_session
+    from app.timeline.narrator import Narrator
     from chain.units import parse_span
 
     scenario, document = read_source(source, seed, settings)

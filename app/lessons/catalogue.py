@@ -1,8 +1,8 @@
 """Finding and reading lessons: those of the course, the user's own, and files that are opened by their path.
 
-A run names its lesson (``lesson-forks``), so that it can be continued and graded. Runs of rules version 4 and earlier
-belong to the first edition of the course, which is kept for them. A file that was opened by its path is copied into the
-data directory, and the run names that copy (``lesson-mine@1f3a9c07``).
+A run names its lesson (``lesson-forks``), so that it can be continued and graded, with the edition of the course that
+it belongs to. A file that was opened by its path is copied into the data directory, and the run names that copy
+(``lesson-mine@1f3a9c07``).
 """
 
 from collections.abc import Iterator
@@ -14,6 +14,7 @@ from typing import Final
 import msgspec
 from msgspec.structs import replace
 
+from app.lessons import editions
 from app.lessons.lesson import Lesson, split_scenario_name
 from app.lessons.validation import parse_lesson
 from app.storage.atomic import SHARED_MODE, make_directory, write_new
@@ -25,8 +26,6 @@ from chain.rules_version import RULES_VERSION
 from chain.simulation.simulation import Simulation
 
 COURSE: Final = get_shipped_lessons()
-FIRST_EDITION: Final = COURSE.with_name("first_edition")
-LAST_VERSION_OF_FIRST_EDITION: Final = 4
 UNITS: Final = COURSE.with_name("units")
 ANY_FILE: Final = "*.[tT][oO][mM][lL]"
 MAX_BYTES: Final = 64 * 1024
@@ -57,7 +56,8 @@ def get_own() -> Path:
 
 def find_lessons(rules_version: int = RULES_VERSION) -> dict[str, Path]:
     """Return the files of all lessons by name. The user's own replace shipped ones of the same name."""
-    shipped = FIRST_EDITION if rules_version <= LAST_VERSION_OF_FIRST_EDITION else COURSE
+    kept = editions.get_edition(rules_version).folder
+    shipped = editions.FOLDER / kept if kept else COURSE
     return {path.stem: path for folder in (shipped, get_own()) for path in sorted(folder.glob(ANY_FILE))}
 
 

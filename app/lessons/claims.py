@@ -96,7 +96,9 @@ def judge_claims(lesson: Lesson, refutations_by_seed: Sequence[list[Refutation]]
 def _iter_refutations(lesson: Lesson, seed: int, claims: list[LessonClaim]) -> Iterator[Refutation]:
     """Solve as many steps as the claims need, and test each one when its step is complete."""
     pending = claims
-    for simulation, progress in iter_solution(lesson, seed):
+    for played in iter_solution(lesson, seed):
+        simulation = played.session.simulation
+        progress = played.progress
         solved = len(progress.reached)
         by_actions: dict[tuple[str, ...], list[_Test]] = defaultdict(list)
         for claim in pending:
@@ -125,8 +127,9 @@ def _prepare(
     """Return a claim's test and its actions. ``filled`` is the claim with the words and digits of the run."""
     if not filled.values:
         return _Test(claim, filled.holds, {}), filled.do
-    fields = progress.fill_values(filled.values, simulation.world, simulation.now_us)
-    return _Test(claim, filled.holds, fields), (*progress.step.build_actions(fields), *filled.do)
+    entries = progress.fill_values(filled.values, simulation.world, simulation.now_us)
+    test = _Test(claim, filled.holds, progress.step.read_values(entries))
+    return test, (*progress.step.build_actions(entries), *filled.do)
 
 
 def _measure(simulation: Simulation, start: Probe, tests: list[_Test]) -> Iterator[Refutation]:

@@ -78,7 +78,7 @@ def _find_goal(world: World, since_us: TimeUs, until_us: TimeUs) -> str:
 
 
 def _write_action(world: World, command: c.Command) -> str:
-    """Return a command as lessons write it (app/lessons/actions.py)."""
+    """Return a command as lessons write it (app/actions/language.py)."""
     if isinstance(command, c.Fault):
         return write_fault(command)
     if isinstance(command, c.RequestCoins):

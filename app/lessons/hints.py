@@ -1,33 +1,45 @@
-"""The hints of a step. The last one names the keys, and is derived from the solution so that it can't be wrong."""
+"""The hints of a step. The last one is a recipe, derived from the solution so that it can't be wrong."""
 
 from collections.abc import Iterator
 
-from app.lessons.lesson import Values, fill_controls
+from app.lessons.forms import is_offered
+from app.lessons.lesson import Values
 from app.lessons.progress import PRESS, Progress
+from app.lessons.wording import fill_controls
 from chain.simulation.world import World
 from chain.units import TimeUs
 
 
-def list_hints(progress: Progress, world: World, at_us: TimeUs) -> list[str]:
-    """Return the hints of the current step. A challenge has no recipe, so its last hint leaves out the values."""
+def count_hints(progress: Progress) -> int:
+    """Return how many hints the current step has. On a page, a recipe without values would say nothing."""
     step = progress.step
-    if not step.button:
-        return [*step.hints]
-    sentences = [fill_controls("Press {go.answer}."), step.keys]
+    if progress.reader.is_on_page:
+        return len(step.hints) + (progress.lesson.kind == "lesson" and is_offered(step) and bool(step.solution))
+    return len(step.hints) + bool(step.button)
+
+
+def build_hint(progress: Progress, index: int, world: World, at_us: TimeUs) -> str:
+    """Return a hint of the current step. A challenge has no recipe, so its last hint leaves out the values."""
+    step = progress.step
+    if index < len(step.hints):
+        return step.hints[index]
+    sentences = [] if progress.reader.is_on_page else [fill_controls("Press {go.answer}."), step.keys]
     if progress.lesson.kind == "lesson":
         sentences += iter_entries(progress, progress.fill_templates(step.solution, world, at_us))
     elif step.solution:
         sentences.append("What to enter there is up to you.")
-    return [*step.hints, " ".join(filter(None, sentences))]
+    return " ".join(filter(None, sentences))
 
 
 def iter_entries(progress: Progress, values: Values) -> Iterator[str]:
     """Yield the sentences that say how to enter values in the current step's form or playground."""
+    confirmation = () if progress.reader.is_on_page else ("Press Enter.",)
     for field in progress.step.input:
         if field.choices:
             yield f"Choose “{field.get_label(values[field.key])}”."
         else:
-            yield f"Type “{values[field.key]}”. Press Enter."
+            yield f"Type “{values[field.key]}”."
+            yield from confirmation
     playground = progress.playground
     if playground is None or not progress.step.is_puzzle:
         return
@@ -36,4 +48,4 @@ def iter_entries(progress: Progress, values: Values) -> Iterator[str]:
             yield f"Set “{box.label}” to “{values[box.key]}”."
     if PRESS in values:
         yield f"Press “{dict(playground.buttons)[values[PRESS]]}”."
-    yield "Press Enter."
+    yield from confirmation

@@ -2,10 +2,6 @@
 
 The scenario of a lesson's run is named after it (``lesson-forks``). Progress follows from scenario, seed and commands,
 so it is saved and graded with the run.
-
-Texts name keys in a terminal and buttons on the pages of a class. ``{mine}`` is the key or button of a command.
-``{fault stop half}`` and ``{attack Mine selfishly}`` become a sentence that says how to start it.
-``{in a terminal|on a page}`` covers everything else.
 """
 
 import re
@@ -18,17 +14,17 @@ import msgspec
 from msgspec import Meta
 from msgspec.structs import replace
 
-from app.commands import COMMANDS, get_key
-from app.lessons.actions import parse_actions, parse_timed
-from app.lessons.answers import PLACEHOLDERS, fill
+from app.actions.language import parse_actions, parse_timed
+from app.lessons.dice import PLACEHOLDERS, fill
+from app.lessons.editions import Vocabulary, find_written_edition, get_edition
+from app.lessons.wording import KEYBOARD, ONLOOKER, PHONE, Reader, Voice, fill_controls
 from app.run.session import LESSON
 from app.run.sharing import is_line, read_line
 from app.run.starting import read_shipped_scenario
 from app.storage.saves import NAME_LIMIT, SaveDocument
-from app.widgets.text import list_offers
 from chain.errors import InvalidInput
 from chain.randomness import draw_bytes
-from chain.rules_version import RULES_VERSION
+from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION
 from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.simulation import Simulation
 from chain.units import MINUTE, Span, TimeUs, parse_span
@@ -37,9 +33,6 @@ OF: Final = " · "
 """Separates a lesson's title from the student's name."""
 SEED_BITS: Final = 48
 _SCENARIO_NAME: Final = re.compile(rf"{LESSON}(.*?)(?:@([0-9a-f]{{8}}))?", re.DOTALL)
-
-FIRST_SHUFFLED_VERSION: Final = 5
-"""Runs of earlier rules keep the order of answers in which a class has voted."""
 
 Short = Annotated[str, Meta(min_length=1, max_length=100)]
 MAX_LETTERS: Final = 180
@@ -73,6 +66,14 @@ class Question(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         return replace(self, answers=answers, right=order.index(self.right - 1) + 1)
 
 
+class Choice(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """An option of a step's form."""
+
+    label: str
+    value: str | None = None
+    """What it stands for in the step's actions and conditions; by default its key."""
+
+
 class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A field of a step's own form: a whole number in a range, or one of some choices."""
 
@@ -80,26 +81,44 @@ class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     label: Short
     min: int = 0
     max: int = 100
-    choices: Values = {}
-    """The label of each choice, and what it stands for in the step's actions."""
+    choices: dict[str, Choice | str] = {}
+    """By their keys. In the short form, the key is also the label, and the text is the value."""
     shows: Annotated[str, Meta(max_length=400)] = ""
     """What the learner has to judge, above the label. It may contain measurements, taken when the step began."""
 
-    def read(self, text: str) -> str:
-        """Return the value for a label, a value or a typed number. Raises InvalidInput."""
-        if self.choices:
-            if text not in (*self.choices, *self.choices.values()):
-                raise InvalidInput(self.key, text, ", ".join(self.choices))
-            return self.choices.get(text, text)
-        if not (re.fullmatch(r"-?[0-9]{1,18}", text.strip()) and self.min <= int(text) <= self.max):
-            raise InvalidInput(self.key, text, f"a whole number from {self.min} to {self.max}")
-        return str(int(text))
+    @property
+    def labels(self) -> Values:
+        """The label of each choice, by its key."""
+        return {key: key if isinstance(choice, str) else choice.label for key, choice in self.choices.items()}
 
-    def get_label(self, value: str) -> str:
-        """Return a value as the learner sees it."""
-        if value in self.choices:
-            return value
-        return next((label for label, meaning in self.choices.items() if meaning == value), value)
+    @property
+    def meanings(self) -> Values:
+        """What each choice stands for, by its key."""
+        values = {key: choice if isinstance(choice, str) else choice.value for key, choice in self.choices.items()}
+        return {key: key if value is None else value for key, value in values.items()}
+
+    def parse(self, text: str) -> str:
+        """Return the key of a choice, or a number. Labels and values name choices, too. Raises InvalidInput."""
+        if not self.choices:
+            if not (re.fullmatch(r"-?[0-9]{1,18}", text.strip()) and self.min <= int(text) <= self.max):
+                raise InvalidInput(self.key, text, f"a whole number from {self.min} to {self.max}")
+            return str(int(text))
+        if text in self.choices:
+            return text
+        for key, name in (*self.labels.items(), *self.meanings.items()):
+            if name == text:
+                return key
+        raise InvalidInput(self.key, text, ", ".join(self.choices))
+
+    def read(self, text: str) -> str:
+        """Return what an entry stands for. Raises InvalidInput."""
+        entry = self.parse(text)
+        return self.meanings.get(entry, entry)
+
+    def get_label(self, text: str) -> str:
+        """Return an entry as the learner sees it. Raises InvalidInput."""
+        entry = self.parse(text)
+        return self.labels.get(entry, entry)
 
 
 class Setback(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -161,8 +180,12 @@ class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         """Whether the learner does it with the program's own pages and forms."""
         return bool(self.show or self.keys or not self.button)
 
+    def parse_entries(self, entered: Values) -> Values:
+        """Return what the learner has entered, with the keys of choices. Raises InvalidInput."""
+        return entered | {field.key: field.parse(entered.get(field.key, "")) for field in self.input}
+
     def read_values(self, entered: Values) -> Values:
-        """Return the values that the learner's labels and numbers stand for. Raises InvalidInput."""
+        """Return the values that the learner's entries stand for. Raises InvalidInput."""
         return entered | {field.key: field.read(entered.get(field.key, "")) for field in self.input}
 
     def build_actions(self, entered: Values) -> list[str]:
@@ -242,6 +265,8 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     kind: Literal["lesson", "challenge", "project"] = "lesson"
     counts_tries: bool = False
     """Whether a setback shows in the mark, as it should where it gives the answer away."""
+    rules: Annotated[int, Meta(ge=OLDEST_RULES_VERSION, le=RULES_VERSION)] | None = None
+    """The rules version that it was written for; if None, that of the edition whose words it uses."""
     scenario: str = "classroom"
     """A shipped scenario, or a moment copied with Y, which includes its seed and commands."""
     seed: int = 1
@@ -268,7 +293,7 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     @property
     def needs_program(self) -> bool:
         """Whether some steps can't be done on the page of a class, although they have a task there."""
-        steps = (step for step in self.step if fill_controls(step.task, is_on_page=True))
+        steps = (step for step in self.step if fill_controls(step.task, PHONE))
         return any(step.needs_program for step in steps)
 
     @property
@@ -279,6 +304,19 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         is_hidden = any("{=" in value for step in self.step for value in step.solution.values())
         has_placeholders = any(placeholder in text for placeholder in PLACEHOLDERS)
         return self.random_seed or is_rolled or is_hidden or has_placeholders
+
+    @property
+    def vocabulary(self) -> Vocabulary:
+        """The words that decide what happens in its run."""
+        bare = Step("", "", {})
+        keys = [key for key in Step.__struct_fields__ for step in self.step if getattr(step, key) != getattr(bare, key)]
+        actions = [*self.before, *(action for step in self.step for action in step.show)]
+        return Vocabulary(
+            step_keys=set(keys),
+            goals={str(step.goal["is"]) for step in self.step},
+            scenarios={self.scenario},
+            actions={parse_timed(action)[1].partition(" ")[0] for action in actions},
+        )
 
     def iter_statements(self) -> Iterator[str]:
         """Yield the texts that the lesson presents as true."""
@@ -295,34 +333,36 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 # Its texts -------------------------------------------------------------------------------------------------------
 
 
-def fill_lesson(
-    lesson: Lesson,
-    seed: int,
-    rules_version: int = RULES_VERSION,
-    *,
-    is_on_page: bool = False,
-    is_in_class: bool = False,
-) -> Lesson:
-    """Fill in the values of a run, and the names of keys or, on a page, of buttons. Shuffle the answers.
+def _get_voice(reader: Reader, step: Step | None = None) -> Voice:
+    if reader is Reader.CLASS_TERMINAL and step is not None and not step.is_personal:
+        return ONLOOKER
+    return PHONE if reader is Reader.CLASS else KEYBOARD
 
-    ``is_in_class`` is for a student's terminal, which can pay and call contracts, but leaves the rest to the teacher.
-    Steps without a task there are left out.
-    """
-    filled = msgspec.json.decode(fill(msgspec.json.encode(lesson).decode(), seed, rules_version), type=Lesson)
-    name_controls = partial(fill_controls, is_on_page=is_on_page)
+
+def adapt_lesson(lesson: Lesson, seed: int, rules_version: int, reader: Reader) -> Lesson:
+    """Fill in the values of a run, shuffle the answers, and leave out the steps that have no task for a reader."""
+    lesson = msgspec.json.decode(fill(msgspec.json.encode(lesson).decode(), seed, rules_version), type=Lesson)
+    steps = tuple(step for step in lesson.step if fill_controls(step.task, _get_voice(reader, step)))
+    if not get_edition(rules_version).shuffles_answers:
+        return replace(lesson, step=steps)
+    question = lesson.question.shuffle(seed, f"guess {lesson.name}")
+    review = lesson.review and lesson.review.shuffle(seed, f"review {lesson.name}")
+    return replace(lesson, step=steps, question=question, review=review)
+
+
+def name_controls(lesson: Lesson, reader: Reader) -> Lesson:
+    """Fill in the names of keys or buttons."""
+    fill_own = partial(fill_controls, voice=_get_voice(reader))
     steps = []
-    for step in filled.step:
-        has_teacher = is_in_class and not step.is_personal
-        if task := name_controls(step.task, has_teacher=has_teacher):
-            text = name_controls(step.text, has_teacher=has_teacher)
-            hints = (*map(name_controls, step.hints),)
-            steps.append(replace(step, text=text, task=task, hints=hints, keys=name_controls(step.keys)))
-    filled = replace(filled, step=(*steps,), notes=(*map(name_controls, filled.notes),))
-    if rules_version < FIRST_SHUFFLED_VERSION:
-        return filled
-    question = filled.question.shuffle(seed, f"guess {lesson.name}")
-    review = filled.review and filled.review.shuffle(seed, f"review {lesson.name}")
-    return replace(filled, question=question, review=review)
+    for step in lesson.step:
+        text, task = (fill_controls(words, _get_voice(reader, step)) for words in (step.text, step.task))
+        steps.append(replace(step, text=text, task=task, hints=(*map(fill_own, step.hints),), keys=fill_own(step.keys)))
+    return replace(lesson, step=(*steps,), notes=(*map(fill_own, lesson.notes),))
+
+
+def fill_lesson(lesson: Lesson, seed: int, reader: Reader = Reader.TERMINAL) -> Lesson:
+    """Return a lesson as someone reads it in a new run with a seed."""
+    return name_controls(adapt_lesson(lesson, seed, choose_rules(lesson), reader), reader)
 
 
 def format_notes(lesson: Lesson) -> list[str]:
@@ -348,7 +388,16 @@ def roll_seed(lesson: Lesson) -> int:
     return secrets.randbits(SEED_BITS) if lesson.uses_dice else lesson.seed
 
 
-def build_start(lesson: Lesson, seed: int | None = None, student: str = "") -> Simulation:
+def choose_rules(lesson: Lesson) -> int:
+    """Return the rules version of a lesson's new runs: the one that it was written for."""
+    if is_line(lesson.scenario):
+        return read_line(lesson.scenario).simulation.rules_version
+    return lesson.rules or find_written_edition(lesson.vocabulary).rules
+
+
+def build_start(
+    lesson: Lesson, seed: int | None = None, student: str = "", rules_version: int | None = None
+) -> Simulation:
     """Return the run of a lesson at the start of its first step. Raises ChainroomError."""
     if is_line(lesson.scenario):
         line = read_line(lesson.scenario)
@@ -364,7 +413,8 @@ def build_start(lesson: Lesson, seed: int | None = None, student: str = "") -> S
     scenario = apply_settings(scenario, lesson.settings)
     title = f"{lesson.title}{OF}{student}" if student else lesson.title
     scenario = replace(scenario, name=get_scenario_name(lesson), title=title, description=lesson.idea)
-    simulation = build(scenario, lesson.seed if seed is None else seed)
+    rules_version = rules_version or choose_rules(lesson)
+    simulation = build(scenario, lesson.seed if seed is None else seed, rules_version=rules_version)
     simulation.feed(line.simulation.log if is_line(lesson.scenario) else [])
     perform(simulation, lesson.before, begin_us)
     return simulation
@@ -413,35 +463,3 @@ def get_save_name(simulation: Simulation) -> str:
     """Return the name under which a lesson's run is saved, such as ``forks Ana Ruiz``."""
     name = f"{get_lesson_name(simulation)} {get_student(simulation)}".strip()
     return "".join(letter if letter.isalnum() or letter in " -_" else "-" for letter in name)[:NAME_LIMIT].strip(" -_")
-
-
-# Wording ---------------------------------------------------------------------------------------------------------
-
-
-BUTTONS: Final = {"mine": "“Find a block”", "send": "“Pay”"}
-"""Commands with a button on the page of a class."""
-SENTENCES: Final = {
-    "fault": ("Press {fault}, type %s, and press Enter.", "Your teacher chooses “%s”."),
-    "attack": ("Press {attack}, choose “%s”, and press Enter.", "Your teacher chooses “%s”."),
-}
-"""How to start something, in a terminal and on a page."""
-_KEYS: Final = {
-    name: get_key(command) for command in reversed(COMMANDS) for name in (command.id.partition(".")[2], command.id)
-}
-_SENTENCE: Final = re.compile(rf"\{{({'|'.join(SENTENCES)}) ([^{{}}]+)\}}")
-_COMMAND: Final = re.compile(r"\{([a-z.-]+)\}")
-_CHOICE: Final = re.compile(r"\{([^{}|]*)\|([^{}|]*)\}")
-_LINK: Final = re.compile(r"^\w  [^·\n]*\w", re.MULTILINE)
-
-
-def list_keys(text: str) -> list[str]:
-    """Return the keys that a lesson's column names, each once, with its title if it has one."""
-    return [*({key: key for _, _, key in list_offers(text)} | {link[0]: link for link in _LINK.findall(text)}).values()]
-
-
-def fill_controls(text: str, *, is_on_page: bool = False, has_teacher: bool = False) -> str:
-    """Fill in the names of keys, or of buttons on a page. Unknown placeholders stay as they are."""
-    names = _KEYS | (BUTTONS if is_on_page else {})
-    text = _SENTENCE.sub(lambda match: SENTENCES[match[1]][is_on_page or has_teacher] % match[2], text)
-    text = _COMMAND.sub(lambda match: names.get(match[1]) or match[0], text)
-    return " ".join(_CHOICE.sub(lambda match: match[1 + (is_on_page or has_teacher)], text).split())

@@ -1,14 +1,18 @@
-"""Playing a lesson's own solution, and its wrong ones."""
+"""Playing a lesson's own solution, and its wrong ones, through the driver that learners get."""
 
 from collections.abc import Iterator
-from copy import copy
-from typing import Final
+from contextlib import suppress
+from typing import Final, NamedTuple
 
+from app.lessons.driver import LessonRun
 from app.lessons.lesson import Lesson, Wrong, build_start, perform
-from app.lessons.progress import Progress, encode_fields
-from app.timeline.captions import ANSWER
+from app.lessons.progress import Progress
+from app.run.lesson_marks import REPLY, Mark
+from app.run.session import Session
+from chain.errors import ChainroomError, CommandRefused
+from chain.replay import Bookmark
 from chain.simulation.simulation import Simulation
-from chain.units import MINUTE, SECOND, TimeUs
+from chain.units import MINUTE, TimeUs
 
 MAX_STEP_US: Final = 90 * MINUTE
 """Virtual time limit for an attempt at a step."""
@@ -17,106 +21,117 @@ PATIENCE: Final = 2
 MIN_PATIENCE_US: Final = 2 * MINUTE
 
 
-def iter_solution(lesson: Lesson, seed: int | None = None) -> Iterator[tuple[Simulation, Progress]]:
-    """Yield the same run and progress at the start, and after each step that the lesson's solution completes."""
-    simulation = build_start(lesson, seed)
-    progress = Progress(lesson, simulation)
-    yield simulation, progress
-    while not progress.is_done and _solve_step(simulation, progress):
-        yield simulation, progress
+class FaultyLesson(ChainroomError):
+    """A lesson whose solution fails, or whose wrong solutions don't."""
 
 
-def solve(lesson: Lesson, seed: int | None = None) -> tuple[Simulation, Progress]:
-    """Perform the lesson's own solution. Return the run and the progress."""
-    *_, last = iter_solution(lesson, seed)
-    return last
+class Trial(NamedTuple):
+    """What a lesson's solutions have led to."""
+
+    reached: list[Mark]
+    setbacks: list[tuple[Wrong, str]]
+    """What the learner is told after each wrong solution; empty if nothing happens."""
 
 
-def _begin_step(simulation: Simulation, progress: Progress) -> TimeUs:
-    """Return the time of a step's first action. As in the program, a button acts just after the previous step's end."""
-    if progress.step.button:
-        simulation.run_until(TimeUs(simulation.now_us + 1))
-    return simulation.now_us
+def _open(lesson: Lesson, simulation: Simulation, bookmarks: list[Bookmark]) -> LessonRun:
+    session = Session(simulation, is_playing=False, cursor_us=simulation.now_us, bookmarks=list(bookmarks))
+    return LessonRun(session, Progress(lesson, simulation))
 
 
-def _solve_step(simulation: Simulation, progress: Progress) -> bool:
-    begin_us = _begin_step(simulation, progress)
-    perform(simulation, progress.list_solving_actions(simulation.world, begin_us), begin_us)
-    if progress.is_asked:
-        return _answer(simulation, progress, progress.choose_answer(simulation.world, begin_us), begin_us)
-    return _wait_for_outcome(simulation, progress, TimeUs(begin_us + MAX_STEP_US))
+def _copy(lesson: Lesson, run: LessonRun) -> LessonRun:
+    return _open(lesson, run.session.simulation.copy(), run.session.bookmarks)
 
 
-def _answer(simulation: Simulation, progress: Progress, answer: str, at_us: TimeUs) -> bool:
-    """Return whether an answer completes the current step."""
-    solved = len(progress.reached)
-    progress.advance(simulation.world, [progress.mark(at_us, f"{ANSWER}{answer}")], most=1)
-    return len(progress.reached) > solved
+def iter_solution(lesson: Lesson, seed: int | None = None) -> Iterator[LessonRun]:
+    """Yield the same run at the start, and after each step that the lesson's solution completes."""
+    run = _open(lesson, build_start(lesson, seed), [])
+    yield run
+    while not run.progress.is_done:
+        number = run.progress.number
+        with suppress(CommandRefused):  # a wrong answer
+            run.solve()
+        if not _wait(run, number, MAX_STEP_US):
+            return
+        yield run
 
 
-def _wait_for_outcome(simulation: Simulation, progress: Progress, end_us: TimeUs) -> bool:
-    """Run until the current step is complete or has failed. Return whether it is complete."""
-    solved = len(progress.reached)
-    while len(progress.reached) == solved and not progress.setback and simulation.now_us < end_us:
-        if progress.is_up_to_date(simulation.world):
-            simulation.run_until(TimeUs(simulation.now_us // SECOND * SECOND + SECOND))
-        progress.advance(simulation.world, most=1)
-    return len(progress.reached) > solved
+def solve(lesson: Lesson, seed: int | None = None) -> LessonRun:
+    """Perform the lesson's own solution, as far as it goes."""
+    *_, run = iter_solution(lesson, seed)
+    return run
 
 
-def find_problem(lesson: Lesson) -> str:
-    """Test the solution, the wrong solutions and doing nothing. Return the first problem, or an empty string."""
+def _wait(run: LessonRun, number: int, span_us: int) -> bool:
+    """Let time pass until a step has succeeded or failed. Return whether it is complete."""
+    session = run.session
+    end_us = session.now_us + span_us
+    while run.progress.number == number and run.due_us is not None and session.now_us < end_us:
+        session.simulation.run_until(max(run.due_us, session.now_us))
+        session.go_live()
+        run.advance()
+    return run.progress.number > number
+
+
+def try_lesson(lesson: Lesson) -> Trial:
+    """Play the solution, the wrong solutions and doing nothing. Raises FaultyLesson with the first problem."""
     stages = []
-    for solved, progress in iter_solution(lesson):
-        stages.append((solved.copy(), _copy_progress(progress)))
+    for solved in iter_solution(lesson):
+        stages.append(_copy(lesson, solved))
+    progress = solved.progress
     if not progress.is_done:
-        reason = progress.setback and f". {progress.setback}"
-        return f"its solution doesn't reach the goal of step {len(progress.reached) + 1}{reason}"
-    graded = Progress(lesson, solved)
-    graded.advance(solved.world, progress.reached)
+        reason = progress.setback or progress.objection
+        raise FaultyLesson(f"its solution doesn't reach the goal of step {progress.number}. {reason}".strip(" ."))
+    graded = Progress(lesson, solved.session.simulation)
+    graded.advance(solved.world, solved.marks)
     if all(step.button for step in lesson.step) and graded.reached != progress.reached:
-        return "grading its solution gives another result than playing it, so a goal depends on later events"
-    for wrong in (Wrong("do nothing"), *progress.lesson.wrong):
-        if wrong.step:
-            start, before = stages[wrong.step - 1]
-            problem = _try_step(start.copy(), _copy_progress(before), wrong, stages[wrong.step][0].now_us)
-        else:
-            problem = _try_lesson(lesson, wrong, solved.now_us)
-        if problem:
-            return f"the wrong solution “{wrong.name}” {problem}"
-    return ""
+        raise FaultyLesson("grading and playing its solution disagree, so a goal depends on later events")
+    setbacks = []
+    for wrong in (Wrong("do nothing"), *solved.lesson.wrong):
+        try:
+            if wrong.step:
+                setback = _try_step(_copy(lesson, stages[wrong.step - 1]), wrong, stages[wrong.step].session.now_us)
+            else:
+                setback = _try_all_steps(lesson, wrong, solved.session.now_us)
+        except FaultyLesson as fault:
+            raise FaultyLesson(f"the wrong solution “{wrong.name}” {fault}") from None
+        except ChainroomError as error:
+            raise FaultyLesson(f"the wrong solution “{wrong.name}” cannot be played: {error}") from None
+        setbacks.append((wrong, setback))
+    return Trial(progress.reached, setbacks[1:])
 
 
-def _copy_progress(progress: Progress) -> Progress:
-    other = copy(progress)
-    other.reached = list(progress.reached)
-    return other
-
-
-def _try_lesson(lesson: Lesson, wrong: Wrong, end_us: TimeUs) -> str:
+def _try_all_steps(lesson: Lesson, wrong: Wrong, end_us: TimeUs) -> str:
+    """Give a wrong solution's commands by hand, and grade the run."""
     simulation = build_start(lesson)
     progress = Progress(lesson, simulation)
-    answers = enumerate(wrong.answers, 1)
-    marks = [progress.mark(simulation.now_us, f"{ANSWER}{answer}", number) for number, answer in answers]
+    replies = enumerate(wrong.answers, 1)
+    marks = [Mark(simulation.now_us, "", "step", step=number, fields={REPLY: reply}) for number, reply in replies]
     perform(simulation, wrong.do, end_us)
     progress.advance(simulation.world, marks)
-    return "reaches every goal" if progress.is_done else ""
+    if progress.is_done:
+        raise FaultyLesson("reaches every goal")
+    return progress.setback
 
 
-def _try_step(simulation: Simulation, progress: Progress, wrong: Wrong, solved_us: TimeUs) -> str:
-    """Return what is wrong with the outcome of a wrong solution. A wrong choice in a form must end in a setback."""
-    begin_us = _begin_step(simulation, progress)
-    fields = progress.fill_values(wrong.values, simulation.world, begin_us) if wrong.values else {}
+def _try_step(run: LessonRun, wrong: Wrong, solved_us: TimeUs) -> str:
+    """Return what the learner is told after a wrong solution. A wrong choice in a form must end in a setback."""
+    progress = run.progress
+    run.leave_moment()
+    begin_us = run.session.now_us
+    entries = progress.fill_values(wrong.values, run.world, begin_us) if wrong.values else {}
+    patience_us = MAX_STEP_US if entries else max(MIN_PATIENCE_US, PATIENCE * (solved_us - begin_us))
     if progress.is_asked:
-        answers = (*wrong.answers, encode_fields(fields))
-        is_complete = any(_answer(simulation, progress, answer, begin_us) for answer in answers)
-    elif fields:
-        perform(simulation, [*progress.step.build_actions(fields), *wrong.do], begin_us)
-        is_complete = _wait_for_outcome(simulation, progress, TimeUs(begin_us + MAX_STEP_US))
-        if not (is_complete or progress.setback):
-            return f"ends in no setback, so the learner would wait for ever in step {wrong.step}"
+        for answer in filter(None, [*({REPLY: reply} for reply in wrong.answers), entries]):
+            with suppress(CommandRefused):
+                run.commit(answer)
+            if progress.number > wrong.step:
+                break
+    elif wrong.do or not entries:
+        run.begin([*(progress.step.build_actions(entries) if entries else ()), *wrong.do], entries)
     else:
-        perform(simulation, wrong.do, begin_us)
-        patience_us = max(MIN_PATIENCE_US, PATIENCE * (solved_us - begin_us))
-        is_complete = _wait_for_outcome(simulation, progress, TimeUs(begin_us + patience_us))
-    return f"completes step {wrong.step}" if is_complete else ""
+        run.commit(entries)
+    if _wait(run, wrong.step, patience_us):
+        raise FaultyLesson(f"completes step {wrong.step}")
+    if entries and progress.is_waiting:
+        raise FaultyLesson(f"ends in no setback, so the learner would wait for ever in step {wrong.step}")
+    return progress.setback or progress.objection

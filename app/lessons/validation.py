@@ -7,13 +7,15 @@ from typing import Any, Final
 
 import msgspec
 
+from app.actions.language import parse_actions, parse_timed
 from app.commands import COMMANDS
 from app.formatting import plural
-from app.lessons.actions import parse_actions, parse_timed
-from app.lessons.answers import fill
 from app.lessons.conditions import check_template, parse_condition
-from app.lessons.goals import check_goal
-from app.lessons.lesson import MAX_LETTERS, Lesson, LessonClaim, Step, Values, Wrong, fill_controls
+from app.lessons.dice import fill
+from app.lessons.goals import MEASURED_GOALS, Goal, read_defaults, read_parameter
+from app.lessons.lesson import MAX_LETTERS, Lesson, LessonClaim, Step, Values, Wrong
+from app.lessons.wording import fill_controls
+from app.playgrounds.playground import PLAYGROUNDS
 from app.run.sharing import is_line
 from app.run.starting import list_scenarios, read_shipped_scenario
 from chain.errors import ChainroomError, InvalidInput, format_value
@@ -54,6 +56,8 @@ def _check_lesson(reader: TomlReader, lesson: Lesson) -> None:
                 parse_timed(note)
     with reader.at("step"):
         for index, step in enumerate(lesson.step):
+            with reader.at(f"step[{index}].goal"):
+                _convert_parameters(reader, step.goal, f"step[{index}].goal")
             _check_step(reader, _fill(step, lesson.seed), f"step[{index}]")
     with reader.at("wrong"):
         for index, wrong in enumerate(lesson.wrong):
@@ -108,7 +112,8 @@ def _check_step(reader: TomlReader, step: Step, key: str) -> None:
             with reader.at(f"{key}.hints[{index}]"):
                 _check_length(hint)
     with reader.at(f"{key}.goal"):
-        check_goal(step.goal)
+        if step.goal.get("is") in (*MEASURED_GOALS,):
+            _check_measured(reader, step.goal, f"{key}.goal")
     with reader.at(f"{key}.show"):
         _check_actions(reader, step.show, f"{key}.show")
     with reader.at(f"{key}.setback"):
@@ -122,6 +127,27 @@ def _check_step(reader: TomlReader, step: Step, key: str) -> None:
             with reader.at(f"{key}.input[{index}].shows"):
                 check_template(field.shows)
     _check_button(reader, step, key)
+
+
+def _convert_parameters(reader: TomlReader, goal: dict[str, Any], key: str) -> None:
+    """Give a goal's parameters their types, which depend on its name."""
+    read_defaults(goal)
+    for name in [name for name in goal if name != "is"]:
+        with reader.at(join_key(key, name)):
+            goal[name] = read_parameter(goal, name)
+
+
+def _check_measured(reader: TomlReader, goal: Goal, key: str) -> None:
+    with reader.at(f"{key}.holds"):
+        parse_condition(str(goal.get("holds", "")))
+    with reader.at(f"{key}.says"):
+        if not goal.get("says"):
+            raise InvalidLesson("write a sentence that says what has happened")
+        check_template(str(goal["says"]))
+    with reader.at(f"{key}.page"):
+        pages = [playground.key for playground in PLAYGROUNDS]
+        if "page" in goal and goal["page"] not in pages:
+            raise InvalidInput("page", goal["page"], ", ".join(pages))
 
 
 def _check_length(text: str) -> None:
@@ -146,8 +172,8 @@ def _check_button(reader: TomlReader, step: Step, key: str) -> None:
         usual = {field.key: next(iter(field.choices), str(field.min)) for field in step.input}
         parse_actions(step.build_actions(usual))
         for field in step.input:
-            for label in field.choices:
-                parse_actions(step.build_actions(usual | {field.key: label}))
+            for choice in field.choices:
+                parse_actions(step.build_actions(usual | {field.key: choice}))
 
 
 def _check_values(reader: TomlReader, step: Step, values: Values, key: str) -> None:

@@ -42,6 +42,8 @@ SLICE_S = 0.006
 """Time per tick for the simulation."""
 AHEAD_S = 0.012
 """Time per tick for computing a replay ahead of the cursor."""
+GUIDED_S = 0.03
+"""Time per tick for the simulation and its guides together."""
 SLICE_EVENTS = 2
 """Events between checks of the clock. It is low because a block takes milliseconds and would delay key presses."""
 CATCH_UP_S = 0.03
@@ -77,6 +79,17 @@ class NotesSource(Protocol):
 
     def build_notes(self) -> str:
         """Return the current state as text."""
+
+
+class Guide(Protocol):
+    """Acts on a live run at moments of its own choice, however fast the clock is, as a lesson does."""
+
+    @property
+    def due_us(self) -> TimeUs | None:
+        """The next moment at which it has to act, or None."""
+
+    def advance(self) -> None:
+        """Act on the run as it is now. It may give commands, and stop the clock."""
 
 
 class Session(msgspec.Struct, eq=False, dict=True):
@@ -120,6 +133,10 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """Why the remote run can't be followed at the moment, as a sentence, or empty."""
     due_us: TimeUs | None = None
     """Virtual time that the run must not pass until the caller sets a later one, or None."""
+    guides: list[Guide] = field(default_factory=list)
+    """A program that serves a class has two: its own lesson, and that of the class."""
+    is_copy: bool = False
+    """Whether the run belongs to another program, whose commands and clock it follows."""
     failure: Failure | None = None
     """The latest exception in the engine, which has paused the clock."""
     is_visit: bool = False
@@ -276,13 +293,23 @@ class Session(msgspec.Struct, eq=False, dict=True):
         self._target_us = max(self._target_us, float(self.now_us)) + span_us
         if self.due_us is not None and self.due_us >= self.now_us:
             self._target_us = min(self._target_us, float(self.due_us))
-        deadline = self.clock() + SLICE_S
+        deadline = self.clock() + (GUIDED_S if self.guides else SLICE_S)
         target_us = TimeUs(int(self._target_us))
-        while self.clock() < deadline and self._job is None:
-            if self._work(lambda: self.simulation.run_until(target_us, SLICE_EVENTS), SLICE_S):
-                break
-        else:
-            self._target_us = float(self.now_us)
+        while self.clock() < deadline and self._job is None and self.is_playing:
+            stop_us = self._heed_guides(target_us)
+            if not self._work(partial(self.simulation.run_until, stop_us, SLICE_EVENTS), SLICE_S):
+                continue
+            for guide in self.guides:
+                self.cursor_us = self.now_us
+                guide.advance()
+            if stop_us == target_us:
+                return
+        self._target_us = float(self.now_us)
+
+    def _heed_guides(self, limit_us: TimeUs) -> TimeUs:
+        """Return how far the run may go on its way to a limit before a guide has to act."""
+        stops = [max(guide.due_us, self.now_us) for guide in self.guides if guide.due_us is not None]
+        return min([limit_us, *stops])
 
     def _work(self, run: Callable[[], object], seconds: float) -> bool:
         """Process a few events. Return the result of ``run``, or False while a long event is in progress."""
@@ -346,7 +373,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
         if self.due_us is not None and self.due_us >= self.now_us:
             limit_us = min(limit_us, self.due_us)
         with self._surviving_failure():
-            self.simulation.step(TimeUs(limit_us))
+            self.simulation.step(self._heed_guides(TimeUs(limit_us)))
 
     def seek(self, time_us: int) -> None:
         """Move the cursor to a point on the timeline as soon as it has been computed."""

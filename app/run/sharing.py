@@ -65,7 +65,7 @@ class MomentLine(NamedTuple):
 
 
 def is_link(text: str) -> bool:
-    """Return whether a text looks like a link (app/lessons/links.py)."""
+    """Return whether a text looks like a link (app/homework/links.py)."""
     return text.strip().startswith(("http://", "https://", "#"))
 
 

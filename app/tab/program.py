@@ -11,8 +11,8 @@ from textual.widgets import Input, Static, TextArea
 
 from app.app import ChainroomApp
 from app.formatting import format_amount
-from app.lessons.lesson import get_student, list_keys
-from app.lessons.links import read_assignment, read_link
+from app.homework.links import read_assignment, read_link
+from app.lessons.lesson import get_student
 from app.run.address_holders import Holders
 from app.run.journal import PAUSED, SUFFIX, read_journal
 from app.run.last_run import choose_own, keep_run, save_killed
@@ -29,7 +29,7 @@ from app.tab.merge import POSITION_FILE
 from app.timeline.screens.bookmarks import name_open_page
 from app.wallet.screens.wallet import WalletView
 from app.web.history import find_attempt
-from app.widgets.text import clean
+from app.widgets.text import clean, list_keys
 from chain.errors import ChainroomError
 from chain.ledger.actions import Transfer
 from chain.simulation.history import SHORT_DIGEST_BYTES
@@ -203,13 +203,13 @@ def _describe_screen(app: ChainroomApp) -> dict[str, Any]:
     return state
 
 
-def _describe_payment(world: World, view: str) -> str:
-    """Say who paid whom, if a link names a payment. Simulated people have names; another payer has sent the link."""
+def _describe_payment(world: World, view: str, stranger: str = "The sender of this link") -> str:
+    """Say who paid whom, if a link names a payment. Simulated people have names; another payer is the ``stranger``."""
     signed = next((record.signed for record in world.transactions.records if record.id.hex() == view), None)
     if signed is None or not isinstance(action := signed.transaction.action, Transfer):
         return ""
     holders = Holders(world)
-    payer = holders.describe(signed.sender) if holders.get(signed.sender) else "The sender of this link"
+    payer = holders.describe(signed.sender) if holders.get(signed.sender) else stranger
     amount = format_amount(action.amount, world.setup.ledger)
     coins = "coin" if amount == "1" else "coins"
     return f"{payer[0].upper()}{payer[1:]} paid {holders.describe(action.recipient)} {amount} {coins}."
@@ -230,5 +230,5 @@ def send_link(app: ChainroomApp) -> None:
         send("notice", f"This moment has no link: {error}")
         return
     code = segno.make(url, micro=False).svg_data_uri(border=2, light="white") if len(url) <= MAX_QR_LETTERS else ""
-    title = _describe_payment(app.world, view) or f"A moment of a blockchain: {session.simulation.scenario.title}"
-    send("link", {"url": url, "title": title.replace("The sender of this link", "I"), "code": code})
+    title = _describe_payment(app.world, view, "I") or f"A moment of a blockchain: {session.simulation.scenario.title}"
+    send("link", {"url": url, "title": title, "code": code})

@@ -13,6 +13,7 @@ from app.protocols.events import get_log
 from app.protocols.presentation import get_making, get_presentation
 from app.run.command_words import describe_recorded, find_transaction
 from app.run.last_run import is_own
+from app.run.lesson_marks import read_mark
 from app.run.session import Session
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.parameters import TRANSFER_GAS
@@ -45,13 +46,6 @@ EVERYDAY: Final = (SubmitTransaction, RequestCoins, MineBlock, TakeNode, TurnByz
 """Commands without a caption in a class: they are frequent, or a student's secret."""
 UNNAMED: Final = r"bookmark \d+"
 """Default names of bookmarks without a caption."""
-GUESS: Final = "Your guess: "
-ANSWER: Final = "Your answer: "
-"""Prefixes of bookmarks that belong to lessons, which are not captions."""
-STEP: Final = r"step (\d+) of (\d+)"
-"""Note at the bookmark of a lesson's step, which is not for the presenter."""
-MARK: Final = r"(retry|hint|shown) in step (\d+)|review (\d+)"
-"""Note at a bookmark that records a learner's use of help, or the answer to the review question."""
 
 
 class RunCaption(NamedTuple):
@@ -66,7 +60,7 @@ class RunCaption(NamedTuple):
 
 def build_note(session: Session) -> str:
     """Return the presenter's note at the previous bookmark, and the next bookmark. Empty for runs without notes."""
-    marks = [bookmark for bookmark in session.bookmarks if not re.fullmatch(f"{STEP}|{MARK}", bookmark.note)]
+    marks = [bookmark for bookmark in session.bookmarks if read_mark(bookmark) is None]
     if not any(mark.note for mark in marks):
         return ""
     index = bisect_right(marks, session.cursor_us, key=lambda mark: mark.time_us)
@@ -135,9 +129,15 @@ def get_stay(session: Session) -> int:
 def _find_caption(session: Session) -> Bookmark:
     """Return the latest bookmark with a caption up to the cursor, or an empty one from long before."""
     marks = (bookmark for bookmark in reversed(session.bookmarks) if bookmark.time_us <= session.cursor_us)
-    marks = (mark for mark in marks if not re.fullmatch(MARK, mark.note))
-    named = (mark for mark in marks if not re.match(f"{GUESS}|{ANSWER}|{UNNAMED}$", mark.name))
-    return next(named, Bookmark(TimeUs(-NEVER), ""))
+    return next(filter(is_caption, marks), Bookmark(TimeUs(-NEVER), ""))
+
+
+def is_caption(bookmark: Bookmark) -> bool:
+    """Return whether a bookmark tells the audience something. Of a lesson's marks, only the outcomes in the run do."""
+    mark = read_mark(bookmark)
+    if mark is not None:
+        return mark.kind in ("step", "end") and not mark.fields
+    return not re.fullmatch(UNNAMED, bookmark.name)
 
 
 def _describe_attack(session: Session, commanded_us: int) -> RunCaption | None:

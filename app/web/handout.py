@@ -1,6 +1,5 @@
 """A saved run as a page to print: its story in scenes, each with the newest blocks and the map."""
 
-import re
 import sys
 from collections.abc import Iterator
 from html import escape
@@ -10,10 +9,12 @@ from app.formatting import format_clock, plural
 from app.lessons.catalogue import find_lesson_of
 from app.lessons.lesson import Lesson, Question, format_notes, get_lesson_name
 from app.lessons.progress import Progress
+from app.lessons.wording import PHONE, fill_controls
 from app.run.last_run import continue_document
+from app.run.lesson_marks import read_mark, read_marks
 from app.run.session import Session
 from app.storage.saves import SaveDocument
-from app.timeline.captions import ANSWER, GUESS, MARK, STEP, UNNAMED, build_caption
+from app.timeline.captions import build_caption, is_caption
 from app.web.blocks import HEIGHTS, ClassBlockModel, get_leading_head, list_blocks
 from app.web.files import read_colours
 from app.web.nodes import BRANCH_LETTERS, HEIGHT, OTHER_BRANCHES, WIDTH, build_map, group_nodes
@@ -31,7 +32,6 @@ BLOCK_WIDTH: Final = 48
 BLOCK_HEIGHT: Final = 42
 """Lengths in the picture of the chain."""
 NAME_CELLS: Final = 8
-KEY_HINT: Final = re.compile(r"(^|(?<=[.!?])\s+)Press\b[^.!?]*[.!?]?")
 STATES: Final = {
     "final": "hard to reverse",
     "chain": "in the chain",
@@ -85,8 +85,7 @@ def build_handout(document: SaveDocument) -> str:
 
 
 def _to_html(text: str) -> str:
-    """Return a text for paper, where there are no keys to press."""
-    return escape(KEY_HINT.sub("", clean_lines(text)).strip())
+    return escape(clean_lines(text).strip())
 
 
 # The story ------------------------------------------------------------------------------------------------------------
@@ -99,7 +98,7 @@ def _find_progress(session: Session) -> Progress | None:
         progress = Progress(find_lesson_of(session.simulation), session.simulation)
     except ChainroomError:  # the lesson isn't on this computer, but its run can be shown
         return None
-    progress.advance(session.simulation.world, session.bookmarks)
+    progress.advance(session.simulation.world, read_marks(session.bookmarks))
     return progress
 
 
@@ -107,13 +106,15 @@ def _iter_moments(session: Session, progress: Progress | None) -> Iterator[_Mome
     """Yield the completed steps of a lesson, and the bookmarks that are not its records."""
     if progress is not None:
         for index, mark in enumerate(progress.reached):
-            step = progress.lesson.step[index]
-            outcome = progress.describe_reached(session.simulation.world, index)
-            yield _Moment(mark.time_us, outcome, lead=f"{step.text} {step.task}", has_picture=not step.goal.get("page"))
-    records = f"{STEP}|{MARK}" if progress else MARK
-    for mark in session.bookmarks:
-        if not (re.fullmatch(records, mark.note) or mark.name.startswith((GUESS, ANSWER))):
-            yield _Moment(mark.time_us, "" if re.fullmatch(UNNAMED, mark.name) else mark.name, note=mark.note)
+            step = progress.written.step[index]
+            task = fill_controls(step.task) if step.button else ""  # otherwise it names keys, which paper lacks
+            lead = f"{fill_controls(step.text, PHONE)} {task}"
+            yield _Moment(mark.time_us, mark.text, lead=lead, has_picture=not step.goal.get("page"))
+    for bookmark in session.bookmarks:
+        if read_mark(bookmark) is None:
+            yield _Moment(bookmark.time_us, bookmark.name if is_caption(bookmark) else "", note=bookmark.note)
+        elif progress is None and is_caption(bookmark):
+            yield _Moment(bookmark.time_us, bookmark.name)
 
 
 def _list_unmarked(session: Session) -> list[_Moment]:

@@ -2,9 +2,9 @@
 
 from dataclasses import dataclass
 
-from app.lessons.homework import Assignment
+from app.homework.assignment import Assignment
+from app.lessons.history import read_history
 from app.lessons.lesson import get_saved_student, get_scenario_name
-from app.lessons.progress import read_history
 from app.run.journal import SUFFIX, read_journal
 from app.run.session import LESSON
 from app.storage.saves import LAST, SaveEntry, Saves

@@ -19,6 +19,7 @@ _SPACES: Final = frozenset("\t\n\r\x0b\x0c\x85\u2028\u2029\xa0\u202f")
 _INVISIBLE: Final = frozenset("\u115f\u1160\u3164\uffa0\u034f") | frozenset(chr(c) for c in range(0xFE00, 0xFE10))
 _MARKS_IN_A_ROW: Final = 2
 _ASKED: Final = re.compile(r"[Pp]ress [^.:?(\n]*|\(\? why\)")
+_KEY_LINE: Final = re.compile(r"^\w  [^·\n]*\w", re.MULTILINE)
 _KEY: Final = re.compile(r"(?:[Pp]ress |then |and |or |, |\()([A-Za-z0-9>?]|ctrl\+\w|f2|end)(?![\w%])")
 
 
@@ -79,3 +80,10 @@ def list_offers(text: str) -> list[tuple[int, int, str]]:
         ends = [*(key.start() for key in keys[1:]), asked.end()]
         found += [(key.start(), end, key[1]) for key, end in zip(keys, ends, strict=False)]
     return found
+
+
+def list_keys(text: str) -> list[str]:
+    """Return the keys that a text names, each once, with its title if it begins a line: ``E  Try again``."""
+    offered = {key: key for _, _, key in list_offers(text)}
+    titled = {line[0]: line for line in _KEY_LINE.findall(text)}
+    return [*(offered | titled).values()]

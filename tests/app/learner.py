@@ -112,7 +112,7 @@ class Learner:
                 await {"Press": self.click, "Type": self.type, "Choose": self.choose, "Set": self.fill}[verb](*quoted)
 
     async def read_last_hint(self) -> str:
-        for _ in range(len(self.attempt.progress.step.hints) + 1 - self.attempt.hints):
+        for _ in range(len(self.attempt.progress.step.hints) + 1 - len(self.attempt.hints)):
             await self.press("i")
             await self.choose("Hint")
             column = self.read_column()
@@ -124,7 +124,7 @@ class Learner:
         step = progress.step
         solved = len(progress.reached)
         if solved:
-            assert self.attempt.describe_reached(self.app.run_shown, solved - 1) in self.read_column()
+            assert progress.reached[-1].text in self.read_column()
         if "E Continue" in self.read_column() and step.text not in self.read_column():
             await self.press("E")
         column = self.read_column()

@@ -20,10 +20,10 @@ HOME = TARGET / "home"
 os.environ["CHAINROOM_HOME"] = str(HOME)
 
 import httpx2  # noqa: E402
-
-from app.contracts.own_contracts import write_own  # noqa: E402
 from app.lessons.grading import grade  # noqa: E402
 from app.lessons.homework import choose_seed  # noqa: E402
+
+from app.contracts.own_contracts import write_own  # noqa: E402
 from app.lessons.lesson import build_start, get_save_name, iter_lessons, perform  # noqa: E402
 from app.lessons.progress import LONGEST_STEP_US, Progress  # noqa: E402
 from app.run.sharing import write_line  # noqa: E402

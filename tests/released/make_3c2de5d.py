@@ -19,9 +19,9 @@ HOME = TARGET / "home"
 os.environ["CHAINROOM_HOME"] = str(HOME)
 
 import httpx2  # noqa: E402
+from app.lessons.homework import choose_seed  # noqa: E402
 from app.run.lines import write_line  # noqa: E402
 
-from app.lessons.homework import choose_seed  # noqa: E402
 from app.lessons.lesson import build_start, find_lesson, get_save_name, perform  # noqa: E402
 from app.run.faults import parse_fault  # noqa: E402
 from app.run.session import Session  # noqa: E402

@@ -9,15 +9,15 @@ from typing import Any, Final
 
 import msgspec
 
-from app.lessons.answers import NUMBERS
 from app.lessons.catalogue import iter_lessons, read_units
+from app.lessons.editions.answers import NUMBERS
+from app.lessons.forms import is_offered
 from app.run.address_holders import get_person_name
 from app.run.sharing import write_line
 from app.run.starting import read_shipped_scenario
 from app.storage.paths import get_shipped_saves
 from app.storage.saves import Saves
 from app.web.scene import build_geography, build_scene
-from app.web.step_form import is_offered
 from chain.economy.traffic import build_signers
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import Partition

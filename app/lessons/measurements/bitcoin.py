@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def _read_choice(probe: Probe) -> "CoinChoice | None":
-    from app.lessons.bitcoin import read_choice
+    from app.playgrounds.bitcoin import read_choice
 
     with suppress(InvalidInput):
         return read_choice(probe.fields)
@@ -47,7 +47,7 @@ def measure_wallet_worth(probe: Probe, rate: int) -> int:
 
 def measure_unlocks(probe: Probe, old: str = "", new: str = "") -> bool:
     """Return whether the learner's unlocking script opens the lock, optionally with one word replaced in it."""
-    from app.lessons.bitcoin import read_script
+    from app.playgrounds.bitcoin import read_script
 
     unlock = probe.fields["unlock"].casefold()
     with suppress(InvalidInput):
@@ -57,7 +57,7 @@ def measure_unlocks(probe: Probe, old: str = "", new: str = "") -> bool:
 
 def measure_can_spend(probe: Probe, names: str, height: int) -> bool:
     """Return whether some people's signatures open the learner's lock at a height, in any usual arrangement."""
-    from app.lessons.bitcoin import read_script
+    from app.playgrounds.bitcoin import read_script
 
     people = names.split()[:3]
     signatures = ["", "1", *(f"sig({name})" for name in people), *(f"sig({name}) key({name})" for name in people)]
@@ -71,7 +71,7 @@ def measure_can_spend(probe: Probe, names: str, height: int) -> bool:
 
 def measure_block_passes(probe: Probe, check: str) -> bool:
     """Return whether the learner's block passes a check: ``Merkle root``, ``proof of work`` or ``target``."""
-    from app.lessons.bitcoin import read_block
+    from app.playgrounds.bitcoin import read_block
 
     with suppress(InvalidInput):
         return any(found.name == check and found.finding == "ok" for found in read_block(probe.fields).checks)

@@ -4,9 +4,9 @@ from functools import lru_cache
 from itertools import count
 from typing import Final
 
-from app.lessons import mysteries
-from app.lessons.playground_fields import read_number
 from app.lessons.probe import Probe
+from app.playgrounds import mysteries
+from app.playgrounds.fields import read_number
 from chain.analytics.diagnosis import CAUSE_NAMES, diagnose
 from chain.errors import InvalidInput
 from chain.randomness import draw_below

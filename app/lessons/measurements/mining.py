@@ -5,9 +5,9 @@ from typing import Final
 
 from app.formatting import count_zeros
 from app.lab.war_game import GRACE_US
-from app.lessons.playground import hash_text
-from app.lessons.playground_fields import read_number
 from app.lessons.probe import Probe
+from app.playgrounds.fields import read_number
+from app.playgrounds.playground import hash_text
 from app.protocols.presentation import get_hash_rate
 from app.run.heads import get_node_head
 from chain.consensus.block_tree import BlockRecord

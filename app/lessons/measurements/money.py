@@ -1,7 +1,7 @@
 """Accounts, payments, fees, rewards and stake."""
 
-from app.lessons.actions import find_account
-from app.lessons.answers import find_answer
+from app.actions.language import find_account
+from app.lessons.editions.answers import find_answer
 from app.lessons.probe import Probe
 from app.mempool.nodes import compare_nodes
 from chain.consensus.gasper import GasperRules

@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from itertools import takewhile
 
-from app.lessons.accounts import LEARNER, read_lesson_account
-from app.lessons.actions import find_address
+from app.actions.accounts import LEARNER, read_lesson_account
+from app.actions.language import find_address
 from app.lessons.probe import Probe
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidTransaction

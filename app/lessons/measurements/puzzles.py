@@ -3,12 +3,12 @@
 from itertools import count
 from typing import Final
 
-from app.lessons import exercises
-from app.lessons.accounts import build_multisig, sign_with
-from app.lessons.answers import roll
-from app.lessons.playground import count_flipped, hash_text
-from app.lessons.playground_fields import read_number
+from app.actions.accounts import build_multisig, sign_with
+from app.lessons.dice import roll
 from app.lessons.probe import Probe
+from app.playgrounds import exercises
+from app.playgrounds.fields import read_number
+from app.playgrounds.playground import count_flipped, hash_text
 from chain.crypto.signatures import get_public_key
 from chain.errors import ChainroomError, InvalidInput
 from chain.ledger.actions import Transfer

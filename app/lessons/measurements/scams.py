@@ -6,14 +6,14 @@ from itertools import islice
 from textwrap import wrap
 from typing import Final, NamedTuple
 
+from app.actions.accounts import LEARNER
+from app.actions.language import build_own_action, find_account, find_address
+from app.actions.signing_requests import get_request
 from app.contracts.preview import compute_effects
 from app.contracts.tokens import ASK_GAS, get_token
-from app.lessons.accounts import LEARNER
-from app.lessons.actions import build_own_action, find_account, find_address
 from app.lessons.conditions import fill_template
-from app.lessons.exercises import draw_backup
 from app.lessons.probe import Probe
-from app.lessons.signing_requests import get_request
+from app.playgrounds.exercises import draw_backup
 from app.run.address_holders import Holders
 from chain.contracts.abi import Abi
 from chain.contracts.evm.message import Log, Message, Result

@@ -1,6 +1,5 @@
 """The narrow column of a lesson beside the live view. It is built from the run and its bookmarks alone."""
 
-import re
 import time
 from collections.abc import Sequence
 from pathlib import Path
@@ -12,14 +11,13 @@ from textual.style import Style
 from app.background import IS_POSSIBLE
 from app.commands import get_command, get_key
 from app.explorer.screens.tampering import TamperPage
+from app.lessons.editions.answers import find_way
 from app.lessons.glossary import find_terms
-from app.lessons.hints import list_hints
 from app.lessons.lesson import Lesson, Step, get_save_name, get_student
-from app.lessons.marks import compute_independence
-from app.lessons.screens.attempt import Attempt, get_attempt, get_guess, is_complete, list_command_times
+from app.lessons.screens.attempt import Attempt, get_attempt
+from app.lessons.view import ResultView, StepView, describe_step, describe_summary
 from app.run.session import Asked, Session
 from app.shell.program import Program
-from app.timeline.captions import GUESS
 from app.widgets.keys import build_key_link
 
 FINGER_S = 2.0
@@ -55,13 +53,13 @@ def build_column(app: Program) -> Content | None:
     reached = sum(mark.time_us <= session.cursor_us for mark in attempt.progress.reached)
     optional: list[Part] = [(lesson.title, "bold $primary")]
     if reached:
-        optional.append((f"✓ {attempt.describe_reached(session, reached - 1)}", "$success"))
+        optional.append((f"✓ {attempt.progress.reached[reached - 1].text}", "$success"))
     needed: list[Part]
     if waits_on_outcome(app, attempt):
         needed = [optional.pop(), _build_button("Continue")]
     elif reached == len(lesson.step):
         needed = _build_ending(session, attempt, app.saves.directory)
-    elif get_guess(session) or session.send is not None:
+    elif attempt.stage != "guess":
         text, *needed = _build_step(app, attempt, reached)
         optional.append(text)
     elif lesson.step[0].button:
@@ -73,13 +71,13 @@ def build_column(app: Program) -> Content | None:
 
 def waits_on_outcome(app: Program, attempt: Attempt) -> bool:
     """Return whether the column shows only what has just happened, because the next step doesn't fit below it."""
-    session = app.run_shown
-    reached = len(attempt.progress.reached)
-    if not (attempt.is_outcome_unread and reached and session.is_live) or attempt.progress.is_done:
+    progress = attempt.progress
+    reached = len(progress.reached)
+    if attempt.stage != "reached" or progress.is_done or not attempt.session.is_live:
         return False
-    if not attempt.progress.step.button or attempt.hints or attempt.progress.setback or session.send is not None:
+    if not progress.step.button or progress.attempt or progress.setback or progress.reader.is_in_class:
         return False
-    outcome = (f"✓ {attempt.describe_reached(session, reached - 1)}", PROSE)
+    outcome = (f"✓ {progress.reached[-1].text}", PROSE)
     return _join([outcome, *_build_step(app, attempt, reached)]).get_height({}, COLUMNS) > app.size.height
 
 
@@ -95,71 +93,50 @@ def _build_step(app: Program, attempt: Attempt, index: int) -> list[Part]:
     session = app.run_shown
     lesson = attempt.lesson
     step = lesson.step[index]
-    is_current = index == len(attempt.progress.reached)
+    view = describe_step(attempt, index)
     is_on_its_page = any(isinstance(screen, TamperPage) for screen in app.screen_stack)
     text = step.text if step.button or is_on_its_page else _describe_way(lesson, step)
     task = step.task
     if not step.button and step.goal.get("page", "tamper") != "tamper":
         task = f"Press {PLAYGROUND}. {task}"
     parts = [(text, PROSE), (task, "bold")]
-    if is_current and attempt.progress.setback:
-        parts = [(task, "bold"), (f"✗ {attempt.progress.setback}", "$error")]
-    if is_current and attempt.hints:
-        hint = (f"Hint: {get_hint(session, attempt)}", "$warning")
+    if view.setback:
+        parts = [(task, "bold"), (f"✗ {view.setback}", "$error")]
+    if view.hints:
+        hint = (f"Hint: {view.hints[-1]}", "$warning")
         parts = [parts[1], hint] if step.button else [*parts, hint]
-    if is_current and session.is_live:
-        parts += _build_offer(session, attempt, step)
+    if session.is_live:
+        parts += _build_offer(session, view, step)
     return [*parts, (f"{LESSON}  help · step {index + 1} of {len(lesson.step)}", OFFER)]
-
-
-def get_hint(session: Session, attempt: Attempt) -> str:
-    """Return the hint of the current step that was read last; empty if none was."""
-    if not attempt.hints:
-        return ""
-    hints = list_hints(attempt.progress, session.simulation.world, session.now_us)
-    return "".join(hints[: attempt.hints][-1:])
 
 
 def _build_button(label: str) -> Part:
     return f"{ANSWER}  {label}".ljust(COLUMNS), BUTTON
 
 
-def _build_offer(session: Session, attempt: Attempt, step: Step) -> list[Part]:
-    """Return what leads on in the current step: its button, or that only time is missing."""
-    if attempt.progress.setback:
-        return [_build_button("Try again")]
-    if not step.button:
-        return _build_waiting(session, attempt, step)
-    if session.send is not None and not step.is_personal:
-        return [("◌ your teacher does this step", "$muted")]
-    if not attempt.is_started or attempt.progress.is_asked or (step.is_manual and not _has_acted(session, attempt)):
-        return [_build_button(step.button)]
-    if session.is_playing:
-        return [("◌ watch the network", "$muted")]
-    return [_build_button("Let the clock run")]
-
-
-def _has_acted(session: Session, attempt: Attempt) -> bool:
-    """Return whether the learner has done as many things as the step's solution."""
-    return len(list_command_times(session, attempt)) >= len(attempt.progress.step.show)
+def _build_offer(session: Session, view: StepView, step: Step) -> list[Part]:
+    """Return what leads on in a step: its button, or that only time is missing."""
+    match view.lead:
+        case "go_back":
+            return [_build_button("Try again")]
+        case "teacher":
+            return [("◌ your teacher does this step", "$muted")]
+        case "commit":
+            return [_build_button(step.button) if step.button else (f"{ANSWER}  answer", OFFER)]
+        case "wait" if session.is_playing:
+            return [("◌ watch the network" if step.button else "◌ wait for the network", "$muted")]
+        case "wait" if step.button:
+            return [_build_button("Let the clock run")]
+        case "wait":
+            return [("◌ the clock is stopped" if session.send else f"◌ clock stopped: {PAUSE}", "$warning")]
+    return []
 
 
 def _describe_way(lesson: Lesson, step: Step) -> str:
     """Return a step's text. If it continues on a page that the student has left, say what led there instead."""
     location = step.goal.get("page"), step.goal.get("boxes")
     first = next(other for other in lesson.step if (other.goal.get("page"), other.goal.get("boxes")) == location)
-    return step.text if first is step or location[0] != "tamper" else re.sub(r"[^.?!]+\?", "", first.task).strip()
-
-
-def _build_waiting(session: Session, attempt: Attempt, step: Step) -> list[Part]:
-    """Return what leads on in a step without a button."""
-    if step.goal["is"] == "answer":
-        return [(f"{ANSWER}  answer", OFFER)]
-    if not _has_acted(session, attempt):
-        return []
-    if session.is_playing:
-        return [("◌ wait for the network", "$muted")]
-    return [("◌ the clock is stopped" if session.send else f"◌ clock stopped: {PAUSE}", "$warning")]
+    return step.text if first is step or location[0] != "tamper" else find_way(first.task)
 
 
 def _build_question(asked: Asked) -> list[Part]:
@@ -201,12 +178,13 @@ def _build_ending(session: Session, attempt: Attempt, folder: Path) -> list[Part
     """Return the review question's button or the result, the ways to continue and, for homework, the file."""
     if session.send is not None:
         return [("All steps are done.", PROSE)]  # the teacher reveals the answer
-    if not is_complete(session, attempt):
+    if not attempt.is_complete:
         return [("One question is left.", "bold"), _build_button("Answer it")]
+    summary = describe_summary(attempt)
     if attempt.lesson.step[0].button:
-        parts = [(f"Complete: {compute_independence(session.bookmarks)}", "bold"), _build_button("Read the summary")]
+        parts = [(f"Complete: {summary.mark}", "bold"), _build_button("Read the summary")]
     else:
-        parts = _build_reveal(attempt.lesson, get_guess(session))
+        parts = _build_reveal(summary.guess)
     if get_student(session.simulation):
         parts += _build_hand_in(session, attempt, folder)
     if time.monotonic() > attempt.ended_s + FINGER_S:
@@ -214,11 +192,10 @@ def _build_ending(session: Session, attempt: Attempt, folder: Path) -> list[Part
     return parts
 
 
-def _build_reveal(lesson: Lesson, guess: str) -> list[Part]:
-    answer = lesson.question.right_answer
-    verdict = "That is right." if guess == f"{GUESS}{answer}" else f"The answer: {answer}."
-    own = [(f"{guess}.", PROSE)] if guess else []  # a shared moment has none
-    return [*own, (f"{verdict} {lesson.question.reveal}", PROSE)]
+def _build_reveal(guess: ResultView) -> list[Part]:
+    verdict = "That is right." if guess.own == guess.right else f"The answer: {guess.answers[guess.right]}."
+    own = [] if guess.own is None else [(f"Your guess: {guess.answers[guess.own]}.", PROSE)]  # a moment has none
+    return [*own, (f"{verdict} {guess.reveal}", PROSE)]
 
 
 def _build_hand_in(session: Session, attempt: Attempt, folder: Path) -> list[Part]:

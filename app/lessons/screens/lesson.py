@@ -5,40 +5,26 @@ from typing import Final
 
 from app.commands import name_key
 from app.lessons.catalogue import iter_lessons, read_units
+from app.lessons.editions.answers import find_question
 from app.lessons.glossary import find_entries, find_terms
-from app.lessons.hints import iter_entries, list_hints
-from app.lessons.lesson import Lesson, Step, Values, build_start, format_notes, get_student, roll_seed
-from app.lessons.marks import (
-    build_hint_mark,
-    build_review_mark,
-    build_shown_mark,
-    compute_independence,
-    find_review_answer,
-)
-from app.lessons.progress import read_history
-from app.lessons.screens.answering import answer, get_task, solve_puzzle
-from app.lessons.screens.attempt import (
-    Attempt,
-    add_mark,
-    get_attempt,
-    get_guess,
-    is_complete,
-    list_command_times,
-    rewind_step,
-    start_step,
-)
-from app.lessons.screens.column import get_hint, waits_on_outcome
+from app.lessons.hints import count_hints, iter_entries
+from app.lessons.history import read_history
+from app.lessons.lesson import Lesson, build_start, format_notes, get_student, roll_seed
+from app.lessons.marks import compute_independence
+from app.lessons.screens.answering import commit, open_playground
+from app.lessons.screens.attempt import Attempt, driving, get_attempt
+from app.lessons.screens.column import waits_on_outcome
 from app.lessons.screens.course_map import CourseMap, UnitDialog
 from app.lessons.screens.questions import GuessDialog, SummaryDialog, build_step_form
-from app.run.session import Answer, Session
+from app.lessons.view import describe_step, describe_summary
+from app.run.lesson_marks import REPLY
+from app.run.session import Answer
 from app.run.sharing import write_line
 from app.run.starting import LIVE, Source
 from app.shell.dialogs import ChoiceDialog, NameDialog, TextDialog
 from app.shell.forms import Dialog
 from app.shell.program import Program
-from app.timeline.captions import ANSWER, GUESS
 from app.widgets.models import Choice
-from chain.replay import Bookmark
 from chain.units import SECOND
 
 JUST_BEGUN_US: Final = 5 * SECOND
@@ -63,22 +49,19 @@ def ask_lesson(app: Program) -> None:
         app.push_screen(GuessDialog(asked), send)
     elif attempt is None or attempt.progress.is_done or attempt.is_closed:
         choose_lesson(app)
-    elif not get_guess(session) and session.send is None:  # in a class, the teacher asks
+    elif attempt.stage == "guess":
         _ask_guess(app, attempt)
     else:
         _offer_help(app, attempt)
 
 
 def _ask_guess(app: Program, attempt: Attempt) -> None:
-    session = app.run_shown
-    question = attempt.lesson.question
-
     def note(index: int | None) -> None:
         if index is not None:
-            session.bookmark(f"{GUESS}{question.answers[index]}", attempt.progress.begin_us)
+            attempt.guess(index)
             app.show()
 
-    app.push_screen(GuessDialog(question), note)
+    app.push_screen(GuessDialog(attempt.lesson.question), note)
 
 
 # The button ------------------------------------------------------------------------------------------------------
@@ -88,90 +71,77 @@ async def press_button(app: Program) -> None:
     """Do what leads on in the lesson: ask a question, or open or start the current step."""
     session = app.run_shown
     attempt = get_attempt(session)
-    is_in_class = session.send is not None
     if attempt is None or attempt.is_closed or (session.asked is not None and session.asked.own is None):
         ask_lesson(app)
-    elif attempt.progress.is_done and not is_in_class:
+    elif attempt.progress.is_done and not attempt.progress.reader.is_in_class:
         _conclude(app, attempt)
-    elif attempt.progress.is_done or not (get_guess(session) or is_in_class):
+    elif attempt.progress.is_done or attempt.stage == "guess":
         ask_lesson(app)
     elif waits_on_outcome(app, attempt):
-        attempt.is_outcome_unread = False
+        attempt.go_on()
     elif session.replay is not None:
         app.show_notice("This is a replay. Branch off it to take over the lesson.")
-    elif is_in_class and attempt.progress.step.button and not attempt.progress.step.is_personal:
+    elif describe_step(attempt, len(attempt.progress.reached)).lead == "teacher":
         app.show_notice("Your teacher does this step.")
     else:
         session.go_live()
-        await _open_step(app, rewind_step(app, attempt) if attempt.progress.setback else attempt)
+        await _open_step(app, attempt)
 
 
 async def _open_step(app: Program, attempt: Attempt) -> None:
-    session = app.run_shown
-    step = attempt.progress.step
-    if step.opens and not (attempt.is_started and step.is_manual and not session.is_playing):
+    progress = attempt.progress
+    if progress.setback:
+        with driving(app, attempt):
+            attempt.go_back()
+    step = progress.step
+    number = progress.number
+    is_started = progress.attempt is not None
+    if step.opens and not (is_started and step.is_manual and not attempt.session.is_playing):
         await app.run_command(step.opens)
-    if attempt.progress.playground is not None and step.button:
-        app.action_page("lessons.playground:PlaygroundScreen")
+    if progress.number != number:
+        return
+    submit = partial(commit, app, number)
+    if progress.playground is not None and step.button:
+        open_playground(app)
     elif step.goal["is"] == "answer":
-        app.push_screen(NameDialog("Your answer", get_task(app).question, "", partial(answer, app)))
+        app.push_screen(NameDialog("Your answer", find_question(step.task), "", lambda reply: submit({REPLY: reply})))
     elif not step.button:
         ask_lesson(app)
-    elif attempt.is_started:
-        session.is_playing = True
+    elif is_started:
+        attempt.session.is_playing = True
     elif step.input:
-        filled = attempt.progress.fill_step(session.simulation.world)
-        app.push_screen(Dialog(build_step_form(filled, get_hint(session, attempt), partial(_submit, app, step), {})))
+        app.push_screen(Dialog(build_step_form(describe_step(attempt, number - 1), submit, {})))
     elif step.do or step.speed or not step.show:
-        _submit(app, step, {})
-
-
-def _submit(app: Program, step: Step, values: Values) -> None:
-    """Judge a puzzle, or perform a step's actions with the learner's values. Raises Refused."""
-    attempt = get_attempt(app.run_shown)
-    if attempt is None or attempt.progress.is_done or attempt.progress.step != step:
-        app.show_notice("You have just completed that step.")
-    elif step.is_puzzle:
-        solve_puzzle(app, values)
-    else:
-        is_repeated = step.do and app.run_shown.send is None and list_command_times(app.run_shown, attempt)
-        start_step(app, rewind_step(app, attempt) if is_repeated else attempt, step.build_actions(values))
+        submit({})
 
 
 def _conclude(app: Program, attempt: Attempt) -> None:
     """Ask the review question if it is open, then show the summary."""
-    session = app.run_shown
-    lesson = attempt.lesson
-    review = lesson.review
+    review = attempt.lesson.review
 
     def note(index: int | None) -> None:
-        if index is not None and review is not None:
-            add_mark(app, attempt, build_review_mark(attempt.progress.begin_us, review, index))
+        if index is not None:
+            with driving(app, attempt):
+                attempt.review(index)
             _conclude(app, attempt)
 
-    if review is not None and not is_complete(session, attempt):
+    if review is not None and not attempt.is_complete:
         app.push_screen(GuessDialog(review, "What follows from this?", "Your first answer counts."), note)
-        return
-    number = find_review_answer(session.bookmarks)
-    summary = SummaryDialog(
-        lesson,
-        guess=get_guess(session).removeprefix(GUESS),
-        review="".join(review.answers[number - 1 : number]) if review else "",
-        mark=compute_independence(session.bookmarks),
-    )
-    app.push_screen(summary, lambda goes_on: choose_lesson(app) if goes_on else None)
+    else:
+        summary = SummaryDialog(attempt.lesson.title, describe_summary(attempt))
+        app.push_screen(summary, lambda goes_on: choose_lesson(app) if goes_on else None)
 
 
 # Help ------------------------------------------------------------------------------------------------------------
 
 
 def _offer_help(app: Program, attempt: Attempt) -> None:
-    session = app.run_shown
     step = attempt.progress.step
-    hints = len(list_hints(attempt.progress, session.simulation.world, session.now_us))
-    price = "It then earns no points." if get_student(session.simulation) else "Your mark will say so."
+    read = len(attempt.hints)
+    hints = count_hints(attempt.progress)
+    price = "It then earns no points." if get_student(attempt.session.simulation) else "Your mark will say so."
     choices = [
-        Choice("hint", "Hint", f"{attempt.hints} of {hints} read", attempt.hints < hints),
+        Choice("hint", "Hint", f"{read} of {hints} read", read < hints),
         Choice("show", "Show me", f"Watch how this step is done. {price}"),
         Choice("undo", "Undo", "Go back to the start of this step, or to the previous one."),
         Choice("list", "Another lesson", "Your progress is saved."),
@@ -184,21 +154,18 @@ def _offer_help(app: Program, attempt: Attempt) -> None:
     for _, _, term in terms:
         entry = find_entries(term)[0]
         choices.append(Choice(f"term/{term}", entry.term, entry.meaning))
-    app.push_screen(ChoiceDialog(attempt.lesson.title, choices), partial(_help, app, attempt, step))
+    app.push_screen(ChoiceDialog(attempt.lesson.title, choices), partial(_help, app, attempt, attempt.progress.number))
 
 
-def _help(app: Program, attempt: Attempt, step: Step, key: str | None) -> None:
-    progress = attempt.progress
+def _help(app: Program, attempt: Attempt, number: int, key: str | None) -> None:
     kind, _, term = (key or "").partition("/")
-    if kind in ("hint", "answer", "show") and (progress.is_done or progress.step is not step):
+    if kind in ("hint", "answer", "show") and attempt.progress.number != number:
         app.show_notice("You have just completed that step.")
     elif kind == "hint":
-        attempt.hints += 1
-        _record_help(app.run_shown, build_hint_mark(progress.begin_us, len(progress.reached) + 1))
+        attempt.hint()
     elif kind == "answer":
         app.start(press_button, app)
     elif kind == "show":
-        _record_help(app.run_shown, build_shown_mark(progress.begin_us, len(progress.reached) + 1))
         app.start(_show_solution, app, attempt)
     elif kind == "undo":
         _undo(app, attempt)
@@ -211,43 +178,33 @@ def _help(app: Program, attempt: Attempt, step: Step, key: str | None) -> None:
     app.show()
 
 
-def _record_help(session: Session, mark: Bookmark) -> None:
-    if mark not in session.bookmarks:
-        session.replace_bookmark(None, mark)
-
-
 def _show_solution(app: Program, attempt: Attempt) -> None:
-    session = app.run_shown
+    session = attempt.session
     session.go_live()
     progress = attempt.progress
-    world = session.simulation.world
-    if progress.step.goal["is"] == "answer":
-        app.show_notice(f"The answer is {progress.choose_answer(world, session.cursor_us)}")
-        return
     if progress.step.solution:
-        values = progress.fill_templates(progress.step.solution, world, session.now_us)
+        values = progress.fill_templates(progress.step.solution, attempt.world, session.now_us)
         app.show_notice(f"The solution: {' '.join(iter_entries(progress, values))}")
-    if progress.step.is_puzzle:
-        solve_puzzle(app, progress.fill_values(progress.step.solution, world, session.now_us))
-        return
-    if progress.step.button and session.is_at_work and session.send is None:
-        attempt = rewind_step(app, attempt)
-        session = app.run_shown
-    start_step(app, attempt, attempt.progress.list_solving_actions(session.simulation.world, session.now_us))
+    elif progress.is_asked:
+        app.show_notice(f"The answer is {progress.build_solution(attempt.world, session.now_us).get(REPLY)}")
+    with driving(app, attempt):
+        attempt.show()
 
 
 def _undo(app: Program, attempt: Attempt) -> None:
-    session = app.run_shown
+    session = attempt.session
     progress = attempt.progress
-    has_acted = bool(progress.step.button and list_command_times(session, attempt)) and session.send is None
-    if has_acted and session.replay is None:
-        rewind_step(app, attempt)
-    elif progress.reached and progress.reached[-1].name.startswith(ANSWER):
-        session.replace_bookmark(progress.reached.pop(), None)
+    is_own = session.replay is None and not progress.reader.is_in_class
+    if is_own and not progress.is_done and progress.step.button and attempt.has_acted:
+        with driving(app, attempt):
+            attempt.go_back()
+    elif progress.reached and progress.reached[-1].fields:
+        with driving(app, attempt):
+            attempt.take_back_answer()
     else:
         begins = [progress.begin_us, *(mark.time_us for mark in progress.reached)]
-        if progress.step.button and progress.reached and not attempt.is_started:
-            begins.pop()  # the clock may have run on for a moment after the previous step
+        if progress.reached and (progress.is_done or progress.step.button):
+            begins.pop()  # the clock may have run on after the previous step
         session.seek(max((begin for begin in begins if begin < session.cursor_us - JUST_BEGUN_US), default=begins[0]))
         session.is_playing = False
         app.run_worker(app.branch(), exclusive=True, group="open")
@@ -263,7 +220,7 @@ def choose_lesson(app: Program) -> None:
     finished, begun = read_history(app.saves)
     present = attempt.lesson.name if attempt is not None else ""
     if attempt is not None and attempt.progress.is_done:
-        finished.setdefault(present, compute_independence(app.run_shown.bookmarks))
+        finished.setdefault(present, compute_independence(attempt.marks))
     names = [*lessons]
     start = names.index(present) + 1 if present in lessons else 0
     waiting = next((name for name in names[start:] + names[:start] if name not in finished), names[0])
@@ -313,7 +270,7 @@ def show_notes(app: Program) -> None:
     ahead = []
     if not progress.is_done:
         ahead.append(f"What comes next: {progress.step.text} {progress.step.task}")
-        _record_help(app.run_shown, build_hint_mark(progress.begin_us, len(progress.reached) + 1))
+        attempt.note_hint()
     text = "\n\n".join([*ahead, *format_notes(attempt.lesson)])
     name = f"notes-{attempt.lesson.name}.txt"
     app.push_screen(TextDialog("Notes for the teacher", "", text, file_name=name))

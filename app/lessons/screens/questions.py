@@ -7,9 +7,9 @@ from textual.containers import VerticalScroll
 from textual.content import Content
 from textual.widgets import OptionList, Static
 
-from app.lessons.lesson import Lesson, Question, Step, Values
-from app.lessons.marks import Independence
+from app.lessons.lesson import Question, StepInput, Values
 from app.lessons.screens.column import link_terms
+from app.lessons.view import ResultView, StepView, SummaryView
 from app.run.session import Asked
 from app.shell.forms import Dialog, Field, Form
 from app.widgets.keys import bind
@@ -71,33 +71,36 @@ class GuessDialog(Dialog):
         super().__init__(OptionsForm(title, lead, question.answers, lambda index: index))
 
 
-def build_step_form(step: Step, hint: str, submit: Callable[[Values], object], entered: Values) -> Form:
+def build_step_form(step: StepView, submit: Callable[[Values], object], entered: Values) -> Form:
     """Return the form that asks for a step's next input. After the last one, ``submit`` gets them all."""
-    field = step.input[len(entered)]
+    assert step.form is not None
+    title = step.form.label
+    inputs = step.form.inputs
+    field = inputs[len(entered)]
 
-    def go_on(value: str) -> object:
-        values = entered | {field.key: field.read(value)}
-        if len(values) < len(step.input):
-            return build_step_form(step, hint, submit, values)
+    def go_on(entry: str) -> object:
+        values = entered | {field.key: entry}
+        if len(values) < len(inputs):
+            return build_step_form(step, submit, values)
         submit(values)
         return True
 
     lines = [Content.assemble((f"{step.text} ", "$muted"), step.task)]
-    if hint:
-        lines.append(Content.styled(f"Hint: {hint}", "$warning"))
+    lines += (Content.styled(f"Hint: {hint}", "$warning") for hint in step.hints[-1:])
     lines.append(Content())
-    for done in step.input[: len(entered)]:
-        answer = done.get_label(entered[done.key])
+    for done in inputs[: len(entered)]:
+        entry = entered[done.key]
+        answer = done.choices[done.keys.index(entry)] if done.choices else entry
         lines.append(Content.styled(f"{done.label.rstrip(':?')}: {answer}", "$muted"))
     if field.shows:
         lines.append(Content(f"{field.shows}\n"))
     lead = Content("\n").join([*lines, Content.styled(field.label, "bold")])
     if field.choices:
-        labels = [*field.choices]
-        return OptionsForm(step.button, lead, labels, lambda index: go_on(labels[index]))
-    entry = Field(field.key, "", hint=f"a whole number from {field.min} to {field.max}")
-    button = "Next" if len(entered) + 1 < len(step.input) else step.button
-    return Form(step.button, lead, [entry], button, act=lambda values: go_on(values[field.key]))
+        return OptionsForm(title, lead, field.choices, lambda index: go_on(field.keys[index]))
+    number = StepInput(field.key, field.label, field.min or 0, field.max or 0)
+    box = Field(field.key, "", hint=f"a whole number from {field.min} to {field.max}")
+    button = "Next" if len(entered) + 1 < len(inputs) else title
+    return Form(title, lead, [box], button, act=lambda values: go_on(number.parse(values[field.key])))
 
 
 class SummaryDialog(Dialog):
@@ -105,15 +108,13 @@ class SummaryDialog(Dialog):
 
     BINDINGS = [bind("enter", "go_on", "summary.next", "Next lesson")]
 
-    def __init__(self, lesson: Lesson, guess: str, review: str, mark: Independence) -> None:
-        """``guess`` and ``review`` are the learner's answers."""
-        paragraphs = [] if lesson.review is None else [_build_verdict(lesson.review, review)]
-        paragraphs.append(_build_verdict(lesson.question, guess))
-        if lesson.background:
+    def __init__(self, title: str, summary: SummaryView) -> None:
+        paragraphs = [_build_verdict(result) for result in (summary.review, summary.guess) if result is not None]
+        if summary.background:
             paragraphs.append(Content.styled("In the real world", "bold $primary"))
-        paragraphs += map(link_terms, lesson.background)
+        paragraphs += map(link_terms, summary.background)
         text = ScrollingText(Content("\n\n").join(paragraphs))
-        title = f"{lesson.title} · {mark}"
+        title = f"{title} · {summary.mark}"
         super().__init__(Form(title, "", [text], "Next lesson", way_back="↑ ↓ scroll · esc back"))
 
     def action_go_on(self) -> None:
@@ -121,10 +122,10 @@ class SummaryDialog(Dialog):
         self.form.submit()
 
 
-def _build_verdict(question: Question, given: str) -> Content:
-    lines = [Content.styled(question.ask, "bold")]
-    if given and given != question.right_answer:
-        lines.append(Content.styled(f"✗ You said: {given}", "$error"))
-    lines.append(Content.styled(f"✓ {question.right_answer}", "$success"))
-    lines.append(link_terms(question.reveal))
+def _build_verdict(result: ResultView) -> Content:
+    lines = [Content.styled(result.ask, "bold")]
+    if result.own is not None and result.own != result.right:
+        lines.append(Content.styled(f"✗ You said: {result.answers[result.own]}", "$error"))
+    lines.append(Content.styled(f"✓ {result.answers[result.right]}", "$success"))
+    lines.append(link_terms(result.reveal))
     return Content("\n").join(lines)

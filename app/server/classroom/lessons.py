@@ -2,13 +2,15 @@
 
 from contextlib import suppress
 
-from app.lessons.actions import FORMS, describe_contract_action, parse_timed
+from app.actions.language import FORMS, describe_contract_action, parse_timed
 from app.lessons.catalogue import find_lesson_of
-from app.lessons.lesson import BUTTONS, Lesson, get_lesson_name
+from app.lessons.driver import LessonRun
+from app.lessons.forms import is_offered
+from app.lessons.lesson import Lesson, get_lesson_name
+from app.lessons.wording import PHONE, list_commands
 from app.run.session import Session
 from app.server.classroom.progress import ClassProgress
 from app.server.host import SessionHost
-from app.web.step_form import is_offered
 from chain.consensus.mining import HashingRules
 from chain.errors import ChainroomError
 from chain.simulation.simulation import Simulation
@@ -36,7 +38,6 @@ class LessonFollower:
         self.host = host
         self.own: Session | None = None
         """The class's own run during a lesson, unless the server has restarted since."""
-        self._progress: tuple[Simulation | None, ClassProgress | None] = (None, None)
         self._followed: Simulation | None = None  # the run whose lesson has been looked for
 
     def list_calls(self, node: int) -> dict[str, str]:
@@ -63,25 +64,31 @@ class LessonFollower:
     def allows_mining(self) -> bool:
         """Return whether participants can find blocks without work. In most steps, these would change the result."""
         progress = self.get_progress()
-        return progress is None or (not progress.is_done and BUTTONS["mine"] in progress.step.task)
+        if progress is None or progress.is_done:
+            return progress is None
+        return "mine" in list_commands(progress.written.step[len(progress.reached)].task, PHONE)
 
     def get_progress(self) -> ClassProgress | None:
         """Return the class's progress in the current lesson, or None."""
-        run = self.host.session.simulation
-        if self._progress[0] is not run:
-            lesson = find_lesson_of(run) if get_lesson_name(run) else None
-            self._progress = run, ClassProgress(lesson, run) if lesson else None
-        if (progress := self._progress[1]) is not None:
-            progress.follow(self.host.session)
+        session = self.host.session
+        run = session.simulation
+        if not get_lesson_name(run):
+            return None
+        progress = self._find_progress() or ClassProgress(find_lesson_of(run), run)
+        progress.follow(session)
         return progress
+
+    def _find_progress(self) -> ClassProgress | None:
+        known = (guide.progress for guide in self.host.session.guides if isinstance(guide, LessonRun))
+        return next((progress for progress in known if isinstance(progress, ClassProgress)), None)
 
     def follow(self) -> None:
         """Stop the clock where a step ends, and perform the actions that are due, whether or not a page is open."""
         session = self.host.session
         if not session.is_at_work or session.is_busy:
             return
-        if self._followed is session.simulation and self._progress[0] is not session.simulation:
-            return  # its lesson can't be read
+        if self._followed is session.simulation and self._find_progress() is None:
+            return  # it has no lesson, or one that can't be read
         self._followed = session.simulation
         with suppress(ChainroomError):  # the pages report it
             if (progress := self.get_progress()) is not None:

@@ -7,6 +7,7 @@ from typing import Final, NamedTuple
 from pydantic import BaseModel, Field
 
 from app.lab.war_game import compute_scores
+from app.lessons.forms import InputModel
 from app.lessons.lesson import get_lesson_name
 from app.server.actions import name_action, perform_action
 from app.server.classroom.progress import ClassProgress
@@ -19,13 +20,12 @@ from app.server.classroom.steps import (
     end_step,
     find_done,
     find_expected,
-    find_teacher_step,
+    find_teacher_form,
     is_guess_in_background,
     press_for_class,
     retry_step,
 )
 from app.web.page_run import Values
-from app.web.step_form import InputModel, build_form
 from chain.errors import CommandRefused
 
 ONLY_VOTES: Final = -1
@@ -157,8 +157,7 @@ def _offer_steps(room: Classroom, progress: ClassProgress, question: ClassQuesti
 def _find_step_move(room: Classroom, progress: ClassProgress, values: Values) -> NextMove:
     if progress.setback and progress.attempt is not None:
         return NextMove("Try the step again", partial(retry_step, room))
-    if (step := find_teacher_step(room)) is not None:
-        form = build_form(step)
+    if (form := find_teacher_form(room)) is not None:
         return NextMove(form.label, partial(press_for_class, room, values), tuple(form.inputs))
     if not room.host.session.is_playing:
         return NextMove("Let the clock run", partial(_resume, room))

@@ -3,7 +3,7 @@
 from typing import Final
 
 from app.formatting import format_span, plural
-from app.lessons.ledger_goals import iter_commands
+from app.run.given_commands import iter_commands
 from chain.adversary.byzantine import Byzantine
 from chain.adversary.selfish_mining import SecretMiner
 from chain.consensus.difficulty import compute_work, decode_compact

@@ -8,8 +8,8 @@ from app.formatting import FULL_CELLS, format_coins, name_node
 from app.lab.attacks import describe_attack
 from app.lab.war_game import compute_scores, describe_winner, get_team
 from app.lessons.goals import Goal
-from app.lessons.ledger_goals import iter_commands
 from app.run.fault_words import describe_fault, name_nodes
+from app.run.given_commands import iter_commands
 from app.run.heads import get_canonical
 from chain.simulation.commands import DoubleSpend, PassingFault
 from chain.simulation.faults import find_faults

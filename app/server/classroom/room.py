@@ -13,8 +13,8 @@ from pydantic import BaseModel
 
 from app.formatting import format_clock
 from app.lab.attacks import describe_attack, get_beginning
-from app.lessons.ledger_goals import iter_commands
 from app.lessons.lesson import get_student
+from app.run.given_commands import iter_commands
 from app.run.last_run import CLASS_NODES, continue_document
 from app.run.saved_classes import find_notes, grow
 from app.run.session import Session
@@ -42,14 +42,17 @@ MORE_NODES: Final = 20
 """Number of nodes to add that is suggested for a full class."""
 NOTICE_S: Final = 20
 """Time for which a notice is shown."""
-UNDONE: Final = "The undone run ended at "
-"""Begins the note of the bookmark where a class has gone back."""
+UNDONE: Final = "undone_end_us"
+"""The value of the bookmark where a class has gone back: when the run that it left had ended."""
+RELEASED_UNDONE: Final = "The undone run ended at "
+"""Up to 0.4.0, this note said so instead."""
 T = TypeVar("T")
 M = TypeVar("M", bound=BaseModel)
 
 
-def _describe_end(end_us: int) -> str:
-    return f"{UNDONE}{format_clock(end_us)}."
+def _has_undone(mark: Bookmark, end_us: int) -> bool:
+    """Return whether a bookmark is where the class left a run that ended at a time."""
+    return mark.values.get(UNDONE) == end_us or mark.note == f"{RELEASED_UNDONE}{format_clock(end_us)}."
 
 
 def name_serve(saves: Saves, *words: str) -> str:
@@ -212,7 +215,7 @@ class Classroom:
         at_us = max(0, now_us - max(1, span_us))
         message = f"The teacher has gone back to {format_clock(at_us)[:-4]}. What came later is undone."
         left = await self.rewind(at_us, message)
-        self.host.session.replace_bookmark(None, Bookmark(TimeUs(at_us), message, _describe_end(left.now_us)))
+        self.host.session.replace_bookmark(None, Bookmark(TimeUs(at_us), message, values={UNDONE: left.now_us}))
         await self.host.store()
 
     async def rewind(self, at_us: int, notice: str) -> Session:
@@ -229,22 +232,22 @@ class Classroom:
                 await asyncio.sleep(0)
         return left
 
-    def find_undone(self) -> str:
-        """Return the note that identifies the run from before ``go_back``, or an empty string."""
-        notes = (bookmark.note for bookmark in reversed(self.host.session.bookmarks))
-        return next((note for note in notes if note.startswith(UNDONE)), "")
+    def find_undone(self) -> Bookmark | None:
+        """Return the bookmark that identifies the run from before ``go_back``."""
+        marks = reversed(self.host.session.bookmarks)
+        return next((mark for mark in marks if UNDONE in mark.values or mark.note.startswith(RELEASED_UNDONE)), None)
 
     async def undo_going_back(self) -> None:
         """Return to the run from before ``go_back``. Raises CommandRefused, MissingFile."""
-        if not (note := self.find_undone()):
+        if (mark := self.find_undone()) is None:
             raise CommandRefused("session/past", "There is nothing to undo.")
         run = self.host.session.simulation
         saves = self.host.saves
         left = self.host.session.parent
-        if left is None or _describe_end(left.now_us) != note:  # the server has restarted since
+        if left is None or not _has_undone(mark, left.now_us):  # the server has restarted since
             same = {"scenario": run.scenario.name, "seed": run.seed}.items()
             found = (entry for entry in saves.get_entries() if same <= entry.summary.items())
-            name = next((save.name for save in found if _describe_end(int(save.summary["end_us"])) == note), None)
+            name = next((save.name for save in found if _has_undone(mark, int(save.summary["end_us"]))), None)
             if name is None:
                 raise MissingFile("The undone run is no longer saved.")
             left = await asyncio.to_thread(continue_document, saves.read(name), lambda _: None, sys.maxsize)

@@ -7,7 +7,7 @@ from pydantic import BaseModel, Field
 from app.lab.attacks import describe_attack
 from app.lab.attacks.purchase import OPEN, ROBBED, Purchase, PurchasePhase, find_purchase
 from app.lab.war_game import compute_scores, describe_winner, get_team, is_off
-from app.lessons.ledger_goals import iter_commands
+from app.run.given_commands import iter_commands
 from app.server.classroom.pages import find_game_end
 from app.server.classroom.report import list_results
 from app.server.classroom.room import Classroom

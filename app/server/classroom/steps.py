@@ -3,13 +3,15 @@
 import asyncio
 import sys
 import time
-from collections.abc import Iterable
 from typing import Final
 
 from msgspec.structs import replace
 
 from app.lessons.catalogue import find_lesson
+from app.lessons.forms import StepFormModel, is_offered, is_plain_payment
 from app.lessons.lesson import Question, Step, build_start, fill_lesson, get_lesson_name
+from app.lessons.view import describe_step
+from app.lessons.wording import Reader
 from app.run.last_run import continue_document
 from app.run.saved_classes import find_own_network, list_class_runs
 from app.run.session import Session
@@ -19,7 +21,6 @@ from app.server.classroom.room import Classroom
 from app.server.errors import Refusal
 from app.storage.errors import MissingFile
 from app.web.page_run import Values
-from app.web.step_form import StepFormModel, build_form, is_offered, is_plain_payment
 from chain.errors import CommandRefused
 
 FAST: Final = 20
@@ -74,7 +75,7 @@ async def start_lesson(room: Classroom, name: str) -> None:
     coins = "in which you need no coins" if has_staged_blocks(simulation) else "with new coins"
     room.open(session, f"A lesson has started, {coins}. You get your own back when it ends.")
     room.lessons.own = left if is_own else room.lessons.own
-    _ask(room, fill_lesson(lesson, simulation.seed, is_on_page=True).question)
+    _ask(room, fill_lesson(lesson, simulation.seed, Reader.CLASS).question)
     await room.host.store()
 
 
@@ -118,7 +119,7 @@ def end_step(room: Classroom, done: int) -> None:
     """Go on to the next step of a lesson, after one that each person does."""
     if (progress := room.get_progress()) is not None and progress.is_personal:
         text = f"{done} of {len(room.host.world.tables.owners)} have done step {len(progress.reached) + 1}."
-        room.host.session.replace_bookmark(None, progress.build_end(room.host.now_us, text))
+        room.host.session.replace_bookmark(None, progress.build_end(room.host.now_us, text).build_bookmark())
 
 
 def find_own_step(room: Classroom, node: int) -> Step | None:
@@ -133,26 +134,20 @@ def find_own_step(room: Classroom, node: int) -> Step | None:
     return step if is_one_call or is_plain_payment(step) else None
 
 
-def find_teacher_step(room: Classroom) -> Step | None:
-    """Return the class's step if the teacher's page has its button."""
+def find_teacher_form(room: Classroom) -> StepFormModel | None:
+    """Return the form of the class's step if the teacher's page has its button."""
     progress = room.get_progress()
-    if progress is None or progress.is_done or progress.is_personal or progress.attempt is not None:
+    if progress is None or progress.is_done or progress.is_personal or progress.is_behind(room.host.world):
         return None
-    if progress.is_behind(room.host.world) or (progress.is_asked and progress.step.needs_program):
+    if progress.is_asked and progress.step.needs_program:
         return None
-    return progress.fill_step(room.host.world) if is_offered(progress.step) else None
+    return describe_step(progress.get_driver(room.host.session), len(progress.reached)).form
 
 
-def describe_button(step: Step | None, recipients: Iterable[str] = ()) -> StepFormModel | None:
-    """Return the form of a step, if there is one."""
-    return None if step is None else build_form(step, recipients)
-
-
-def describe_decision(room: Classroom) -> list[str]:
+def describe_decision(form: StepFormModel | None) -> list[str]:
     """Return what the teacher's form asks, so that the students can advise."""
     lines = []
-    step = find_teacher_step(room)
-    for field in step.input if step else ():
+    for field in form.inputs if form else ():
         options = " · ".join(field.choices) or f"{field.min} to {field.max}"
         lines.append(f"{field.shows}\n{field.label.removesuffix(':')}\n{options}".strip())
     return lines
@@ -163,12 +158,9 @@ async def press_for_class(room: Classroom, values: Values) -> None:
     await room.host.settle()
     session = room.host.session
     progress = room.get_progress()
-    if progress is None or find_teacher_step(room) is None or not session.is_at_work:
+    if progress is None or find_teacher_form(room) is None or not session.is_at_work:
         raise Refusal("", GONE_ON)
-    if progress.step.is_puzzle:
-        progress.decide(session, dict(values))
-    else:
-        progress.begin_attempt(session, dict(values))
+    progress.begin_attempt(session, dict(values))
     await room.host.store()
 
 

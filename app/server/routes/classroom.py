@@ -11,29 +11,26 @@ from pydantic import BaseModel, Field
 from starlette.requests import HTTPConnection
 
 from app.formatting import format_coins
-from app.lab.attacks import describe_attack
 from app.lab.war_game import describe_scores
-from app.lessons.progress import Progress
+from app.lessons.forms import StepFormModel
 from app.run.heads import get_canonical, get_node_head
 from app.run.index import get_index
-from app.server.actions import name_action
 from app.server.authentication import Grant, allow, find_grant
 from app.server.classroom import pages
 from app.server.classroom.bait import BaitModel
+from app.server.classroom.lesson_words import LessonWords, describe_lesson, list_lines
 from app.server.classroom.pace import describe_stall
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.race_pages import RaceModel, describe_race
 from app.server.classroom.room import Classroom
 from app.server.classroom.scenes import StageModel, describe_stage
-from app.server.classroom.steps import describe_decision, find_done
+from app.server.classroom.steps import describe_decision, find_done, find_teacher_form
 from app.server.routes.base import AddressText, build_router
 from app.timeline.captions import build_caption
 from app.web.blocks import ClassBlockModel, get_leading_head, list_blocks
 from app.web.nodes import build_map, group_nodes
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import CommandRefused
-from chain.simulation.world import World
-from chain.units import TimeUs
 
 Short = Annotated[str, Body(min_length=1, max_length=120)]
 Entries = Annotated[dict[str, Annotated[str, Field(max_length=120)]], Body(embed=True)]
@@ -89,9 +86,11 @@ class SharedModel(BaseModel):
     is_playing: bool
     speed: float = Field(description="Virtual seconds per second.")
     best_height: int
-    lesson: list[str] = Field(description="Title, latest event, and the next step with its task.")
+    lesson: list[str] = Field(description="The values of `lesson_words`.")
+    lesson_words: LessonWords | None = None
     setback: str = Field(default="", description="Why the last attempt at the lesson's step has failed.")
-    decision: list[str] = Field(default=[], description="What the class has to decide in this step, with the options.")
+    decision_form: StepFormModel | None = Field(default=None, description="What the class has to decide in this step.")
+    decision: list[str] = Field(default=[], description="The inputs of `decision_form` as texts.")
     score: str = Field(examples=["Red has 34 points and 2 coins · Blue has 12 points and 8 coins."])
     question: ClassQuestion | None
     bait: BaitModel | None = None
@@ -121,7 +120,8 @@ def describe_all(room: Classroom, node: int | None = None, *, is_teacher: bool =
     about: dict[str, Any] = {"is_playing": session.is_playing, "speed": session.speed, "question": question}
     progress = room.get_progress()
     about["setback"] = (progress.setback or progress.objection) if progress else ""
-    about["decision"] = describe_decision(room)
+    about["decision_form"] = find_teacher_form(room)
+    about["decision"] = describe_decision(about["decision_form"])
     about["bait"] = room.bait and room.bait.show(room.host.world, node)
     return room.share(_describe_run) | about
 
@@ -131,43 +131,13 @@ def find_leader(room: Classroom) -> BlockRecord:
     return get_leading_head(room.host.world, room.host.now_us)
 
 
-def _is_unlucky(world: World, now_us: TimeUs, progress: Progress) -> bool:
-    """Return whether the step's attack has ended without the result that the step waits for."""
-    attack = describe_attack(world, now_us)
-    goal = progress.step.goal
-    is_own = attack.is_over and attack.since_us >= max((step.time_us for step in progress.reached), default=0)
-    return is_own and goal["is"] == "attack" and attack.has_succeeded != bool(goal.get("wins", 1))
-
-
-def _name_buttons(room: Classroom, task: str) -> str:
-    """Return a task in which the teacher's actions are called as their buttons."""
-    for action in room.lessons.list_actions():
-        task = task.replace(f"“{action}”", f"“{name_action(room.host.session.simulation, action)}”")
-    return task
-
-
 def _describe_run(room: Classroom) -> dict[str, Any]:
     session = room.host.session
     world = room.host.world
     now_us = room.host.now_us
-    lesson = list[str]()
-    done = room.share(find_done)
-    if (progress := room.get_progress()) is not None:
-        shown = progress.lesson
-        happened = progress.reached[-1].name if progress.reached else ""
-        lesson = [shown.title, happened]
-        if progress.is_done:
-            lesson += ["", DONE]
-        else:
-            lesson[1] = pages.describe_halvings(world, now_us, progress.step.goal) or happened
-            lesson[1] = CHANCE if _is_unlucky(world, now_us, progress) else lesson[1]
-            lesson += (
-                [shown.idea, SHOWN]
-                if shown.needs_program
-                else [progress.step.text, _name_buttons(room, progress.step.task)]
-            )
-            if progress.is_personal:
-                lesson[1] = f"{len(done)} of {len(world.tables.owners)} have done this step."
+    room.share(find_done)  # ends a step that everybody has done
+    progress = room.get_progress()
+    words = describe_lesson(room)
     groups, legend = group_nodes(world, now_us)
     score = describe_scores(world, now_us)
     result = pages.describe_game_result(world, now_us, session.speed)
@@ -176,7 +146,8 @@ def _describe_run(room: Classroom) -> dict[str, Any]:
         caption = ""
     return {
         "best_height": get_canonical(world, now_us).height,
-        "lesson": lesson,
+        "lesson": list_lines(words),
+        "lesson_words": words,
         "score": score,
         "result": result,
         "run": _identify_run(room),
@@ -193,10 +164,6 @@ def _describe_run(room: Classroom) -> dict[str, Any]:
 
 projector = build_router("class")
 SCREEN: Final = Grant("reader", "projector")
-DONE: Final = "All steps are done."
-CHANCE: Final = "Chance has decided otherwise this time."
-SHOWN: Final = "Your teacher shows the steps on the projector."
-"""The task in lessons that need the program."""
 
 
 class ScreenModel(SharedModel):

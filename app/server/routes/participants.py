@@ -10,20 +10,22 @@ from msgspec.structs import replace
 from pydantic import BaseModel, Field
 from starlette.requests import HTTPConnection
 
+from app.actions.language import build_contract_action, parse_timed
 from app.formatting import format_coins, plural, read_amount
 from app.lab.war_game import PRICES, compute_price, compute_scores, get_team, is_off
-from app.lessons.actions import build_contract_action, parse_timed
+from app.lessons.forms import StepFormModel, build_form, is_plain_payment
 from app.run.address_holders import Holders, find_people
 from app.run.command_words import describe_command
 from app.run.faults import parse_fault, write_fault
 from app.run.heads import get_node_head
 from app.server.authentication import Authenticator
 from app.server.classroom import pages
+from app.server.classroom.lesson_words import describe_own_lesson, list_lines
 from app.server.classroom.pace import check_pace
 from app.server.classroom.race import Try
 from app.server.classroom.race_pages import MiningModel, describe_mining, has_game
 from app.server.classroom.room import Classroom
-from app.server.classroom.steps import GONE_ON, describe_button, find_own_step
+from app.server.classroom.steps import GONE_ON, find_own_step
 from app.server.errors import Problem, Refusal
 from app.server.routes.base import ERRORS, AddressText, build_router
 from app.server.routes.classroom import (
@@ -43,7 +45,6 @@ from app.wallet.signing import sign_action
 from app.web.blocks import ClassBlockModel, list_blocks
 from app.web.files import build_page
 from app.web.payments import PaymentModel, list_payments
-from app.web.step_form import StepFormModel, is_plain_payment
 from chain.adversary.byzantine import Byzantine
 from chain.errors import ChainroomError, InvalidInput, RuleBroken
 from chain.ledger.actions import Action, Transfer
@@ -220,9 +221,11 @@ def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_mes
     now_us = room.host.now_us
     payments = list_payments(world, now_us, node, world.tables.owners[node].address, has_messages=has_messages)
     people = _list_recipients(room, node)
+    words = describe_own_lesson(room, node, shared["lesson_words"])
+    step = find_own_step(room, node)
     return OwnModel(
         **describe_person(room, node),
-        **shared | {"lesson": _describe_lesson(room, node, shared["lesson"])},
+        **shared | {"lesson": list_lines(words), "lesson_words": words},
         is_shown=node == room.shown,
         notice=room.get_notice(),
         game=_describe_game(room, node),
@@ -232,7 +235,7 @@ def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_mes
         can_find_blocks=room.share(has_game),
         commands=len(room.host.session.simulation.log),
         calls=[*room.lessons.list_calls(node)],
-        step_form=describe_button(find_own_step(room, node), people),
+        step_form=None if step is None else build_form(step, people),
         payments=[f"{_STEP_MARKS[payment.step]} {payment.text}" for payment in payments],
         people=people,
         chain=list_blocks(world, now_us, room.share(find_leader), node),
@@ -241,20 +244,6 @@ def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_mes
         has_messages=has_messages,
         own_faults=pages.list_own_faults(world, node, shared["broken"]),
     )
-
-
-def _describe_lesson(room: Classroom, node: int, shared: list[str]) -> list[str]:
-    """Return the lesson as one participant sees it: with their own step, and what they have done."""
-    progress = room.get_progress()
-    if progress is None or progress.lesson.needs_program:
-        return shared
-    happened, step = progress.find_own(room.host.world, room.host.now_us, node)
-    if progress.is_done and step is None:
-        return [shared[0], happened, *shared[2:]]
-    if step is None:
-        return [shared[0], happened, "", shared[1]]
-    is_shared = not progress.is_done and step is progress.step and not progress.is_personal
-    return shared if is_shared else [shared[0], happened, step.text, step.task]
 
 
 @contextmanager

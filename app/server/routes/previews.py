@@ -5,9 +5,9 @@ from typing import Annotated
 from fastapi import Body
 from pydantic import BaseModel, Field
 
+from app.actions.language import build_contract_action
 from app.contracts.preview import build_preview
 from app.formatting import read_amount
-from app.lessons.actions import build_contract_action
 from app.run.address_holders import Holders
 from app.server.classroom.steps import GONE_ON
 from app.server.errors import Refusal

@@ -8,12 +8,14 @@ from pydantic import BaseModel, Field
 from starlette.requests import HTTPConnection
 
 from app.lessons.catalogue import find_lessons, iter_lessons
+from app.lessons.forms import StepFormModel
 from app.protocols.presentation import get_hash_rate
 from app.run.heads import get_canonical
 from app.run.session import SPEEDS
 from app.server.actions import list_menu, name_action
 from app.server.authentication import Authenticator, is_teacher
 from app.server.classroom import pages, steps
+from app.server.classroom.lesson_words import describe_lesson, list_lines
 from app.server.classroom.next import NextModel, describe_next
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
@@ -21,18 +23,16 @@ from app.server.classroom.scenes import find_scene
 from app.server.classroom.stage import OutlineModel, describe_outline
 from app.server.classroom.steps import (
     ask_review,
-    describe_button,
     end_step,
     find_done,
     find_expected,
-    find_teacher_step,
+    find_teacher_form,
     press_for_class,
     retry_step,
 )
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
 from app.server.routes.classroom import (
-    CHANCE,
     SCREEN,
     Entries,
     PersonModel,
@@ -43,14 +43,11 @@ from app.server.routes.classroom import (
     describe_person,
     get_url,
 )
-from app.web.step_form import StepFormModel
 from chain.units import parse_span
 
 teacher = build_router("class")
 AWAY_S: Final = 20
 """Seconds without a request after which a participant's page counts as closed."""
-ADVICE: Final = {CHANCE: " Start the attack again."}
-"""What the teacher's page adds to texts of a lesson."""
 
 
 class ParticipantModel(PersonModel):
@@ -124,18 +121,16 @@ async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
             notes=notes,
             actions=actions,
             action_titles=[name_action(room.host.session.simulation, action) for action in actions],
-            step_form=describe_button(find_teacher_step(room)),
+            step_form=find_teacher_form(room),
             is_waiting=progress.is_personal,
             can_retry=progress.attempt is not None,
             can_review=progress.is_done and review is not None and not (is_reviewed or is_unrevealed),
         )
     about = describe_all(room, is_teacher=True) | {"code": room.codes.compute(), "shown": room.shown}
-    about |= {"lessons": [*find_lessons()], "guide": guide, "can_undo": bool(room.find_undone())}
+    about |= {"lessons": [*find_lessons()], "guide": guide, "can_undo": room.find_undone() is not None}
     access: Authenticator = connection.app.state.access
-    about["lesson"] = [
-        f"{sentence}{ADVICE.get(sentence, '')}".replace("Your teacher chooses", "Choose")
-        for sentence in about["lesson"]
-    ]
+    words = describe_lesson(room, is_teacher=True)
+    about |= {"lesson": list_lines(words), "lesson_words": words}
     about |= {
         "url": get_url(room, connection),
         "command": room.name_command(),

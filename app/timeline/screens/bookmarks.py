@@ -13,6 +13,7 @@ from app.lab.attacks import describe_attack
 from app.lab.attacks.base import AttackStatus
 from app.run.heads import get_canonical
 from app.run.index import get_index
+from app.run.lesson_marks import read_mark
 from app.run.session import Session
 from app.run.sharing import write_line
 from app.shell.dialogs import WRITE_KEY, ChoiceDialog, TextDialog
@@ -82,6 +83,7 @@ def set_bookmark(app: WalletProgram) -> None:
     session = app.run_shown
     since_us = session.cursor_us - round(CAPTION_AFTER_S * session.speed * SECOND) * session.is_playing
     near = [bookmark for bookmark in session.bookmarks if since_us <= bookmark.time_us <= session.cursor_us]
+    near = [bookmark for bookmark in near if read_mark(bookmark) is None]
     if near:
         ask_caption(app, near[-1])
         return

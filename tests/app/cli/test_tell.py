@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 from quiet_pilot import PATIENCE_S
 
-from app.lessons.narrator import Narrator
 from app.run.starting import build_session
+from app.timeline.narrator import Narrator
 from chain.units import SECOND, TimeUs
 
 

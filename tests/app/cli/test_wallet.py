@@ -11,7 +11,7 @@ import pytest
 from click.testing import Result
 from quiet_pilot import PATIENCE_S
 
-from app.lessons.accounts import LOOK_ALIKES
+from app.actions.accounts import LOOK_ALIKES
 from app.storage.keystore import Keystore
 from app.storage.paths import get_wallet_file
 from chain.simulation.signer import Signer

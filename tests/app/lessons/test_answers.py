@@ -8,20 +8,21 @@ import msgspec
 import pytest
 
 from app.explorer.tampering import describe_verdict, open_copy
-from app.lessons.answers import is_right
-from app.lessons.catalogue import FIRST_EDITION, read_lesson
+from app.homework.assignment import choose_seed
+from app.homework.grading import grade
+from app.lessons.catalogue import read_lesson
+from app.lessons.editions.answers import is_right
 from app.lessons.goals import evaluate_goal
-from app.lessons.grading import grade
-from app.lessons.homework import choose_seed
-from app.lessons.ledger_goals import find_payment
 from app.lessons.lesson import build_start
-from app.lessons.playground import hash_text
+from app.lessons.payment_goal import find_payment
 from app.lessons.solving import solve
+from app.playgrounds.playground import hash_text
 from app.run.sharing import write_line
 from app.storage.saves import Saves
 from chain.replay import Bookmark, record
 from chain.simulation.tampering import StoredCopy
 from chain.units import MINUTE, TimeUs
+from tests.app.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 
@@ -30,7 +31,7 @@ LESSON = read_lesson(FIRST_EDITION / "fingerprints.toml")
 
 def get_answers(student: str) -> tuple[Bookmark, ...]:
     """Values that students read off the pages; each has different ones."""
-    return tuple(solve(LESSON, choose_seed(LESSON, student))[1].reached)
+    return tuple(solve(LESSON, choose_seed(LESSON, student)).session.bookmarks)
 
 
 def test_rejects_the_answers_of_another_seed(tmp_path: Path) -> None:
@@ -64,7 +65,9 @@ def test_accepts_all_or_the_exact_count(typed: str) -> None:
 
 
 def test_the_count_of_every_node_is_right_while_a_block_spreads() -> None:
-    run, progress = solve(read_lesson(FIRST_EDITION / "your-first-payment.toml"))
+    played = solve(read_lesson(FIRST_EDITION / "your-first-payment.toml"))
+    run = played.session.simulation
+    progress = played.progress
     world = run.world
     goal = progress.lesson.step[-1].goal
     run.run_until(TimeUs(run.now_us + 5 * MINUTE))
@@ -96,7 +99,7 @@ def test_accepts_a_decimal_comma() -> None:
 
 def test_a_question_about_a_missing_block_has_no_answer() -> None:
     early = msgspec.structs.replace(read_lesson(FIRST_EDITION / "tampering.toml"), begin="1s")
-    assert solve(early)[1].reached == []
+    assert solve(early).progress.reached == []
 
 
 def test_accepts_small_numbers_as_words() -> None:
@@ -105,10 +108,10 @@ def test_accepts_small_numbers_as_words() -> None:
 
 
 def test_any_nonce_with_enough_zeros_is_right() -> None:
-    run, progress = solve(read_lesson(FIRST_EDITION / "one-block.toml"))
-    goal = progress.lesson.step[0].goal
+    run = solve(read_lesson(FIRST_EDITION / "one-block.toml"))
+    goal = run.lesson.step[0].goal
     word = goal["boxes"]["text"]
-    right = evaluate_goal(goal, run.world, TimeUs(0), run.now_us)
+    right = evaluate_goal(goal, run.world, TimeUs(0), run.session.now_us)
     found = [nonce for nonce in range(60) if hash_text(f"{word}{nonce}").hex()[0] == "0"]
     assert len(found) > 2
     assert all(is_right(str(nonce), right) == (nonce in found) for nonce in range(60))
@@ -116,7 +119,7 @@ def test_any_nonce_with_enough_zeros_is_right() -> None:
 
 async def test_a_playground_takes_the_answer_and_shows_the_next_step(still_app: Callable[..., Any]) -> None:
     start = build_start(LESSON)
-    first, second = (mark.name for mark in solve(LESSON)[1].reached)
+    first, second = (mark.text for mark in solve(LESSON).progress.reached)
     app = still_app(scenario=write_line(start, start.now_us))
     async with app.run_test(size=(80, 24), notifications=True) as pilot:
         await app.wait_for_run()
@@ -163,7 +166,7 @@ async def test_rolled_dice_are_kept_for_the_next_step(still_app: Callable[..., A
 
 
 def test_accepts_work_given_as_a_duration() -> None:
-    run, progress = solve(read_lesson(FIRST_EDITION / "tampering.toml"))
-    work, time, *_ = evaluate_goal(progress.lesson.step[1].goal, run.world, TimeUs(0), run.now_us).split(" or ")
+    run = solve(read_lesson(FIRST_EDITION / "tampering.toml"))
+    work, time, *_ = evaluate_goal(run.lesson.step[1].goal, run.world, TimeUs(0), run.session.now_us).split(" or ")
     assert work.isdecimal()
     assert time.endswith((" s", "min"))

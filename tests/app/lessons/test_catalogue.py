@@ -8,13 +8,14 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.lessons.catalogue import FIRST_EDITION, adopt_lesson
-from app.lessons.homework import choose_seed
+from app.homework.assignment import choose_seed
+from app.lessons.catalogue import adopt_lesson
 from app.lessons.lesson import build_start, perform
 from app.run.sharing import read_line
 from app.storage.saves import Saves
 from chain.replay import record
 from chain.units import MINUTE, TimeUs
+from tests.app.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 

@@ -9,10 +9,11 @@ import pytest
 from click.testing import CliRunner, Result
 
 from app.cli.root import cli
-from app.lessons.catalogue import FIRST_EDITION, iter_lessons
+from app.lessons.catalogue import iter_lessons
 from app.lessons.claims import SEEDS, find_refutations, judge_claims, list_seeds
 from app.lessons.lesson import Lesson
 from app.lessons.measurements import list_measurements
+from tests.app.lesson_files import FIRST_EDITION
 
 CRASHES = (FIRST_EDITION / "crashes.toml").read_text(encoding="utf-8")
 

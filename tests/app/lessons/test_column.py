@@ -10,7 +10,7 @@ import pytest_asyncio
 from textual.pilot import Pilot
 from textual.widgets._toast import Toast
 
-from app.lessons.catalogue import FIRST_EDITION, find_lesson, read_lesson
+from app.lessons.catalogue import find_lesson, read_lesson
 from app.lessons.lesson import build_start
 from app.lessons.screens import attempt, column
 from app.lessons.screens.attempt import get_attempt
@@ -20,6 +20,7 @@ from app.run.last_run import continue_document
 from app.run.sharing import write_line
 from app.storage.import_export import get_exports
 from chain.simulation.simulation import Simulation
+from tests.app.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 
@@ -85,11 +86,16 @@ async def test_a_lesson_asks_for_a_guess_and_is_saved_when_finished(
     await pilot.pause()
     assert "next lesson" in app.get_text()
     marks = app.saves.read("forks")["bookmarks"]
-    assert [mark.get("note", "") for mark in marks] == ["", "hint in step 1", "step 1 of 2", "step 2 of 2"]
+    assert [(mark["values"]["kind"], mark["values"].get("step")) for mark in marks] == [
+        ("guess", None),
+        ("hint", 1),
+        ("step", 1),
+        ("step", 2),
+    ]
 
 
 async def test_a_shared_finished_lesson_shows_the_answer_without_asking(still_app: Callable[..., Any]) -> None:
-    run, _ = solve(read_lesson(FIRST_EDITION / "forks.toml"))
+    run = solve(read_lesson(FIRST_EDITION / "forks.toml")).session.simulation
     async with open_moment(still_app, run) as (app, _):
         assert "The answer" in app.get_text()
         assert "make a guess" not in app.get_text()
@@ -123,7 +129,7 @@ async def test_a_closed_lesson_survives_a_restart(lesson: tuple[Any, Pilot[None]
     await pilot.press("enter")
     assert "Press 2 to see" in app.get_text()
     session = continue_document(app.saves.read("forks"), lambda _: None, 10**6)
-    assert [mark.note for mark in get_attempt(session).progress.reached] == ["step 1 of 2"]
+    assert [mark.step for mark in get_attempt(session).progress.reached] == [1]
 
 
 async def test_one_key_returns_to_an_unchanged_run_after_several_lessons(still_app: Any) -> None:

@@ -47,3 +47,15 @@ def test_the_fields_terms_are_used_and_explained(term: str) -> None:
     ]
     assert term.lower() in " ".join(texts).lower()
     assert any(term.lower() in entry.term.lower() for entry in find_entries(term))
+
+
+@pytest.mark.parametrize("lesson", LESSONS.values(), ids=LESSONS)
+def test_solutions_name_choices_by_their_keys(lesson: Lesson) -> None:
+    """So a label can be reworded or translated on its own."""
+    entries = [(step, step.solution) for step in lesson.step]
+    entries += [(lesson.step[wrong.step - 1], wrong.values) for wrong in lesson.wrong if wrong.values]
+    entries += [(lesson.step[claim.after], claim.values) for claim in lesson.claim if claim.values]
+    for step, values in entries:
+        for field in step.input:
+            assert not field.choices or values[field.key] in field.choices or "{=" in values[field.key]
+            assert not [key for key in field.choices if " " in key]

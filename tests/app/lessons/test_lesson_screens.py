@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 from learner import begin_lesson
 
+from app.homework.assignment import choose_seed
+from app.homework.grading import grade
 from app.lessons.catalogue import adopt_lesson, read_units
-from app.lessons.grading import grade
-from app.lessons.homework import choose_seed
 from app.lessons.lesson import Lesson
 
 RIGHT = "Press E. Type “5”. Press Enter. Choose “For good”."

@@ -5,12 +5,13 @@ from collections import Counter
 import pytest
 from msgspec.structs import replace
 
-from app.lessons.catalogue import COURSE, FIRST_EDITION, read_lesson, read_units
+from app.lessons.catalogue import COURSE, read_lesson, read_units
 from app.lessons.lesson import build_start, perform
 from app.lessons.progress import Progress
-from app.lessons.solving import find_problem
+from app.lessons.solving import try_lesson
 from app.run.last_run import CLASS_NODES
 from chain.units import SECOND, TimeUs
+from tests.app.lesson_files import FIRST_EDITION
 
 NAMES = sorted(path.stem for path in COURSE.glob("*.toml"))
 
@@ -18,7 +19,8 @@ NAMES = sorted(path.stem for path in COURSE.glob("*.toml"))
 @pytest.mark.statistics
 @pytest.mark.parametrize("name", NAMES)
 def test_only_the_solution_passes(name: str) -> None:
-    assert find_problem(read_lesson(COURSE / f"{name}.toml")) == ""
+    lesson = read_lesson(COURSE / f"{name}.toml")
+    assert len(try_lesson(lesson).reached) == len(lesson.step)
 
 
 @pytest.mark.parametrize("nodes", [(3, 4, 5), (5, 3, 4), (4, 5, 3)])
@@ -53,7 +55,7 @@ def test_a_faucet_payment_does_not_count_as_the_students() -> None:
 
 def test_gossip_waits_for_a_class_of_forty() -> None:
     lesson = read_lesson(FIRST_EDITION / "gossip.toml")
-    assert not find_problem(replace(lesson, settings=(*lesson.settings, f"network.nodes={CLASS_NODES}")))
+    assert try_lesson(replace(lesson, settings=(*lesson.settings, f"network.nodes={CLASS_NODES}"))).reached
 
 
 def test_every_lesson_is_in_one_unit() -> None:

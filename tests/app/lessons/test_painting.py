@@ -6,12 +6,13 @@ from typing import Any
 
 import pytest
 
-from app.lessons.catalogue import FIRST_EDITION, read_lesson
+from app.lessons.catalogue import read_lesson
 from app.lessons.lesson import build_start
 from app.lessons.screens.attempt import get_attempt
 from app.run.sharing import write_line
 from chain.simulation.commands import MineBlock
 from chain.units import SECOND
+from tests.app.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 
@@ -47,4 +48,4 @@ async def test_painting_a_lesson_changes_nothing(still_app: Callable[..., Any], 
         await pilot.press("escape")
         app.follow_run()
         assert take_snapshot()[2] != before[2], "the step is noticed"
-        assert len(app.saves.read("forks")["bookmarks"]) == 3, "the guess, the help and the step"
+        assert len(app.saves.read("forks")["bookmarks"]) == 4, "the guess, the help, the try and the step"

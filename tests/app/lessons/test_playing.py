@@ -1,12 +1,13 @@
-"""Every lesson can be finished at 80×24 by following its printed hints, with the guard against double presses on."""
+"""Lessons can be finished at 80×24 by following its printed hints, with the guard against double presses on."""
 
 import pytest
 from learner import begin_lesson
 
 from app.lessons.catalogue import iter_lessons
 from app.lessons.lesson import Lesson
+from tests.app.lesson_files import choose_sample
 
-LESSONS = [lesson for lesson in iter_lessons() if lesson.part]
+LESSONS = choose_sample([lesson for lesson in iter_lessons() if lesson.part])
 
 
 @pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.name)

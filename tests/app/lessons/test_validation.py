@@ -7,8 +7,8 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.lessons.catalogue import FIRST_EDITION
 from app.lessons.validation import InvalidLesson, parse_lesson
+from tests.app.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 
@@ -94,3 +94,14 @@ def test_accepts_the_obvious_forms() -> None:
     text = SAMPLE.replace('last = "5"', "last = 5").replace("seed = 3", 'seed = "3"').replace('= "7"', "= 7")
     text = text.replace('["Count a majority."]', '"Count a majority."')
     assert parse_lesson(text, Path("mine.toml")) == parse_lesson(SAMPLE, Path("mine.toml"))
+
+
+def test_a_goal_takes_a_number_in_quotes_and_names_all_its_mistakes() -> None:
+    text = (FIRST_EDITION / "forks.toml").read_text(encoding="utf-8")
+    lesson = parse_lesson(text.replace('is = "fork" ', 'is = "payment", blocks = "6" '), Path("mine.toml"))
+    assert lesson.step[0].goal == {"is": "payment", "blocks": 6}
+    with pytest.raises(InvalidLesson) as refusal:
+        parse_lesson(text.replace('is = "fork" ', 'is = "payment", blocks = "six", facet = 1 '), Path("mine.toml"))
+    blocks, facet = str(refusal.value).splitlines()
+    assert blocks.endswith("goal.blocks: 'six' is not allowed; allowed: a whole number")
+    assert facet.endswith("'facet' is not allowed; allowed: blocks, faucet")

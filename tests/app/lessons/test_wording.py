@@ -6,7 +6,9 @@ from collections.abc import Callable
 import pytest
 
 from app.lessons.catalogue import COURSE, iter_lessons, read_lesson
-from app.lessons.lesson import fill_controls, fill_lesson, list_keys
+from app.lessons.lesson import fill_lesson
+from app.lessons.wording import PHONE, Reader, fill_controls
+from app.widgets.text import list_keys
 
 
 @pytest.mark.parametrize(
@@ -21,12 +23,12 @@ from app.lessons.lesson import fill_controls, fill_lesson, list_keys
 )
 def test_placeholders_become_keys_or_buttons(text: str, keys: str, buttons: str) -> None:
     assert fill_controls(text) == keys
-    assert fill_controls(text, is_on_page=True) == buttons
+    assert fill_controls(text, PHONE) == buttons
 
 
 def test_lessons_on_phones_name_no_keys() -> None:
     for found in iter_lessons():
-        lesson = fill_lesson(found, 1, is_on_page=True)
+        lesson = fill_lesson(found, 1, Reader.CLASS)
         texts = [*lesson.notes, *(text for step in lesson.step for text in (step.text, step.task))]
         assert lesson.step
         assert found.needs_program or not [text for text in texts if list_keys(text) or "In the program" in text]
@@ -34,8 +36,8 @@ def test_lessons_on_phones_name_no_keys() -> None:
 
 def test_no_placeholder_is_left_unfilled() -> None:
     for path in COURSE.glob("*.toml"):
-        for is_on_page in (False, True):
-            lesson = fill_lesson(read_lesson(path), 1, is_on_page=is_on_page)
+        for reader in Reader:
+            lesson = fill_lesson(read_lesson(path), 1, reader)
             texts = [text for step in lesson.step for text in (step.text, step.task, *step.hints)]
             assert not [text for text in (*texts, *lesson.notes) if re.search(r"[{}|]", text)]
 

@@ -12,7 +12,7 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.lessons.grading import grade
+from app.homework.grading import grade
 from app.run.journal import read_journal
 from app.run.last_run import continue_document, open_session
 from app.run.starting import build_session

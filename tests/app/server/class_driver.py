@@ -63,7 +63,8 @@ class Class:
         session = self.host.session
         end_us = session.now_us + span_us
         while session.is_playing and session.now_us < end_us:
-            session.simulation.run_until(TimeUs(min(session.now_us + SECOND, session.due_us or end_us)))
+            stops = [guide.due_us for guide in session.guides if guide.due_us is not None]
+            session.simulation.run_until(TimeUs(min(session.now_us + SECOND, end_us, *stops)))
             session.go_live()
             self.host.follow()
 
@@ -72,7 +73,7 @@ class Class:
 
     def build_entries(self, values: dict[str, str]) -> dict[str, str]:
         filled = self.progress.fill_templates(values, self.host.world, self.host.now_us)
-        return {field.key: field.get_label(filled[field.key]) for field in self.progress.step.input}
+        return {field.key: field.parse(filled[field.key]) for field in self.progress.step.input}
 
     async def solve_step(self) -> None:
         progress = self.progress

@@ -10,7 +10,7 @@ from collections.abc import AsyncIterator
 import pytest
 import pytest_asyncio
 
-from app.lessons.catalogue import FIRST_EDITION, iter_lessons, read_lesson
+from app.lessons.catalogue import iter_lessons, read_lesson
 from app.lessons.lesson import Lesson
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
@@ -19,6 +19,7 @@ from app.server.host import SessionHost
 from app.storage.saves import Saves
 from chain.scenario import build
 from chain.units import SECOND
+from tests.app.lesson_files import FIRST_EDITION
 from tests.app.server.class_driver import Class
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))

@@ -7,8 +7,8 @@ import pytest
 import pytest_asyncio
 from msgspec.structs import replace
 
-from app.lessons.actions import parse_timed
-from app.lessons.catalogue import FIRST_EDITION, find_lesson, iter_lessons, read_lesson
+from app.actions.language import parse_timed
+from app.lessons.catalogue import find_lesson, iter_lessons, read_lesson
 from app.lessons.lesson import Lesson, compute_begin
 from app.run.last_run import CLASS_NODES
 from app.run.session import Session
@@ -19,6 +19,7 @@ from app.storage.saves import Saves
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import MineBlock
 from chain.units import MINUTE, SECOND
+from tests.app.lesson_files import FIRST_EDITION, choose_sample
 from tests.app.server.class_driver import Class
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
@@ -47,7 +48,9 @@ async def test_offers_the_lessons_of_the_first_edition(room: Class) -> None:
 
 
 @pytest.mark.parametrize(
-    "lesson", [lesson for lesson in OFFERED if lesson.name != "your-first-payment"], ids=lambda lesson: lesson.name
+    "lesson",
+    choose_sample([lesson for lesson in OFFERED if lesson.name != "your-first-payment"]),
+    ids=lambda lesson: lesson.name,
 )
 async def test_a_class_finishes_the_lesson(room: Class, lesson: Lesson) -> None:
     await room.do("PUT", "/class/lesson", name=lesson.name)

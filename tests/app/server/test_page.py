@@ -9,10 +9,10 @@ from urllib.parse import urljoin
 
 from playwright.async_api import Page, Route, expect
 
-from app.lessons.accounts import LOOK_ALIKES
-from app.lessons.catalogue import FIRST_EDITION
+from app.actions.accounts import LOOK_ALIKES
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
+from tests.app.lesson_files import FIRST_EDITION
 from tests.app.server.stage_pages import connect, press_next
 from tests.web_lessons import CLASS_LESSON
 

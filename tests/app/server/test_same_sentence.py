@@ -3,8 +3,9 @@
 import re
 
 from app.lessons.actions import parse_actions
-from app.lessons.catalogue import get_own
 from app.lessons.narrator import Narrator
+
+from app.lessons.catalogue import get_own
 from app.run.starting import build_session
 from app.web.web_lesson import WebLesson
 from chain.units import SECOND, TimeUs

@@ -243,7 +243,7 @@ async def test_a_classmates_payment_does_not_complete_a_terminals_step(
             lambda: joined.session and get_attempt(joined.session) and joined.session.now_us == host.now_us
         )
         progress = get_attempt(joined.session).progress
-        await wait_until(lambda: progress.is_done or progress.is_up_to_date(joined.world))
+        await wait_until(lambda: not progress.is_behind(joined.world))
         assert len(progress.reached) == 1, "only her first coins have arrived"
 
 

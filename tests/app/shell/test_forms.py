@@ -21,6 +21,7 @@ from app.lessons.marks import Independence
 from app.lessons.screens.course_map import CourseMap, UnitDialog
 from app.lessons.screens.questions import GuessDialog, SummaryDialog
 from app.lessons.screens.welcome import FirstRunScreen
+from app.lessons.view import ResultView, SummaryView
 from app.manual.screens.manual import ManualContents
 from app.network.screens.faults import FaultDialog
 from app.shell.dialogs import ChoiceDialog, NameDialog, TextDialog, build_save_dialog
@@ -79,6 +80,7 @@ class World:
         return ProposalDialog(self.program, proposal, ["Maya", "Otto"], False)
 
 
+RESULT = ResultView("Which?", ("This", "That"), right=0, own=1, reveal="This one.")
 DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "account": lambda given: AccountDialog(given.wallets),
     "artifact": lambda _: ArtifactDialog(),
@@ -103,7 +105,7 @@ DIALOGS: dict[str, Callable[[World], Dialog]] = {
     ),
     "save": lambda _: build_save_dialog("a.txt", "text"),
     "strike": lambda _: StrikeDialog("What do you do?", [Choice("partition n03 for 1m", "Cut n03 off")]),
-    "summary": lambda _: SummaryDialog(next(iter_lessons()), "", "", Independence.ALONE),
+    "summary": lambda _: SummaryDialog("Lesson", SummaryView(Independence.ALONE, RESULT, RESULT, ("Background.",))),
     "course": lambda _: CourseMap(Choice("next", "Next"), (), [*iter_lessons()], {}),
     "unit": lambda _: UnitDialog(read_units()[0], {lesson.name: lesson for lesson in iter_lessons()}, {}),
     "text": lambda _: TextDialog("Read", "A text.", "line\n" * 30, file_name="a.txt", extra="More"),

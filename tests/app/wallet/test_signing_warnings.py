@@ -7,11 +7,11 @@ import pytest
 from runs import begin
 from wallet_player import Player, play_with_coins
 
+from app.actions.accounts import LOOK_ALIKES
 from app.contracts.approvals import Approval, list_approvals
 from app.contracts.calls import build_call, build_create
 from app.contracts.preview import preview_in_wallet
 from app.contracts.tokens import list_tokens
-from app.lessons.accounts import LOOK_ALIKES
 from app.run.address_holders import Holders
 from app.run.lookalikes import find_distinct_parts
 from app.shell.dialogs import ChoiceDialog

@@ -32,13 +32,10 @@ def test_draws_a_fork_before_and_after_it_is_decided(tmp_path: Path) -> None:
     assert re.findall(twelfth, decided) == [("chain", "n03"), ("lost", "n08")]
 
 
-def test_keeps_captions_as_text_and_drops_key_hints() -> None:
-    page = build_handout(
-        record_run(Bookmark(TimeUs(SECOND), "Who \u202e<b>wins</b>? Press 4 to see.", "ask &\x1b wait"))
-    )
+def test_keeps_captions_as_text() -> None:
+    page = build_handout(record_run(Bookmark(TimeUs(SECOND), "Who \u202e<b>wins</b>?", "ask &\x1b wait")))
     assert "<b>Who &lt;b&gt;wins&lt;/b&gt;?</b>" in page
     assert "ask &amp; wait" in page
-    assert "Press" not in page
 
 
 def test_a_run_without_bookmarks_has_a_scene_at_its_end() -> None:
@@ -47,8 +44,10 @@ def test_a_run_without_bookmarks_has_a_scene_at_its_end() -> None:
 
 def test_a_lesson_has_its_steps_and_keeps_the_answers_for_the_teacher() -> None:
     lesson = find_lesson("forks")
-    run, progress = solve(lesson)
-    for_students, for_teacher = build_handout(record(run, tuple(progress.reached))).split('class="teacher"')
+    session = solve(lesson).session
+    for_students, for_teacher = build_handout(record(session.simulation, tuple(session.bookmarks))).split(
+        'class="teacher"'
+    )
     assert for_students.count("<figure>") == len(lesson.step)
     assert lesson.question.ask in for_students
     assert lesson.question.reveal not in for_students

@@ -1,23 +1,23 @@
 """Lessons as the page in a tab plays them. tests/test_browser_pages.py does it with a finger."""
 
-import os
 import re
 from pathlib import Path
 
 import msgspec
 import pytest
 
+from app.homework.grading import grade
 from app.lessons.catalogue import get_own, iter_lessons
-from app.lessons.grading import grade
+from app.lessons.forms import is_offered, is_plain_payment
 from app.lessons.progress import PRESS
 from app.lessons.saving import build_hand_in
 from app.storage.errors import MissingFile
 from app.storage.saves import Saves
 from app.web.history import read_visits
-from app.web.step_form import is_offered, is_plain_payment
 from app.web.web_lesson import WebLesson
 from chain.errors import ChainroomError
 from chain.units import SECOND
+from tests.app.lesson_files import choose_sample
 from tests.web_lessons import LESSON
 
 MAX_TICKS = 100_000
@@ -54,8 +54,7 @@ def solve_step(lesson: WebLesson) -> None:
     if button := values.pop(PRESS, ""):
         lesson.act("press", values | {"button": button})
         values = {}
-    labels = {field.key: field.get_label(values[field.key]) for field in step.input if field.choices}
-    lesson.act("submit", values | labels)
+    lesson.act("submit", values)
     view = wait(lesson)
     assert view["stage"] == "reached", view["step"]
     assert lesson.session.now_us <= lesson.progress.reached[-1].time_us + SECOND, "the next step would lose its time"
@@ -112,7 +111,7 @@ def test_refuses_a_value_outside_its_range_and_keeps_the_form(saves: Saves) -> N
     lesson = begin(saves)
     with pytest.raises(ChainroomError):
         lesson.act("submit", {"node": "99"})
-    assert lesson.describe()["step"]["form"].label == "Stop it"
+    assert lesson.describe()["step"]["form"]["label"] == "Stop it"
 
 
 def test_a_wrong_puzzle_says_why_and_keeps_what_was_typed(saves: Saves) -> None:
@@ -188,12 +187,12 @@ def test_a_link_cannot_name_a_file(saves: Saves) -> None:
         WebLesson(str(get_own() / "sample.toml"), saves)
 
 
-@pytest.mark.skipif(not os.environ.get("CHAINROOM_FULL"), reason="plays the whole course: set CHAINROOM_FULL=1")
-def test_each_step_that_the_page_offers_can_be_solved_there(saves: Saves) -> None:
-    for listed in iter_lessons():
-        lesson = WebLesson(listed.name, saves)
-        lesson.act("guess", {"answer": "0"})
-        while not lesson.progress.is_done and is_offered(lesson.progress.step):
-            solve_step(lesson)
-        view = lesson.describe()
-        assert lesson.progress.is_done or (view["needs_program"] and view["step"]["needs_program"])
+@pytest.mark.statistics
+@pytest.mark.parametrize("name", [lesson.name for lesson in choose_sample([*iter_lessons()])])
+def test_each_step_that_the_page_offers_can_be_solved_there(saves: Saves, name: str) -> None:
+    lesson = WebLesson(name, saves)
+    lesson.act("guess", {"answer": "0"})
+    while not lesson.progress.is_done and is_offered(lesson.progress.step):
+        solve_step(lesson)
+    view = lesson.describe()
+    assert lesson.progress.is_done or (view["needs_program"] and view["step"]["lead"] == "program")

@@ -14,9 +14,11 @@ export function Action(id, label, work, props = {}) {
 }
 
 /** What has happened belongs to the step before, so it stands above the new step's text. */
-export function Lesson({ lesson: [title, happened, text, task], setback }, ...children) {
+export function Lesson({ lesson_words: words, setback }, ...children) {
+  if (!words) return null;
+  const { title, happened, text, task } = words;
   const step = [h("p", { class: "happened", role: "status" }, happened), Step({ text, task, setback })];
-  return title && h("section", { id: "lesson" }, h("h2", null, title), step, children);
+  return h("section", { id: "lesson" }, h("h2", null, title), step, children);
 }
 
 export function ClassQuestion({ question, count }, props, ...children) {

@@ -51,7 +51,7 @@ async function run(text) {
 export function TeacherPage(state) {
   const room = state.seen;
   const isRepeated = state.message?.text === room.setback; // the form shows why a decision was refused
-  const lesson = Lesson({ lesson: room.lesson, setback: isRepeated ? "" : room.setback }, LessonControls(room));
+  const lesson = Lesson({ ...room, setback: isRepeated ? "" : room.setback }, LessonControls(room));
   return h(
     "main",
     { id: "teacher" },

@@ -18,20 +18,17 @@ export function Step({ happened, text, task, setback }) {
   ];
 }
 
-/** A label's last line names the field. Those before it are what the learner has to judge, and are set off. */
-function Label(text) {
-  const lines = text.split("\n");
-  const name = lines.pop();
-  return lines.length ? [h("span", { class: "shown" }, `${lines.join("\n")}\n`), name] : name;
-}
+/** What the learner has to judge is set off above the field's name. */
+const Label = (shows, name) => (shows ? [h("span", { class: "shown" }, `${shows}\n`), name] : name);
 
 /** @param {StepForm["inputs"]} inputs */
 export function toFields(inputs) {
-  return inputs.map(({ key, label, choices, min, max }) => {
-    const field = { name: key, label: Label(label), required: true };
-    if (choices.length) return { ...field, options: [["", "Choose…"], ...choices.map((choice) => [choice, choice])] };
+  return inputs.map(({ key, label, shows, choices, keys, min, max }) => {
+    const field = { name: key, label: Label(shows, label), required: true };
+    const options = choices.map((choice, index) => [keys[index], choice]);
+    if (options.length) return { ...field, options: [["", "Choose…"], ...options] };
     if (min === null) return { ...field, inputmode: "decimal" };
-    return { ...field, label: Label(`${label} (${min} to ${max})`), type: "number", min, max };
+    return { ...field, label: Label(shows, `${label} (${min} to ${max})`), type: "number", min, max };
   });
 }
 

@@ -53,7 +53,15 @@ export interface Scene {
 /** app/web/step_form.py */
 export interface StepForm {
   label: string;
-  inputs: { key: string; label: string; choices: string[]; min: number | null; max: number | null }[];
+  inputs: {
+    key: string;
+    label: string;
+    shows: string;
+    choices: string[];
+    keys: string[];
+    min: number | null;
+    max: number | null;
+  }[];
 }
 
 /** The result of an action, shown next to the field or the control that caused it. */

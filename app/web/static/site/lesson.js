@@ -58,8 +58,8 @@ function Contents({ blocks, setback }) {
 
 /** What leads on in a step that isn't done in a playground. */
 function Controls(state, { step, is_playing: isPlaying }) {
-  if (step.setback) return Action("retry", "Try again", { class: "main" });
-  if (step.needs_program) {
+  if (step.lead === "go_back") return Action("retry", "Try again", { class: "main" });
+  if (step.lead === "program") {
     const text = "This step needs the whole program. Your progress goes with you, and comes back.";
     return [h("p", null, text), MainLink(linkInside(state.route), "Look inside")];
   }
@@ -70,7 +70,7 @@ function Controls(state, { step, is_playing: isPlaying }) {
     { class: "row minor" },
     Action("clock", isPlaying ? "Pause" : "Let the clock run", { class: !isPlaying && "main" }),
     Action("faster", "Faster"),
-    step.can_retry && Action("retry", "Start over"),
+    step.can_go_back && Action("retry", "Start over"),
   );
 }
 
@@ -88,7 +88,7 @@ function Help({ step, terms }, student) {
       "div",
       { class: "row minor" },
       step.has_more_hints && Action("hint", "Hint"),
-      !step.needs_program && Action("show", "Show me"),
+      step.lead !== "program" && Action("show", "Show me"),
     ),
     student && h("p", { class: "weak" }, "Hints are free. A step that you are shown earns no points."),
     terms.length > 0 && h("details", null, h("summary", null, "What do these words mean?"), terms.map(drawTerm)),

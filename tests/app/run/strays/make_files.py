@@ -7,8 +7,9 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from app.lessons.catalogue import find_lesson
 from app.lessons.homework import choose_seed
+
+from app.lessons.catalogue import find_lesson
 from app.lessons.lesson import build_start
 from app.run.journal import Journal
 from app.run.session import Session

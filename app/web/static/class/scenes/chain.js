@@ -29,8 +29,9 @@ export function ChainScene(state) {
 /** @param {State} state */
 export function LessonScene(state) {
   const { seen } = state;
-  const decision = seen.decision.map(Decision);
-  const words = seen.setback ? [seen.setback, seen.lesson[3]] : seen.lesson.slice(1);
+  const decision = seen.decision_form?.inputs.map(Decision) ?? [];
+  const { happened, text, task } = seen.lesson_words;
+  const words = seen.setback ? [seen.setback, task] : [happened, text, task];
   const hasRoom = decision.length < 2 && [words, seen.decision].every((texts) => texts.join("").length < WORDY);
   return [
     LessonWords(seen),
@@ -40,12 +41,11 @@ export function LessonScene(state) {
   ];
 }
 
-/** A field of the teacher's form. Its last line has the options. */
-function Decision(field) {
-  const lines = field.split("\n");
-  const options = lines.pop().split(" · ");
+/** A field of the teacher's form. */
+function Decision({ shows, label, choices, min, max }) {
+  const options = choices.length ? choices : [`${min} to ${max}`];
   return [
-    h("p", null, lines.join("\n")),
+    h("p", null, `${shows}\n${label}`.trim()),
     h(
       "p",
       { class: "options" },
@@ -55,7 +55,7 @@ function Decision(field) {
 }
 
 /** After a failure, its reason takes the room of the story. */
-export function LessonWords({ lesson: [, happened, text, task], setback }) {
+export function LessonWords({ lesson_words: { happened, text, task }, setback }) {
   const story = [h("p", { class: "happened" }, happened), h("p", { class: "idea" }, text)];
   return h(
     "div",

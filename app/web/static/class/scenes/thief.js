@@ -20,7 +20,7 @@ export function ThiefScene({ seen }) {
   const first = Math.max(0, longest - MAX_COLUMNS);
   const columns = Math.min(MAX_COLUMNS, Math.max(MIN_COLUMNS, longest + 1, robbery.needed + 1));
   const isRobbed = phase === "robbed";
-  const needsWords = seen.lesson.length > 0 && !seen.is_playing;
+  const needsWords = Boolean(seen.lesson_words) && !seen.is_playing;
   const thief = `${isRobbed ? "The thief's chain" : "The thief's secret chain"} · ${robbery.share} % of the power`;
   return [
     h("h2", { id: "outcome", class: phase }, VERDICTS[phase]),

@@ -1,0 +1,275 @@
+"""The actions that a lesson's author can write, such as ``partition half for 2m`` or ``mine-block node=3``.
+
+An action is a fault (app/run/faults.py), an attack (``attack double-spend``, optionally followed by ``defended``), a
+payment or call, or any other engine command with its fields. ``maker`` stands for the proposer of the newest block;
+under Raft, that is the leader.
+
+Payments and calls are ``faucet``, ``pay 5 to Ana``, ``deploy token Gold G 9 1000`` and ``call token burn 5``. The last
+person of the run signs. ``with 10`` at the end of a call sends coins along. app/actions/payments.py has the
+options of payments, and app/actions/accounts.py the names of accounts.
+"""
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any, Final
+
+import msgspec
+
+from app.actions.accounts import LEARNER, find_lesson_account, read_lesson_account
+from app.actions.payments import (
+    BIDS,
+    PAY,
+    REPLAY,
+    build_bids,
+    build_payment,
+    build_replay,
+    build_transaction_from,
+)
+from app.actions.signing_requests import get_request
+from app.contracts.calls import build_call, build_create
+from app.contracts.contracts import ContractLibrary, Deployed, list_deployed
+from app.contracts.tokens import get_token
+from app.contracts.values import parse_value
+from app.formatting import read_amount
+from app.lab.attacks import NETWORK_ATTACKS
+from app.run.address_holders import MARK, Holders
+from app.run.faults import parse_fault
+from app.wallet.payments import FAUCET_AMOUNT
+from app.wallet.signing import sign_action
+from chain.contracts.abi import Abi, Function, encode_arguments
+from chain.contracts.library import load_artifact
+from chain.crypto.keccak import compute_keccak
+from chain.errors import InvalidInput
+from chain.ledger.actions import Action, Transfer
+from chain.ledger.transaction import encode_transaction
+from chain.randomness import draw_bytes
+from chain.simulation import commands as c
+from chain.simulation.double_spend_attack import get_people
+from chain.simulation.simulation import Simulation
+from chain.simulation.world import World
+from chain.units import Address, NodeId, TimeUs, parse_span
+
+Plan = Callable[[Simulation], list[c.Command]]
+"""Builds the commands for a run in its current state."""
+MAKER: Final = "maker"
+
+
+def parse_timed(text: str) -> tuple[TimeUs, str]:
+    """Return the time and the rest of a line such as ``30s stop n03``. Raises InvalidInput."""
+    at, _, words = text.strip().partition(" ")
+    return TimeUs(parse_span(at)), words.strip()
+
+
+def parse_actions(texts: Iterable[str]) -> list[tuple[TimeUs, Plan]]:
+    """Return the actions with their times. Raises InvalidInput."""
+    return [(at_us, _parse_action(words)) for at_us, words in map(parse_timed, texts)]
+
+
+def _parse_action(text: str) -> Plan:
+    name, *rest = text.split() or [""]
+    if MAKER in rest:
+        _parse_action(text.replace(MAKER, "n00"))
+        return lambda run: _parse_action(text.replace(MAKER, f"n{run.world.get_canonical(run.now_us).origin:02d}"))(run)
+    if name == "attack":
+        attack = next((attack for attack in NETWORK_ATTACKS if rest[:1] == [attack.name]), None)
+        if attack is None or rest[1:] not in ([], ["defended"]):
+            raise InvalidInput("attack", " ".join(rest), ", ".join(attack.name for attack in NETWORK_ATTACKS))
+        return lambda simulation: attack.build(simulation.world, len(rest) > 1)
+    if name in FORMS:
+        return parse_ledger_action(text)
+    commands = [parse_fault(text)] if name in c.FAULTS else [_parse_command(line) for line in _expand_ranges(text)]
+    return lambda _: list(commands)
+
+
+def _expand_ranges(text: str) -> list[str]:
+    """Return a command once for each node in its ranges, such as ``node=0-3``."""
+    found = re.search(r"\b(?:node|other)=((\d{1,2})-(\d{1,2}))(?!\S)", text)
+    if found is None or int(found[2]) > int(found[3]):
+        return [text]
+    if len(re.findall(r"=\d+-", text)) > 2:
+        raise InvalidInput("command", text, "at most two ranges of nodes")
+    head = text[: found.start(1)]
+    tail = text[found.end(1) :]
+    nodes = range(int(found[2]), int(found[3]) + 1)
+    return [line for node in nodes for line in _expand_ranges(f"{head}{node}{tail}")]
+
+
+def _parse_command(text: str) -> c.Command:
+    name, *fields = text.split() or [""]
+    table = {"command": name} | {key: value for key, _, value in (field.partition("=") for field in fields)}
+    try:
+        command: c.Command = msgspec.convert(table, c.Command, strict=False)
+    except msgspec.ValidationError as error:
+        allowed = "a fault, 'attack NAME', or a command with its fields, such as: mine-block node=3"
+        why = "" if str(error).startswith("Invalid value") else f" ({error})"  # an unknown name
+        raise InvalidInput("command", text, f"{allowed}{why}") from None
+    return command
+
+
+NODE: Final = NodeId(0)
+FUNDED: Final = "funded"
+ALLOWED: Final = "such as pay 5 to Ana, deploy token Gold G 9 1000, call token burn 5"
+
+
+def parse_ledger_action(text: str) -> Callable[[Simulation], list[c.Command]]:
+    """Return the plan for a text that begins with a key of ``FORMS``. Raises InvalidInput."""
+    form, build = FORMS[text.split(maxsplit=1)[0]]
+    if (found := re.fullmatch(form, text)) is None:
+        raise InvalidInput("action", text, ALLOWED)
+    return lambda simulation: build(simulation.world, *found.groups(""))
+
+
+def build_contract_action(world: World, sender: Address, text: str) -> Action:
+    """Return the action of a text such as ``deploy token Gold G 9 1000`` or ``call token burn 5``.
+
+    Of several contracts with the same name, the sender's latest is called. Raises InvalidInput.
+    """
+    if found := re.fullmatch(r"deploy (\w+)(.*)", text):
+        artifact = load_artifact(found[1])
+        return build_create(artifact, _parse(world, artifact.abi.constructor, found[2]))
+    if (found := re.fullmatch(r"call (\w+) (\w+)(.*?)(?: with (\S+))?", text)) is None:
+        raise InvalidInput("action", text, ALLOWED)
+    address, abi = find_account(world, found[1], sender)
+    asked = abi.get_function(found[2])
+    value = read_amount(found[4] or "0", world.setup.ledger)
+    return build_call(address, asked, _parse(world, asked, found[3]), value)
+
+
+def describe_contract_action(text: str) -> str:
+    """Return a text of ``build_contract_action`` as a sentence: ``Call “deposit” of “fixed vault” with 10 coins``."""
+    text = re.sub(r"^deploy (\w+)", r"Deploy “\1”:", re.sub(r"^call (\w+) (\w+)", r"Call “\2” of “\1”:", text))
+    text = re.sub(r":? with (\S+)$", r" with \1 coins", re.sub(r"'(.*?)'", r"“\1”", text))
+    return text.removesuffix(":").replace("_", " ")
+
+
+def _contract(world: World, text: str) -> list[c.Command]:
+    person = get_people(world)[-1]
+    action = build_contract_action(world, person.address, text)
+    signed = sign_action(world, NODE, action, person, gas=world.setup.ledger.gas_limit // 2)
+    return [c.SubmitTransaction(NODE, encode_transaction(signed))]
+
+
+def _contract_from(world: World, name: str, text: str) -> list[c.Command]:
+    action = build_contract_action(world, read_lesson_account(world, name).address, text)
+    return [build_transaction_from(world, name, action)]
+
+
+def _sign_request(world: World, number: str) -> list[c.Command]:
+    text = get_request(world.setup.seed, int(number)).action
+    return [build_transaction_from(world, LEARNER, build_own_action(world, text))]
+
+
+def build_own_action(world: World, text: str) -> Action:
+    """Return what the learner would sign for ``pay 5 to Ana`` or a call. Raises InvalidInput."""
+    if found := re.fullmatch(r"pay (\S+) to (\S+)", text):
+        return Transfer(find_address(world, found[2]), read_amount(found[1], world.setup.ledger))
+    return build_contract_action(world, get_people(world)[-1].address, text)
+
+
+def _sanction(world: World, name: str, behaviour: str, nodes: str) -> list[c.Command]:
+    accounts = (bytes(find_address(world, name)),)
+    return [c.TurnByzantine(int(node), behaviour, accounts) for node in re.findall(r"[0-9]+", nodes)]
+
+
+def _commit(world: World, contract: str, answer: str) -> list[c.Command]:
+    """Commit to an answer as sealed_puzzle.vy expects."""
+    parameters = load_artifact("sealed_puzzle").abi.get_function("compute_commitment").inputs
+    sealed = encode_arguments(parameters, (get_people(world)[-1].address, answer, _draw_salt(world)))
+    return _contract(world, f"call {contract} commit 0x{compute_keccak(sealed).hex()}")
+
+
+def _reveal(world: World, contract: str, answer: str) -> list[c.Command]:
+    return _contract(world, f"call {contract} reveal {answer} 0x{_draw_salt(world).hex()}")
+
+
+def _draw_salt(world: World) -> bytes:
+    return draw_bytes(world.setup.seed, 32, "lesson", "salt")
+
+
+def _request_coins(world: World) -> list[c.Command]:
+    return [c.RequestCoins(NODE, get_people(world)[-1].address, FAUCET_AMOUNT * world.setup.ledger.gwei)]
+
+
+def _pay(world: World, amount: str, name: str, options: str, keys: str) -> list[c.Command]:
+    recipient = _find_funded(world) if name == FUNDED else find_address(world, name)
+    return [build_payment(world, recipient, amount, options, keys)]
+
+
+def _find_funded(world: World) -> Address:
+    """Return the address that last asked the faucet for coins, which may be in the learner's own wallet."""
+    requests = (command for command in reversed(world.history.commands.values()) if isinstance(command, c.RequestCoins))
+    return next((Address(request.address) for request in requests), get_people(world)[-1].address)
+
+
+def _replay(world: World, name: str, options: str) -> list[c.Command]:
+    return [build_replay(world, name, options, find_address)]
+
+
+FORMS: Final[dict[str, tuple[str, Callable[..., list[c.Command]]]]] = {
+    "faucet": (r"faucet", _request_coins),
+    "pay": (PAY, _pay),
+    "replay": (REPLAY, _replay),
+    "bids": (BIDS, build_bids),
+    "as": (r"as (\S+) ((?:deploy|call \w+) \w+.*)", _contract_from),
+    "sign": (r"sign request ([0-9]{1,2})", _sign_request),
+    "sanction": (r"sanction (\S+) by (censoring|boycotting) at((?: n[0-9]{1,5})+)", _sanction),
+    "commit": (r"commit (\w+) (\w+)", _commit),
+    "reveal": (r"reveal (\w+) (\w+)", _reveal),
+    "deploy": (r"(deploy \w+.*)", _contract),
+    "call": (r"(call \w+ \w+.*)", _contract),
+}
+
+
+def _parse(world: World, function: Function, texts: str) -> list[Any]:
+    """Return the arguments of a function. Addresses may be given by name."""
+    words = [word.strip("'") for word in re.findall(r"'[^']*'|\S+", texts)]
+    if len(words) != len(function.inputs):
+        names = ", ".join(parameter.name for parameter in function.inputs) or "nothing"
+        raise InvalidInput(f"arguments of {function.name or 'deploy'}", texts.strip(), names)
+    values = zip(function.inputs, words, strict=True)
+    return [
+        parse_value(parameter.type, word, world.setup.ledger, lambda name: find_account(world, name)[0])
+        for parameter, word in values
+    ]
+
+
+def find_account(world: World, name: str, sender: Address | None = None) -> tuple[Address, Abi]:
+    """Return the address and ABI of a person, the latest contract of a name, or an account of app/actions/accounts.py.
+
+    Contracts deployed by ``sender`` come first.
+    """
+    holders = Holders(world)
+    address = holders.find(name) or holders.find(name + MARK)  # lessons also run in a class
+    found = {name: (address, Abi())} if address else {}
+    deployed = list_deployed(world, world.now_us, ContractLibrary(), holders)
+    own_last = sorted(
+        deployed, key=lambda contract: [call.signed.sender for call in contract.interactions[:1]] == [sender]
+    )
+    for contract in own_last:
+        found |= dict.fromkeys(
+            (contract.name.replace(" ", "_"), contract.artifact.name if contract.artifact else ""),
+            (contract.address, contract.abi),
+        )
+    found = dict(_iter_aliases(world, deployed)) | found
+    if name not in found and (account := find_lesson_account(world, name)):
+        return account.address, Abi()
+    if name not in found:
+        raise InvalidInput("name", name, "a person or contract in this run, shared, or such as 2-of-a-b-c")
+    return found[name]
+
+
+def _iter_aliases(world: World, deployed: Iterable[Deployed]) -> Iterator[tuple[str, tuple[Address, Abi]]]:
+    """Yield contracts under their numbers, such as ``token_shop_2``, and tokens under their symbols."""
+    counts = Counter[str]()
+    for contract in deployed:
+        if contract.artifact is not None:
+            counts[contract.artifact.name] += 1
+            yield f"{contract.artifact.name}_{counts[contract.artifact.name]}", (contract.address, contract.abi)
+        if token := get_token(world, contract.address, world.now_us):
+            yield token.symbol, (contract.address, contract.abi)
+
+
+def find_address(world: World, name: str) -> Address:
+    """Return the address of an account or a contract. Raises InvalidInput."""
+    return find_account(world, name)[0]

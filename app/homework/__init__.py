@@ -1,0 +1,1 @@
+"""Lessons as homework: links, class lists, hand-ins and marks."""

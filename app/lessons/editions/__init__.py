@@ -1,0 +1,65 @@
+"""The editions of the course, and all that only earlier ones need: their lessons and their goals.
+
+A run belongs to the edition of its rules version, and is continued and graded with that edition's lessons. A teacher's
+file that names no rules version gets that of the edition in which it is written, so its words keep their meaning.
+"""
+
+from collections.abc import Set
+from functools import cache
+from pathlib import Path
+from typing import Final, NamedTuple
+
+import msgspec
+
+FOLDER: Final = Path(__file__).parent
+
+
+class Vocabulary(NamedTuple):
+    """The words that decide what happens in a lesson's run."""
+
+    step_keys: Set[str]
+    goals: Set[str]
+    scenarios: Set[str]
+    actions: Set[str]
+    """Their first words."""
+
+
+class Edition(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The course and the lesson format of some releases."""
+
+    rules: int
+    """The last rules version of its runs."""
+    folder: str = ""
+    """Where its lessons are kept, once the course has moved on."""
+    shuffles_answers: bool = True
+    """Otherwise the answers keep the order in which classes have voted."""
+    records_help: bool = True
+    """Whether its programs noted hints and solutions that were shown."""
+    new_step_keys: frozenset[str] = frozenset()
+    new_goals: frozenset[str] = frozenset()
+    new_scenarios: frozenset[str] = frozenset()
+    new_actions: frozenset[str] = frozenset()
+
+    def is_needed_for(self, words: Vocabulary) -> bool:
+        """Return whether it has introduced any of some words."""
+        introduced = Vocabulary(self.new_step_keys, self.new_goals, self.new_scenarios, self.new_actions)
+        return any(new & used for new, used in zip(introduced, words, strict=True))
+
+
+@cache
+def read_editions() -> tuple[Edition, ...]:
+    """Return the editions, oldest first."""
+    text = (FOLDER / "editions.toml").read_bytes()
+    return msgspec.toml.decode(text, type=dict[str, tuple[Edition, ...]])["edition"]
+
+
+def get_edition(rules_version: int) -> Edition:
+    """Return the edition that runs of a rules version belong to."""
+    editions = read_editions()
+    return next((edition for edition in editions if rules_version <= edition.rules), editions[-1])
+
+
+def find_written_edition(words: Vocabulary) -> Edition:
+    """Return the earliest edition that has all the words of a file."""
+    first, *later = read_editions()
+    return next((edition for edition in reversed(later) if edition.is_needed_for(words)), first)

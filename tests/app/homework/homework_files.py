@@ -1,0 +1,61 @@
+"""Homework as it arrives, and ``chainroom lesson grade`` on it."""
+
+import csv
+import io
+from collections.abc import Mapping
+from functools import cache
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from zipfile import ZIP_DEFLATED, ZipFile
+
+from click.testing import CliRunner, Result
+
+from app.cli.root import cli
+from app.homework.assignment import Assignment
+from app.lessons.catalogue import find_lesson
+from app.lessons.lesson import perform
+from app.storage.saves import Saves
+from chain.replay import record
+from chain.units import SECOND, TimeUs
+
+SOLUTIONS = {
+    "forks": (("1s mine-block node=0", "4s mine-block node=6"), ("1s mine-block node=5",)),
+    "partition": (),
+}
+
+
+@cache
+def do_homework(student: str, steps: int = 2, lesson: str = "forks") -> bytes:
+    """Return the save of a student who has solved some steps."""
+    run = Assignment(find_lesson(lesson), student).build_start()
+    for actions in SOLUTIONS[lesson][:steps]:
+        perform(run, actions, TimeUs(run.now_us + 15 * SECOND))
+    with TemporaryDirectory() as folder:
+        return Saves(Path(folder)).write("homework", record(run)).read_bytes()
+
+
+def pack(files: Mapping[str, bytes]) -> bytes:
+    content = io.BytesIO()
+    with ZipFile(content, "w", ZIP_DEFLATED) as archive:
+        for name, data in files.items():
+            archive.writestr(name, data)
+    return content.getvalue()
+
+
+def run_grade(files: Mapping[str, bytes], class_list: str | bytes, *options: str, is_zipped: bool = True) -> Result:
+    """Grade files in the current folder."""
+    source = "all.zip" if is_zipped else "all"
+    written = {source: pack(files)} if is_zipped else {f"all/{name}": data for name, data in files.items()}
+    if class_list:
+        written["class.csv"] = class_list.encode() if isinstance(class_list, str) else class_list
+        options = ("--class", "class.csv", *options)
+    for name, data in written.items():
+        Path(name).parent.mkdir(parents=True, exist_ok=True)
+        Path(name).write_bytes(data)
+    return CliRunner().invoke(cli, ["lesson", "grade", source, *options])
+
+
+def read_results() -> list[tuple[str, str]]:
+    """Return the students and their results in grades.csv."""
+    with Path("grades.csv").open(encoding="utf-8-sig", newline="") as file:
+        return sorted((row["STUDENT"], row["RESULT"]) for row in csv.DictReader(file))

@@ -1,0 +1,31 @@
+"""Which lessons the tests play."""
+
+import os
+
+from app.lessons import editions
+from app.lessons.forms import is_plain_payment
+
+FIRST_EDITION = editions.FOLDER / "first"
+
+
+def list_kinds(lesson):
+    """Return the kinds of a lesson's steps, as far as they differ for a front end."""
+    kinds = set()
+    for step in lesson.step:
+        fields = {"choice" if field.choices else "number" for field in step.input} or {"none"}
+        has_evidence = any(field.shows for field in step.input)
+        traits = (step.is_manual, is_plain_payment(step), "page" in step.goal, "press" in step.solution, has_evidence)
+        kinds |= {(step.goal["is"], field, *traits) for field in fields}
+    return kinds
+
+
+def choose_sample(lessons):
+    """Return a few lessons that have every kind of step between them, or all under CHAINROOM_FULL."""
+    if os.environ.get("CHAINROOM_FULL"):
+        return list(lessons)
+    missing = set().union(*map(list_kinds, lessons))
+    sample = []
+    while missing:
+        sample.append(max(lessons, key=lambda lesson: len(list_kinds(lesson) & missing)))
+        missing -= list_kinds(sample[-1])
+    return sample

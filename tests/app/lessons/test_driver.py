@@ -1,0 +1,222 @@
+"""The driver of a lesson, without any screen."""
+
+from pathlib import Path
+
+import msgspec
+import pytest
+
+from app.homework.assignment import Assignment
+from app.homework.grading import grade
+from app.lessons.catalogue import find_lesson, find_lesson_of, get_own
+from app.lessons.driver import LessonRun
+from app.lessons.progress import Progress
+from app.lessons.view import describe
+from app.run.last_run import continue_document
+from app.run.lesson_marks import read_mark
+from app.run.session import Session
+from app.storage.saves import Saves
+from chain.errors import CommandRefused, InvalidInput
+from chain.replay import Bookmark, record
+from chain.units import SECOND
+
+OUTAGE = Path(__file__).with_name("outage.toml").read_text(encoding="utf-8")
+RIGHT = {"miner": "7", "when": "soon"}
+REFUSED = {"miner": "3", "when": "soon"}
+
+
+def install(text=OUTAGE):
+    get_own().mkdir(parents=True, exist_ok=True)
+    (get_own() / "outage.toml").write_text(text, encoding="utf-8")
+
+
+def drive(session):
+    session.clock = lambda: 0.0  # a busy machine gets as far as an idle one
+    run = LessonRun(session, Progress(find_lesson_of(session.simulation), session.simulation))
+    run.advance()
+    return run
+
+
+def begin(text=OUTAGE):
+    install(text)
+    start = Assignment(find_lesson("outage"), "Ana").build_start()
+    run = drive(Session(start, is_playing=False, cursor_us=start.now_us))
+    run.guess(0)
+    return run
+
+
+def play(run, ticks=1000):
+    for _ in range(ticks):
+        if run.session.is_playing:
+            run.session.tick(0.02)
+    return describe(run)
+
+
+def save(run):
+    return msgspec.json.decode(msgspec.json.encode(record(run.session.simulation, tuple(run.session.bookmarks))))
+
+
+def reopen(run):
+    return drive(continue_document(save(run), lambda _: None, 10**9))
+
+
+def finish(run):
+    run.commit(RIGHT)
+    play(run)
+    run.commit({"node": "third"})
+    run.go_on()
+
+
+def test_goes_through_its_stages():
+    run = begin()
+    assert [field.keys for field in describe(run).step.form.inputs] == [[], ["soon", "late"]]
+    run.commit(RIGHT)
+    assert (describe(run).step.lead, describe(run).step.form) == ("wait", None)
+    view = play(run)
+    assert (view.stage, view.step.happened, view.is_playing) == ("reached", "Omar has his 5 coins.", False)
+    run.go_on()
+    run.commit({"node": "third"})
+    run.go_on()
+    assert describe(run).question.ask == "How many are needed?"
+    run.review(1)
+    run.review(0)
+    summary = describe(run).summary
+    assert (summary.guess.own, summary.review.own, summary.mark) == (0, 1, "solved alone")
+
+
+@pytest.mark.parametrize("choice", [-1, 2])
+def test_refuses_an_answer_that_the_question_lacks(choice):
+    with pytest.raises(InvalidInput):
+        begin().review(choice)
+
+
+@pytest.mark.parametrize("entries", [{"miner": "12"}, {"miner": "-1"}, {"when": "never"}])
+def test_an_entry_outside_the_form_changes_nothing(entries):
+    run = begin()
+    before = save(run)
+    with pytest.raises(InvalidInput):
+        run.commit(RIGHT | entries)
+    assert save(run) == before
+
+
+def test_a_second_press_does_nothing():
+    run = begin()
+    run.commit(RIGHT)
+    run.commit(REFUSED)
+    assert play(run).stage == "reached"
+    assert len(run.session.simulation.log) == 3
+
+
+def test_the_speed_changes_nothing():
+    digests = set()
+    for speed in (3, 10_000):
+        run = begin()
+        run.commit(RIGHT)
+        run.session.speed = speed
+        play(run)
+        assert run.session.now_us == run.progress.reached[0].time_us
+        digests.add(run.session.simulation.compute_digest())
+    assert len(digests) == 1
+
+
+def test_an_attempt_goes_on_after_a_restart():
+    whole = begin()
+    whole.commit(RIGHT)
+    play(whole)
+    run = begin()
+    run.commit(RIGHT)
+    play(run, ticks=3)
+    assert len(run.session.simulation.log) == 2
+    run = reopen(run)
+    run.session.is_playing = True
+    assert play(run).stage == "reached"
+    assert run.session.simulation.compute_digest() == whole.session.simulation.compute_digest()
+
+
+def test_two_drivers_of_one_session_perform_an_attempt_once():
+    run = begin()
+    other = drive(run.session)
+    run.commit(RIGHT)
+    play(run)
+    assert (len(run.session.simulation.log), len(other.progress.reached)) == (3, 1)
+
+
+def test_a_copy_of_a_run_leaves_its_actions_to_the_original():
+    run = begin()
+    run.commit(RIGHT)
+    session = continue_document(save(run), lambda _: None, 10**9)
+    session.is_copy = True
+    session.is_playing = True
+    play(drive(session), ticks=100)
+    assert (len(session.simulation.log), session.now_us > 12 * SECOND) == (1, True)
+
+
+def test_a_refusal_stays_until_the_learner_goes_back():
+    run = begin()
+    run.hint()
+    run.commit(REFUSED)
+    setback = play(run).step.setback
+    assert "n03 is switched off" in setback
+    assert describe(reopen(run)).step.setback == setback
+    run.go_back()
+    view = describe(run).step
+    assert (view.setback, view.lead, view.hints) == ("", "commit", ["Which miners are still running?"])
+    assert (run.session.simulation.log, run.entries) == ([], REFUSED)
+    run.commit({"miner": "7"})
+    assert play(run).stage == "reached"
+
+
+def test_a_wrong_decision_can_be_followed_by_another():
+    run = begin()
+    run.commit(RIGHT)
+    play(run)
+    with pytest.raises(CommandRefused, match="That one has made the block"):
+        run.commit({"node": "seventh"})
+    assert describe(run).step.objection == "That one has made the block."
+    run.commit({"node": "Number three"})
+    assert run.progress.reached[-1].fields == {"node": "third"}
+    run.take_back_answer()
+    assert (reopen(run).progress.number, describe(run).step.lead) == (2, "commit")
+
+
+def test_the_hints_end_with_a_recipe():
+    run = begin()
+    for _ in range(4):
+        run.hint()
+    view = describe(run).step
+    assert view.hints[2:] == ["Press E. Type “7”. Press Enter. Choose “After five seconds”."]
+    assert not view.has_more_hints
+
+
+def test_a_mark_survives_the_rewording_of_the_lesson_and_of_its_bookmarks(tmp_path):
+    run = begin()
+    run.hint()
+    finish(run)
+    run.review(run.lesson.review.right - 1)
+    document = save(run)
+    for bookmark in document["bookmarks"]:
+        bookmark["name"] = "übersetzt"
+    third = 'choices.third = { label = "Number three" }\n'
+    install((OUTAGE.replace(third, "") + third).replace("Number", "Nummer").replace('"One"', '"Einer"'))
+    result = grade(Saves(tmp_path).write("Ana", document))
+    assert (result.steps, result.help, result.review, result.percent) == ("2 of 2", "with hints", "right", 100)
+
+
+@pytest.mark.parametrize(
+    ("name", "note", "values"),
+    [
+        ("Your guess: Both", "", {"kind": "guess", "fields": {"reply": "Both"}}),
+        ("Done.", "step 1 of 3", {"kind": "step", "step": 1, "steps": 3}),
+        ("Your answer: 17", "step 2 of 2", {"kind": "step", "step": 2, "steps": 2, "fields": {"reply": "17"}}),
+        ('Your answer: {"a": "b"}', "The class tries step 2.", {"kind": "try", "step": 2, "fields": {"a": "b"}}),
+        ("3 of 4 have done step 1.", "Step 1 of 2", {"kind": "end", "step": 1, "steps": 2}),
+        ("", "shown in step 2", {"kind": "shown", "step": 2}),
+        ("Review: One", "review 1", {"kind": "review", "choice": 0}),
+    ],
+)
+def test_reads_the_marks_of_earlier_releases(name, note, values):
+    assert read_mark(Bookmark(0, name, note)).build_bookmark().values == values
+
+
+@pytest.mark.parametrize("values", [{}, {"kind": "win"}, {"kind": "step", "step": "one"}, {"undone_end_us": 5}])
+def test_other_bookmarks_are_no_marks(values):
+    assert read_mark(Bookmark(0, "A fork.", "step by step", values)) is None

@@ -1,0 +1,26 @@
+"""Teachers write lessons by copying those of the course. Each release's copies keep passing ``lesson check``."""
+
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from app.cli.root import cli
+
+FILES = Path(__file__).parent / "files"
+SAMPLE = ("cartel", "double-spend", "eclipse", "selfish-mining", "keys", "your-first-payment")
+"""The first four use attacks whose defences changed in 0.4.0."""
+LESSONS = [
+    path for path in sorted(FILES.glob("*/lessons/*.toml")) if os.environ.get("CHAINROOM_FULL") or path.stem in SAMPLE
+]
+
+
+@pytest.mark.statistics
+@pytest.mark.parametrize("path", LESSONS, ids=lambda path: f"{path.parents[1].name}-{path.stem}")
+def test_a_copy_of_a_released_lesson_is_valid(path, tmp_path, monkeypatch):
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path / "home"))
+    mine = shutil.copy(path, tmp_path / "mine.toml")
+    result = CliRunner().invoke(cli, ["lesson", "check", str(mine), "--seeds", "1"])
+    assert result.exit_code == 0, result.output
