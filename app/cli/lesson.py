@@ -315,14 +315,15 @@ def _show_grades(grades: list["HomeworkGrade"], target: Path, force: bool) -> No
         percent = "" if grade.percent is None else f"{grade.percent:.0f}"
         return [grade.student, grade.lesson, grade.steps, result, grade.file, grade.help, grade.review, percent]
 
-    table = build_csv(GRADE_COLUMNS, [[*map(make_harmless, list_cells(grade, grade.result))] for grade in grades])
+    rows = (list_cells(grade, grade.describe_result()) for grade in grades)
+    table = build_csv(GRADE_COLUMNS, [[*map(make_harmless, row)] for row in rows])
     if str(target) == STANDARD_STREAM:
         write_csv(target, "\ufeff" + table)
         return
-    print_table([GRADE_COLUMNS, *(list_cells(grade, grade.result.partition(":")[0]) for grade in grades)])
+    print_table([GRADE_COLUMNS, *(list_cells(grade, grade.result) for grade in grades)])
     for grade in grades:
-        if ": " in grade.result:
-            note(f"{grade.file} is {grade.result}")
+        if grade.reason:
+            note(f"{grade.file} is {grade.describe_result()}")
     if target.exists() and not force:
         note(f"{target} already exists and was not changed. To write the table, use --csv FILE or --force.")
         return

@@ -77,8 +77,8 @@ def _may_be_called(roster: Roster, student: str, name: str) -> bool:
 
 
 def _reject_copy(grade: HomeworkGrade, student: str) -> HomeworkGrade:
-    result = f"rejected: it is the homework of {grade.student}"
-    return HomeworkGrade(student=student, lesson=grade.lesson, steps="", result=result, file=grade.file)
+    reason = f"it is the homework of {grade.student}"
+    return HomeworkGrade(student, grade.lesson, steps="", result="rejected", file=grade.file, reason=reason)
 
 
 def _guess_lesson(grade: HomeworkGrade, lessons: Sequence[str]) -> str:
@@ -92,8 +92,7 @@ def _guess_lesson(grade: HomeworkGrade, lessons: Sequence[str]) -> str:
 def _rank(grade: HomeworkGrade) -> tuple[float, int, bool, bool, int]:
     """Prefer more points, then a later state of the same run, then a save, then a name without “(1)” or “.bak”."""
     percent = -1 if grade.percent is None else grade.percent
-    steps = int(grade.steps.partition(" ")[0] or 0)
-    return percent, steps, grade.review != "not answered", NO_SAVE not in grade.result, -len(grade.file)
+    return percent, grade.completed, grade.review != "not answered", grade.reason != NO_SAVE, -len(grade.file)
 
 
 def _choose_best(grades: Sequence[HomeworkGrade], lessons: Sequence[str], notes: list[str]) -> list[HomeworkGrade]:
@@ -108,7 +107,8 @@ def _choose_best(grades: Sequence[HomeworkGrade], lessons: Sequence[str], notes:
         if lesson or not lessons or any((student, name) not in groups for name in lessons):
             results.append(best)
             group.remove(best)
-        unused = [f"{grade.file} ({grade.steps or grade.result})" for grade in group if NO_SAVE not in grade.result]
+        saves = [grade for grade in group if grade.reason != NO_SAVE]
+        unused = [f"{grade.file} ({grade.steps or grade.describe_result()})" for grade in saves]
         if unused:
             notes.append(f"Not used for {student}, who has another file: {'; '.join(unused)}")
     return results + [grade for grade in grades if not grade.student]

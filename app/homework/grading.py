@@ -1,7 +1,7 @@
 """Grading of homework. Saves are re-executed, so they can't be written by hand, and a copied one has another's seed."""
 
 from pathlib import Path
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from msgspec.structs import replace
 
@@ -13,7 +13,7 @@ from app.lessons.lesson import build_start, get_lesson_name, get_saved_student, 
 from app.lessons.marks import compute_independence, grade_review, list_shown_steps
 from app.lessons.progress import Progress
 from app.run.lesson_marks import read_marks
-from app.storage.errors import StorageError
+from app.storage.errors import MissingFile, StorageError
 from app.storage.saves import read_save_file
 from app.widgets.text import clean
 from chain.errors import ChainroomError, InvalidReplay
@@ -27,8 +27,7 @@ class HomeworkGrade(NamedTuple):
     student: str
     lesson: str
     steps: str
-    result: str
-    """``done``, ``not done``, ``missing``, or ``rejected`` or ``unreadable`` with the reason."""
+    result: Literal["done", "not done", "missing", "rejected", "unreadable"]
     file: str
     help: str = ""
     """A value of ``Independence``, such as ``with hints``; empty for a save from before help was recorded."""
@@ -38,6 +37,14 @@ class HomeworkGrade(NamedTuple):
     """The share of the steps that were completed without being shown; None if the save is not accepted."""
     title: str = ""
     """The lesson's."""
+    reason: str = ""
+    """Why it is rejected or unreadable."""
+    completed: int = 0
+    """The number of steps."""
+
+    def describe_result(self) -> str:
+        """Return the result with its reason."""
+        return f"{self.result}: {self.reason}" if self.reason else self.result
 
     @property
     def is_accepted(self) -> bool:
@@ -48,19 +55,22 @@ class HomeworkGrade(NamedTuple):
 def grade_submission(submission: Submission) -> HomeworkGrade:
     """Grade a file, or say why it is unreadable."""
     if submission.path is None:
-        result = f"unreadable: {submission.problem}"
-        return HomeworkGrade(student="", lesson="", steps="", result=result, file=submission.parts[-1])
+        return _build_unreadable(submission.parts[-1], submission.problem)
     return grade(submission.path)
+
+
+def _build_unreadable(file: str, reason: str) -> HomeworkGrade:
+    return HomeworkGrade(student="", lesson="", steps="", result="unreadable", file=file, reason=reason)
 
 
 def grade(path: Path) -> HomeworkGrade:
     """Re-execute a save and count its completed steps."""
     try:
         document = read_save_file(path)
+    except MissingFile:
+        return _build_unreadable(path.name, "there is no such file")
     except StorageError as error:
-        reason = error.reason
-        result = f"unreadable: {reason}" if reason.startswith(("there ", "its ")) else f"unreadable: it {reason}"
-        return HomeworkGrade(student="", lesson="", steps="", result=result, file=path.name)
+        return _build_unreadable(path.name, f"it {error.reason}")
     try:
         replay = Replay(document)
         replay.check_comparable()
@@ -81,7 +91,7 @@ def grade(path: Path) -> HomeworkGrade:
             raise InvalidReplay("it does not begin like the lesson")
     except ChainroomError as error:
         claimed = clean(get_saved_student(document))
-        return HomeworkGrade(student=claimed, lesson="", steps="", result=f"rejected: {error}", file=path.name)
+        return HomeworkGrade(student=claimed, lesson="", steps="", result="rejected", file=path.name, reason=str(error))
     progress = Progress(lesson, run)
     bookmarks = replay.document.bookmarks
     marks = read_marks(bookmarks)
@@ -100,4 +110,5 @@ def grade(path: Path) -> HomeworkGrade:
         review=grade_review(progress.lesson, marks),
         percent=100 * len(earned) / len(lesson.step),
         title=lesson.title,
+        completed=len(progress.reached),
     )

@@ -287,7 +287,7 @@ def parse_tables(data: bytes, kind: FileKind, where: str) -> Tables:
     if name != kind.name:
         raise DamagedFile(f"is a {str(name)[:40]!r} file of chainroom, not a {kind.name}", where)
     if type(version) is not int or version < 1:
-        raise DamagedFile(f"its format is {str(version)[:40]!r}, not a positive number", where)
+        raise DamagedFile(f"has the format {str(version)[:40]!r}, not a positive number", where)
     if version > kind.format:
         raise NewerFile(
             f"has format {version}, this chainroom reads up to {kind.format}; "
@@ -296,7 +296,7 @@ def parse_tables(data: bytes, kind: FileKind, where: str) -> Tables:
         )
     _check_tables(tables, where)
     if kind.is_checked and header.get("checksum") != _compute_checksum(tables):
-        raise DamagedFile("its checksum does not match; the file was changed or damaged", where)
+        raise DamagedFile("has a wrong checksum; the file was changed or damaged", where)
     return tables  # type: ignore[no-any-return]
 
 
@@ -320,10 +320,10 @@ def _compute_checksum(tables: Tables) -> str:
 def _check_tables(tables: dict[str, Any], where: str) -> None:
     for name, table in tables.items():
         if not isinstance(table, dict):
-            raise DamagedFile(f"its table {name[:40]!r} is not a table", where)
+            raise DamagedFile(f"has something other than a table as {name[:40]!r}", where)
         for key, document in table.items():
             if not (key.isascii() and key.isdecimal() and len(key) <= 9 and isinstance(document, dict)):
-                raise DamagedFile(f"its table {name[:40]!r} has a broken document {key[:40]!r}", where)
+                raise DamagedFile(f"has a broken document {key[:40]!r} in the table {name[:40]!r}", where)
 
 
 def _parse_json(data: bytes, where: str) -> object:

@@ -16,6 +16,7 @@ from app.lessons.view import describe
 from app.lessons.wording import Reader
 from app.run.last_run import continue_document
 from app.run.session import SPEEDS, Session
+from app.run.starting import record_session
 from app.storage.saves import Saves
 from app.timeline.captions import build_caption
 from app.web.history import find_attempt
@@ -24,7 +25,6 @@ from app.web.payments import list_payments
 from app.web.scene import build_scene
 from chain.errors import ChainroomError
 from chain.node.transaction_records import TransactionRecord
-from chain.replay import record
 from chain.simulation.commands import RequestCoins, SubmitTransaction
 from chain.simulation.double_spend_attack import get_people
 from chain.units import SECOND
@@ -143,7 +143,7 @@ class WebLesson(PageRun):
         if session is not self.session:
             self.session = session
             if self._save_name:
-                self._saves.write(self._save_name, record(session.simulation, tuple(session.bookmarks)), overwrite=True)
+                self._saves.write(self._save_name, record_session(session), overwrite=True)
         if session.bookmarks != self._marks:
             self._marks = session.bookmarks
             self.save()

@@ -36,14 +36,14 @@ def test_only_a_solved_lesson_is_graded_as_done(tmp_path: Path) -> None:
     beaten = do_homework(tmp_path, "Mo Salah", LESSON.step[0].show)  # another block was there just before both
     assert grade(beaten)[2:4] == ("2 of 2", "done")
     assert grade(do_homework(tmp_path, "Ben", ()))[2:4] == ("0 of 2", "not done")
-    assert grade(tmp_path / "missing.json").result == "unreadable: there is no such file"
+    assert grade(tmp_path / "missing.json").describe_result() == "unreadable: there is no such file"
 
 
 @pytest.mark.parametrize(("key", "value", "why"), [("title", "Forks · Ben", "that of Ben"), ("seed", 5, "rejected")])
 def test_a_copy_under_another_name_is_rejected(tmp_path: Path, key: str, value: Any, why: str) -> None:
     document = read_save_file(do_homework(tmp_path, "Ana", LESSON.step[0].show))
     (document if key in document else document["scenario"])[key] = value
-    assert why in grade(Saves(tmp_path).write("copy", document)).result
+    assert why in grade(Saves(tmp_path).write("copy", document)).reason
 
 
 def test_homework_counts_after_a_lesson_has_been_reworded(tmp_path: Path) -> None:

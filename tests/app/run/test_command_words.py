@@ -3,9 +3,9 @@
 from typing import get_args
 
 import pytest
-from app.lessons.actions import parse_actions
 from msgspec.structs import replace
 
+from app.actions.language import parse_actions
 from app.network.node import build_events
 from app.run.command_words import describe_command, name_command
 from app.run.fault_words import describe_fault, name_nodes

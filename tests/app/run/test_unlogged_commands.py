@@ -52,13 +52,13 @@ def test_homework_is_accepted_unless_it_was_tampered_with(saves: Saves) -> None:
     assert grade(path)[:4] == ("Kim Lee", "slashing", "1 of 2", "not done")
     changed = read_save_file(path)
     changed["highlights"] = [highlight | {"time_us": highlight["time_us"] + 1} for highlight in changed["highlights"]]
-    assert "rejected: diverged" in grade(saves.write("moved", changed)).result
+    assert "rejected: diverged" in grade(saves.write("moved", changed)).describe_result()
     changed = read_save_file(path)
     changed["commands"][0]["time_us"] += 1
-    assert "rejected: diverged" in grade(saves.write("changed", changed)).result
+    assert "rejected: diverged" in grade(saves.write("changed", changed)).describe_result()
     changed = read_save_file(path)
     changed["scenario"]["title"] = changed["scenario"]["title"].replace("Kim Lee", "Ana Ruiz")
-    assert "rejected" in grade(saves.write("copied", changed)).result
+    assert "rejected" in grade(saves.write("copied", changed)).describe_result()
 
 
 def test_a_class_resumes_after_a_crash(saves: Saves) -> None:

@@ -2,11 +2,10 @@
 
 import re
 
-from app.lessons.actions import parse_actions
-from app.lessons.narrator import Narrator
-
+from app.actions.language import parse_actions
 from app.lessons.catalogue import get_own
 from app.run.starting import build_session
+from app.timeline.narrator import Narrator
 from app.web.web_lesson import WebLesson
 from chain.units import SECOND, TimeUs
 from tests.class_client import SmallClass

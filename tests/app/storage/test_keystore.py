@@ -259,7 +259,7 @@ def change_file(keystore: Keystore, table: str, key: str, value: object, row: in
 def test_any_changed_byte_is_damage_not_a_wrong_password(made: Keystore) -> None:
     good = made.path.read_text()
     made.path.write_text(good.replace('"box":"', '"box":"00', 1))
-    with pytest.raises(DamagedFile, match="its checksum does not match"):
+    with pytest.raises(DamagedFile, match="has a wrong checksum"):
         made.unlock(PASSWORD)
 
 

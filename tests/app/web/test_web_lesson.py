@@ -196,3 +196,11 @@ def test_each_step_that_the_page_offers_can_be_solved_there(saves: Saves, name: 
         solve_step(lesson)
     view = lesson.describe()
     assert lesson.progress.is_done or (view["needs_program"] and view["step"]["lead"] == "program")
+
+
+def test_a_later_visit_continues_the_attempt_as_the_learners_own(saves: Saves) -> None:
+    begin(saves).act("submit", {"node": "2"})
+    later = WebLesson("sample", saves)
+    assert later.describe()["caption"].startswith("You delayed")
+    later.act("clock", {})
+    assert wait(later)["step"]["happened"] == "It has stopped."
