@@ -43,7 +43,7 @@ def test_only_a_solved_lesson_is_graded_as_done(tmp_path: Path) -> None:
 def test_a_copy_under_another_name_is_rejected(tmp_path: Path, key: str, value: Any, why: str) -> None:
     document = read_save_file(do_homework(tmp_path, "Ana", LESSON.step[0].show))
     (document if key in document else document["scenario"])[key] = value
-    assert why in grade(Saves(tmp_path).write("copy", document)).reason
+    assert why in grade(Saves(tmp_path).write("copy", document)).describe_result()
 
 
 def test_homework_counts_after_a_lesson_has_been_reworded(tmp_path: Path) -> None:

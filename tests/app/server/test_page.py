@@ -268,7 +268,7 @@ async def test_a_phone_offers_what_the_network_and_the_lesson_allow(serve, phone
     await begin_lesson("difficulty")  # takes a quarter of an hour in real time
     await expect(teacher.get_by_label("Speed")).to_have_value("60")
     await teacher.get_by_label("Speed").select_option("100 times as fast")
-    await teacher.get_by_role("button", name=re.compile("Next: Half.*switched off")).click()
+    await teacher.get_by_role("button", name=re.compile("Next: Switch off half")).click()
     await expect(phone.locator("#lesson")).to_contain_text("Wait until the puzzle becomes harder.")
     await teacher.get_by_label("Speed").select_option("real time")
     await teacher.get_by_role("button", name="Heal everything").first.click()

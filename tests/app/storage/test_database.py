@@ -115,7 +115,10 @@ DAMAGES = {
     "other kind": (b'{"chainroom":{"1":{"kind":"stuff","format":1}}}', "is a 'stuff' file of chainroom, not a things"),
     "no version": (b'{"chainroom":{"1":{"kind":"things"}}}', "has the format 'None'"),
     "boolean version": (b'{"chainroom":{"1":{"kind":"things","format":true}}}', "has the format 'True'"),
-    "table": (b'{"chainroom":{"1":{"kind":"things","format":1}},"numbers":[1]}', "other than a table as 'numbers'"),
+    "table": (
+        b'{"chainroom":{"1":{"kind":"things","format":1}},"numbers":[1]}',
+        "has something other than a table as 'numbers'",
+    ),
     "id": (
         b'{"chainroom":{"1":{"kind":"things","format":1}},"numbers":{"x":{}}}',
         "has a broken document 'x' in the table 'numbers'",
