@@ -105,6 +105,14 @@ async def test_the_longest_texts_fit_on_the_projector(serve, open_page, desktop,
     await screen.unroute_all(behavior="ignoreErrors")
 
 
+def build_words(happened: int, text: int, task: int) -> dict:
+    return {"lesson_words": {"title": "", "happened": write(happened), "text": write(text), "task": write(task)}}
+
+
+def build_decision(shows: str, label: str, choices: list[str], count: int = 1) -> dict:
+    return {"decision_form": {"inputs": [{"shows": shows, "label": label, "choices": choices}] * count}}
+
+
 def list_extremes() -> list[tuple[str, dict, dict]]:
     """Return scenes with their own data, and with that of all pages."""
     chain = [
@@ -116,7 +124,7 @@ def list_extremes() -> list[tuple[str, dict, dict]]:
     faults = [{"number": number, "text": write(75, f"{name}: "), "left_s": 600} for number, name in enumerate(NAMES)]
     legend = dict.fromkeys("abcde", f"at block 1007 by {NAMES[0]}")
     network = {"caption": write(330), "chain": chain, "broken": faults, "legend": legend, "is_playing": False}
-    lesson = network | {"lesson": ["", write(400), write(180), write(180)]}
+    lesson = network | build_words(400, 180, 180)
     robbery = {"honest": 130, "secret": 125, "paid_in": 1, "needed": 125, "share": 45, "phase": "delivered"}
     robbery["text"] = write(330)
     teams = [
@@ -130,9 +138,9 @@ def list_extremes() -> list[tuple[str, dict, dict]]:
     return [
         ("chain", {}, network),
         ("lesson", {}, lesson),
-        ("lesson", {}, network | {"lesson": ["", write(99), write(180), write(100)], "is_playing": True}),
-        ("lesson", {}, lesson | {"setback": write(400), "decision": [f"{write(400)}\n{write(100)}\n{write(200)}"]}),
-        ("lesson", {}, lesson | {"decision": [f"Choose\n{' · '.join(['n00: 28 votes'] * 8)}"] * 3}),
+        ("lesson", {}, network | build_words(99, 180, 100) | {"is_playing": True}),
+        ("lesson", {}, lesson | {"setback": write(400)} | build_decision(write(400), write(100), [write(200)])),
+        ("lesson", {}, lesson | build_decision("", "Choose", ["n00: 28 votes"] * 8, count=3)),
         ("thief", {"robbery": robbery}, network),
         ("thief", {"robbery": robbery}, lesson),
         ("war-game", {"teams": teams, "winner": ""}, network),

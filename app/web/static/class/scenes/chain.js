@@ -29,10 +29,12 @@ export function ChainScene(state) {
 /** @param {State} state */
 export function LessonScene(state) {
   const { seen } = state;
-  const decision = seen.decision_form?.inputs.map(Decision) ?? [];
+  const inputs = seen.decision_form?.inputs ?? [];
+  const decision = inputs.map(Decision);
+  const asked = inputs.flatMap(({ shows, label, choices }) => [shows, label, ...choices]);
   const { happened, text, task } = seen.lesson_words;
   const words = seen.setback ? [seen.setback, task] : [happened, text, task];
-  const hasRoom = decision.length < 2 && [words, seen.decision].every((texts) => texts.join("").length < WORDY);
+  const hasRoom = decision.length < 2 && [words, asked].every((texts) => texts.join("").length < WORDY);
   return [
     LessonWords(seen),
     decision.length ? h("div", { id: "decision", class: "fit card" }, decision) : StageMap(state, {}),
