@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 from collections.abc import Callable
 from typing import Any
 
@@ -43,7 +44,7 @@ async def pay_the_thief(page: Page) -> None:
     await page.get_by_role("button", name="Copy an address").tap()
     await expect(page.get_by_role("button", name="Try again")).to_be_focused()
     await expect(page.locator("#task")).to_contain_text("Follow them in the last three blocks")
-    await expect(page.get_by_text("Tomas pays 40 CR to")).to_be_visible()
+    await expect(page.get_by_text(re.compile(r"Tomas paid \S+ 40 CR"))).to_be_visible()
 
 
 async def pay_before_and_after_a_lesson(page: Page) -> None:

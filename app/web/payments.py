@@ -54,8 +54,8 @@ def list_payments(
     refused = (
         refused for refused in list_refused(world, now_us) if (refused.signed.sender, refused.origin) == (address, node)
     )
-    submissions: list[Submission] = [*reversed(_select(world, now_us, address)), *refused]
-    submissions.sort(key=lambda submission: submission.submitted_us)
+    submissions: list[Submission] = [*refused, *reversed(_select(world, now_us, address))]
+    submissions.sort(key=lambda submission: submission.submitted_us)  # in one moment, a correction follows a refusal
     payments = (read_payment(views.get(submission), address) for submission in reversed(submissions[-NEWEST:]))
     return [
         PaymentModel(

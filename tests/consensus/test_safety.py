@@ -22,7 +22,7 @@ from chain.consensus.block_tree import BlockRecord
 from chain.errors import CommandRefused
 from chain.scenario import apply_settings, build, load_scenario
 from chain.simulation import commands as c
-from chain.simulation import world as world_module
+from chain.simulation import world_base
 from chain.simulation.event_queue import Kernel
 from chain.simulation.simulation import Simulation
 from chain.units import MILLISECOND, SECOND, TimeUs
@@ -255,5 +255,5 @@ def test_heads_do_not_depend_on_the_order_of_simultaneous_events(
     name: str, delays: str, kernel: type[Kernel], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     in_order = find_heads(name, delays)
-    monkeypatch.setattr(world_module, "Kernel", kernel)
+    monkeypatch.setattr(world_base, "Kernel", kernel)
     assert find_heads.__wrapped__(name, delays) == in_order

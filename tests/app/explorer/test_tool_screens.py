@@ -8,7 +8,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from app.lessons.screens.playground import PlaygroundScreen
 from quiet_pilot import get_text, paint
 from textual.pilot import Pilot
 from textual.widgets import Input
@@ -19,6 +18,7 @@ from app.explorer.pages import LISTS
 from app.explorer.screens.entity import EntityPage, HistoryPage
 from app.explorer.screens.proof import ProofPage
 from app.explorer.screens.tampering import TamperPage
+from app.playgrounds.screens.playground import PlaygroundScreen
 from app.run.session import Session
 from app.shell.dialogs import NameDialog
 from app.shell.forms import Dialog

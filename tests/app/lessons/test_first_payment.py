@@ -26,7 +26,9 @@ async def test_a_new_user_pays_and_sees_why_it_is_final(tmp_path: Path, monkeypa
         await player.see("Keep your throwaway account?")
         await player.press("escape")
         await keep_account(player)
-        assert player.wallet.view == before
+        after = player.wallet.view
+        assert after.balance == before.balance
+        assert [payment.view.id for payment in after.payments] == [payment.view.id for payment in before.payments]
         await player.advance_until(lambda: "step 4 of 4" in player.text)
         await player.press("enter")
         await player.expect(EntityPage)

@@ -12,7 +12,8 @@ from chain.contracts.abi import encode_arguments
 from chain.contracts.library import load_artifact
 from chain.ledger.actions import Batch, Call, Create, Transfer
 from chain.simulation import commands as c
-from chain.units import COIN, TimeUs
+from chain.simulation.facts import is_never_final
+from chain.units import COIN, SECOND, TimeUs
 from tests.app.payer import PAYEE, PAYS_HALF_BACK, REVERTS, Payer
 
 MANUAL = "consensus.mining=manual"
@@ -47,7 +48,11 @@ def test_in_a_healthy_network_nothing_holds_a_payment_up(protocol):
     payment = payer.send()
     first = payer.view(payment)
     assert (first.state, first.reason, first.coin_movements) == ("pending", reasons.NextBlock(1, 1), ())
+    if is_never_final(first.observer.world):
+        return  # such as the protocol of the tutorial
+    deadline_us = first.observer.at_us + 3600 * SECOND
     while (view := payer.view(payment, 0)).state != "final":
+        assert view.observer.at_us < deadline_us
         assert isinstance(view.reason, reasons.UsualCourse)
         assert view.lost_block is None or protocol in ("proof-of-work", "ghost")
         payer.run(0.1)
