@@ -38,7 +38,10 @@ def explain(view):
 
 
 def finalize(payer, transaction, seconds=300):
-    payer.run_until(lambda: payer.view(transaction, 0).state == "final", seconds)
+    if is_never_final(payer.world):  # such as the protocol of the tutorial
+        payer.run_until(lambda: payer.view(transaction, 0).confirmations >= 6, seconds)
+    else:
+        payer.run_until(lambda: payer.view(transaction, 0).state == "final", seconds)
 
 
 @pytest.mark.parametrize("protocol", PROTOCOLS)
@@ -48,7 +51,7 @@ def test_in_a_healthy_network_nothing_holds_a_payment_up(protocol):
     payment = payer.send()
     first = payer.view(payment)
     assert (first.state, first.reason, first.coin_movements) == ("pending", reasons.NextBlock(1, 1), ())
-    if is_never_final(first.observer.world):
+    if is_never_final(payer.world):
         return  # such as the protocol of the tutorial
     deadline_us = first.observer.at_us + 3600 * SECOND
     while (view := payer.view(payment, 0)).state != "final":
