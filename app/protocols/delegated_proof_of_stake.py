@@ -227,6 +227,8 @@ def _add_candidates(board: Board) -> None:
 BITSHARES: Final = Presentation(
     title="Delegated Proof of Stake",
     short="DPoS",
+    brief="a few elected producers take turns",
+    rank=7,
     wording=Wording(
         made="produced",
         confirming="confirming",

@@ -53,6 +53,8 @@ def draw(board: Board) -> None:
 PRESENTATION = Presentation(
     title="GHOST",
     short="GHOST",
+    brief="fast mining · final by depth",
+    rank=8,
     wording=Wording(made="mined", turn=("next block",)),
     suits=(
         "open networks",

@@ -19,6 +19,7 @@ from app.run.heads import get_canonical
 from app.widgets.models import NamedValue
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent
+from chain.consensus.registry import PROTOCOLS
 from chain.consensus.validators import HasKeyring
 from chain.ledger.actions import Action
 from chain.simulation.commands import Command
@@ -120,7 +121,11 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     title: str = ""
     """Such as ``Proof of Stake``. Defaults to the protocol's name in scenarios."""
     short: str = ""
-    """Abbreviated title for narrow spaces."""
+    """The title for narrow spaces: an abbreviation, or the title itself."""
+    brief: str = ""
+    """How it works, in the few words that fit beside its title in a list."""
+    rank: int = 100
+    """Its place in lists, which begin with what a newcomer should try first."""
     suits: tuple[str, str] = ("", "")
     """What it is made for, in two words and as a sentence: ``one company``."""
     summary: str = ""
@@ -194,6 +199,11 @@ def find_presentation(protocol: str) -> Presentation:
         getattr(import_module(module), "PRESENTATION", Presentation()) if find_spec(module) else Presentation()
     )
     return presentation if presentation.title else replace(presentation, title=protocol)
+
+
+def rank_protocols() -> list[str]:
+    """Return the names of all protocols, in the order in which they are offered."""
+    return sorted(PROTOCOLS, key=lambda protocol: find_presentation(protocol).rank)
 
 
 def get_presentation(world: World) -> Presentation:

@@ -236,6 +236,8 @@ def _describe_majority(_world: World, _record: BlockRecord, head: BlockRecord) -
 AURA: Final = Presentation(
     title="Proof of Authority",
     short="PoA",
+    brief="a few named signers take turns",
+    rank=6,
     wording=Wording(made="sealed", turn=("in turn",), progress=("in turn",)),
     suits=(
         "private networks",

@@ -328,6 +328,8 @@ def _describe_vote(board: Board, at: _Epoch, name: str, record: MessageRecord) -
 PRESENTATION = Presentation(
     title="Proof of Stake",
     short="PoS",
+    brief="deposits · final after two epochs",
+    rank=3,
     wording=Wording(
         confirming="attesting", final="finalized", turn=("slot", "next"), progress=("justified", "finalized")
     ),

@@ -61,6 +61,8 @@ def find_events(_: World, parent: BlockRecord, record: BlockRecord) -> Iterator[
 PRESENTATION = Presentation(
     title="Proof of Work",
     short="PoW",
+    brief="mining · final by depth",
+    rank=1,
     wording=Wording(made="mined", turn=("next block",)),
     suits=("open networks", "For open networks such as Bitcoin, which anyone can join by mining."),
     beginning="The miners are looking for the first block.",

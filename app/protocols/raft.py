@@ -167,6 +167,8 @@ def _describe_majority(world: World, _record: BlockRecord, _head: BlockRecord) -
 PRESENTATION: Final = Presentation(
     title="Raft",
     short="Raft",
+    brief="a trusted leader · final at once",
+    rank=5,
     wording=Wording(made="appended", confirming="replicating", final="committed", turn=("leader",), progress=("log",)),
     suits=(
         "one company",

@@ -143,6 +143,8 @@ def _add_nodes(board: Board, streaks: dict[int, Any]) -> None:
 PRESENTATION: Final = Presentation(
     title="Snowman",
     short="Snowman",
+    brief="random polls · final in seconds",
+    rank=4,
     wording=Wording(confirming="polling", final="accepted", turn=("window",), progress=("polls",)),
     suits=(
         "open networks",

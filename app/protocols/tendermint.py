@@ -228,7 +228,9 @@ def _add_validators(board: Board, at: _Height, accused: list[int]) -> None:
 
 PRESENTATION: Final = Presentation(
     title="Tendermint",
-    short="BFT",
+    short="Tendermint",
+    brief="votes · final at once",
+    rank=2,
     wording=Wording(confirming="voting", final="decided", turn=("proposer",), progress=("prevotes", "precommits")),
     suits=(
         "several companies",

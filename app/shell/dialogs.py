@@ -24,8 +24,8 @@ from chain.errors import ChainroomError
 from chain.wallet.secret import Secret
 
 WIDTH: Final = 104
-TITLE: Final = 30
-"""Width of the titles in a list."""
+MAX_TITLE_CELLS: Final = 32
+"""The column of titles is as wide as the longest one, up to this."""
 SUBMIT_KEY: Final = "f2"
 """Submits a text of several lines, in which enter begins a new line."""
 WRITE_KEY: Final = "w"
@@ -56,7 +56,8 @@ class ChoiceDialog(Dialog):
     """A list to choose from.
 
     Returns the key of the selected line; lines without a key are headings. ``preview`` is called with the highlighted
-    line's key. Long lists have a search field. If lines are truncated, the highlighted one is repeated in full below.
+    line's key. Long lists have a search field. Below the list is the highlighted line's detail or, if lines are
+    truncated, its note in full.
     """
 
     BINDINGS = [
@@ -111,8 +112,10 @@ class ChoiceDialog(Dialog):
     def on_mount(self) -> None:
         """Highlight the current value."""
         room = min(WIDTH, self.app.size.width) - 8
+        title_cells = _measure_titles(self._choices)
         self._in_full.display = any(
-            cell_len(choice.title) > TITLE or cell_len(choice.note) > room - TITLE for choice in self._choices
+            choice.detail or cell_len(choice.title) > title_cells or cell_len(choice.note) > room - title_cells
+            for choice in self._choices
         )
         if self.query(".search"):  # the field must stay where it is while the list shrinks
             self._list.styles.height = max(1, len(self._choices)) * (2 if self.app.get_gap() else 1)
@@ -134,10 +137,11 @@ class ChoiceDialog(Dialog):
         self._in_full.update("")
         found = self.find(text) or [Choice("", "Nothing found. Try another word.")]
         gap = self.app.get_gap()
+        title_cells = _measure_titles([*self._choices, *found])
         options = []
         for choice in found:
             is_disabled = not choice.key or not choice.is_possible
-            options.append(Option(_build_line(choice) + gap, id=choice.key or None, disabled=is_disabled))
+            options.append(Option(_build_line(choice, title_cells) + gap, id=choice.key or None, disabled=is_disabled))
         self._found = found
         self._list.set_options(options)
         self._list.action_first()
@@ -148,7 +152,9 @@ class ChoiceDialog(Dialog):
         if not words:
             return [*self._choices]
         texts = {
-            choice: f"{choice.title} {choice.note} {choice.more}".casefold() for choice in self._choices if choice.key
+            choice: f"{choice.title} {choice.note} {choice.detail} {choice.more}".casefold()
+            for choice in self._choices
+            if choice.key
         }
         known = " ".join(texts.values())
         vocabulary = sorted(set(re.findall(r"\w{4,}", known)))
@@ -181,7 +187,7 @@ class ChoiceDialog(Dialog):
         if self._list.highlighted is None:
             return  # the list has changed since
         chosen = next((choice for choice in self._found if choice.key and choice.key == message.option_id), None)
-        self._in_full.update("" if chosen is None else clean(f"{chosen.title}: {chosen.note}", 400))
+        self._in_full.update("" if chosen is None else clean(f"{chosen.title}: {chosen.detail or chosen.note}", 400))
         if self._preview is not None and chosen is not None:
             if self._rest is not None:
                 self._rest.stop()
@@ -205,10 +211,15 @@ class ChoiceDialog(Dialog):
         super().action_back()
 
 
-def _build_line(choice: Choice) -> Content:
+def _measure_titles(choices: Sequence[Choice]) -> int:
+    """Return the width of the column of titles."""
+    return min(MAX_TITLE_CELLS, max((cell_len(clean(choice.title)) for choice in choices if choice.key), default=0))
+
+
+def _build_line(choice: Choice, title_cells: int) -> Content:
     if not choice.key:
         return Content.styled(f"── {choice.title} ", "$muted")
-    return Content.assemble(fit(clean(choice.title), TITLE), "  ", (clean(choice.note, 120), "dim"))
+    return Content.assemble(fit(clean(choice.title), title_cells), "  ", (clean(choice.note, 120), "dim"))
 
 
 class TextDialog(Dialog):

@@ -347,9 +347,12 @@ class Choice(NamedTuple):
     key: str
     title: str
     note: str = ""
+    """A few words, which fit beside the longest title of the list in 80 columns."""
     is_possible: bool = True
     more: str = ""
     """Text that the search finds but the list doesn't show."""
+    detail: str = ""
+    """The longer text, which is shown below the list while the line is highlighted."""
 
 
 class Milestone(NamedTuple):

@@ -24,7 +24,7 @@ from app.background import run_beside
 from app.commands import name_key
 from app.lab import scoreboard as present
 from app.lab.experiments import COMPARE, EXPERIMENTS, Experiment, summarize_scores
-from app.protocols.presentation import find_presentation
+from app.protocols.presentation import find_presentation, rank_protocols
 from app.run.session import Session
 from app.run.starting import forget_chain
 from app.shell.bindings import CommandButtons, get_bindings
@@ -39,7 +39,6 @@ from app.widgets.models import Cell, Column, Explanation, Table
 from app.widgets.plain_input import PlainInput
 from app.widgets.text import clean
 from app.widgets.virtual_table import VirtualTable
-from chain.consensus.registry import PROTOCOLS
 from chain.errors import ChainroomError, InvalidInput, InvalidScenario
 from chain.lab.compare import Comparison
 from chain.scenario import Scenario
@@ -51,7 +50,7 @@ PAUSE_S: Final = 0.004
 SLICE_EVENTS: Final = 10
 DEFAULT_SPAN: Final = "30m"
 """Proof of stake needs more than 20 minutes until its first blocks are final."""
-FIRST_CHOICE: Final = tuple(name for name in PROTOCOLS if find_presentation(name).is_compared)
+FIRST_CHOICE: Final = tuple(name for name in rank_protocols() if find_presentation(name).is_compared)
 HINT: Final = "enter: select · c: compare"
 
 
@@ -119,7 +118,7 @@ class LabView(Panels, View):
 
     def _show_choice(self) -> None:
         table = Table(
-            "", self._choice.columns, list(PROTOCOLS), self._build_choice_row, explain=present.explain_protocol
+            "", self._choice.columns, rank_protocols(), self._build_choice_row, explain=present.explain_protocol
         )
         self._choice.show_table(table)
 
@@ -215,8 +214,8 @@ class LabView(Panels, View):
     def on_protocol_opened(self, message: VirtualTable.RowOpened) -> None:
         """Select or deselect a protocol."""
         message.prevent_default()
-        name = list(PROTOCOLS)[message.row]
-        self._chosen = [protocol for protocol in PROTOCOLS if (protocol in self._chosen) != (protocol == name)]
+        name = rank_protocols()[message.row]
+        self._chosen = [protocol for protocol in rank_protocols() if (protocol in self._chosen) != (protocol == name)]
         self._show_choice()
 
     @on(Input.Submitted)

@@ -13,13 +13,12 @@ from textual import on
 from textual.widgets import Input, Select
 
 from app.network.consensus import parse_hash_rate
-from app.protocols.presentation import find_presentation
+from app.protocols.presentation import find_presentation, rank_protocols
 from app.run.new_run import RunParameter, build_scenario, list_parameters, read_seed, set_protocol, warn_of_memory
 from app.run.starting import DEFAULT_SCENARIO, Source, list_scenarios, read_shipped_scenario
 from app.shell.forms import Dialog, Field, Form, Values
 from app.wallet.payments import FAUCET_AMOUNT
 from app.wallet.screens.program import WalletProgram
-from chain.consensus.registry import PROTOCOLS
 from chain.errors import ChainroomError, InvalidScenario
 from chain.scenario import Scenario, get_consensus_parameters
 from chain.simulation.commands import RequestCoins
@@ -66,7 +65,7 @@ class NewRunScreen(Dialog):
                     value=protocol,
                     help=find_presentation(protocol).suits[1],
                     allowed="",
-                    choices=tuple(PROTOCOLS),
+                    choices=tuple(rank_protocols()),
                 )
             ),
             Field("seed", "seed", seed, note=luck, check=lambda values: read_seed(values["seed"])),

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from textual.widget import Widget
 from textual.widgets import Static
 
-from app.protocols.presentation import find_presentation
+from app.protocols.presentation import find_presentation, rank_protocols
 from app.run.new_run import set_protocol, warn_of_memory
 from app.run.payment_comparison import RunCourse, follow_payments
 from app.run.session import Session
@@ -25,7 +25,6 @@ from app.wallet.screens.manage import unlock
 from app.wallet.screens.program import WalletProgram
 from app.wallet.signing import sign
 from app.widgets.models import Choice
-from chain.consensus.registry import PROTOCOLS
 from chain.errors import ChainroomError
 from chain.ledger.transaction import SignedTransaction
 from chain.scenario import Scenario
@@ -58,11 +57,16 @@ def list_protocols(session: Session) -> list[Choice]:
     scenario = session.simulation.scenario
     assert isinstance(scenario, Scenario)
     choices = []
-    for protocol in PROTOCOLS:
+    for protocol in rank_protocols():
         presentation = find_presentation(protocol)
         is_current = protocol == session.simulation.world.consensus.name
         problem = "in use now" if is_current else _find_problem(scenario, protocol)
-        choices.append(Choice(protocol, presentation.title, problem or presentation.suits[1], not problem))
+        title = presentation.title
+        if presentation.short not in title:
+            title += f" ({presentation.short})"  # as a narrow header has it
+        choices.append(
+            Choice(protocol, title, problem or presentation.brief, not problem, detail=presentation.suits[1])
+        )
     return choices
 
 

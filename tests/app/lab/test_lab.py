@@ -10,8 +10,8 @@ from textual.pilot import Pilot
 
 from app.lab import scoreboard as present
 from app.lab.screens.lab import FIRST_CHOICE, LabView, read_span
+from app.protocols.presentation import rank_protocols
 from app.storage.import_export import get_exports
-from chain.consensus.registry import PROTOCOLS
 from chain.errors import InvalidInput
 from chain.units import HOUR
 
@@ -75,9 +75,9 @@ async def test_enter_selects_a_protocol(start_still: Start) -> None:
     async with start_still(seconds=5) as (app, pilot):
         view = await open_lab(app, pilot)
         view._choice.focus()
-        view._choice.cursor = list(PROTOCOLS).index("raft")
+        view._choice.cursor = rank_protocols().index("raft")
         await pilot.press("enter")
-        assert view._chosen == ["proof-of-stake", "proof-of-work", "raft", "tendermint"]
+        assert view._chosen == ["proof-of-work", "tendermint", "proof-of-stake", "raft"]
         await pilot.press("enter")
         assert "raft" not in view._chosen
 
@@ -141,7 +141,7 @@ async def test_a_row_has_an_explanation(start_still: Start) -> None:
         assert (raft["protocol"], raft["majority_unit"]) == ("raft", "members")
         view._choice.focus()
         await pilot.press("question_mark")
-        assert "elected producers" in app.get_text()
+        assert "anyone can join by mining" in app.get_text()
 
 
 def test_marks_the_best_value_unless_all_are_equal() -> None:

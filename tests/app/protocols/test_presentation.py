@@ -16,7 +16,7 @@ def test_a_presentation_explains_proposers_and_finality(name: str) -> None:
     presentation = find_presentation(name)
     plain = find_presentation("unheard-of")
     assert presentation.title != name
-    assert 0 < len(presentation.short) <= 8
+    assert 0 < len(presentation.short) <= 10
     for label in ("head", "proposer", "final", "not final", "members"):
         rule, text = presentation.explained[label]
         assert "/" in rule

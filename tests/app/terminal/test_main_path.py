@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 from real_terminal import Terminal, read_words
 
-from app.protocols.presentation import find_presentation
+from app.protocols.presentation import find_presentation, rank_protocols
 from app.shell.input_queue import MOMENT_S
 from app.timeline.screens.protocol_comparison import name_protocol
 from chain.consensus.registry import PROTOCOLS
@@ -103,7 +103,7 @@ class Typist(Newcomer):
 
     def choose_protocol(self, before: str, after: str) -> None:
         self.choose_in_menu("Try another consensus", "in use now")
-        self.terminal.press(DOWN * [name for name in NAMES if name != before].index(after))
+        self.terminal.press(DOWN * [name for name in rank_protocols() if name != before].index(after))
         self.press_enter("Go on with")
 
     def choose_save(self, name: str, expected: str) -> None:
