@@ -141,7 +141,7 @@ async def test_a_row_has_an_explanation(start_still: Start) -> None:
         assert (raft["protocol"], raft["majority_unit"]) == ("raft", "members")
         view._choice.focus()
         await pilot.press("question_mark")
-        assert "anyone can join by mining" in app.get_text()
+        assert "such as Bitcoin" in app.get_text()
 
 
 def test_marks_the_best_value_unless_all_are_equal() -> None:
