@@ -200,8 +200,12 @@ class ChainroomApp(RunApp):
         self.call_from_thread(self.home.show_progress, percent, offer)
 
     def _offer_first_run(self) -> None:
-        """Offer new users to create a wallet, unless they opened a specific run or continue their last one."""
-        if not self._is_first_run_wanted or self.run_shown.saved is not None or self.keystore.exists():
+        """Go on with the tour, or welcome new users, unless they opened a specific run or continue their last one."""
+        if not self._is_first_run_wanted:
+            return
+        if self.settings["tour"] == "on":
+            self.action_tour("follow_run")
+        if self.settings["tour"] != "new" or self.run_shown.saved is not None or self.keystore.exists():
             return
         from app.lessons.screens.welcome import FirstRunScreen
 

@@ -34,7 +34,10 @@ if TYPE_CHECKING:
     from app.run.starting import Source
     from app.shell.view import View
     from app.storage.saves import Saves
+    from app.timeline.director import Director
+    from app.tour.screens.guide import TourGuide
     from chain.simulation.simulation import Failure, Simulation
+    from chain.units import Hash
 
 TICKS_PER_S: Final = 60
 SLOW = 100
@@ -94,6 +97,11 @@ class RunApp(WalletProgram):
         self._due_problem = ""
         """Why a scheduled payment is delayed; empty if none is."""
         self._reported_failure: Failure | None = None
+        self._director: Director | None = None
+        self._replayed_payment: Hash | None = None
+        """The payment that the replay follows."""
+        self.tour: TourGuide | None = None
+        """None unless the tour has been on since the program started."""
 
     @property
     def home(self) -> MainScreen:
@@ -132,6 +140,7 @@ class RunApp(WalletProgram):
 
                 lesson = build_column(self)
             bars = build_bars(self.session, is_presenting=self.is_presenting, is_taught=lesson is not None)
+            screen.show_invitation(None if self.tour is None else self.tour.build_invitation())
             screen.show_bars(bars, lesson)
         screen.show(self.session)
 
@@ -158,6 +167,17 @@ class RunApp(WalletProgram):
             from app.lessons.screens.attempt import follow_lesson
 
             follow_lesson(self)
+        if self.tour is not None:
+            self.tour.follow_run()
+
+    def action_tour(self, what: str) -> None:
+        """Call ``begin``, ``follow_run``, ``take`` or ``leave`` of the tour's guide."""
+        from app.tour.screens.guide import TourGuide
+
+        if self.tour is None:
+            self.tour = TourGuide(self)
+            self.input_queue.intercept = self.tour.handle_key
+        getattr(self.tour, what)()
 
     def action_go(self, name: str) -> None:
         """Show a numbered view."""
@@ -229,7 +249,7 @@ class RunApp(WalletProgram):
             return
         self._last_tick_s = now_s
         is_watching = self.session is not None and self.session.is_playing and self.session.replay is not None
-        self.guard(lambda session: session.tick(elapsed_s))
+        self.guard(lambda session: session.tick(self._direct_replay(session, elapsed_s)))
         if is_watching and self.session is not None and self.session.is_over:
             way = describe_way(self, "run.pause")
             self.show_notice(f"The recording ends here. Press {way} to continue it as a run of your own.")
@@ -246,6 +266,7 @@ class RunApp(WalletProgram):
             self._last_frame_s = now_s
             self._frames += 1
             self._pay_due()
+            self._follow_replayed_payment()
             self.follow_run()  # afterwards, since a lesson may set an earlier time at which the clock has to wait
             self.show(has_bars=frames_per_s < FRAMES_PER_S or self._frames % BARS_EVERY == 0)
         session = self.session
@@ -261,6 +282,30 @@ class RunApp(WalletProgram):
             self._ticks_per_s = ticks_per_s
             self._clock.stop()
             self._clock = self.set_interval(1 / ticks_per_s, self._tick)
+
+    def _direct_replay(self, session: "Session", elapsed_s: float) -> float:
+        """Let a replay hurry between its author's actions. Return the real time by which the run advances."""
+        if self._director is None or self._director.session is not session:
+            self._director = None
+            if session.replay is None or self.is_following:
+                return elapsed_s
+            from app.timeline.director import Director
+
+            self._director = Director(session)
+        return self._director.pace(elapsed_s)
+
+    def _follow_replayed_payment(self) -> None:
+        """Open and close the page of each payment that a replay comes to, once, so that the user can leave it."""
+        director = self._director
+        if director is None or director.session is not self.session:
+            self._replayed_payment = None
+        elif director.is_directing and director.session.is_playing:
+            payment = director.find_payment()
+            if payment != self._replayed_payment:
+                from app.follow.screens.follow import accompany_replay
+
+                self._replayed_payment = payment
+                accompany_replay(self, payment)
 
     def _show_busy_notice(self, now_s: float) -> None:
         """Report a slow block, once."""

@@ -1,4 +1,4 @@
-"""Film the moving picture at the top of the README: the page that follows a payment, from its signature to finality.
+"""Film the moving picture at the top of the README: the tour, in which one payment is final and another undone.
 
 ::
 
@@ -22,10 +22,12 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from screenshots import fund_wallet
+from textual.pilot import Pilot
 
 from app.app import ChainroomApp
 from app.follow.journey import Stage
 from app.follow.screens.follow import FollowPage, follow_transaction
+from app.tour.tour import Step
 from app.widgets.internals import render_screen
 from chain.ledger.actions import Transfer
 from chain.units import COIN, SECOND, TimeUs
@@ -34,14 +36,22 @@ ROOT: Final = Path(__file__).resolve().parents[1]
 TARGET: Final = ROOT / "docs" / "screenshots" / "opening.svg"
 SEED: Final = 7
 PAID_US: Final = TimeUs(170 * SECOND)
-TERMINAL: Final = (116, 33)
+TERMINAL: Final = (116, 34)
 ROWS: Final = range(1, TERMINAL[1] - 2)
 """The page, without the bars around it."""
 FRAME_S: Final = 0.1
-HASTE: Final = {Stage.MEMPOOL: 1.5, Stage.CONFIRMING: 2.5, Stage.FINAL: 0.05}
-"""Factors on the page's speed, which keep the film short and its last picture calm."""
-LAST_FRAMES: Final = 45
-"""Frames for reading the last caption."""
+STAGE_HASTE: Final = {
+    Stage.SIGNED: 1.5,
+    Stage.SPREADING: 1.5,
+    Stage.MEMPOOL: 2,
+    Stage.BLOCK: 1.5,
+    Stage.CONFIRMING: 2.5,
+}
+HASTE: Final = {Step.AWAIT_BLOCK: 2, Step.AWAIT_LEAD: 2}
+"""Factors on the page's speed, which keep the film short."""
+OFFER_FRAMES: Final = 35
+"""Frames for reading an offer."""
+MAX_FRAMES: Final = 600
 WIDTH: Final = 10
 HEIGHT: Final = 20
 MARGIN: Final = 16
@@ -150,8 +160,19 @@ def read_frame(app: ChainroomApp) -> set[Ink]:
     return frame
 
 
+async def pay_bakery(app: ChainroomApp, pilot: Pilot[None], memo: str) -> FollowPage:
+    """Let Maya pay, and return the page that follows the payment."""
+    payment = Transfer(app.wallets.contacts[0].address, 5 * COIN, memo)
+    signed = app.payments.sign(app.payments.prepare(app.wallets.accounts[0], payment))
+    app.payments.submit(signed)
+    follow_transaction(app, signed.id)
+    await pilot.pause()
+    assert isinstance(app.screen, FollowPage)
+    return app.screen
+
+
 async def record() -> Film:
-    """Let Maya pay the bakery, and follow the payment."""
+    """Take the tour, from the first payment to the offer of a race."""
     app = StillApp(scenario="sandbox", seed=SEED)
     async with app.run_test(size=TERMINAL) as pilot:
         while app.input_queue.is_starting:
@@ -161,26 +182,38 @@ async def record() -> Film:
         fund_wallet(app, PAID_US)
         session.simulation.run_until(PAID_US)
         session.go_live()
-        payment = Transfer(app.wallets.contacts[0].address, 5 * COIN, "two loaves")
-        signed = app.payments.sign(app.payments.prepare(app.wallets.accounts[0], payment))
-        app.payments.submit(signed)
-        follow_transaction(app, signed.id)
-        await pilot.pause()
-        page = app.screen
-        assert isinstance(page, FollowPage)
-        frames = []
-        stages = list[Stage]()
-        captions = {}
-        while stages.count(Stage.FINAL) < LAST_FRAMES:
+        app.settings.change("tour", "on")
+        app.action_tour("follow_run")
+        assert app.tour is not None
+        page = await pay_bakery(app, pilot, "two loaves")
+        frames: list[set[Ink]] = []
+        captions = []
+        mined = []
+        while len(frames) < MAX_FRAMES:
             app.follow_run()
             app.show()
             await pilot.pause()
+            scene = app.tour.scene
+            invitation = app.tour.build_invitation()
             assert page.journey is not None
-            stages.append(page.journey.stage)
-            captions.setdefault(page.journey.stage, page.card.caption.title)
-            frames.append(read_frame(app))
-            session.tick(FRAME_S * HASTE.get(page.journey.stage, 1))
-    return Film(frames, list(captions.values()), stages.index(Stage.BLOCK) + stages.count(Stage.BLOCK) // 2)
+            assert scene is not None
+            assert invitation is not None
+            captions.append(page.card.caption.title)
+            if page.journey.stage is Stage.BLOCK and scene.step is Step.AWAIT_FINALITY:
+                mined.append(len(frames))
+            if not invitation.button:
+                frames.append(read_frame(app))
+                session.tick(FRAME_S * HASTE.get(scene.step, 1) * STAGE_HASTE.get(page.journey.stage, 1))
+                continue
+            frames += [read_frame(app)] * OFFER_FRAMES
+            if scene.step is Step.RACE:
+                titles = [title for title in dict.fromkeys(captions) if "confirmations" not in title]
+                return Film(frames, titles, mined[len(mined) // 2])
+            app.tour.take()
+            if scene.step is Step.CUT:
+                await pilot.pause()
+                page = await pay_bakery(app, pilot, "a cake")
+    raise SystemExit("The tour did not come to its race.")
 
 
 def draw_inks(inks: list[Ink]) -> str:

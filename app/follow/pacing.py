@@ -50,9 +50,9 @@ def _round(speed: float) -> float:
 class Pacer:
     """Borrows a session's clock, and gives it back. A speed that the user sets meanwhile stays."""
 
-    def __init__(self, session: Session) -> None:
+    def __init__(self, session: Session, *, is_overruled: bool = False) -> None:
         self.session = session
-        self.is_overruled = is_shared(session)
+        self.is_overruled = is_overruled or is_shared(session)
         self._own_speed = session.speed
         self._set_speed = session.speed
         self._seen_us = session.cursor_us

@@ -60,19 +60,21 @@ def build_stops(world: World, journey: Journey) -> tuple[RailStop, ...]:
     """Return the stages, each with the time after the signature at which it began."""
     stops = []
     signed_us = journey.view.submission.submitted_us
+    is_undecided = not journey.view.confirmations and bool(world.consensus.depth or journey.view.obstacle)
+    reached = min(journey.stage, Stage.BLOCK) if is_undecided else journey.stage
     for stage, name in name_stages(world).items():
         start_us = journey.starts_us.get(stage)
-        time = f"+{format_span(start_us - signed_us)}" if stage and start_us is not None else ""
+        time = f"+{format_span(start_us - signed_us)}" if start_us is not None and start_us > signed_us else ""
         if journey.dead_end and stage == journey.stage + 1:
             stops.append(RailStop(journey.dead_end, "failed"))
         elif stage is Stage.BLOCK and journey.view.has_failed:
             stops.append(RailStop("failed", "failed", time))
-        elif stage > journey.stage or (stage is Stage.SPREADING and journey.view.nodes_reached == 1):
+        elif stage > reached or (stage is Stage.SPREADING and journey.view.nodes_reached == 1):
             stops.append(RailStop(name, "ahead"))
         elif stage is Stage.FINAL:
             stops.append(RailStop(name, "final", time))
         else:
-            is_current = stage is journey.stage and not journey.dead_end
+            is_current = stage is reached and not journey.dead_end
             stops.append(RailStop(name, "current" if is_current else "done", time))
     return tuple(stops)
 

@@ -15,7 +15,6 @@ from chain.ledger.actions import Action, Transfer
 from chain.ledger.transaction import decode_transaction
 from chain.simulation.commands import RequestCoins, SubmitTransaction
 from chain.simulation.facts import is_never_final
-from chain.simulation.report import compute_final_times
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import NEVER, Address, Hash, TimeUs
@@ -30,6 +29,7 @@ such payments came before it. The hash would not, because the fees may differ.""
 class PaymentCourse(NamedTuple):
     """What happened to a payment in one run."""
 
+    id: Hash
     action: Action
     is_from_faucet: bool
     sent_us: TimeUs
@@ -80,7 +80,7 @@ def _is_open(world: World, payments: dict[PaymentKey, PaymentCourse]) -> bool:
     return False
 
 
-def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, Hash, PaymentCourse]]:
+def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, PaymentCourse]]:
     """Yield the payments that commands have sent, as they were when their node had checked them."""
     seen = Counter[tuple[bytes, int]]()
     for index, command in world.history.commands.items():
@@ -96,24 +96,30 @@ def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, Hash, PaymentCourse]]
             continue
         event = world.history.records[index + 1]
         state: State = "pending" if event.kind == "transaction" else "refused"
-        course = PaymentCourse(action, isinstance(command, RequestCoins), event.time_us, state, event.reason)
-        yield (*name, seen[name]), Hash(event.subject), course
+        course = PaymentCourse(
+            id=Hash(event.subject),
+            action=action,
+            is_from_faucet=isinstance(command, RequestCoins),
+            sent_us=event.time_us,
+            state=state,
+            reason=event.reason,
+        )
+        yield (*name, seen[name]), course
         seen[name] += 1
 
 
 def _read_payments(world: World) -> dict[PaymentKey, PaymentCourse]:
     views = TransactionViews(world, world.now_us)
-    final_times_us = compute_final_times(world, list(world.tree.iter_branch(views.head))[-2::-1])
     payments = {}
-    for key, transaction, sent in list(_iter_sent(world))[-2 * MAX_PAYMENTS :]:  # the other run may have fewer
-        record = world.transactions.get(transaction)
+    for key, sent in list(_iter_sent(world))[-2 * MAX_PAYMENTS :]:  # the other run may have fewer
+        record = world.transactions.get(sent.id)
         course = sent
         if sent.state != "refused" and record is not None:
             view = views.get(record)
             course = course._replace(state=view.state, reason=describe_reason(view.trouble, world))
             if view.block is not None:
                 course = course._replace(height=view.block.height, included_us=view.block.published_us)
-            if view.standing == "final" and course.height <= len(final_times_us):
-                course = course._replace(final_us=final_times_us[course.height - 1])
+            if view.final_us is not None:
+                course = course._replace(final_us=view.final_us)
         payments[key] = course
     return payments

@@ -143,6 +143,8 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """Whether the user came here from their own network, and was told the way back."""
     own_from: int = -1
     """Position in the log of the first command that the user gave. By default, those so far are somebody else's."""
+    hurried_speed: float | None = None
+    """The speed of a replay that hurries between its author's actions (app/timeline/director.py), or None."""
     _target_us: float = 0.0
     _wanted_us: TimeUs = BEGINNING
     """Target of a seek in a replay that has not been computed that far yet."""
@@ -160,6 +162,11 @@ class Session(msgspec.Struct, eq=False, dict=True):
     def now_us(self) -> TimeUs:
         """The latest virtual time computed."""
         return self.simulation.now_us
+
+    @property
+    def current_speed(self) -> float:
+        """The speed at which the cursor moves."""
+        return self.hurried_speed or self.speed
 
     def get_notes(self) -> str:
         """Return the notes to save with the run."""
@@ -269,7 +276,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
             self._advance(elapsed_s * self.speed * SECOND)
             self.cursor_us = self.now_us
         else:
-            self.cursor_us = TimeUs(min(self.now_us, self.cursor_us + round(elapsed_s * self.speed * SECOND)))
+            self.cursor_us = TimeUs(min(self.now_us, self.cursor_us + round(elapsed_s * self.current_speed * SECOND)))
             self.is_playing = not self.is_over
         if self.cursor_us == self.due_us:  # waits for something, so its speed means nothing
             self.reached_speed = 0.0

@@ -50,7 +50,7 @@ ABOUT = {
     "CourseMap": "The units of the course. Type to search all lessons.",
     "GuessDialog": "A question of the lesson or of your teacher. Choose an answer.",
     "Dialog": "A question over the page.",
-    "FirstRunScreen": "The first steps: a lesson, a payment, or a look around.",
+    "FirstRunScreen": "The first steps: the tour, a lesson, or a look around.",
     "rights": "A row per node, a column per right: ✓ it has the right, ✗ it doesn't, ~ only some accounts there do.",
     "SendForm": "Enter recipient, amount and speed. You can review everything before you sign.",
 }

@@ -124,6 +124,8 @@ class InputQueue:
         """Whether keys have to wait, because nothing can take them yet."""
         self.is_held = False
         """Whether another run is being opened, so that the next keys are meant for that one."""
+        self.intercept: Callable[[str], bool] = lambda _: False
+        """Sees each key before the screen does, and returns whether it has used it up."""
         self._waiting: deque[events.Event] = deque()
         self._turns: asyncio.Task[None] | None = None
         self._previous: Press = ""
@@ -214,7 +216,7 @@ class InputQueue:
             await app.run_action("quit")
         elif key == "ctrl+z" and not get_key_bindings(app.focused or app, key):  # in an editor, it undoes
             await app.run_action("suspend_process")
-        elif self._accepts(event):
+        elif self._accepts(event) and not self.intercept(key):
             await App.on_event(app, event)
 
     def _report_dropped(self, what: str) -> None:

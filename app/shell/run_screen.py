@@ -23,8 +23,9 @@ from app.shell.program import Program
 from app.widgets.canvas import LinesWidget
 from app.widgets.header import HeaderBar
 from app.widgets.internals import BaseScreen, ToggleButton, get_key_bindings
+from app.widgets.invitation_bar import InvitationBar
 from app.widgets.key_hints import KeyHints
-from app.widgets.models import Bars, Explanation
+from app.widgets.models import Bars, Explanation, Invitation
 from app.widgets.text import clean
 from app.widgets.transport_bar import TransportBar
 
@@ -67,11 +68,18 @@ class RunScreen(BaseScreen):
 
     app: Program
     _is_built: bool = False
+    _invitation_bar: InvitationBar | None = None
+    """Mounted when the tour needs it."""
 
     @property
     def is_ready(self) -> bool:
         """Whether all widgets are mounted, and neither the screen nor the program is closing."""
         return self._is_built and self.display and self.app.is_running
+
+    @property
+    def has_invitation(self) -> bool:
+        """Whether the tour's line is shown, and says what enter and escape do."""
+        return self._invitation_bar is not None
 
     def compose(self) -> ComposeResult:
         """Yield the body between the bars."""
@@ -134,7 +142,10 @@ class RunScreen(BaseScreen):
     def show_hints(self) -> None:
         """Show the keys in force, which are those of the top screen."""
         if self.is_ready:
-            self.query_one(KeyHints).show(build_hints(self.app.screen))
+            hints = build_hints(self.app.screen)
+            if self.has_invitation and self.is_current:
+                hints = [hint for hint in hints if hint.press not in ("enter", "escape")]
+            self.query_one(KeyHints).show(hints)
 
     def on_screen_resume(self) -> None:
         """Show changes made in a dialog or another page at once."""
@@ -160,6 +171,17 @@ class RunScreen(BaseScreen):
         self.set_class(bool(bars.caption), "-captioned")
         if bars.caption:
             self.query_one("#caption", Static).update("\n".join(clean(line, 400) for line in bars.caption))
+
+    def show_invitation(self, invitation: Invitation | None) -> None:
+        """Show the tour's line, or remove it."""
+        if invitation is None and self._invitation_bar is not None:
+            self._invitation_bar.remove()
+            self._invitation_bar = None
+        elif invitation is not None and self._invitation_bar is None:
+            self._invitation_bar = InvitationBar(invitation)
+            self.mount(self._invitation_bar, after="#lesson")
+        elif invitation is not None and self._invitation_bar is not None:
+            self._invitation_bar.show(invitation)
 
     def show_body(self, session: "Session") -> None:
         """Update the widgets between the bars."""

@@ -64,7 +64,7 @@ _TIME_TABLE = "saved"
 _LATEST_S = 2**34  # a time that every system can convert
 _LEFT_AT = re.compile(r" (\d{4}-\d\d-\d\d \d\d\.\d\d( \d+)?$|\d\d? [A-Z][a-z]{2}( \d\d\.\d\d( \d+)?)?, )")
 """The time in the names of replaced runs, at which they were left."""
-_KINDS = dict.fromkeys(("submit-transaction", "request-coins"), "payment")
+_KINDS = {"submit-transaction": "payment", "request-coins": "faucet request"}
 _KINDS |= dict.fromkeys(("double-spend", "turn-byzantine", "reorg"), "attack")
 """What commands are called in the names of runs. Others are changes."""
 _RESERVED = {"con", "prn", "aux", "nul", *(f"{port}{number}" for port in ("com", "lpt") for number in range(10))}
@@ -358,7 +358,8 @@ def _describe_activity(document: SaveDocument) -> str | None:
     except (KeyError, TypeError):
         return None
     parts = []
-    for kind in ("payment", "attack", "change", "bookmark"):
+    kinds = [kind for kind in ("payment", "attack", "change", "bookmark") if counts[kind]]
+    for kind in kinds or ["faucet request"]:  # only worth a mention if nothing else was done
         if counts[kind] == 1:
             parts.append(f"1 {kind}")
         elif counts[kind] > 1:

@@ -54,6 +54,8 @@ SETTINGS: Final[Mapping[str, Setting]] = {
     ),
     "auto_lock_min": Setting(15, _is_in(1, 24 * 60, int), "whole minutes from 1 to 1440"),
     "ascii": Setting(False, lambda value: isinstance(value, bool), "true or false"),
+    "tour": Setting("new", lambda value: value in ("new", "on", "over"), "new, on or over"),
+    "story": Setting("", lambda value: isinstance(value, str), "the name of the save that the tour replays"),
 }
 
 
@@ -86,6 +88,10 @@ class Settings:
         check_setting(name, value)
         with change_database(self._path, SETTINGS_FILE, on_notice=self._on_notice) as database:
             put_document(database, _TABLE, {**(get_document(database, _TABLE) or {}), name: value})
+        self.override(name, value)
+
+    def override(self, name: str, value: Value) -> None:
+        """Change a value until the program ends."""
         self._values[name] = value
 
     def _read(self) -> dict[str, Value]:

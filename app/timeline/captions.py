@@ -103,6 +103,8 @@ def choose_caption(session: Session, since_us: int = 0, *, has_commands: bool = 
     commanded_us, command = _find_command(session) if has_commands else (-1, None)
     if attack := _describe_attack(session, commanded_us):
         return attack
+    if session.hurried_speed and command is not None:
+        return RunCaption(describe_recorded(session, command, at_us))
     newest = get_newest(world, at_us)
     change = next(reversed(get_log(world).get_until(at_us)), None)
     changed = (change.time_us, f"{change.text}.") if change is not None else NOTHING

@@ -118,12 +118,12 @@ def get_state(session: Session) -> Transport:
 def build_transport(session: Session) -> TransportView:
     """Return the content of the transport bar."""
     clock = format_clock(session.cursor_us)[:-4]
-    reached = session.reached_speed
+    reached = 0.0 if session.hurried_speed else session.reached_speed  # an average over other speeds
     moment = "now".ljust(len(clock)) if session.is_live else clock  # padded to keep the width constant
     return TransportView(
         state="playing" if session.is_playing else get_state(session),
         fraction=session.cursor_us / max(1, session.end_us) if not session.is_live else 1.0,
-        speed=session.speed,
+        speed=session.current_speed,
         reached=reached if session.is_playing and 0 < reached < 0.95 * session.speed else None,
         marks=get_timeline(session.simulation.world).build_marks(session),
         moment=moment,

@@ -230,6 +230,13 @@ class HeaderView(NamedTuple):
     """The kind of finality that ``final`` has, which narrow screens leave out."""
 
 
+class Invitation(NamedTuple):
+    """What the tour says, and what enter does."""
+
+    text: str
+    button: str = ""
+
+
 class Bars(NamedTuple):
     """Content of the bars around every screen."""
 

@@ -1,7 +1,7 @@
 """The page that goes with one transaction, from its signature to a final block.
 
 It borrows the run's clock: it goes back to the signature, and sets the speed for each stage. Leaving the page returns
-to the moment and the speed from before.
+to the moment and the speed from before. A replay that opens the page keeps the clock to itself.
 """
 
 from typing import Any, Final
@@ -19,7 +19,9 @@ from app.follow.pictures import build_conveyor, build_heading, build_map, build_
 from app.mempool.mempool import get_mempool
 from app.network.map import NetworkPresenter
 from app.network.screens.network import GLOW_S
+from app.run.healing import can_heal, heal
 from app.run.liveness import get_interval_us
+from app.run.reasons import Outage
 from app.run.session import Session
 from app.run.transaction_view import Submission, find_submission
 from app.shell.panels import Pace
@@ -66,8 +68,10 @@ class FollowPage(RunScreen):
     map = getters.query_one(NetworkMap)
     belt = getters.query_one(ConveyorBelt)
 
-    def __init__(self, session: Session, traveller: Submission) -> None:
+    def __init__(self, session: Session, traveller: Submission, *, is_from_start: bool = True) -> None:
         super().__init__()
+        self.is_from_start = is_from_start
+        """Whether the page moves the cursor. Otherwise, it joins the transaction where it is."""
         self.traveller = traveller
         self._signed_us = traveller.submitted_us
         """NEVER in a future that doesn't have the transaction."""
@@ -75,7 +79,7 @@ class FollowPage(RunScreen):
         """The state at the cursor; None before the signature."""
         self._opened_in = session
         self._return_us = None if session.is_live else session.cursor_us
-        self._pacer = Pacer(session)
+        self._pacer = Pacer(session, is_overruled=session.replay is not None and not is_from_start)
         self._presenter = NetworkPresenter(session.simulation.world)
         self._words_pace = Pace(WORDS_EVERY)
 
@@ -101,7 +105,7 @@ class FollowPage(RunScreen):
         session = self.app.run_shown
         self.traveller = traveller
         self._signed_us = traveller.submitted_us
-        if not is_shared(session):
+        if self.is_from_start and not is_shared(session):
             session.seek(traveller.submitted_us)
             self._pacer.pace(build_journey(session.simulation.world, traveller, traveller.submitted_us))
 
@@ -114,6 +118,8 @@ class FollowPage(RunScreen):
     def on_unmount(self) -> None:
         """Give the clock back."""
         self._pacer.release()
+        if not self.is_from_start:
+            return
         if self._return_us is None:
             self._opened_in.go_live()
         else:
@@ -168,15 +174,25 @@ class FollowPage(RunScreen):
     def _build_prompt(self, session: Session, journey: Journey) -> str:
         """Return what the user can do, if nothing more happens without them."""
         world = session.simulation.world
+        if self.has_invitation:
+            return ""
         if journey.dead_end and find_rival(journey.view) is not None:
             return f"Press {_name_key('thing.open')} to follow that one."
         if journey.dead_end or journey.stage is Stage.FINAL:
             return f"Press {_name_key('go.back')} to go back."
+        if self._offers_healing():
+            return f"Press {_name_key('thing.open')} to heal the network."
         if not session.is_playing:
             return f"Paused. Press {_name_key('run.pause')} to go on."
         if get_interval_us(world) is None and session.is_live and journey.stage in (Stage.MEMPOOL, Stage.CONFIRMING):
             return f"Press {_name_key('do.mine')} to mine a block."
         return ""
+
+    def _offers_healing(self) -> bool:
+        """Return whether an outage holds the transaction up, and the user can end it."""
+        session = self.app.run_shown
+        is_held_up = self.journey is not None and isinstance(self.journey.view.obstacle, Outage)
+        return is_held_up and not session.is_lesson and not is_shared(session) and can_heal(session)
 
     # Keys and clicks -------------------------------------------------------------------------------------------------
 
@@ -191,7 +207,11 @@ class FollowPage(RunScreen):
         return Explanation(caption.title, "", numbers, f"{caption.news} {caption.lesson}".strip())
 
     def action_open(self) -> None:
-        """Open the transaction's page. If another one has replaced it, follow that."""
+        """Do what the prompt offers: heal, or follow the replacement. Otherwise, open the transaction's page."""
+        if self._offers_healing():
+            self._words_pace.reset()
+            self.app.attempt(lambda: heal(self.app.run_shown))
+            return
         journey = self.journey
         rival = find_rival(journey.view) if journey is not None and journey.dead_end else None
         if rival is None:
@@ -244,7 +264,7 @@ def _name_key(command_id: str) -> str:
     return get_key(get_command(command_id))
 
 
-def follow_transaction(app: WalletProgram, transaction: Hash) -> None:
+def follow_transaction(app: WalletProgram, transaction: Hash, *, is_from_start: bool = True) -> None:
     """Open the page for a transaction. Raises ChainroomError if the run doesn't have it."""
     session = app.run_shown
     traveller = find_submission(session.simulation.world, transaction, session.now_us)
@@ -253,7 +273,16 @@ def follow_transaction(app: WalletProgram, transaction: Hash) -> None:
     if isinstance(app.screen, FollowPage):
         app.screen.begin(traveller)
     else:
-        app.push_screen(FollowPage(session, traveller))
+        app.push_screen(FollowPage(session, traveller, is_from_start=is_from_start))
+
+
+def accompany_replay(app: WalletProgram, payment: Hash | None) -> None:
+    """Show the payment that a replay has come to, or with None the home screen, unless the user is elsewhere."""
+    is_open = isinstance(app.screen, FollowPage) and not app.screen.is_from_start
+    if payment is None and is_open:
+        app.pop_screen()
+    elif payment is not None and (is_open or len(app.screen_stack) == 1):
+        follow_transaction(app, payment, is_from_start=False)
 
 
 def follow_signed(app: WalletProgram, transaction: Hash) -> bool:

@@ -1,7 +1,7 @@
 """The welcome card for new users, shown over the running network.
 
-It offers the first lesson, a payment at once, a new wallet, and another run. Any other key of the screen behind
-it closes the card and does its usual work there. The Wallet page also restores one.
+It offers the tour, the first lesson, a new wallet, and another run. Any other key of the screen behind it
+closes the card and does its usual work there. The Wallet page also restores one.
 """
 
 from typing import Any, Final
@@ -10,7 +10,7 @@ from textual import events
 
 from app.background import IS_POSSIBLE
 from app.commands import name_key
-from app.shell.forms import Dialog, Form, FormButton, Values
+from app.shell.forms import ENTER, Dialog, Form, FormButton, Values
 
 FIRST_LESSON: Final = "your-first-payment"
 
@@ -28,13 +28,13 @@ class FirstRunScreen(Dialog):
         way = f"press {name_key('run.serve')}" if IS_POSSIBLE else "install chainroom"
         lead = (
             "A blockchain is an account book that many computers keep together. Behind this card, a simulated network "
-            "writes one: each dot is a node with its own copy, and miners look for the next block of payments. Begin "
-            "with a payment of your own, with simulated coins and real signatures. "
+            "writes one: each dot is a node with its own copy, and miners look for the next block of payments. The "
+            "tour takes five minutes: pay with simulated coins and real signatures, then see a payment undone. "
             f"Teachers: {way} to let a class join."
         )
         buttons = [
-            FormButton("Lesson", self._begin_lesson, "l", variant="primary", classes="entry"),
-            FormButton("Pay", lambda _: self.app.call_later(self.app.simulate_key, "s"), "s"),
+            FormButton("Tour", self._begin_tour, ENTER, variant="primary", classes="entry"),
+            FormButton("Lesson", self._begin_lesson, "l"),
             self._build_button("New wallet", "w", "wallet.manage:make_wallet"),
             self._build_button("New run", "N", "timeline.new_run:NewRunScreen"),
         ]
@@ -42,6 +42,10 @@ class FirstRunScreen(Dialog):
 
     def _build_button(self, title: str, key: str, page: str, **options: Any) -> FormButton:
         return FormButton(title, lambda _: self.app.call_later(self.app.action_page, page), key, **options)
+
+    def _begin_tour(self, _: Values) -> bool:
+        self.app.call_later(self.app.run_action, "tour('begin')")
+        return True
 
     def _begin_lesson(self, _: Values) -> None:
         from app.lessons.catalogue import find_lesson

@@ -35,7 +35,8 @@ class CoursesPicture(CanvasWidget):
         self._runs = runs
         self._holders = holders
         known = {key: course for run in reversed(runs) for key, course in run.payments.items()}
-        latest = sorted(known.items(), key=lambda item: item[1].sent_us, reverse=True)
+        own = {key: course for key, course in known.items() if not course.is_from_faucet}
+        latest = sorted((own or known).items(), key=lambda item: item[1].sent_us, reverse=True)
         self._payments: dict[PaymentKey, PaymentCourse] = dict(latest[:MAX_PAYMENTS])
         self.styles.height = TIMELINE_ROWS + 1 + (PAYMENT_ROWS * len(self._payments) + 1 if self._payments else 0)
 

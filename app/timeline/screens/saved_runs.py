@@ -11,6 +11,7 @@ from app.commands import NOW_KEY
 from app.formatting import format_clock, format_span
 from app.lab.attacks import describe_attack
 from app.protocols.presentation import get_presentation
+from app.run.branches import SUFFIX as FUTURE
 from app.run.branches import compare, find_parting
 from app.run.erasing import erase_save
 from app.run.last_run import find_own, is_continued, is_own
@@ -23,6 +24,7 @@ from app.shell.keys_in_force import describe_way
 from app.storage.errors import ExistingFile
 from app.storage.import_export import read_path, read_text
 from app.storage.saves import LAST, SUFFIX, check_name, is_left
+from app.timeline.screens.protocol_comparison import name_protocol
 from app.timeline.screens.switching import compare_protocols
 from app.wallet.screens.holders import get_holders
 from app.wallet.screens.program import WalletProgram
@@ -274,6 +276,11 @@ DEEDS = {"Go there": _go, "Compare": _compare, "Rename": _rename, "Delete": _for
 def _get_title(app: WalletProgram, future: Session) -> str:
     if future.replay is not None:
         return "the recording"
+    protocols = [other.simulation.world.consensus.name for other in app.futures]
+    is_named = bool(future.name) and FUTURE not in future.name
+    if not is_named and protocols.count(future.simulation.world.consensus.name) == 1 < len(protocols):
+        scenario = future.simulation.scenario
+        return f"{scenario.title or scenario.name} under {name_protocol(future.simulation.world.consensus.name)}"
     return future.name or ("on screen" if future is app.session else f"future {app.futures.index(future) + 1}")
 
 

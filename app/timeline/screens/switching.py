@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from textual.widget import Widget
 from textual.widgets import Static
 
+from app.follow.screens.follow import follow_transaction
 from app.protocols.presentation import find_presentation, rank_protocols
 from app.run.new_run import set_protocol, warn_of_memory
 from app.run.payment_comparison import RunCourse, follow_payments
@@ -194,15 +195,23 @@ async def _show_comparison(
     lead = f"Both runs stay. Press {describe_way(app, 'run.futures')} to switch or compare later."
     if notes is not None:
         lead = "\n".join([lead, *(f"▲ {note}" for note in notes)]) if notes else f"Everything was carried over. {lead}"
+    others = [FormButton(f"Back to {before}", lambda _: "back")]
+    sent = [payment for payment in courses[-1].payments.values() if not payment.is_from_faucet]
+    if sent:
+        tooltip = f"Watch your latest payment under {now}."
+        others.insert(0, FormButton("Watch it", lambda _: "watch", "w", tooltip=tooltip))
     form = Form(
         title=f"{before} and {now}",
         lead=lead,
         fields=fields,
         button=f"Go on with {now}",
         act=lambda _: "stay",
-        others=[FormButton(f"Back to {before}", lambda _: "back")],
+        others=others,
         width=100,
         way_back="esc close",
     )
-    if await app.push_screen_wait(Dialog(form)) == "back":
+    choice = await app.push_screen_wait(Dialog(form))
+    if choice == "back":
         await app.switch_future(other)
+    elif choice == "watch":
+        follow_transaction(app, sent[-1].id)

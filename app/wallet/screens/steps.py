@@ -95,10 +95,15 @@ def build_words_form(title: str, lead: str, grid: WordGrid, key: str, button: st
         grid.reveal(is_revealed=False)
         return act(values)
 
-    others = [FormButton("Reveal or mask", grid.toggle, key)]
-    return Form(
+    def toggle(values: Values) -> None:
+        grid.toggle(values)
+        form.main.focus()
+
+    others = [FormButton("Reveal or mask", toggle, key, classes="" if grid.was_revealed else "entry")]
+    form = Form(
         title=title, lead=lead, fields=[grid], button=button, act=go_on, others=others, is_private=True, **options
     )
+    return form
 
 
 def build_password_form(title: str, lead: str, button: str, save: Act, fields: Sequence[Field] = ()) -> Form:

@@ -9,7 +9,7 @@ from wallet_player import play_with_coins
 from app.follow.journey import Stage
 from app.follow.screens.follow import FollowPage, follow_transaction
 from app.run.session import Session
-from chain.simulation.commands import TakeNode
+from chain.simulation.commands import CutNode, MineBlock, TakeNode
 from chain.units import Address
 from chain.wallet.address import encode_address
 
@@ -39,6 +39,24 @@ async def test_follows_a_signed_payment_until_it_is_final(home: Path) -> None:
         await player.press("escape")
         await player.home_again()
         assert (player.session.speed, player.session.is_live) == (100, True)
+
+
+async def test_offers_to_heal_and_confirms_nothing_on_a_losing_side(home: Path) -> None:
+    async with play_with_coins(home) as player:
+        player.app.submit(CutNode(0))
+        await player.pay("Omar", "5")
+        await player.press("enter")
+        page = await player.expect(FollowPage)
+        for miner in (1, 1, 0):
+            await player.advance(1)
+            player.app.submit(MineBlock(miner))
+        await player.advance(1)
+        await player.see("The network is split", "Press enter to heal")
+        assert [stop.state for stop in page.rail.stops[Stage.BLOCK :]] == ["current", "ahead", "ahead"]
+        assert "+0 µs" not in player.text
+        await player.press("enter")
+        await player.advance(3)
+        await player.see("Undone by a reorg")
 
 
 async def test_shows_a_refusal_and_a_replacement(home: Path) -> None:

@@ -91,7 +91,7 @@ def test_a_users_run_is_not_overwritten_by_another_run(saves: Saves, session: Se
     assert other is not None
     for kept in (document, other):
         assert keep_run(saves, kept) == ""
-    assert re.fullmatch(r"classroom \d+ [A-Z][a-z]{2}, 2 payments, 1 attack, 1 bookmark", saves.get_entry(BEFORE).name)
+    assert re.fullmatch(r"classroom \d+ [A-Z][a-z]{2}, 1 attack, 1 bookmark", saves.get_entry(BEFORE).name)
     assert saves.read(BEFORE)["digest"] == document["digest"]
     assert saves.read(LAST)["digest"] == other["digest"]
     assert keep_run(saves, document) == ""  # the other one has no user commands

@@ -191,3 +191,8 @@ async def test_a_locked_wallet_is_asked_before_it_signs_again(start_still: Any, 
         await pilot.pause()
         await pilot.press(*PASSWORD, "enter")
         await app.wait_until(lambda: "1 transaction signed again" in app.get_text())
+        await pilot.pause()
+        await pilot.press("w")
+        await app.wait_until(lambda: "Maya signed it" in app.get_text())
+        await pilot.press("T")
+        await app.wait_until(lambda: " under Proof of Work" in app.get_text())

@@ -60,7 +60,7 @@ def test_rejects_invalid_values(path: Path, name: str, value: str | float) -> No
 
 
 def test_reports_an_unknown_setting() -> None:
-    with pytest.raises(InvalidInput, match="allowed: theme, speed, account, wallet, auto_lock_min, ascii"):
+    with pytest.raises(InvalidInput, match="allowed: theme, speed, account, wallet, auto_lock_min, ascii, tour, story"):
         check_setting("colour", "red")
 
 

@@ -160,19 +160,18 @@ class Clicker(Newcomer):
 
 
 def make_wallet(user: Newcomer) -> None:
+    """Go through the dialog that is open."""
     terminal = user.terminal
-    terminal.wait_for("Welcome to chainroom")
-    user.press_button("New wallet", "step 1/4", RIGHT * 2)
     user.press_button("12 words  1", "step 2/4")
-    user.press_button("Reveal or mask", r"12 [a-z]+ ", LEFT)
+    user.press_button("Reveal or mask", r"12 [a-z]+ ")
     words = read_words(terminal.wait_until(lambda shown: len(read_words(shown)) == 12, "the words stayed masked"))
-    user.press_button("I have written them down", "Check  ↵", RIGHT)
+    user.press_button("I have written them down", "Check  ↵")
     asked = terminal.wait_until(lambda shown: len(re.findall(r"word \d+ ", shown)) == 3, "no three words")
     user.fill({f"word {number}".ljust(22): words[int(number)] for number in re.findall(r"word (\d+) ", asked)})
     user.press_button("Check  ↵", "step 4/4")
     user.fill({"password".ljust(22): PASSWORD, "repeat it".ljust(22): PASSWORD})
     user.press_button("Encrypt and save", "Your wallet is ready")
-    user.press_button("Get coins, go to my wallet", "spendable 100")
+    user.press_button("Get coins, go to my wallet", "spendable")
 
 
 def pay_and_follow(user: Newcomer) -> None:
@@ -205,7 +204,10 @@ def test_a_newcomer_walks_the_main_path(kind: type[Newcomer], protocol: str, tmp
     other = NAMES[NAMES.index(protocol) - 1]
     with closing(Terminal(tmp_path, columns=80, rows=24)) as terminal:
         user = kind(terminal)
+        terminal.wait_for("Welcome to chainroom")
+        user.press_button("New wallet", "step 1/4", RIGHT * 2)
         make_wallet(user)
+        terminal.wait_for("spendable 100")
         if protocol != DEFAULT:
             switch(user, DEFAULT, protocol)
         pay_and_follow(user)
@@ -221,3 +223,24 @@ def test_a_newcomer_walks_the_main_path(kind: type[Newcomer], protocol: str, tmp
     run = json.loads((tmp_path / "saves" / "my first run.json").read_bytes())["run"]["1"]
     assert run["scenario"]["consensus"]["protocol"] == other
     assert [entry["command"]["command"] for entry in run["commands"]] == ["request-coins", "submit-transaction"]
+
+
+def test_enter_and_typed_values_go_through_the_whole_tour(tmp_path: Path) -> None:
+    with closing(Terminal(tmp_path, columns=80, rows=24)) as terminal:
+        user = Typist(terminal)
+        user.press_button("Tour  ↵", "step 1/4")
+        make_wallet(user)
+        for offer in ("Pay someone  ↵", "Cut the network and pay again  ↵"):
+            user.press_button(offer, "Enter leads to")
+            user.press_button("Review and sign ↵", "Sign and send")
+            user.press_button("Sign and send", "mempool of")
+        user.press_button("Heal the network  ↵", "went stale")
+        if "See what happens next" in terminal.wait_until(lambda shown: "  ↵" in shown, "no offer came"):
+            user.press_enter("Race it")
+        user.press_button("Race it under Tendermint  ↵", "Go on with Tendermint")
+        assert "5 CR to Omar" in terminal.read()
+        user.press_button("Go on with Tendermint", NO_DIALOG)
+        user.press_button("Watch your story  ↵", "replaying")
+        terminal.wait_for("You paid Omar 5 CR.")
+        user.press_button("Share it  ↵", "The line is copied")
+    assert json.loads((tmp_path / "settings.json").read_bytes())["settings"]["1"]["tour"] == "over"

@@ -1,0 +1,92 @@
+"""The tour on the screen, with users who leave, restart, or do something else."""
+
+import pytest
+from wallet_player import PASSWORD, PHRASE, play
+
+from app.follow.screens.follow import FollowPage
+from app.storage.encryption import CHEAPEST
+from app.storage.keystore import Keystore
+from app.storage.settings import Settings
+from app.wallet.screens.create import CreateWallet
+from app.wallet.screens.dialogs import ReviewDialog
+from chain.simulation.fault_base import find_active
+from chain.wallet.secret import Secret
+
+SIZE = (80, 24)
+VIEWS = ("wallet", "chain")
+
+
+@pytest.fixture(autouse=True)
+def home(tmp_path, monkeypatch):
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    return tmp_path
+
+
+@pytest.fixture
+def begun(home):
+    Keystore(home / "wallet.json", cost=CHEAPEST).create(Secret(PHRASE), Secret(PASSWORD), label="Maya")
+    Settings(home / "settings.json").change("tour", "on")
+    return home
+
+
+async def wait_for_offer(player, title):
+    player.session.is_playing = True
+    await player.advance_until(lambda: f"{title}  ↵" in player.text)
+
+
+async def pay_and_cut(player):
+    player.app.wallets.unlock(Secret(PASSWORD))
+    await player.click("Get coins  ↵")
+    await wait_for_offer(player, "Pay someone")
+    await player.press("2", "enter", "enter")  # from another view
+    await player.expect(ReviewDialog)
+    await player.press("enter")
+    await player.expect(FollowPage)
+    await wait_for_offer(player, "Cut the network and pay again")
+    await player.press("enter")
+    await player.see("The network is cut.")
+
+
+async def test_escape_ends_the_tour_for_good(home):
+    async with play(home, SIZE, VIEWS) as player:
+        await player.press("enter")
+        await player.expect(CreateWallet)
+        await player.press("escape")
+        await player.see("Make a wallet  ↵")
+        await player.press("escape")
+        await player.see("You have left the tour.")
+    async with play(home, SIZE, VIEWS) as player:
+        assert player.app.screen is player.app.home
+        assert "tour" not in player.text
+
+
+async def test_the_tour_goes_on_after_a_restart_and_leaves_no_cut_behind(begun):
+    async with play(begun, SIZE, VIEWS) as player:
+        await pay_and_cut(player)
+        await player.app.autosave.save_run()
+    async with play(begun, SIZE, VIEWS) as player:
+        await player.see("The network is cut.", "Pay again  ↵")
+        await player.press("escape")
+        await player.see("the network is whole again")
+        assert not find_active(player.app.world)
+
+
+async def test_a_double_press_takes_one_offer(begun, monkeypatch):
+    async with play(begun, SIZE, VIEWS) as player:
+        await player.see("Get coins  ↵")
+        monkeypatch.setattr("app.shell.input_queue.MOMENT_S", 3600)
+        await player.press("enter")
+        await wait_for_offer(player, "Pay someone")
+        await player.press("enter")
+        assert len(player.session.simulation.log) == 1
+        assert not player.wallet.form.to_field.value
+
+
+async def test_enter_returns_from_the_past(begun):
+    async with play(begun, SIZE, VIEWS) as player:
+        await player.advance(30)
+        await player.press("comma")
+        await player.see("Go to now  ↵")
+        await player.press("enter")
+        assert player.session.is_live
+        assert not player.session.simulation.log
