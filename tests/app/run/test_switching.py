@@ -161,7 +161,7 @@ async def test_a_click_on_the_protocol_replays_the_run_and_keeps_both(start_stil
         app.play(30)
         first = app.run_shown
         await pilot.click(offset=app.find_text("▾"))
-        await pilot.press("end", "enter")
+        await pilot.press("enter")
         await app.wait_until(lambda: "Go on with Tendermint" in app.get_text())
         assert "100 CR from the faucet" in app.get_text()
         await pilot.press("escape")

@@ -140,7 +140,7 @@ class Clicker(Newcomer):
 
     def choose_protocol(self, before: str, after: str) -> None:
         self.confirm(lambda: self.click(self.locate(" chainroom  ")[0] + 13, 0), "in use now")
-        self.click_text(f"  {find_presentation(after).title}  ", "Go on with")
+        self.click_text(f"  {find_presentation(after).title} ", "Go on with")
 
     def choose_save(self, name: str, expected: str) -> None:
         self.click_text(f"  {name}   ", expected)
