@@ -7,7 +7,7 @@ Reingold, 1991) with starting positions derived from the node numbers; larger gr
 
 import math
 import zlib
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from itertools import combinations, pairwise
 from pathlib import Path
@@ -72,29 +72,33 @@ def spread_spots(wanted: Sequence[Spot], width: int, height: int) -> list[Spot]:
     At most a quarter of all cells is used. After that, nodes at the same location share their cells in turn.
     """
     taken: set[Spot] = set()
+    crowded: set[Spot] = set()
     spots: list[Spot] = []
     shared: dict[Spot, list[Spot]] = {}
+    searches: dict[Spot, Iterator[Spot]] = {}
     for spot in wanted:
-        if len(taken) < max(1, width * height // CELLS_PER_NODE) or spot not in shared:
-            spots.append(_take_spot(spot, taken, width, height))
-            shared.setdefault(spot, []).append(spots[-1])
-        else:
-            others = shared[spot]
-            others.append(others.pop(0))
-            spots.append(others[-1])
+        if spot not in shared:
+            shared[spot] = []
+            searches[spot] = _take_spots(spot, taken, crowded, width, height)
+        others = shared[spot]
+        has_room = len(taken) < max(1, width * height // CELLS_PER_NODE)
+        others.append(next(searches[spot], spot) if has_room or not others else others.pop(0))
+        spots.append(others[-1])
     return spots
 
 
-def _take_spot(spot: Spot, taken: set[Spot], width: int, height: int) -> Spot:
-    for margin in (1, 0):
+def _take_spots(spot: Spot, taken: set[Spot], crowded: set[Spot], width: int, height: int) -> Iterator[Spot]:
+    """Take one free cell near a spot after another. ``crowded`` are the taken cells and those beside them.
+
+    No cell becomes free again, so the search for the next node at this spot goes on where the last one ended.
+    """
+    for avoided in (crowded, taken):
         for dx, dy in _get_offsets():
             x, y = spot[0] + dx, spot[1] + dy
-            if not (0 <= x < width and 0 <= y < height):
-                continue
-            if not any((x + near, y) in taken for near in range(-margin, margin + 1)):
+            if 0 <= x < width and 0 <= y < height and (x, y) not in avoided:
                 taken.add((x, y))
-                return x, y
-    return spot  # no free cell nearby
+                crowded.update(((x - 1, y), (x, y), (x + 1, y)))
+                yield x, y
 
 
 def place_on_map(coordinates: Sequence[tuple[float, float]], width: int, height: int) -> list[Spot]:
@@ -152,9 +156,10 @@ def _compute_graph(nodes: tuple[int, ...], links: tuple[tuple[int, int], ...]) -
     spring = 1 / math.sqrt(count)
     rounds = max(12, min(250, 1_500_000 // (count * count)))
     for step in range(rounds):
-        apart = positions[:, None, :] - positions[None, :, :]
-        distance = np.sqrt((apart**2).sum(axis=2)) + 1e-6
-        force = (apart * (spring**2 / distance**2)[:, :, None]).sum(axis=1)
+        axes = positions.T.copy()  # NumPy is slow along a last axis of only two numbers
+        apart = axes[:, None, :] - axes[:, :, None]
+        distance = np.sqrt(apart[0] ** 2 + apart[1] ** 2) + 1e-6
+        force = (apart * (spring**2 / distance**2)).sum(axis=1).T
         pull = positions[ends[:, 1]] - positions[ends[:, 0]]
         pull *= (np.sqrt((pull**2).sum(axis=1)) / spring)[:, None]
         np.add.at(force, ends[:, 0], pull)

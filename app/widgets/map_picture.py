@@ -1,6 +1,6 @@
 """The braille layer of the map. Land and links are drawn once; each frame draws moving parts on a copy."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from functools import cache
 from typing import Final
 
@@ -16,7 +16,7 @@ from app.widgets.map_layout import (
     place_on_map,
     place_on_ring,
 )
-from app.widgets.models import MapFlight, MapView
+from app.widgets.models import MapFlight, MapLink, MapView
 from app.widgets.pens import PEN
 
 TAIL_DOTS: Final = 12
@@ -24,6 +24,8 @@ TAIL_DOTS: Final = 12
 LINKS_PER_CELL: Final = 2
 """In dense networks (more than one link per this many columns), links are drawn below the land, which they would hide.
 Links of the selected node are always on top."""
+MAX_LINKS: Final = 800
+"""Of more open links, or more cut ones, an even sample is drawn. Thousands are only a blur, and take seconds."""
 _BEND: Final = {"map": 0.16, "graph": 0.0, "ring": 0.0}
 
 
@@ -57,7 +59,7 @@ class MapPicture:
 
     def _draw_links(self, view: MapView) -> None:
         is_dense = LINKS_PER_CELL * len(view.links) > self.width
-        for link in view.links:
+        for link in _sample(view.links):
             path = self.get_path(link.source, link.target)
             if link.is_cut and path:
                 self._base.set_dots(path[::5], PEN["cut"])
@@ -117,6 +119,15 @@ class MapPicture:
                 frame.set_dots(path[:start], PEN["link-active"])
             frame.set_dots(path[start:at], PEN[tail])
             frame.set_dots([(x, y), (x - 1, y), (x + 1, y), (x, y - 1), (x, y + 1)], PEN[head])
+
+
+def _sample(links: Sequence[MapLink]) -> list[MapLink]:
+    """Return the links to draw. Cut ones are sampled apart, so that even a single one shows."""
+    drawn = []
+    for is_cut in (False, True):
+        alike = [link for link in links if link.is_cut == is_cut]
+        drawn += alike[:: 1 + len(alike) // (MAX_LINKS + 1)]
+    return drawn
 
 
 @cache

@@ -2,12 +2,13 @@
 
 ::
 
-    python tests/bench/bench_interface.py [first-paint|map] [--runs 5] [--seconds 10] [--speed 1000]
+    python tests/bench/bench_interface.py [first-paint|map|large-map] [--runs 5] [--seconds 10] [--speed 1000]
 
 Everything is measured in a pseudo-terminal of 120×36. *First paint* is the time from the start of
 the process until the first line of text has been written. *map* plays the classroom at 1000× with the map on: bytes
 written between two lulls are a frame; a key is pressed at odd moments and the time until its effect is on the screen is
-taken. It only prints figures, and pytest does not collect it.
+taken. *large-map* compares the processor time of a resize and of each layout, with 6000 nodes, to that of opening
+the default run; it needs Linux. It only prints figures, and pytest does not collect it.
 """
 
 import argparse
@@ -15,6 +16,7 @@ import os
 import pty
 import re
 import select
+import signal
 import statistics
 import struct
 import subprocess
@@ -23,6 +25,7 @@ import tempfile
 import time
 from collections.abc import Callable
 from fcntl import ioctl
+from functools import partial
 from pathlib import Path
 from termios import TIOCSWINSZ
 
@@ -84,6 +87,26 @@ class Terminal:
             if found(seen):
                 return time.perf_counter() - self.started_s
         raise SystemExit(f"nothing came within {timeout_s} s; last: {seen[-200:]!r}")
+
+    def resize(self, rows: int) -> None:
+        """Change the height of the window."""
+        ioctl(self.master, TIOCSWINSZ, struct.pack("HHHH", rows, 120, 0, 0))
+        self.process.send_signal(signal.SIGWINCH)
+
+    def read_processor_s(self) -> float:
+        """Return the processor time that the process has used."""
+        fields = Path(f"/proc/{self.process.pid}/stat").read_text(encoding="ascii").rpartition(")")[2].split()
+        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+    def settle(self) -> float:
+        """Wait until the process rests; return its processor time."""
+        while True:
+            before_s = self.read_processor_s()
+            end_s = time.perf_counter() + 1
+            while time.perf_counter() < end_s:
+                self.read(0.1)
+            if self.read_processor_s() - before_s < 0.05:
+                return self.read_processor_s()
 
     def close(self) -> None:
         """End the process."""
@@ -159,19 +182,50 @@ def _play(terminal: Terminal, seconds: float) -> tuple[int, list[float]]:
     return frames, latencies
 
 
+def measure_opening(home: str) -> float:
+    """Return the processor seconds until a new default run is on the screen."""
+    terminal = Terminal([*CHAINROOM, "play", "sandbox"], home)
+    try:
+        terminal.wait_for(lambda seen: b"day 0" in seen)
+        return terminal.read_processor_s()
+    finally:
+        terminal.close()
+
+
+def bench_large_map(runs: int, home: str) -> None:
+    """Print what a resize and each layout cost with 6000 nodes, relative to opening a new run."""
+    opening_s = statistics.median(measure_opening(home) for _ in range(runs))
+    print(f"opening a new run: {opening_s:.2f} s of processor time")
+    terminal = Terminal([*CHAINROOM, "play", "bitcoin-2019", "--seed", "3", "--set", "network.nodes=6000"], home)
+    next_layout = partial(os.write, terminal.master, b"g")
+    changes = {"resize": partial(terminal.resize, 35), "graph": next_layout, "ring": next_layout, "map": next_layout}
+    try:
+        terminal.wait_for(lambda seen: b"day 0" in seen, 100)
+        os.write(terminal.master, b" ")
+        for name, change in changes.items():
+            before_s = terminal.settle()
+            change()
+            spent_s = terminal.settle() - before_s
+            print(f"6000 nodes, {name}: {spent_s:.2f} s, ratio {spent_s / opening_s:.2f} (under 1)")
+    finally:
+        terminal.close()
+
+
 def main() -> None:
     """Command line."""
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
-    parser.add_argument("what", nargs="?", choices=("first-paint", "map"))
+    parser.add_argument("what", nargs="?", choices=("first-paint", "map", "large-map"))
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--seconds", type=float, default=10.0)
     parser.add_argument("--speed", type=int, default=1000)
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as home:
-        if options.what != "map":
+        if options.what in (None, "first-paint"):
             bench_first_paint(options.runs, home)
-        if options.what != "first-paint":
+        if options.what in (None, "map"):
             bench_map(options.seconds, options.speed, home)
+        if options.what == "large-map":
+            bench_large_map(options.runs, home)
 
 
 if __name__ == "__main__":

@@ -1,9 +1,10 @@
 """The network map: positions of nodes, movement, and selection."""
 
 import pytest
+from textual.geometry import Size
 
 from app.widgets import map_layout
-from app.widgets.map_picture import MapPicture
+from app.widgets.map_picture import MAX_LINKS, MapPicture
 from app.widgets.models import BlockSpread, HeadGroup, MapFlight, MapLink, MapNode, MapView, Pulse
 from app.widgets.network_map import NetworkMap
 from app.widgets.pens import PEN
@@ -218,3 +219,17 @@ def test_a_flight_stays_on_its_link() -> None:
         frame = picture.draw_moving(view._replace(flights=(MapFlight("block", 0, 1, fraction),)), still)
         x, y = path[min(len(path) - 1, max(0, int(fraction * len(path))))]
         assert frame.pens[y // 4][x // 2] == PEN["block-flight"]
+
+
+def test_a_large_map_draws_a_sample_with_the_cut_link_and_those_of_the_selected_node() -> None:
+    nodes = tuple(MapNode(node, f"n{node}", "", node % 100 - 50, node * 7 % 360 - 180) for node in range(1000))
+    links = [MapLink(node, (node + step) % 1000, False) for node in range(1000) for step in (20, 130, 410)]
+    links[1] = MapLink(0, 130, True)
+    view = MapView(nodes=nodes, links=tuple(links))
+    picture = MapPicture(view, Size(100, 30), "map")
+    assert MAX_LINKS // 2 < len(picture._paths) <= MAX_LINKS + 1
+    assert len(picture.cut_spots) == 1
+
+    still = picture.draw_still(view, {7})
+    for peer in (27, 137, 417):
+        assert {still.pens[y // 4][x // 2] for x, y in picture.get_path(7, peer) if y >= 0} == {PEN["link-active"]}
