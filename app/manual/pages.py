@@ -1,4 +1,4 @@
-"""The manual: the Markdown files in ``docs``, which every installation has, and a search in their sections."""
+"""The manual: the Markdown files in ``docs``, which every installation has, divided into sections."""
 
 import posixpath
 import re
@@ -11,11 +11,15 @@ FIRST: Final = ("first-steps", "keys", "wallet", "saves", "explorer", "faults", 
 """The pages that the contents begin with."""
 FOR_DEVELOPERS: Final = ("design", "library", "lessons", "contracts/machine")
 GROUPS: Final = ("using chainroom", "protocols", "contracts", "more", "for developers")
-MAX_MATCHES: Final = 60
-EXCERPT_CELLS: Final = 160
 _HEADING_OR_CODE: Final = re.compile(r"^```.*?^```|^#+ ([^\n]+)", re.MULTILINE | re.DOTALL)
 _PICTURE: Final = re.compile(r"!\[[^\]]*\]\([^)]*\)")
 _LINK: Final = re.compile(r"\[([^\]]*)\]\([^)]*\)")
+_CODE: Final = re.compile(r"^```[^\n]*(.*?)^```", re.MULTILINE | re.DOTALL)
+_COMMENT_OR_TABLE_HEAD: Final = re.compile(r"<!--.*?-->|^\|[^\n]*\n\|[-:| ]+$", re.MULTILINE | re.DOTALL)
+_BLOCK_BREAK: Final = re.compile(r"\n\s*\n|\n(?=\|)|\n\s*(?:-|\d+\.) ")
+"""What separates paragraphs, rows of tables and items of lists."""
+_SENTENCE_BREAK: Final = re.compile(r"(?<=\w[.?]) (?=[A-Z`*\[])")
+_BOLD: Final = re.compile(r"\*\*(.+?)\*\*")
 
 
 class ManualSection(NamedTuple):
@@ -25,8 +29,13 @@ class ManualSection(NamedTuple):
     """The file's path in the manual, without suffix: ``protocols/raft``."""
     title: str
     markdown: str
-    plain: str
-    """The text below the heading, on one line and without markup."""
+    passages: tuple[str, ...]
+    """The sentences and rows of tables below the heading, then the lines of code, all without markup."""
+
+    @property
+    def terms(self) -> list[str]:
+        """What the section prints in bold."""
+        return _BOLD.findall(self.markdown)
 
     @property
     def anchor(self) -> str:
@@ -62,35 +71,27 @@ def _split(page: str, markdown: str) -> tuple[ManualSection, ...]:
     headings = [found for found in _HEADING_OR_CODE.finditer(text) if found[1]]
     ends = [*(heading.start() for heading in headings[1:]), len(text)]
     return tuple(
-        ManualSection(page, _to_plain(heading[1]), text[heading.start() : end], _to_plain(text[heading.end() : end]))
+        ManualSection(page, _to_plain(heading[1]), text[heading.start() : end], _read(text[heading.end() : end]))
         for heading, end in zip(headings, ends, strict=False)
     )
 
 
+def _read(markdown: str) -> tuple[str, ...]:
+    """Return the passages of a section. A row of a table begins with what it is about: ``r: Revoke · …``."""
+    passages = []
+    for block in _BLOCK_BREAK.split(_COMMENT_OR_TABLE_HEAD.sub("", _CODE.sub("", markdown))):
+        text = " ".join(block.split()).removeprefix("- ")
+        if text.startswith("|"):
+            subject, *cells = text.strip("| ").split(" | ")
+            passages.append(f"{subject.rstrip('.')}: {' · '.join(cells)}")
+        else:
+            passages += _SENTENCE_BREAK.split(text)
+    passages += [line for code in _CODE.findall(markdown) for line in code.splitlines()]
+    return tuple(filter(None, map(_to_plain, passages)))
+
+
 def _to_plain(markdown: str) -> str:
-    without_marks = re.sub(r"<!--.*?-->|```\w*|[`*]|-{3,}", "", _LINK.sub(r"\1", markdown))
-    return " ".join(without_marks.replace("|", " ").split())
-
-
-def search(query: str) -> list[ManualSection]:
-    """Return the sections that contain all words of a query: first those that have them in their heading."""
-    words = query.casefold().split()
-    scored = []
-    for sections in read_pages().values():
-        for section in sections:
-            title = section.title.casefold()
-            text = f"{sections[0].title} {title} {section.plain}".casefold()
-            if all(word in text for word in words):
-                scored.append((2 * sum(word in title for word in words) + (" ".join(words) in text), section))
-    scored.sort(key=lambda match: -match[0])
-    return [section for _, section in scored[:MAX_MATCHES]]
-
-
-def build_excerpt(section: ManualSection, query: str = "") -> str:
-    """Return the beginning of a section's text, or the part from shortly before the first word of a query."""
-    found = max(0, section.plain.lower().find(next(iter(query.lower().split()), "")))
-    start = section.plain.rfind(" ", 0, max(0, found - 12)) + 1
-    return ("… " if start else "") + section.plain[start : start + EXCERPT_CELLS]
+    return " ".join(re.sub(r"[`*]", "", _LINK.sub(r"\1", markdown)).split())
 
 
 def follow_link(page: str, link: str) -> ManualSection | None:

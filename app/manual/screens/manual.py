@@ -4,8 +4,9 @@ from typing import Final
 
 from textual.app import ComposeResult
 
-from app.manual.pages import ManualSection, build_excerpt, find_group, follow_link, read_pages, search
+from app.manual.pages import ManualSection, find_group, follow_link, read_pages
 from app.manual.screens.page_text import PageText
+from app.manual.search import Match, list_stems, search
 from app.shell.dialogs import ChoiceDialog
 from app.shell.program import Program
 from app.widgets.keys import bind, build_way_back
@@ -28,11 +29,8 @@ class ManualContents(ChoiceDialog):
         self._query = text
         if not text.strip():
             return _list_pages()
-        found = {_get_link(section): section for section in search(text)}
-        return [
-            Choice(link, section.title, f"{read_pages()[section.page][0].title}: {build_excerpt(section, text)}")
-            for link, section in found.items()
-        ]
+        lines = {line.key: line for line in map(_build_line, search(text))}  # a page may repeat a heading
+        return [*lines.values()]
 
     def choose(self, key: str) -> None:
         """Open the page over the contents, so that escape returns to them."""
@@ -55,7 +53,7 @@ class ManualReader(Modal[None]):
 
     def __init__(self, section: ManualSection, query: str = "") -> None:
         super().__init__()
-        self._text = PageText(section, query.split())
+        self._text = PageText(section, list_stems(query))
         self._text.border_title = f"Manual · {read_pages()[section.page][0].title}"
         self._text.border_subtitle = build_way_back("↑ ↓ scroll · ← → links · esc back")
 
@@ -67,8 +65,12 @@ class ManualReader(Modal[None]):
         self.app.push_screen(ManualReader(message.section))
 
 
-def _get_link(section: ManualSection) -> str:
-    return f"{section.page}#{section.anchor}"
+def _build_line(match: Match) -> Choice:
+    """Return the line of a match: its page, and beside it the heading, which alone may say little."""
+    section = match.section
+    opening = read_pages()[section.page][0]
+    heading = "" if section is opening else section.title
+    return Choice(f"{section.page}#{section.anchor}", opening.title, heading, detail=match.excerpt)
 
 
 def _list_pages() -> list[Choice]:
@@ -78,7 +80,8 @@ def _list_pages() -> list[Choice]:
         if find_group(page) != group:
             group = find_group(page)
             choices.append(Choice("", group))
-        choices.append(Choice(page, sections[0].title, build_excerpt(sections[0])))
+        passages = [passage for section in sections[:2] for passage in section.passages]
+        choices.append(Choice(page, sections[0].title, detail=" ".join(passages[:2])))
     return choices
 
 

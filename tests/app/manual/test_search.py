@@ -1,0 +1,48 @@
+"""The manual's search finds what a newcomer means."""
+
+import pytest
+
+from app.manual.pages import read_pages
+from app.manual.search import search
+
+FIRST_HITS = {
+    "revoke": "wallet",
+    "recovery phrase": "wallet",
+    "Why does my payment wait?": "wallet",
+    "fee": "glossary",
+    "what is gas": "glossary",
+    "mempool": "glossary",
+    "double spending": "attacks",
+    "selfish mining": "attacks",
+    "how do I save a run": "saves",
+    "install": "installing",
+    "keys": "keys",
+    "homework": "homework",
+    "tendermint": "protocols/tendermint",
+    "nft": "contracts/deed",
+}
+
+
+@pytest.mark.parametrize(("query", "page"), FIRST_HITS.items())
+def test_the_first_hit_is_about_the_subject(query, page):
+    assert search(query)[0].section.page == page
+
+
+def test_a_word_is_not_found_inside_another():
+    assert search("partition")
+    assert not search("artition")
+
+
+def test_a_row_of_a_table_is_an_excerpt_of_its_own():
+    excerpts = [match.excerpt for match in search("revoke-sending")]
+    assert "revoke-sending: account · Forbid an account to send transactions." in excerpts
+    assert not [passage for section in read_pages()["keys"] for passage in section.passages if "---" in passage]
+
+
+async def test_a_hit_names_its_page_and_shows_the_sentence(start_still):
+    async with start_still((80, 24), 1, views=("network",)) as (app, pilot):
+        await app.run_command("app.manual")
+        await pilot.pause()
+        await pilot.type("faucet")
+        assert "Glossary: Faucet: an account that gives practice coins" in app.get_text()
+        assert "Accounts and fees" in app.get_text()
