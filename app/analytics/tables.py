@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Collection, Iterable
-from textwrap import wrap
 from typing import Final, NamedTuple
 
 from app.analytics.readings import Readings
@@ -11,6 +10,7 @@ from app.formatting import format_clock, format_value, plural
 from app.run.csv_export import build_csv
 from app.widgets.glyphs import RISING
 from app.widgets.models import Cell, Choice, Column, Explanation, Table
+from app.widgets.text import wrap
 from chain.analytics.analysis import Analysis
 from chain.analytics.market import Signal
 from chain.consensus.block_tree import BlockRecord

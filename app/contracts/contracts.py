@@ -9,7 +9,6 @@ from bisect import bisect_left
 from collections.abc import Iterable, Mapping
 from functools import cache
 from itertools import islice
-from textwrap import wrap
 from types import MappingProxyType
 from typing import Any, Final, NamedTuple
 
@@ -24,7 +23,7 @@ from app.run.cache import per_world
 from app.run.heads import get_canonical
 from app.run.index import get_index
 from app.widgets.models import Cell, Column, NamedValue, Table
-from app.widgets.text import clean
+from app.widgets.text import clean, wrap
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import SELECTOR_BYTES, Abi
 from chain.contracts.abi_types import AbiType

@@ -1,6 +1,5 @@
 """Context help: a description of the focused part, and all keys that work there."""
 
-from textwrap import wrap
 from typing import Any, cast
 
 from textual.app import ComposeResult
@@ -16,6 +15,7 @@ from app.shell.program import Program
 from app.widgets.internals import get_border_title, list_bindings
 from app.widgets.keys import bind, build_way_back, link_keys
 from app.widgets.modal import Modal
+from app.widgets.text import wrap
 
 _WRITTEN_OUT = {"enter": "enter", "pageup": "page up", "pagedown": "page down"}
 KEY_CELLS = 12

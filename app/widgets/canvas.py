@@ -220,6 +220,11 @@ class CanvasWidget(PaintedWidget):
         """Draw everything on a blank canvas of the content's size."""
         raise NotImplementedError
 
+    def paint_on(self, canvas: Canvas) -> None:
+        """Draw, unless there is no room at all. So ``draw`` can count on a row and a column."""
+        if canvas.width and canvas.height:
+            self.draw(canvas)
+
     def refresh(self, *regions: Region, **options: Any) -> Self:
         """Redraw with the next paint."""
         self._is_old = True
@@ -233,7 +238,7 @@ class CanvasWidget(PaintedWidget):
             self.refresh()
             return
         new = self.canvas = Canvas(*size)
-        self.draw(new)
+        self.paint_on(new)
         changed = [y for y in range(size.height) if (old.rows[y], old.pens[y]) != (new.rows[y], new.pens[y])]
         if changed:
             super().refresh(*(Region(0, y, size.width, 1) for y in changed))
@@ -244,7 +249,7 @@ class CanvasWidget(PaintedWidget):
         if self._is_old or size != (self.canvas.width, self.canvas.height):
             self._is_old = False
             self.canvas = Canvas(*size)
-            self.draw(self.canvas)
+            self.paint_on(self.canvas)
         return super().render_lines(crop)
 
     def render_line(self, y: int) -> Strip:

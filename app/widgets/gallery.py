@@ -1,13 +1,12 @@
 """A gallery of small diagrams, each in a frame with a title and a caption."""
 
 from dataclasses import dataclass
-from textwrap import wrap
 from typing import Final, NamedTuple
 
 from textual.message import Message
 
 from app.widgets.canvas import Canvas, CanvasWidget
-from app.widgets.text import set_in
+from app.widgets.text import set_in, wrap
 
 PICTURE_CELLS: Final = 22
 PICTURE_ROWS: Final = 5
@@ -73,7 +72,7 @@ class Gallery(CanvasWidget):
         canvas.put(x, y + height - 1, f"╰{'─' * inner}╯", pen, index)
         title = set_in(exhibit.title, inner, "─").strip("─")
         canvas.put(x + (width - len(title)) // 2, y, title, "brand" if is_chosen else "strong", index)
-        caption = wrap(exhibit.caption, max(1, inner - 2))
+        caption = wrap(exhibit.caption, inner - 2)
         top = y + 1 + max(0, height - 2 - PICTURE_ROWS - len(caption)) // 2
         picture = exhibit.picture.split("\n")[: height - 2]
         for row, line in enumerate(picture):

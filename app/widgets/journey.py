@@ -2,7 +2,6 @@
 
 import re
 from dataclasses import dataclass
-from textwrap import wrap
 from typing import Final
 
 from rich.cells import cell_len
@@ -12,7 +11,7 @@ from app.widgets.canvas import Canvas, CanvasWidget
 from app.widgets.glyphs import EIGHTHS, FINAL, PAYMENT
 from app.widgets.journey_models import Caption, Conveyor, Crate, Gauge, Heading, RailStop
 from app.widgets.keys import bind
-from app.widgets.text import clean, cut, set_in
+from app.widgets.text import clean, cut, set_in, wrap
 
 # The rail ------------------------------------------------------------------------------------------------------------
 

@@ -7,8 +7,9 @@ Source: Unicode general categories (UAX #44), bidirectional controls (UAX #9), "
 """
 
 import re
+import textwrap
 import unicodedata
-from typing import Final, Literal
+from typing import Any, Final, Literal
 
 from rich.cells import cell_len, set_cell_size
 
@@ -60,6 +61,11 @@ def fit(text: str, width: int, justify: Justify = "left") -> str:
     room = max(0, width - cell_len(text))
     left = {"left": 0, "right": room, "center": room // 2}[justify]
     return " " * left + text + " " * (room - left)
+
+
+def wrap(text: str, width: int, **options: Any) -> list[str]:
+    """Break ``text`` into lines. The width may be what a tiny window leaves, which is less than one."""
+    return textwrap.TextWrapper(max(1, width), **options).wrap(text)
 
 
 def set_in(text: str, width: int, line: str) -> str:

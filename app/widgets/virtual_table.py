@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from textwrap import wrap
 from typing import Any
 
 from textual import events
@@ -16,7 +15,7 @@ from textual.strip import Strip
 from app.widgets.canvas import Canvas, LinesWidget
 from app.widgets.keys import bind, find_offer
 from app.widgets.models import Cell, Column, Table
-from app.widgets.text import clean, cut, fit
+from app.widgets.text import clean, cut, fit, wrap
 
 Row = Sequence[Cell | str]
 HEADER_ROWS = 1

@@ -3,7 +3,6 @@
 The cursor keeps its position while the content changes.
 """
 
-from textwrap import wrap
 from typing import Final
 
 from rich.cells import cell_len
@@ -13,7 +12,7 @@ from textual.reactive import reactive
 from app.widgets.canvas import Canvas, CanvasWidget, get_first_line
 from app.widgets.keys import bind
 from app.widgets.models import Grid, GridCell
-from app.widgets.text import clean, cut, fit
+from app.widgets.text import clean, cut, fit, wrap
 
 MAX_LABEL_CELLS: Final = 16
 _JOINED: Final = "\xa0"
@@ -93,7 +92,7 @@ class VoteGrid(CanvasWidget, can_focus=True):
         if not self.grid.legend or room < 3:
             return []
         parts = self.grid.legend.replace(" ", _JOINED).replace(_JOINED * 2, "  ")  # no breaks within entries
-        lines = wrap(parts, max(1, width), break_long_words=False, break_on_hyphens=False)
+        lines = wrap(parts, width, break_long_words=False, break_on_hyphens=False)
         count = 2 if room > 6 else 1
         return [cut(line.replace(_JOINED, " "), width) for line in lines[:count]]
 

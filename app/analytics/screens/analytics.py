@@ -1,6 +1,5 @@
 """Analytics: the verdict, the grades, the newest blocks, and the metrics with a chart. It always shows the present."""
 
-from textwrap import wrap
 from time import perf_counter
 from typing import Final
 
@@ -30,6 +29,7 @@ from app.shell.dialogs import ChoiceDialog, TextDialog, build_save_dialog
 from app.shell.panels import Panel, Panels
 from app.shell.view import View
 from app.widgets.models import Choice, Explanation, Series
+from app.widgets.text import wrap
 from app.widgets.virtual_table import VirtualTable
 from chain.analytics.grades import WEIGHTS, read_weights
 from chain.simulation.commands import CutLink, CutNode, DoubleSpend, StopNode, TurnByzantine

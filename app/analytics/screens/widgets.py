@@ -1,7 +1,6 @@
 """The pictures of Analytics: the verdict, the tiles of the grades, the strip of blocks and the charts."""
 
 from dataclasses import dataclass
-from textwrap import wrap
 from typing import Final, NamedTuple
 
 from textual.content import Content
@@ -17,7 +16,7 @@ from app.widgets.charts import LineChart
 from app.widgets.glyphs import ATTACK
 from app.widgets.keys import bind
 from app.widgets.models import Tone
-from app.widgets.text import clean, cut, set_in
+from app.widgets.text import clean, cut, set_in, wrap
 from chain.analytics.grades import Grade, get_letter
 from chain.consensus.block_tree import BlockRecord
 
@@ -152,7 +151,7 @@ def _wrap_weakest(readings: Readings, grade: Grade, *, width: int, rows: int) ->
     """Return the weakest part in words if they fit, otherwise its name and value."""
     if not grade.weakest:
         return [cut("no weak part", width)]
-    lines = wrap(describe_weakest(readings, grade), max(1, width))
+    lines = wrap(describe_weakest(readings, grade), width)
     if len(lines) <= rows:
         return lines
     value = f"{format_roughly(float(readings.now[grade.weakest]))} {readings.analysis.metrics[grade.weakest].unit}"

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable
 from itertools import pairwise
-from textwrap import wrap
 
 from rich.cells import cell_len
 from textual.reactive import reactive
@@ -12,6 +11,7 @@ from app.formatting import format_clock, plural
 from app.widgets.braille import BrailleCanvas
 from app.widgets.canvas import Canvas, CanvasWidget
 from app.widgets.keys import bind
+from app.widgets.text import wrap
 
 Build = Callable[[int], SafetyCurve]
 STEP_PERCENT = 5

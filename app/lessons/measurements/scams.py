@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from functools import lru_cache, partial
 from itertools import islice
-from textwrap import wrap
 from typing import Final, NamedTuple
 
 from app.actions.accounts import LEARNER
@@ -15,6 +14,7 @@ from app.lessons.conditions import fill_template
 from app.lessons.probe import Probe
 from app.playgrounds.exercises import draw_backup
 from app.run.address_holders import Holders
+from app.widgets.text import wrap
 from chain.contracts.abi import Abi
 from chain.contracts.evm.message import Log, Message, Result
 from chain.contracts.evm.transaction import execute_message

@@ -7,7 +7,6 @@ visible while the wallet is locked. Actions that need neither the form nor a sel
 
 import sys
 from functools import partial
-from textwrap import wrap
 from typing import Any, Final
 
 from textual import getters, on
@@ -63,7 +62,7 @@ from app.wallet.screens.send import PaymentRequest, SendForm
 from app.wallet.screens.widgets import Line, Lines, Span
 from app.widgets.keys import Offer, build_key_link
 from app.widgets.models import Cell, Explanation, Tone
-from app.widgets.text import clean
+from app.widgets.text import clean, wrap
 from app.widgets.virtual_table import VirtualTable
 from chain.ledger.actions import Transfer
 

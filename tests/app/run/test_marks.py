@@ -1,7 +1,5 @@
 """Moving between marked moments, and captions of bookmarks, with the keyboard."""
 
-from textwrap import wrap
-
 import pytest
 from conftest import Opened
 from textual import events
@@ -12,6 +10,7 @@ from app.shell.forms import Dialog
 from app.timeline.captions import build_caption
 from app.timeline.screens.bookmarks import find_moments
 from app.widgets.plain_input import PlainArea
+from app.widgets.text import wrap
 from app.widgets.transport_bar import TransportBar
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

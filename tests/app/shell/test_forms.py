@@ -139,6 +139,18 @@ async def test_every_dialog_class_is_covered(story_app: Opened, wallets: Wallets
 
 
 @pytest.mark.parametrize("name", DIALOGS)
+async def test_a_dialog_survives_tiny_windows(story_app: Opened, wallets: Wallets, name: str) -> None:
+    async with story_app((1, 1)) as (program, pilot):
+        dialog = DIALOGS[name](World(program, wallets))
+        await program.push_screen(dialog)
+        for size in ((24, 24), (200, 3), (1, 1)):
+            await pilot.resize_terminal(*size)
+            await pilot.pause()
+            assert program.get_text()
+        assert program.screen is dialog
+
+
+@pytest.mark.parametrize("name", DIALOGS)
 @pytest.mark.parametrize("size", SIZES)
 async def test_a_dialog_receives_typed_and_pasted_text(
     story_app: Opened, wallets: Wallets, name: str, size: tuple[int, int]
