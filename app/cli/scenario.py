@@ -15,7 +15,7 @@ def scenario() -> None:
 @scenario.command("list", short_help="List the included scenarios.")
 @json_option
 def list_scenarios(as_json: bool) -> None:
-    """List the included scenarios."""
+    """List the included scenarios, beginning with a few to start from."""
     from app.cli.sources import read_scenario
     from app.run import starting
 
@@ -23,7 +23,12 @@ def list_scenarios(as_json: bool) -> None:
     found = [
         {"name": scenario.name, "title": scenario.title, "description": scenario.description} for scenario in scenarios
     ]
-    print_result(as_json, found, [("NAME", "WHAT"), *((scenario.name, scenario.description) for scenario in scenarios)])
+    rows = list[tuple[str, str]]()
+    for heading, names in starting.group_scenarios().items():
+        rows += [(heading.upper(), ""), *((name, starting.describe_scenario(name)) for name in names), ("", "")]
+    print_result(
+        as_json, found, rows, "To start one: chainroom play NAME", "To read one:  chainroom scenario show NAME"
+    )
 
 
 @scenario.command("show", short_help="Print a scenario.")

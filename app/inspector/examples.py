@@ -93,7 +93,7 @@ class Example(NamedTuple):
 EXAMPLES: Final = {
     "payment": Example(
         "A plain payment",
-        "Pay to public key hash (P2PKH): show the key, and sign.",
+        "To a key's hash (P2PKH): show the key, and sign.",
         partial(_spend_legacy, PAY_TO_KEY_HASH, "sig(Ana) key(Ana)"),
     ),
     "public-key": Example(
@@ -103,7 +103,7 @@ EXAMPLES: Final = {
     ),
     "multisig": Example(
         "Multisig",
-        "Two of three must sign; the output holds the script's hash (P2SH).",
+        "Two of three sign, behind a script's hash (P2SH).",
         partial(_spend_legacy, "2 key(Ana) key(Ben) key(Chen) 3 CHECKMULTISIG", "0 sig(Ana) sig(Chen)", is_hashed=True),
     ),
     "time-lock": Example(
@@ -118,7 +118,7 @@ EXAMPLES: Final = {
         "Ben can spend it by revealing a secret.",
         partial(_spend_legacy, "SHA256 sha256(open sesame) EQUALVERIFY key(Ben) CHECKSIG", "sig(Ben) 'open sesame'"),
     ),
-    "segwit": Example("SegWit", "The signature is in the witness, outside the ID (P2WPKH).", _spend_segwit),
+    "segwit": Example("SegWit", "The signature is outside the ID (P2WPKH).", _spend_segwit),
     "taproot": Example("Taproot by key", "One Schnorr signature (P2TR).", partial(_spend_taproot, by_script=False)),
     "tapscript": Example(
         "Taproot by script", "The same output, spent by its hidden script.", partial(_spend_taproot, by_script=True)

@@ -104,7 +104,7 @@ _COLUMNS: Final = (
     Column("from", 9, is_flexible=True),
     Column("to", 9, is_flexible=True),
     Column(f"amount {COIN_SYMBOL}", 10, "right"),
-    Column("waiting", 10, "right"),
+    Column("waiting", 11, "right"),
 )
 
 

@@ -70,7 +70,7 @@ def list_changes(world: World, node: int, at_us: TimeUs) -> Iterator[NodeChange]
         rate = format_hashes(miner.hash_rate_per_s).removesuffix("H").replace(" ", "")
         yield NodeChange(
             "Hash rate",
-            f"From now on, {name} tries this many hashes per second; 0 stops it.",
+            f"{name} tries this many hashes per second; 0 stops it.",
             build_command=lambda value: c.SetHashRate(node, parse_hash_rate(value)),
             prompt="hashes per second, such as 500G or 1.2T; 0 to stop",
             value=rate,
@@ -90,12 +90,12 @@ def list_changes(world: World, node: int, at_us: TimeUs) -> Iterator[NodeChange]
     elif agent is not None:
         yield NodeChange(
             "Make dishonest",
-            f"From now on, {name} breaks the protocol in one of these ways.",
+            f"From now on, {name} breaks the protocol.",
             build_command=lambda way: c.TurnByzantine(node, way),
             choices=tuple(behaviour for behaviour in BEHAVIOURS if not get_refusal(rules, behaviour)),
         )
     if world.network.links.is_online(node, at_us):
-        help_ = f"{name} is switched off: it neither proposes nor votes, and receives nothing."
+        help_ = f"{name} is switched off: it neither sends nor receives."
         yield NodeChange("Stop", help_, [c.StopNode(node)])
     else:
         yield NodeChange("Start", f"{name} is switched on again and catches up.", [c.StartNode(node)])

@@ -241,8 +241,8 @@ BITSHARES: Final = Presentation(
     role="candidate",
     producer="producer",
     seal="signed by the scheduled producer",
-    joining="The faucet stakes for {name}; its own vote gains weight at the next count.",
-    leaving="{name} gets its stake back; its own vote stops counting at the next count.",
+    joining="The faucet stakes for {name}, as of the next count.",
+    leaving="{name} gets its stake back, as of the next count.",
     unpunished="there is no penalty unless voters elect others.",
     describe_weight=lambda record: (
         "irreversible, height",

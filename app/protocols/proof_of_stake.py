@@ -336,8 +336,8 @@ PRESENTATION = Presentation(
     suits=("open networks", "For open networks such as Ethereum, which anyone can join with a deposit."),
     summary="Gasper",
     seal="slot, proposer and signature; attestations as far as headers carry them",
-    joining="The faucet stakes for {name}; a new validator waits in the queue.",
-    leaving="{name} joins the exit queue and leaves when its turn comes.",
+    joining="The faucet stakes for {name}; new validators queue.",
+    leaving="{name} joins the exit queue, and leaves in its turn.",
     is_compared=True,
     describe_weight=lambda record: (
         "slot, justified epoch",

@@ -6,10 +6,11 @@ from functools import partial
 from typing import Final
 
 from app.formatting import FULL_CELLS, join_names, name_node
-from chain.network.placement import SLUGS
+from chain.network.placement import BRIDGE, SLUGS
 from chain.network.regions import NAMES
 from chain.simulation.commands import FaultCommand, Partition
 from chain.simulation.fault_record import describe_location
+from chain.simulation.faults import get_name
 from chain.simulation.world import World
 
 NameNode = Callable[[int], str]
@@ -19,6 +20,17 @@ _LOCATION: Final = re.compile(
     re.IGNORECASE,
 )
 """A node, a region or a word such as ``half`` in a location as it is typed."""
+_BRIEF_EFFECTS: Final = {
+    "partition": "the links between the sides are cut",
+    "crash": "switched off, and the mempool is lost",
+    "old-keys": "their sold keys sign a second history",
+    "collude": "they vote for two rival blocks",
+    "long-range": "a newcomer is shown a second history",
+    "loss": "messages get lost and are sent again",
+    "eclipse": "attackers take over the links",
+    "block-size": "blocks get another size limit",
+}
+"""For the faults whose own words are too long for a list."""
 
 
 def name_nodes(world: World) -> NameNode:
@@ -44,6 +56,13 @@ def name_location(where: str, name: NameNode) -> str:
     """Return a location in words: ``n03 and Europe``, ``the links between Europe and Asia``."""
     names = join_names(list_locations(where, name))
     return f"the links between {names}" if is_link(where) else names
+
+
+def describe_briefly(fault: FaultCommand) -> str:
+    """Return a fault's effect in the few words that fit beside its name and location in a list."""
+    if isinstance(fault, Partition) and fault.where == BRIDGE:
+        return "only one node joins the two halves"
+    return _BRIEF_EFFECTS.get(get_name(fault)) or fault.describe_effect(False)
 
 
 def describe_fault(fault: FaultCommand, name: NameNode, is_over: bool = False) -> str:

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from app.formatting import format_clock
 from app.run.branches import SUFFIX as FUTURE
+from app.run.briefs import RECORDING_BRIEFS, SCENARIO_BRIEFS
 from app.run.journal import PAUSED, list_pauses
 from app.run.run_cache import skip_ahead
 from app.run.session import LESSON, Session
@@ -36,6 +37,8 @@ STARTING_POINTS: Final = (
     "scenario/classroom-pos",
     "scenario/attack-reentrancy",
 )
+FIRST_SCENARIOS: Final = (DEFAULT_SCENARIO, "classroom-pos", "attack-double-spend", "token-launch", "bitcoin-2019")
+"""What ``scenario list`` begins with."""
 HEADINGS: Final = {
     "saved": "saved by you, to replay",
     "left": "runs you left, to continue",
@@ -146,9 +149,23 @@ def _read_all_scenarios() -> dict[str, Scenario]:
 def list_scenario_choices() -> tuple[Choice, ...]:
     """Return the packaged scenarios."""
     return tuple(
-        Choice(f"scenario/{name}", name, scenario.description or scenario.title, more=scenario.title)
+        Choice(f"scenario/{name}", name, describe_scenario(name), more=scenario.title, detail=scenario.description)
         for name, scenario in _read_all_scenarios().items()
     )
+
+
+def describe_scenario(name: str) -> str:
+    """Return a packaged scenario's line in a list."""
+    return SCENARIO_BRIEFS.get(name) or read_shipped_scenario(name).title
+
+
+def group_scenarios() -> dict[str, list[str]]:
+    """Return the names of the packaged scenarios under headings, beginning with a few to start from."""
+    groups = {"start here": [*FIRST_SCENARIOS]}
+    for name in list_scenarios():
+        if name not in FIRST_SCENARIOS:
+            groups.setdefault(HEADINGS[_find_scenario_group(name)], []).append(name)
+    return groups
 
 
 def build_choices(saves: Saves) -> list[Choice]:
@@ -158,7 +175,7 @@ def build_choices(saves: Saves) -> list[Choice]:
     found = [(_find_group(entry), _build_choice(entry)) for entry in entries]
     found += [(_find_scenario_group(choice.title), choice) for choice in list_scenario_choices()]
     known = {choice.key: choice for group, choice in found if group not in ("saved", "left", "lessons")}
-    new = Choice("new/", "a new run …", "Choose scenario, protocol, parameters and seed.")
+    new = Choice("new/", "a new run …", "choose its protocol, size and seed")
     first = [new, *(known[key] for key in STARTING_POINTS if key in known)]
     for group, choice in found:
         if choice not in first:
@@ -198,24 +215,22 @@ def _build_choice(entry: SaveEntry) -> Choice:
     title = entry.name
     if entry.name == LAST and entry.summary:
         title = f"{LAST}: {entry.summary.get('scenario')}"
-    note = entry.problem or _describe_save(entry)
-    return Choice(f"{kind}/{entry.name}", title, note, entry.problem is None)
-
-
-def _describe_save(entry: SaveEntry) -> str:
-    """Return what was done in a saved run, its length, its protocol and its description."""
-    summary = entry.summary
+    key = f"{kind}/{entry.name}"
+    if entry.problem is not None:
+        return Choice(key, title, entry.problem, is_possible=False)
+    length = format_clock(int(entry.summary.get("end_us", 0)))[:-4]
+    description = str(entry.summary.get("description") or "")
     if entry.is_shipped:
-        done = "recording"
-        protocol = ""
-    else:
-        done = str(summary.get("done", ""))
-        protocol = str(summary.get("protocol", "")).replace("-", " ")
-    if done in entry.name:
-        done = ""
-    length = format_clock(int(summary.get("end_us", 0)))[:-4]
-    parts = (done, length, protocol, summary.get("description"))
-    return " · ".join(str(part) for part in parts if part)
+        note = _join("recording", RECORDING_BRIEFS.get(entry.name, ""))
+        return Choice(key, title, note, detail=_join(length, description))
+    done = str(entry.summary.get("done", ""))
+    protocol = str(entry.summary.get("protocol", "")).replace("-", " ")
+    note = _join("" if done in entry.name else done, length, protocol)
+    return Choice(key, title, note, detail=_join(note, description))
+
+
+def _join(*parts: str) -> str:
+    return " · ".join(filter(None, parts))
 
 
 def parse_choice(key: str) -> Source:

@@ -24,8 +24,10 @@ from chain.errors import ChainroomError
 from chain.wallet.secret import Secret
 
 WIDTH: Final = 104
-MAX_TITLE_CELLS: Final = 32
-"""The column of titles is as wide as the longest one, up to this."""
+LINE_CELLS: Final = 71
+"""Room for a title and its note in a window of 80 columns."""
+TITLE_CELLS: Final = 30
+"""Titles may take this much of it even if notes are truncated."""
 SUBMIT_KEY: Final = "f2"
 """Submits a text of several lines, in which enter begins a new line."""
 WRITE_KEY: Final = "w"
@@ -137,7 +139,7 @@ class ChoiceDialog(Dialog):
         self._in_full.update("")
         found = self.find(text) or [Choice("", "Nothing found. Try another word.")]
         gap = self.app.get_gap()
-        title_cells = _measure_titles([*self._choices, *found])
+        title_cells = _measure_titles(found)
         options = []
         for choice in found:
             is_disabled = not choice.key or not choice.is_possible
@@ -212,8 +214,11 @@ class ChoiceDialog(Dialog):
 
 
 def _measure_titles(choices: Sequence[Choice]) -> int:
-    """Return the width of the column of titles."""
-    return min(MAX_TITLE_CELLS, max((cell_len(clean(choice.title)) for choice in choices if choice.key), default=0))
+    """Return the width of the column of titles: that of the longest one, if the notes leave room for it."""
+    lines = [choice for choice in choices if choice.key]
+    longest_title = max((cell_len(clean(line.title)) for line in lines), default=0)
+    longest_note = max((cell_len(clean(line.note)) for line in lines), default=0)
+    return min(longest_title, max(TITLE_CELLS, LINE_CELLS - longest_note))
 
 
 def _build_line(choice: Choice, title_cells: int) -> Content:

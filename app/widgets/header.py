@@ -106,18 +106,21 @@ class TabBar(CanvasWidget):
         self.active = active
 
     def draw(self, canvas: Canvas) -> None:
-        """Draw the tabs, with fewer spaces if there is little room. If that isn't enough, some are only numbers."""
+        """Draw the tabs. As room gets scarce, they lose their spaces, then their numbers, or at last their names."""
         names = list(self.names)
-        for index in reversed(range(len(names))):
-            if index != self.active and sum(len(name) + 2 for name in names) > canvas.width:
-                names[index] = ""
+        numbers = [str(index + 1) for index in range(len(names))]
+        missing = sum(len(name) + 2 for name in names) - canvas.width
+        if 0 < missing <= len(numbers):
+            numbers = [""] * len(names)
+        elif missing > 0:
+            names = [name if index == self.active else "" for index, name in enumerate(names)]
         spaces = (canvas.width - sum(len(name) + 2 for name in names)) // len(names)
         before = " " if spaces > 0 else ""
         after = " " if spaces > 1 else ""
         x = 0
         for index, name in enumerate(names):
             number_pen, name_pen = ("tab", "tab") if index == self.active else ("key", "muted")
-            x = canvas.put(x, 0, f" {index + 1}", number_pen, index)
+            x = canvas.put(x, 0, f" {numbers[index]}", number_pen, index)
             x = canvas.put(x, 0, f"{before}{name}{after}", name_pen, index)
 
     def choose(self, entity: int) -> bool:

@@ -71,7 +71,7 @@ def test_scenarios_name_the_keys_that_are_bound() -> None:
     """They belong to the engine, which knows no bindings."""
     purposes = {"jump to": "go.attack", "see how often": "run.ahead"}
     for choice in list_scenario_choices():
-        for key, purpose in re.findall(r"[Pp]ress (\S+) (.*)", choice.note):
+        for key, purpose in re.findall(r"[Pp]ress (\S+) (.*)", choice.detail):
             expected = [name_key(command) for words, command in purposes.items() if words in purpose]
             assert [key] == expected, choice.title
 

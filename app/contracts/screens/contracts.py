@@ -13,6 +13,7 @@ from textual.content import Content
 
 from app.commands import name_key
 from app.contracts import contracts as present
+from app.contracts.briefs import CONTRACT_BRIEFS
 from app.contracts.contracts import SOUGHT, Deployed, describe_source, get_library, read_notice
 from app.contracts.failures import LARGE_BLOCKS
 from app.contracts.linking import explain_missing, find_libraries
@@ -326,13 +327,11 @@ class ContractsView(Panels, View):
 
     def action_search(self) -> None:
         """Search the library by name and description."""
-        choices = [
-            Choice(
-                name, f"{name.replace('_', ' ')} {SOUGHT.get(name, '')}", describe_source(self.library.get(name).source)
-            )
-            for name in self.library.get_names()
-        ]
-
+        choices = []
+        for name in self.library.get_names():
+            title = f"{name.replace('_', ' ')} {SOUGHT.get(name, '')}"
+            sentence = describe_source(self.library.get(name).source)
+            choices.append(Choice(name, title, CONTRACT_BRIEFS.get(name, sentence), detail=sentence))
         self.app.push_screen(
             ChoiceDialog("Library", choices), lambda name: self._choose_to_deploy(name) if name else None
         )

@@ -29,7 +29,7 @@ def ask_real(app: Program) -> None:
     choices = [
         Choice("example/payment", EXAMPLES["payment"].title, EXAMPLES["payment"].note),
         Choice(f"example/{GENESIS}", "The genesis block", "Bitcoin's first block, of 3 January 2009."),
-        Choice("given", "Pasted hex, or a file", "A Bitcoin block or transaction, or an Ethereum transaction."),
+        Choice("given", "Pasted hex, or a file", "Bitcoin data, or an Ethereum transaction."),
         Choice("own", "A script of your own", "Write a lock and its key, and step through them."),
         Choice("", "Other locks, with throwaway keys"),
         *(Choice(f"example/{name}", *example[:2]) for name, example in EXAMPLES.items() if name != "payment"),

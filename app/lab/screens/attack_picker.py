@@ -11,10 +11,11 @@ from app.contracts.contracts import get_library
 from app.contracts.exploits import DetectedExploit, Exploit, find_attacks, open_attack
 from app.contracts.exploits import list_attacks as list_contract_attacks
 from app.contracts.screens.debugger import DebuggerScreen
+from app.formatting import to_sentence
 from app.lab.attacks import NETWORK_ATTACKS, double_spend, list_attacks
 from app.lab.attacks.base import WATCHED_S, Attack
 from app.run.session import SPEEDS
-from app.run.starting import parse_choice
+from app.run.starting import describe_scenario, parse_choice
 from app.shell.dialogs import ChoiceDialog
 from app.shell.forms import Dialog, Field, Form, Refused, Values
 from app.shell.program import Program
@@ -22,7 +23,8 @@ from app.wallet.screens.program import WalletProgram
 from app.widgets.models import Choice
 from chain.units import SECOND
 
-OWN_RACE: Final = Choice("race", "Race a thief", "Choose the thief's hash rate and the shop's confirmations yourself.")
+OWN_RACE: Final = Choice("race", "Race a thief", "choose hash rate and confirmations")
+DEFENDED: Final = "the same, against a defence"
 MAX_SHARE: Final = 90
 MAX_CONFIRMATIONS: Final = 200
 
@@ -41,13 +43,14 @@ def build_choices(app: Program) -> list[Choice]:
     here = list[Choice]()
     elsewhere = [Choice("", "in another run")]
     for attack in list_attacks():
+        choice = Choice(attack.name, attack.title, describe_scenario(attack.scenario), detail=attack.summary)
         if attack.refuse(simulation):
-            elsewhere.append(Choice(f"scenario/{attack.scenario}", attack.title, attack.summary))
+            elsewhere.append(choice._replace(key=f"scenario/{attack.scenario}"))
             continue
-        here.append(Choice(attack.name, attack.title, attack.summary))
+        here.append(choice)
         if attack.build(simulation.world, True) != attack.build(simulation.world, False):
             defence = attack.describe_defence(simulation.world) or "a weaker attacker"
-            here.append(Choice(f"{attack.name}+", f"{attack.title}, defended", f"{defence[0].upper()}{defence[1:]}."))
+            here.append(Choice(f"{attack.name}+", f"{attack.title}, defended", DEFENDED, detail=to_sentence(defence)))
         if attack is double_spend.ATTACK:
             here.append(OWN_RACE)
     return here + elsewhere
@@ -118,7 +121,9 @@ def _ask_contract_attack(app: Program, attacks: list[Exploit]) -> None:
     """Let the user choose one of this run's attacks, and open the debugger at it."""
     found = {attack.attack: attack for attack in find_attacks(app.run_shown.simulation, app.run_shown.now_us)}
     choices = [
-        Choice(attack.title, attack.title, attack.clue if attack in found else f"still to come, {attack.due}")
+        Choice(attack.title, attack.title, "step through it", detail=attack.clue)
+        if attack in found
+        else Choice(attack.title, attack.title, "still to come", detail=f"still to come, {attack.due}")
         for attack in attacks
     ]
 

@@ -22,7 +22,10 @@ class StrikeDialog(faults.FaultDialog):
 def _add_price(choice: Choice) -> Choice:
     fault = parse_fault(choice.key)
     price = compute_price(fault, len(fault.where.split())) if isinstance(fault, LocalFault) else 0
-    return choice._replace(note=f"{plural(price, 'coin')}. {choice.note}" if price else "This is not for sale.")
+    if not price:
+        return choice._replace(note="This is not for sale.", detail="")
+    coins = plural(price, "coin")
+    return choice._replace(note=f"{coins} · {choice.note}", detail=f"{coins}. {choice.detail}")
 
 
 def ask_fault(app: Program) -> None:

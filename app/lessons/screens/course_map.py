@@ -48,12 +48,14 @@ class CourseMap(ChoiceDialog):
 def _build_unit_line(index: int, unit: Unit, marks: Marks) -> Choice:
     width = max(len(other.lessons) for other in read_units())
     dots = "".join(DOTS[marks.get(name)] for name in unit.lessons)
-    return Choice(f"unit/{index}", f"{index + 1:>2} {unit.title}", f"{dots:<{width}}  {unit.question}")
+    done = sum(name in marks for name in unit.lessons)
+    note = f"{dots:<{width}}  {done} of {len(unit.lessons)} done"
+    return Choice(f"unit/{index}", f"{index + 1:>2} {unit.title}", note, detail=unit.question)
 
 
 def _build_lesson_line(lesson: Lesson, marks: Marks) -> Choice:
     title = f"{DOTS[marks.get(lesson.name)]} {lesson.title}"
-    return Choice(f"next/{lesson.name}", title, lesson.idea, more=f"{lesson.name} {lesson.words}")
+    return Choice(f"next/{lesson.name}", title, lesson.part, more=f"{lesson.name} {lesson.words}", detail=lesson.idea)
 
 
 class UnitDialog(Dialog):

@@ -30,8 +30,8 @@ from chain.units import SECOND
 JUST_BEGUN_US: Final = 5 * SECOND
 """Within this time after a step began, "Undo" returns to the previous one."""
 OTHERS: Final = (
-    Choice("close", "Close the lesson", "The network stays, without this column."),
-    Choice("notes", "Notes for the teacher", "What to ask and when. They give the answers away."),
+    Choice("close", "Close the lesson", "The network stays as it is."),
+    Choice("notes", "Notes for the teacher", "They give the answers away."),
 )
 
 
@@ -225,7 +225,7 @@ def choose_lesson(app: Program) -> None:
     start = names.index(present) + 1 if present in lessons else 0
     waiting = next((name for name in names[start:] + names[:start] if name not in finished), names[0])
     verb = "Next" if finished or present else "Start"
-    first = Choice(f"next/{waiting}", f"{verb}: {lessons[waiting].title}", lessons[waiting].idea)
+    first = Choice(f"next/{waiting}", f"{verb}: {lessons[waiting].title}", detail=lessons[waiting].idea)
     if attempt is not None and attempt.is_closed:
         first = Choice("open", f"Continue: {attempt.lesson.title}", "Show its column again.")
     elif begun is not None and begun.lesson in lessons and begun.lesson != present:

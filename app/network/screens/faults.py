@@ -3,7 +3,7 @@
 from app.entities import Entity
 from app.run.address_holders import find_people
 from app.run.advice import explain_mistake
-from app.run.fault_words import describe_fault, name_nodes
+from app.run.fault_words import describe_briefly, describe_fault, name_nodes
 from app.run.faults import list_endings, list_faults, parse_fault, write_fault
 from app.shell.dialogs import ChoiceDialog
 from app.shell.program import Program
@@ -54,7 +54,9 @@ def build_choice(world: World, fault: Fault) -> Choice:
     if isinstance(fault, Partition | Stop):
         more += "outage"
     name = name_nodes(world)
-    return Choice(text, write_fault(fault, name), describe_fault(fault, name), more=more)
+    return Choice(
+        text, write_fault(fault, name), describe_briefly(fault), more=more, detail=describe_fault(fault, name)
+    )
 
 
 def build_choices(app: Program) -> list[Choice]:
@@ -65,13 +67,14 @@ def build_choices(app: Program) -> list[Choice]:
     node = entity.key if isinstance(entity, Entity) and isinstance(entity.key, int) else 0
     active = find_faults(world, session.now_us)
     choices = [
-        Choice(f"{HEAL}{fault.number}", f"heal {write_fault(fault.command)}", "End this fault.") for fault in active
+        Choice(f"{HEAL}{fault.number}", f"heal {write_fault(fault.command)}", "end this fault") for fault in active
     ]
     if active:
-        choices.append(Choice(f"{HEAL}0", "heal everything", "End all faults, and open every link."))
+        choices.append(Choice(f"{HEAL}0", "heal everything", "end all faults, and open every link"))
     if attackers := sorted({get_node(ending) for ending in list_endings(world)} - {-1}):
         names = " ".join(f"n{attacker:02d}" for attacker in attackers)
-        choices.append(Choice(HONEST, HONEST, f"Honest again, and as fast as before: {names}.", more="heal undo stop"))
+        detail = f"Honest again, and as fast as before: {names}."
+        choices.append(Choice(HONEST, HONEST, "the attackers turn honest", more="heal undo stop", detail=detail))
     return choices + [build_choice(world, fault) for fault in list_faults(world, node)]
 
 

@@ -275,6 +275,13 @@ def test_shipped_scenarios_are_listed_and_can_all_be_run(chainroom: Chainroom) -
         assert name in listed
 
 
+def test_the_list_of_scenarios_begins_with_a_few_and_fits_a_terminal(chainroom: Chainroom) -> None:
+    listed = chainroom("scenario", "list").stdout
+    heading, *first = listed.split("\n\n")[0].splitlines()
+    assert (heading, first[0].split()[0], len(first)) == ("START HERE", "sandbox", 5)
+    assert max(map(len, listed.splitlines())) <= 80
+
+
 def test_scenario_is_shown_as_written_or_with_every_key(chainroom: Chainroom) -> None:
     assert "[network]" in chainroom("scenario", "show", "classroom").stdout
     assert json.loads(chainroom("scenario", "show", "classroom", "--json").stdout)["network"]["nodes"] == 12

@@ -119,7 +119,7 @@ async def test_a_terminal_strikes_in_a_war_game(host: SessionHost, joined: Joine
         await wait_until(lambda: any("you are Blue. Press f to strike" in notice for notice in joined.notices))
         await pilot.press("f")
         await wait_until(
-            lambda: shows(joined, "you are Blue, with 5 coins", "partition Ana for 1m", "2 coins. Ana: cut")
+            lambda: shows(joined, "you are Blue, with 5 coins", "partition Ana for 1m", "2 coins · the links")
         )
         await pilot.press(*"stop @ana for 1m", "enter")
         await wait_until(
