@@ -26,6 +26,7 @@ from app.background import IS_POSSIBLE, run_beside
 from app.commands import COMMANDS, EVERYWHERE, GLOBAL, format_key, get_command, get_key, iter_commands, name_key
 from app.entities import Entity
 from app.main_screen import MainScreen
+from app.obstacles import OBSTACLES, Situation
 from app.palette import Commands, Palette
 from app.run_app import RunApp
 from app.shell.bindings import get_bindings
@@ -354,19 +355,32 @@ class ChainroomApp(RunApp):
             page.start()
             self.push_screen(page)
 
-    def action_menu(self, pointer: Offset | None = None) -> None:
-        """Open the menu of the selected item, near a click if there was one."""
+    def action_menu(self, pointer: Offset | None = None, group: str = "") -> None:
+        """Open the menu of the selected item, or one of its groups; near a click if there was one."""
         if self.session is None:
             return
-        from app.menu import build_columns
+        from app.menu import build_menu
         from app.shell.menu import MenuScreen
 
         if isinstance(self.screen, MenuScreen):
             self.screen.dismiss()
             return
-        columns = [column for column in build_columns(self) if column.entries]
-        if columns:
-            self.push_screen(MenuScreen(columns, pointer), self._run_entry)
+        menu = build_menu(self)
+        if menu.group:
+            self.push_screen(MenuScreen(menu, pointer, group), self._run_entry)
+
+    def choose_entry(self, title: str) -> None:
+        """Do what an entry of the menu does."""
+        from app.menu import build_menu
+        from app.shell.menu import find_entries
+
+        for entry in find_entries(build_menu(self), title)[:1]:
+            self._run_entry(partial(self.show_notice, entry.obstacle) if entry.obstacle else entry.act)
+
+    def find_obstacle(self, screen: Screen[Any], command_id: str, item: Entity | None) -> str:
+        """Return why a command can't be done now; empty if it can."""
+        explain = OBSTACLES.get(command_id)
+        return "" if explain is None or self.session is None else explain(Situation(self, screen, item))
 
     def _run_entry(self, act: Callable[[], object] | None) -> None:
         if act is not None:

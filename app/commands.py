@@ -14,6 +14,8 @@ RUN: Final = "run"
 GLOBAL: Final = (EVERYWHERE, RUN)
 MENU: Final = "app.menu"
 """The id of the command that opens the menu."""
+WALLET_GROUP: Final = "Wallet and accounts"
+"""The title of the wallet's group in the menu."""
 NOW_KEY: Final = "0"
 """The key for the present that also works in lists, which take ``end`` for themselves."""
 
@@ -33,6 +35,8 @@ class CommandSpec(NamedTuple):
     """Textual's action."""
     scope: str = EVERYWHERE
     """Where it works."""
+    back_key: str = ""
+    """The key for the opposite direction, if the action's last argument is a step of 1."""
 
 
 # fmt: off
@@ -45,19 +49,18 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("run.faster", "greater_than_sign", "Faster", "Speed the simulation up.", "steer('change_speed', 1)", scope=RUN),
     CommandSpec("run.live", f"end,{NOW_KEY}", "Go to now", f"Return to the present and follow the run live. In lists, press {NOW_KEY}.", "steer('go_live')", scope=RUN),
     CommandSpec("run.start", "home", "Go to the start", "Show the first moment of the run.", "steer('seek', 0)", scope=RUN),
-    CommandSpec("run.moments", "J", "Go to a moment", "List forks, reorgs, faults, bookmarks and your payments.", "app.page('timeline.bookmarks:ask_moment')", scope=RUN),
-    CommandSpec("run.next-mark", "right_curly_bracket", "Next mark", "Go to the next of these moments.", "app.page('timeline.bookmarks:go_on')", scope=RUN),
-    CommandSpec("run.last-mark", "left_curly_bracket", "Previous mark", "Go to the previous of these moments.", "app.page('timeline.bookmarks:go_back')", scope=RUN),
-    CommandSpec("run.bookmark", "b", "Bookmark", "Mark this moment on the timeline; press again to write a caption.", "app.page('timeline.bookmarks:set_bookmark')", scope=RUN),
-    CommandSpec("run.share", "Y", "Copy this moment", "Copy this moment as a line that others can open.", "app.page('timeline.bookmarks:share')", scope=RUN),
+    CommandSpec("run.moments", "", "Go to a moment", "List forks, reorgs, faults, bookmarks and your payments.", "app.page('timeline.bookmarks:ask_moment')", scope=RUN),
+    CommandSpec("run.next-mark", "right_curly_bracket", "Next mark", "Go to the next fork, reorg, fault, bookmark or payment.", "app.page('timeline.bookmarks:go_on', 1)", scope=RUN, back_key="left_curly_bracket"),
+    CommandSpec("run.bookmark", "", "Bookmark", "Mark this moment on the timeline, or write the caption of its mark.", "app.page('timeline.bookmarks:set_bookmark')", scope=RUN),
+    CommandSpec("run.share", "", "Copy this moment", "Copy this moment as a line that others can open.", "app.page('timeline.bookmarks:share')", scope=RUN),
     CommandSpec("run.branch", "B", "Branch here", "Start another future from this moment; this one is kept.", "branch", scope=RUN),
-    CommandSpec("run.futures", "T", "Futures", "Switch between branches, or between the runs under two protocols, and compare them.", "app.page('timeline.saved_runs:ask_future')", scope=RUN),
+    CommandSpec("run.futures", "", "Futures", "Switch between branches, or between the runs under two protocols, and compare them.", "app.page('timeline.saved_runs:ask_future')", scope=RUN),
     CommandSpec("run.ahead", "H", "A hundred futures", "See how the run may continue, such as how often a payment is reversed.", "app.page('lab.futures:sample_futures')", scope=RUN),
     CommandSpec("run.switch", "", "Try another consensus", "Replay this run, with your payments and faults, under another protocol, and compare.", "app.page('timeline.switching:ask_protocol')", scope=RUN),
     CommandSpec("run.save", "ctrl+s", "Save the run", "Keep this run under a name, to watch it again later.", "app.page('timeline.saved_runs:ask_save')", scope=RUN),
     CommandSpec("run.open", "o", "Replay or open a run", "Replay a saved run, or start a network; rename or delete your saves.", "app.page('timeline.saved_runs:ask_open')", scope=RUN),
     CommandSpec("run.own", "O", "Back to my network", "Leave a lesson, an attack or a recording, and return to your own run.", "app.page('timeline.saved_runs:open_own')", scope=RUN),
-    CommandSpec("run.serve", "S", "Let others join", "Let a class join this run, on phones and in terminals; press again to stop.", "app.page('server.serve:ask_serve')", scope=RUN),
+    CommandSpec("run.serve", "", "Let others join", "Let a class join this run, on phones and in terminals; or stop that.", "app.page('server.serve:ask_serve')", scope=RUN),
     CommandSpec("run.new", "N", "New run", "Choose scenario, protocol and parameters.", "app.page('timeline.new_run:NewRunScreen')", scope=RUN),
     # Where to
     CommandSpec("go.network", "1", "Network", "The nodes, and the messages between them.", "go('network')"),
@@ -71,26 +74,20 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("go.back", "escape", "Back", "Close this page.", "back", scope=RUN),
     CommandSpec("go.jump", "ctrl+o", "Jump", "Put a letter on every panel, tab and button; the next key goes there.", "app.jump", scope=RUN),
     CommandSpec("go.panel", "v", "Next panel", "Show the next panel, where the window has no room for all of them.", "panel", scope=RUN),
-    CommandSpec("go.focus", "tab", "Next part of the screen", "Move the selection to the next list, picture or field.", "app.focus_next", scope=RUN),
+    CommandSpec("go.focus", "", "Next part of the screen", "Move the selection to the next list, picture or field.", "app.focus_next", scope=RUN),
     CommandSpec("go.find", "slash", "Find", "Find a block, transaction, address or node; p on its page proves it.", "app.find", scope=RUN),
-    CommandSpec("go.access", "A", "Permissions", "Permissions, refusals, confidential data, anchors.", "app.page('network.permissions:AccessPage')", scope=RUN),
+    CommandSpec("go.access", "", "Permissions", "Permissions, refusals, confidential data, anchors.", "app.page('network.permissions:AccessPage')", scope=RUN),
     CommandSpec("go.safety", "", "How long to wait", "See after how many blocks a payment is safe.", "app.page('explorer.entity:show_safety')", scope=RUN),
-    CommandSpec("go.rich", "", "Rich list", "All accounts, the richest first.", "list('rich')", scope=RUN),
-    CommandSpec("go.stale", "", "Stale blocks", "The blocks that lost a fork.", "list('stale')", scope=RUN),
-    CommandSpec("go.doubles", "", "Double spends", "Transactions from one account with the same nonce.", "list('doubles')", scope=RUN),
-    CommandSpec("go.events", "", "Events", "Everything that happened, newest first.", "list('events')", scope=RUN),
-    CommandSpec("go.contract-list", "", "List of contracts", "The code on the chain.", "list('contracts')", scope=RUN),
-    CommandSpec("go.light", "", "Light client", "The chain as headers only, each of them checked.", "list('light')", scope=RUN),
-    CommandSpec("go.public", "", "Public chain", "The public chain that a hybrid network is anchored in.", "list('public')", scope=RUN),
+    CommandSpec("go.lists", "", "Lists", "Accounts, stale blocks, double spends, events, contracts, headers.", "app.page('explorer.lists:ask_list')", scope=RUN),
     CommandSpec("go.attack", "a", "Attack", "Start an attack, with or without a defence, or see how a contract is attacked.", "app.page('lab.attack_picker:ask_attack')", scope=RUN),
     CommandSpec("go.real", "", "Real Bitcoin data", "Open a real block or transaction, check it, and step through its Script.", "app.page('inspector.opening:ask_real')", scope=RUN),
     CommandSpec("go.playground", "p", "Playgrounds", "Hash, mine, sign and prove by hand.", "app.page('lessons.answering:open_playground')", scope=RUN),
     CommandSpec("go.lesson", "i", "Lessons", "Choose a lesson; in a lesson: make a guess, get help, or undo a step.", "app.page('lessons.lesson:ask_lesson')", scope=RUN),
     CommandSpec("go.answer", "E", "Do the lesson's step", "Press the button of a lesson: guess, answer, or start its experiment.", "app.page('lessons.lesson:press_button')", scope=RUN),
-    CommandSpec("go.notes", "I", "Notes for the teacher", "What to say and ask in this lesson, and what comes next.", "app.page('lessons.lesson:show_notes')", scope=RUN),
+    CommandSpec("go.notes", "", "Notes for the teacher", "What to say and ask in this lesson, and what comes next.", "app.page('lessons.lesson:show_notes')", scope=RUN),
     # Do
     CommandSpec("do.send", "s", "Send coins", "Send a payment from your wallet.", "app.send", scope=RUN),
-    CommandSpec("do.mine", "m", "Mine now", "Let the selected node propose a block now, if the protocol allows it.", "mine", scope=RUN),
+    CommandSpec("do.mine", "z", "Mine now", "Let the selected node propose a block now, if the protocol allows it.", "mine", scope=RUN),
     CommandSpec("do.fault", "f", "Cut, stop, slow down", "Cause a fault in the network, or heal it.", "app.page('lab.strikes:ask_fault')", scope=RUN),
     CommandSpec("do.heal", "", "Heal the network", "End all faults, and open all links that were cut.", "heal", scope=RUN),
     # The selection
@@ -99,13 +96,13 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("thing.copy", "y", "Copy", "Copy the name or hash of the selected item.", "copy", scope=RUN),
     CommandSpec("thing.follow", "", "Follow the payment", "Watch the selected transaction, or your latest, from its signature to a final block.", "app.page('follow.follow:follow_selected')", scope=RUN),
     # The program
-    CommandSpec("app.menu", "M,f10", "Menu", "List what can be done with the selected item, and everywhere. A right click does the same.", "menu"),
+    CommandSpec("app.menu", "M,m,f10", "Menu", "List what can be done now. A right click does the same.", "menu"),
     CommandSpec("app.palette", "ctrl+p", "Commands", "Find and run any command.", "command_palette"),
-    CommandSpec("app.glossary", "G", "Glossary", "Look up a term.", "app.page('lessons.glossary:GlossaryScreen')"),
+    CommandSpec("app.glossary", "", "Glossary", "Look up a term.", "app.page('lessons.glossary:GlossaryScreen')"),
     CommandSpec("app.help", "h,f1", "Help", "Explain the focused element and list its keys.", "help"),
     CommandSpec("app.manual", "", "Manual", "Read and search the manual.", "app.page('manual.manual:open_manual')"),
     CommandSpec("app.theme", "", "Theme", "Choose the colours.", "choose_theme"),
-    CommandSpec("app.presenter", "P", "Presenter mode", "Captions and hidden secrets, for a projector.", "presenter"),
+    CommandSpec("app.presenter", "", "Presenter mode", "Captions and hidden secrets, for a projector.", "presenter"),
     CommandSpec("app.picture", "", "Save a picture", "Save a screenshot as PNG and SVG.", "picture"),
     CommandSpec("app.quit", "q,ctrl+q", "Quit", "Leave chainroom.", "quit"),
     # The network screen
@@ -118,17 +115,13 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("tamper.mine", "r", "Mine again", "Find a new nonce for this block.", "mine_again", scope="tamper"),
     CommandSpec("tamper.all", "R", "Mine all", "Find new nonces for all refused blocks.", "mine_all", scope="tamper"),
     CommandSpec("tamper.resync", "u", "Re-sync", "Replace this copy with the other nodes' blocks.", "resync", scope="tamper"),
-    CommandSpec("tamper.next", "right_square_bracket", "Next node", "Show the next node's copy.", "turn(1)", scope="tamper"),
-    CommandSpec("tamper.previous", "left_square_bracket", "Previous node", "Show the previous node's copy.", "turn(-1)", scope="tamper"),
+    CommandSpec("tamper.next", "right_square_bracket", "Next node", "Show the next node's copy.", "turn(1)", scope="tamper", back_key="left_square_bracket"),
     # The mempool screen
-    CommandSpec("mempool.next", "right_square_bracket", "Next node", "Show the next node's mempool.", "turn(1)", scope="mempool"),
-    CommandSpec("mempool.previous", "left_square_bracket", "Previous node", "Show the previous node's mempool.", "turn(-1)", scope="mempool"),
+    CommandSpec("mempool.next", "right_square_bracket", "Next node", "Show the next node's mempool.", "turn(1)", scope="mempool", back_key="left_square_bracket"),
     # The page of a block, transaction or address
-    CommandSpec("page.next", "right_square_bracket", "Next block", "Go to the block after this one.", "turn(1)", scope="page"),
-    CommandSpec("page.previous", "left_square_bracket", "Previous block", "Go to the parent block.", "turn(-1)", scope="page"),
+    CommandSpec("page.next", "right_square_bracket", "Next block", "Go to the block after this one.", "turn(1)", scope="page", back_key="left_square_bracket"),
     CommandSpec("page.proof", "p", "Proof", "Prove a transaction or a balance, step by step.", "proof", scope="page"),
     CommandSpec("page.tamper", "t", "Tamper", "Change this block, and see the others reject it.", "tamper", scope="page"),
-    CommandSpec("page.history", "j", "Life of a transaction", "Follow it from signature to finality.", "history", scope="page"),
     CommandSpec("page.debug", "d", "Debug", "Step through the code that the transaction ran.", "debug", scope="page"),
     # A proof
     CommandSpec("proof.export", "ctrl+e,x", "Write the proof", "Write the proof to a file that anyone can verify.", "export", scope="proof"),
@@ -145,10 +138,8 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("wallet.cancel", "x", "Cancel", "Replace the pending payment with an empty one.", "replace(True)", scope="wallet"),
     CommandSpec("wallet.many", "plus", "Pay several", "Pay several people in one transaction.", "pay_many", scope="wallet"),
     CommandSpec("wallet.label", "n", "Label", "Add a note to the selected payment.", "label", scope="wallet"),
-    CommandSpec("wallet.filter", "F", "Search history", "Show only payments that contain certain words.", "filter", scope="wallet"),
-    CommandSpec("wallet.menu", "e", "Everything else", "Wallets, backups, labels and messages.", "menu", scope="wallet"),
-    CommandSpec("wallet.next", "right_square_bracket", "Next account", "Show the next account.", "turn(1)", scope="wallet"),
-    CommandSpec("wallet.previous", "left_square_bracket", "Previous account", "Show the previous account.", "turn(-1)", scope="wallet"),
+    CommandSpec("wallet.filter", "", "Search history", "Show only payments that contain certain words.", "filter", scope="wallet"),
+    CommandSpec("wallet.next", "right_square_bracket", "Next account", "Show the next account.", "turn(1)", scope="wallet", back_key="left_square_bracket"),
     # The contracts screen
     CommandSpec("contracts.debug", "d", "Debug", "Step through the selected call.", "debug", scope="contracts"),
     CommandSpec("contracts.search", "F", "Search the library", "Find a contract by name or purpose.", "search", scope="contracts"),
@@ -156,10 +147,8 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("contracts.edit", "e", "Edit a copy", "Change the source and compile it.", "edit", scope="contracts"),
     CommandSpec("contracts.load", "L", "Open a contract", "Compile a .sol or .vy file, or load an artifact.", "load", scope="contracts"),
     # The debugger
-    CommandSpec("debugger.line", "right", "Next line", "Run to the next line of source.", "move('line', 1)", scope="debugger"),
-    CommandSpec("debugger.line-back", "left", "Previous line", "Go back to the previous line.", "move('line', -1)", scope="debugger"),
-    CommandSpec("debugger.opcode", "full_stop", "Next opcode", "Run one opcode.", "move('opcode', 1)", scope="debugger"),
-    CommandSpec("debugger.opcode-back", "comma", "Previous opcode", "Go back one opcode.", "move('opcode', -1)", scope="debugger"),
+    CommandSpec("debugger.line", "right", "Next line", "Run to the next line of source.", "move('line', 1)", scope="debugger", back_key="left"),
+    CommandSpec("debugger.opcode", "full_stop", "Next opcode", "Run one opcode.", "move('opcode', 1)", scope="debugger", back_key="comma"),
     CommandSpec("debugger.over", "n", "Step over", "Run to the next line without entering functions.", "move('over')", scope="debugger"),
     CommandSpec("debugger.out", "u", "Step out", "Run to the end of this function.", "move('out')", scope="debugger"),
     CommandSpec("debugger.write", "w", "Next write", "Run to the next write to storage.", "move('write', 1)", scope="debugger"),
@@ -175,12 +164,10 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("lab.compare", "c", "Compare", "Run the scenario under the selected protocols.", "compare", scope="lab"),
     CommandSpec("lab.stop", "x", "Stop", "Stop; finished results are kept.", "stop", scope="lab"),
     CommandSpec("lab.csv", "ctrl+e,e", "Save the comparison", "Write it to a CSV file, with a row for each protocol.", "export", scope="lab"),
-    CommandSpec("lab.next", "right_square_bracket", "Next protocol", "Show the next protocol.", "turn(1)", scope="lab"),
-    CommandSpec("lab.previous", "left_square_bracket", "Previous protocol", "Show the previous protocol.", "turn(-1)", scope="lab"),
+    CommandSpec("lab.next", "right_square_bracket", "Next protocol", "Show the next protocol.", "turn(1)", scope="lab", back_key="left_square_bracket"),
     # The page of the protocol
     CommandSpec("consensus.change", "e", "Change", "Change the selected member, as the protocol allows.", "change", scope="consensus"),
-    CommandSpec("consensus.next", "right_square_bracket", "Next view", "See the protocol as the next node does.", "turn(1)", scope="consensus"),
-    CommandSpec("consensus.last", "left_square_bracket", "Previous view", "See the protocol as the previous node does.", "turn(-1)", scope="consensus"),
+    CommandSpec("consensus.next", "right_square_bracket", "Next view", "See the protocol as the next node does.", "turn(1)", scope="consensus", back_key="left_square_bracket"),
     # Permissions
     CommandSpec("access.grant", "g", "Grant", "Grant the selected right to this node.", "change(True)", scope="access"),
     CommandSpec("access.revoke", "r", "Revoke", "Revoke the selected right.", "change(False)", scope="access"),
@@ -189,53 +176,81 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("access.public", "u", "Public", "The public chain and the anchors in it.", "list('public')", scope="access"),
     CommandSpec("access.export", "ctrl+e,e", "Export", "Write the selected anchor's proof to a file.", "export", scope="access"),
     # The page of a node
-    CommandSpec("node.stop", "x", "Stop", "Stop the node: it neither sends nor receives.", "do('stop')", scope="node"),
-    CommandSpec("node.start", "X", "Start", "Start the node again; it catches up.", "do('start')", scope="node"),
-    CommandSpec("node.cut", "C", "Cut", "Close all links of the node; it continues alone.", "do('cut')", scope="node"),
-    CommandSpec("node.reconnect", "r", "Reconnect", "Open the node's links again.", "do('reconnect')", scope="node"),
+    CommandSpec("node.stop", "x", "Stop / start", "Stop the node, so that it neither sends nor receives; or start it again.", "do('stop')", scope="node"),
+    CommandSpec("node.cut", "C", "Cut / reconnect", "Close all links of the node, so that it continues alone; or open them again.", "do('cut')", scope="node"),
     CommandSpec("node.lag", "l", "Lag", "Delay this node's messages; press again to remove the delay.", "do('lag')", scope="node"),
-    CommandSpec("node.mine", "m", "Mine now", "Let the node propose a block now.", "do('mine')", scope="node"),
-    CommandSpec("node.next", "right_square_bracket", "Next node", "Go to the next node's page.", "turn(1)", scope="node"),
-    CommandSpec("node.previous", "left_square_bracket", "Previous node", "Go to the previous node's page.", "turn(-1)", scope="node"),
+    CommandSpec("node.next", "right_square_bracket", "Next node", "Go to the next node's page.", "turn(1)", scope="node", back_key="left_square_bracket"),
 )
 # fmt: on
+
+
+class Merged(NamedTuple):
+    """What has become of a command."""
+
+    into: str
+    """The id of the present command."""
+    action: str = ""
+    """The part of it that the former command did; empty if all of it."""
+
+
+FORMER_IDS: Final = {
+    "tamper.previous": Merged("tamper.next-back"),
+    "mempool.previous": Merged("mempool.next-back"),
+    "page.previous": Merged("page.next-back"),
+    "wallet.previous": Merged("wallet.next-back"),
+    "lab.previous": Merged("lab.next-back"),
+    "node.previous": Merged("node.next-back"),
+    "consensus.last": Merged("consensus.next-back"),
+    "run.last-mark": Merged("run.next-mark-back"),
+    "node.start": Merged("node.stop"),
+    "node.reconnect": Merged("node.cut"),
+    "node.mine": Merged("do.mine"),
+    "page.history": Merged("thing.follow"),
+    "wallet.menu": Merged(MENU, f"menu(None, {WALLET_GROUP!r})"),
+    "go.rich": Merged("go.lists", "list('rich')"),
+    "go.stale": Merged("go.lists", "list('stale')"),
+    "go.doubles": Merged("go.lists", "list('doubles')"),
+    "go.events": Merged("go.lists", "list('events')"),
+    "go.contract-list": Merged("go.lists", "list('contracts')"),
+    "go.light": Merged("go.lists", "list('light')"),
+    "go.public": Merged("go.lists", "list('public')"),
+}
+"""Released ids, which lesson files may name, and the commands that they were merged into."""
 
 KINDS: Final = {
     "thing.follow": ("transaction",),
     "page.next": ("block", "event"),
-    "page.previous": ("block", "event"),
+    "page.next-back": ("block", "event"),
     "page.proof": ("transaction", "address", "real"),
     "page.tamper": ("block", "transaction", "real"),
-    "page.history": ("transaction",),
     "page.debug": ("transaction", "real"),
-    **dict.fromkeys(("node.stop", "node.start", "node.cut", "node.reconnect", "node.lag"), ("node",)),
+    **dict.fromkeys(("node.stop", "node.cut", "node.lag"), ("node",)),
 }
 """Commands for a certain kind of item. The menu offers them wherever one is selected."""
 
-MENU_FIRST: Final = ("do.send", "thing.follow", "run.switch", "run.save", "run.open", "go.lesson", "app.manual")
-"""The main steps, which the menu lists before its groups."""
+MENU_URGENT: Final = ("go.answer", "wallet.speed-up", "wallet.cancel", "thing.follow", "thing.open")
+"""What the menu begins with, as far as it applies to the selected item. The page's own commands follow."""
+
+MENU_MAIN: Final = ("do.send", "run.switch", "run.save", "run.open", "go.lesson", "do.fault", "go.find", "app.manual")
+"""The main steps, which fill the rest of the menu."""
 
 MENU_GROUPS: Final = {
     "Pages": ("go.",),
-    "Search and lists": (
-        "go.find", "go.safety", "go.rich", "go.stale", "go.doubles", "go.events", "go.contract-list", "go.light",
-        "go.public", "go.real",
-    ),
+    "Search and lists": ("go.find", "go.safety", "go.lists", "go.real"),
     "Clock and timeline": (
         "run.pause", "run.back", "run.step", "run.slower", "run.faster", "run.live", "run.start", "run.moments",
-        "run.next-mark", "run.last-mark", "run.bookmark",
+        "run.next-mark", "run.bookmark",
     ),
     "Runs and futures": ("run.",),
     "Faults and attacks": ("do.", "go.attack"),
     "Help and settings": ("", "go.jump", "go.answer", "go.notes"),
 }  # fmt: skip
-"""The menu's groups, with beginnings of command ids. The longest match counts."""
+"""The groups under “All commands”, with beginnings of command ids. The longest match counts."""
 
 HINTED: Final = (
     ("pause", "run.pause"), ("why", "thing.why"), ("jump", "go.jump"),
     ("commands", "app.palette"), ("step", "run.back", "run.step"), ("speed", "run.slower", "run.faster"),
-    ("find", "go.find"), ("send", "do.send"), ("mine", "do.mine"), ("bookmark", "run.bookmark"),
-    ("branch", "run.branch"),
+    ("find", "go.find"), ("send", "do.send"), ("mine", "do.mine"), ("branch", "run.branch"),
 )  # fmt: skip
 """General key hints, shown after those of the panel: a label, and the commands whose keys precede it."""
 
@@ -243,7 +258,7 @@ PANEL_KEYS: Final = {
     "wallet-history": ("do.send", "wallet.faucet", "wallet.speed-up", "wallet.cancel", "wallet.label"),
     "wallet-accounts": ("wallet.faucet", "wallet.add", "wallet.qr", "wallet.lock"),
     "wallet-contacts": ("wallet.contact",),
-    "wallet-none": ("wallet.make", "wallet.restore", "wallet.menu"),
+    "wallet-none": ("wallet.make", "wallet.restore"),
     "lab-experiments": ("lab.compare",),
     "lab-board": ("lab.csv", "lab.compare"),
     "contracts-library": ("contracts.search", "contracts.new", "contracts.edit", "contracts.load"),
@@ -276,7 +291,6 @@ PALETTE: Final = {
     "run.back": "undo rewind past",
     "run.share": "share link url",
     "wallet.restore": "restore recover import backup seed secret phrase",
-    "wallet.menu": "backup secret words password shared multisig hide",
     "app.theme": "colours colors dark light contrast",
     "app.presenter": "hide secret projector beamer fullscreen",
     "app.glossary": "what is mean block hash word explain mining consensus gas fee confirmations",
@@ -300,9 +314,31 @@ def iter_commands(scope: str) -> Iterator[CommandSpec]:
     return (spec for spec in COMMANDS if spec.scope == scope)
 
 
+def list_directions(spec: CommandSpec) -> list[CommandSpec]:
+    """Return a command and, if it has one, its opposite direction, whose id ends in ``-back``."""
+    if not spec.back_key:
+        return [spec]
+    back = spec._replace(
+        id=f"{spec.id}-back",
+        key=spec.back_key,
+        title=spec.title.replace("Next", "Previous"),
+        help=f"The opposite of “{spec.title}”.",
+        action=spec.action.replace("1)", "-1)"),
+        back_key="",
+    )
+    return [spec, back]
+
+
+def list_ids() -> list[str]:
+    """Return all ids that ``get_command`` knows, the former ones last."""
+    return [*(way.id for spec in COMMANDS for way in list_directions(spec)), *FORMER_IDS]
+
+
 def get_command(command_id: str) -> CommandSpec:
-    """Return a command by id."""
-    return next(spec for spec in COMMANDS if spec.id == command_id)
+    """Return a command by its present or former id."""
+    present_id, action = FORMER_IDS.get(command_id, Merged(command_id))
+    found = next(way for spec in COMMANDS for way in list_directions(spec) if way.id == present_id)
+    return found._replace(action=action or found.action)
 
 
 def get_key(spec: CommandSpec) -> str:
@@ -316,8 +352,14 @@ def format_key(key: str) -> str:
 
 
 def name_key(command_id: str) -> str:
-    """Return a command's key, for a text that names it."""
-    return get_key(get_command(command_id))
+    """Return what follows "press" in a text: a command's key, or the way through the menu if it has none."""
+    spec = get_command(command_id)
+    return get_key(spec) or name_entry(spec.title)
+
+
+def name_entry(title: str, menu_key: str = "") -> str:
+    """Return what follows "press" for an entry of the menu."""
+    return f"{menu_key or name_key(MENU)} and type “{title}”"
 
 
 def name_keys(*command_ids: str) -> str:

@@ -99,7 +99,8 @@ class Commands(Provider):
 
 
 def iter_choices(app: RunApp) -> Iterator[PaletteEntry]:
-    """Yield the faults, the attacks, the protocols, the scenarios, and what only the wallet's menu has."""
+    """Yield the faults, the attacks, the protocols, the lists, the scenarios, and the wallet's entries of the menu."""
+    from app.explorer.screens.lists import LISTS, open_list
     from app.lab.screens.attack_picker import build_choices, start_attack
     from app.network.screens import faults
     from app.protocols.presentation import find_presentation
@@ -124,15 +125,10 @@ def iter_choices(app: RunApp) -> Iterator[PaletteEntry]:
         (faults.build_choices(app), partial(faults.start_fault, app)),
         (build_choices(app), partial(start_attack, app)),
         (protocols, lambda key: app.push_screen(NewRunScreen(key))),
+        (LISTS, partial(open_list, app)),
         (list_scenario_choices(), lambda key: app.open_run(parse_choice(key))),
-        ([entry for entry in MENU if entry.title not in titles], partial(run_in_wallet, app)),
+        ([entry for entry in MENU if entry.title not in titles], app.run_in_wallet),
     ):
         for choice in choices:
             if choice.key:
                 yield PaletteEntry(choice.title, partial(start, choice.key), choice.note, choice.more)
-
-
-async def run_in_wallet(app: RunApp, action: str) -> None:
-    """Go to the wallet and run one of its actions."""
-    app.action_go("wallet")
-    await app.run_action(action, default_namespace=app.get_view("wallet"))

@@ -121,6 +121,11 @@ class RunApp(WalletProgram):
         """Return a numbered view; by default, the visible one."""
         return self.home.get_view(name)
 
+    async def run_in_wallet(self, action: str) -> None:
+        """Go to the wallet and run one of its actions."""
+        self.action_go("wallet")
+        await self.run_action(action, default_namespace=self.get_view("wallet"))
+
     def get_view_name(self) -> str:
         """Return the name of the visible numbered view; empty before there is one."""
         view = self.get_view()

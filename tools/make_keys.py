@@ -3,19 +3,26 @@
 from pathlib import Path
 from typing import Final
 
-from app.commands import COMMANDS, EVERYWHERE, RUN, get_key
+from app.commands import COMMANDS, EVERYWHERE, RUN, CommandSpec, format_key, get_key
 
 TARGET: Final = Path(__file__).resolve().parents[1] / "docs" / "keys.md"
 TITLES: Final = {EVERYWHERE: "Everywhere", RUN: "On every screen around the run"}
 INTRODUCTION: Final = """# Keys
 
-You need only the arrows, `enter`, `esc` and the menu. `M` or a right click opens it: on the left is what can be done
-with the selected item, on the right what can be done everywhere, each with its key. While you type in a field, its key
-is `f10`. In dialogs, the arrows move between fields and buttons.
+You need only the arrows, `enter`, `esc` and the menu. `M` or a right click opens it; while you type in a field, `f10`
+does. It lists what can be done now, beginning with the selected item. Choose an entry with its digit, or with the
+arrows and `enter`. Everything else is under **All commands**, and typing searches all of it, including the commands
+without a key (–). An entry that can't be chosen says why. In dialogs, the arrows move between fields and buttons.
 
 The bottom line shows keys that work at the moment. `h` lists all of them, and `ctrl+p` searches all commands. `ctrl+z`
 suspends the program. An `enter` that comes before you can have read a question is dropped, and the program says so.
 """
+
+
+def build_row(spec: CommandSpec) -> str:
+    """Return a command's row of a table."""
+    back = f" `{format_key(spec.back_key)}` goes the other way." if spec.back_key else ""
+    return f"| `{get_key(spec) or '–'}` | {spec.title} | {spec.help}{back} |"
 
 
 def build_page() -> str:
@@ -23,9 +30,7 @@ def build_page() -> str:
     scopes = list(dict.fromkeys([EVERYWHERE, RUN, *(spec.scope for spec in COMMANDS)]))
     parts = [INTRODUCTION]
     for scope in scopes:
-        rows = [
-            f"| `{get_key(spec) or '–'}` | {spec.title} | {spec.help} |" for spec in COMMANDS if spec.scope == scope
-        ]
+        rows = [build_row(spec) for spec in COMMANDS if spec.scope == scope]
         title = TITLES.get(scope, f"On the {scope} screen")
         parts.append(
             "\n".join([f"## {title}", "", "| key | command | what it does |", "| --- | --- | --- |", *rows, ""])

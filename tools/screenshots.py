@@ -79,7 +79,7 @@ SHOTS: Final = (
     Shot("network"),
     Shot("network-light", theme="chainroom-light", scenario="two-continents", seed=3, moment="fork"),
     Shot("network-80x24", size=(80, 24)),
-    Shot("network-projector", theme="projector", scenario="two-continents", seed=3, keys=("P",)),
+    Shot("network-projector", theme="projector", scenario="two-continents", seed=3, keys=("M", *"presenter", "enter")),
     Shot("network-fork", theme="aurora", scenario="two-continents", seed=3, moment="fork"),
     Shot("network-bitcoin", size=(150, 44), scenario="bitcoin-2019", after_s=3000),
     Shot("node", keys=("right_square_bracket", "right_square_bracket", "enter")),

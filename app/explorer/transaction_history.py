@@ -1,21 +1,14 @@
-"""The history of a transaction as a timeline.
-
-The transaction page shows a summary. The full version lists the submission, the signature, the arrival at each node,
-each block that included it, reorganizations and confirmations.
-"""
+"""The timeline on a transaction's page: submission, propagation, blocks, reorganizations and confirmations."""
 
 from bisect import bisect_left
-from typing import Final
 
 import numpy as np
 
 from app.entities import Entity
 from app.explorer.block import Times
-from app.explorer.model import NotThere, Page
-from app.explorer.status import Status, format_title, get_block_status, get_status
+from app.explorer.status import Status, format_title, get_block_status
 from app.formatting import (
     format_clock,
-    format_coins,
     format_delay,
     format_span,
     name_maker,
@@ -24,27 +17,20 @@ from app.formatting import (
     shorten_hash,
 )
 from app.protocols.finality import get_promise
-from app.run.address_holders import Holders
 from app.run.heads import get_canonical
-from app.run.index import get_index, get_submitted
+from app.run.index import get_index
 from app.run.transaction_view import TransactionView
 from app.run.transaction_words import name_reason
-from app.widgets.models import Explanation, Milestone, Tone
+from app.widgets.models import Milestone, Tone
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.network.propagation import NO_PARENT
 from chain.node.transaction_records import TransactionRecord
-from chain.simulation.commands import RequestCoins, SubmitTransaction
 from chain.simulation.facts import is_ancestor
-from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
-from chain.units import Hash, TimeUs
+from chain.units import TimeUs
 
-MAX_NODES: Final = 40
-"""Maximum number of nodes listed. If there are more, the middle ones are left out."""
-
-
-# Summary ---------------------------------------------------------------------------------------------------------
+Timed = tuple[int, Milestone]
+"""Virtual time and event."""
 
 
 def build_history(world: World, record: TransactionRecord, status: Status, at_us: TimeUs) -> tuple[Milestone, ...]:
@@ -144,105 +130,6 @@ def _build_decision(world: World, view: TransactionView) -> Milestone:
     if view.final_us is not None:
         return Milestone("▣", format_clock(view.final_us), promise.final, "final")
     return Milestone("◌", "", promise.waits, "pending")
-
-
-# Full history ----------------------------------------------------------------------------------------------------
-
-
-def build_history_page(simulation: Simulation, holders: Holders, transaction: Hash, at_us: TimeUs) -> Page | NotThere:
-    """Return the page with the full history of a transaction."""
-    world = simulation.world
-    title = f"History of transaction {shorten_hash(transaction)}"
-    record = get_submitted(world, transaction, at_us)
-    if record is None:
-        return NotThere(title, "It has not been sent by this moment. Go forward in time, or press esc to go back.")
-    status = get_status(world, record, at_us)
-    return Page(
-        title=title,
-        state=str(status),
-        tone=status.tone,
-        meaning=status.meaning,
-        fields=(),
-        tables=(),
-        copy=(transaction.hex(), "the hash of the transaction"),
-        explain=lambda: Explanation(title, status.rule, (), status.meaning),
-        timeline=(
-            *_list_beginning(simulation, holders, record),
-            *_list_way(world, record, at_us),
-            *_list_end(world, status),
-        ),
-    )
-
-
-def _list_beginning(simulation: Simulation, holders: Holders, record: TransactionRecord) -> list[Milestone]:
-    signed = record.signed
-    clock = format_clock(record.submitted_us)
-    sender = Entity("address", signed.sender)
-    commands = [entry.command for entry in simulation.log if entry.time_us == record.submitted_us]
-    if any(isinstance(command, SubmitTransaction) for command in commands):
-        start = "sent from the wallet"
-    elif any(isinstance(command, RequestCoins) for command in commands):
-        start = "coins requested from the faucet"
-    else:
-        start = f"{holders.describe(signed.sender)} decides to pay"
-    amount = format_coins(signed.transaction.action.amount, holders.ledger, 4)
-    words = "the signature is valid" if signed.is_signature_valid else "the signature is not valid"
-    nonce = f"nonce {signed.transaction.nonce}"
-    return [
-        Milestone(mark="●", time=clock, text=start, tone="strong", note=amount, entity=sender),
-        Milestone(
-            mark="✎",
-            time=clock,
-            text=f"signed by {holders.describe(signed.sender)}: {words}",
-            tone="accent",
-            note=nonce,
-            entity=sender,
-        ),
-        Milestone(
-            mark="→",
-            time=clock,
-            text=f"its hash is {shorten_hash(signed.id)}",
-            tone="text",
-            note=f"{signed.size_bytes} B",
-        ),
-    ]
-
-
-Timed = tuple[int, Milestone]
-"""Virtual time and event."""
-
-
-def _list_way(world: World, record: TransactionRecord, at_us: TimeUs) -> list[Milestone]:
-    """Return the arrivals at nodes and in blocks, in chronological order."""
-    timed = [*_list_arrivals(world, record, at_us), *_list_blocks(world, record, at_us)]
-    steps = [step for _, step in sorted(timed, key=lambda timed_step: timed_step[0])]
-    missing = world.node_count - record.spread.count_known(at_us)
-    if missing:
-        steps.append(Milestone("◌", "", f"{plural(missing, 'node has', 'nodes have')} not received it", "muted"))
-    return steps
-
-
-def _list_arrivals(world: World, record: TransactionRecord, at_us: TimeUs) -> list[Timed]:
-    """Return when and from which peer each node received it."""
-    arrival_us = record.spread.arrival
-    start_us = record.submitted_us
-    order = [int(node) for node in np.argsort(arrival_us, kind="stable") if arrival_us[node] <= at_us]
-    shown = order if len(order) <= MAX_NODES else [*order[: MAX_NODES // 2], *order[-MAX_NODES // 2 :]]
-    steps: list[Timed] = []
-    for node in shown:
-        source = record.spread.parent_of(node)
-        text = f"in the mempool of {name_node(world, node)} {world.network.places[node].city}"
-        text += "" if source == NO_PARENT else f", from {name_node(world, source)}"
-        time_us = int(arrival_us[node])
-        delay = format_delay(time_us - start_us) if time_us > start_us else ""
-        step = Milestone(
-            mark="◔", time=format_clock(time_us), text=text, tone="pending", note=delay, entity=Entity("node", node)
-        )
-        steps.append((time_us, step))
-    if len(shown) < len(order):
-        hidden = Milestone("⋮", "", f"{plural(len(order) - len(shown), 'more node')} in between", "muted")
-        steps.insert(MAX_NODES // 2, (steps[MAX_NODES // 2 - 1][0], hidden))
-    return steps
 
 
 def _list_blocks(world: World, record: TransactionRecord, at_us: TimeUs) -> list[Timed]:

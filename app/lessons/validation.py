@@ -8,7 +8,7 @@ from typing import Any, Final
 import msgspec
 
 from app.actions.language import parse_actions, parse_timed
-from app.commands import COMMANDS
+from app.commands import list_ids
 from app.formatting import plural
 from app.lessons.conditions import check_template, parse_condition
 from app.lessons.dice import fill
@@ -160,7 +160,7 @@ def _check_button(reader: TomlReader, step: Step, key: str) -> None:
         if not step.button and (step.input or step.do or step.opens or step.keys or step.goal.get("is") == "puzzle"):
             raise InvalidLesson("this step needs a label for its button")
     with reader.at(f"{key}.opens"):
-        commands = [command.id for command in COMMANDS]
+        commands = list_ids()
         if step.opens and step.opens not in commands:
             raise InvalidLesson(f"there is no command '{format_value(step.opens)}'{suggest(step.opens, commands)}")
     with reader.at(f"{key}.goal"):

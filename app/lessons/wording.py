@@ -10,7 +10,7 @@ from enum import Enum, auto
 from types import MappingProxyType
 from typing import Final, NamedTuple
 
-from app.commands import COMMANDS, get_key
+from app.commands import list_ids, name_key
 
 
 class Reader(Enum):
@@ -47,7 +47,9 @@ class Voice(NamedTuple):
 
 
 _KEYS: Final = {
-    name: get_key(command) for command in reversed(COMMANDS) for name in (command.id.partition(".")[2], command.id)
+    name: name_key(command_id)
+    for command_id in reversed(list_ids())
+    for name in (command_id.partition(".")[2], command_id)
 }
 _BUTTONS: Final = _KEYS | {"mine": "“Find a block”", "send": "“Pay”"}
 _BY_TEACHER: Final = "Your teacher chooses “{action}”."

@@ -5,7 +5,7 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Final
 
-from app.commands import name_key, name_keys
+from app.commands import name_entry, name_key, name_keys
 from app.storage.errors import DamagedFile, NewerFile, StorageError
 from app.widgets.text import clean
 from chain.errors import ChainroomError, InvalidAddress, InvalidInput, RuleBroken
@@ -32,7 +32,7 @@ ADVICE: Final[Mapping[str, str]] = MappingProxyType(
         "ledger/memo": "write a shorter memo",
         "ledger/signature": "check that the account is yours and that the wallet belongs to this run",
         "ledger/chain-id": "create it again in this run: it was signed for another one",
-        "ledger/policy": f"collect the missing signatures: {name_key('wallet.menu')}, Partially signed payment",
+        "ledger/policy": f"collect the missing signatures: press {name_entry('Partially signed payment')}",
         "ledger/recipient": "check the address of the recipient",
         "mempool/full": "choose a higher fee, or wait until blocks have cleared the mempool",
         "mempool/known": "wait: the node already has it",

@@ -10,20 +10,19 @@ from textual.content import Content
 from textual.widget import Widget
 from textual.widgets import Button
 
-from app.commands import get_key, iter_commands
+from app.commands import get_command, get_key, iter_commands, list_directions
 
 
 def get_bindings(scope: str) -> list[BindingType]:
     """Return the bindings of a scope."""
     return [
         Binding(spec.key, spec.action, spec.title, show=False, key_display=get_key(spec), id=spec.id, tooltip=spec.help)
-        for spec in iter_commands(scope)
+        for command in iter_commands(scope)
+        for spec in list_directions(command)
         if spec.key
     ]
 
 
-WITHOUT_BUTTON: Final = ("next", "previous")
-"""Commands whose keys are shown elsewhere."""
 PADDING: Final = 3
 """Width of a button beyond its text."""
 
@@ -36,13 +35,14 @@ class CommandButtons(Horizontal):
     CommandButtons Button { margin-right: 1; min-width: 8; width: auto; }
     """
 
-    def __init__(self, scope: str, *before: Widget) -> None:
+    def __init__(self, scope: str, *before: Widget, also: tuple[str, ...] = ()) -> None:
+        """``also`` has the ids of global commands that get a button, too."""
         super().__init__(*before, classes="commands")
-        self.scope = scope
+        self._commands = [*iter_commands(scope), *map(get_command, also)]
 
     def compose(self) -> ComposeResult:
-        for spec in iter_commands(self.scope):
-            if spec.id.partition(".")[2] not in WITHOUT_BUTTON:
+        for spec in self._commands:
+            if not spec.back_key:
                 yield Button(
                     f"{spec.title} ({get_key(spec)})",
                     id=spec.id.replace(".", "-"),

@@ -5,7 +5,6 @@ from typing import Any, Final, cast
 from textual.screen import Screen
 
 from app.commands import GLOBAL, HINTED, MENU, PANEL_KEYS, format_key
-from app.shell.bindings import WITHOUT_BUTTON
 from app.shell.keys_in_force import Available, find_bindings, list_available, list_nodes
 from app.shell.program import Program
 from app.widgets.key_hints import Hint
@@ -21,7 +20,7 @@ def build_hints(screen: Screen[Any]) -> list[Hint]:
     if screen.is_modal:
         return _build_dialog_hints(screen)
     app = cast("Program", screen.app)
-    keyed = {command.id: command for command in list_available(screen) if command.key}
+    keyed = {command.id: command for command in list_available(screen) if command.key and not command.obstacle}
     own = _list_widget_keys(screen) + [_build_hint(command) for command in _list_panel_commands(screen, keyed)]
     is_paused = app.session is not None and not app.session.is_playing
     titles = {"pause": "play"} if is_paused else {}
@@ -68,11 +67,12 @@ def _list_panel_commands(screen: Screen[Any], keyed: dict[str, Available]) -> li
         if node.id in PANEL_KEYS:
             return [keyed[command_id] for command_id in PANEL_KEYS[node.id] if command_id in keyed]
     found = [command for command in keyed.values() if command.scope not in ("", *GLOBAL)]
-    return sorted(found, key=lambda command: command.id.partition(".")[2] in WITHOUT_BUTTON)
+    return sorted(found, key=lambda command: bool(command.back_key))
 
 
 def _build_hint(command: Available) -> Hint:
-    return Hint(command.id, format_key(command.key), _to_lower(command.title), command.key)
+    keys = " ".join(format_key(key) for key in (command.back_key, command.key) if key)
+    return Hint(command.id, keys, _to_lower(command.title), command.key)
 
 
 def _to_lower(title: str) -> str:

@@ -11,9 +11,8 @@ from textual.binding import Binding
 from textual.dom import DOMNode
 from textual.keys import key_to_character
 from textual.screen import Screen
-from textual.widgets import Button
 
-from app.commands import COMMANDS, GLOBAL, KINDS, MENU, CommandSpec, format_key, get_command
+from app.commands import COMMANDS, GLOBAL, KINDS, MENU, CommandSpec, format_key, get_command, list_ids, name_entry
 from app.entities import Entity
 from app.shell.accessibility import is_field
 from app.widgets.internals import list_bindings
@@ -23,10 +22,12 @@ if TYPE_CHECKING:
 
 MOVING: Final = ("up", "down", "left", "right", "home", "end", "pageup", "pagedown", "tab", "shift+tab", "escape")
 """Keys of widgets that only move the selection or the focus."""
+_REGISTERED: Final = frozenset(list_ids())
+Bindings = dict[str, tuple[DOMNode, Binding]]
 
 
 class Available(NamedTuple):
-    """Something that can be done on a screen now."""
+    """A command or key of a screen."""
 
     id: str
     key: str
@@ -38,6 +39,10 @@ class Available(NamedTuple):
     """Textual's action, in the namespace of ``node``."""
     scope: str = ""
     """The scope of a command of the registry; empty for a widget's own key."""
+    back_key: str = ""
+    """The key for the opposite direction."""
+    obstacle: str = ""
+    """Why it can't be done at the moment."""
 
 
 def list_nodes(screen: Screen[Any]) -> list[DOMNode]:
@@ -50,11 +55,11 @@ def list_nodes(screen: Screen[Any]) -> list[DOMNode]:
     return nodes if screen.is_modal else [*nodes, screen.app]
 
 
-def find_bindings(screen: Screen[Any]) -> dict[str, tuple[DOMNode, Binding]]:
+def find_bindings(screen: Screen[Any]) -> Bindings:
     """Return the binding that each key reaches."""
     focused = screen.focused
     is_typing = is_field(focused) or (focused is not None and focused.has_class("typed"))
-    found = dict[str, tuple[DOMNode, Binding]]()
+    found = Bindings()
     for node in list_nodes(screen):
         for binding in list_bindings(node):
             if binding.priority or not (is_typing and _is_printable(binding.key)):
@@ -75,56 +80,58 @@ def list_available(screen: Screen[Any], selected: Entity | None = None) -> list[
     bindings = find_bindings(screen)
     homes = {binding.id: node for node in list_nodes(screen) for binding in list_bindings(node)}
     scopes = {spec.scope: homes[spec.id] for spec in COMMANDS if spec.id in homes}
-    kinds = _list_kinds(screen, selected) if KINDS.keys() & homes.keys() else set()
-    disabled = _list_disabled(screen)
-    unavailable = screen.list_unavailable() if hasattr(screen, "list_unavailable") else ()
+    items = _list_items(screen, selected) if KINDS.keys() & homes.keys() else []
     app = cast("Program", screen.app)
     commands = [
-        _resolve(spec, scopes[spec.scope], bindings)
+        _resolve(spec, scopes[spec.scope], bindings, app.find_obstacle(screen, spec.id, _find_item(spec.id, items)))
         for spec in COMMANDS
         if spec.scope in scopes and app.offers(spec.id)
-        if spec.scope in GLOBAL or spec.id not in KINDS or kinds.intersection(KINDS[spec.id])
-        if spec.id.replace(".", "-") not in disabled and spec.id not in unavailable
+        if spec.scope in GLOBAL or spec.id not in KINDS or _find_item(spec.id, items)
     ]
     return [*commands, *_iter_own_keys(bindings, {command.key for command in commands})]
 
 
-def _list_kinds(screen: Screen[Any], selected: Entity | None) -> set[str]:
+def _list_items(screen: Screen[Any], selected: Entity | None) -> list[Entity]:
+    """Return the selected item and the page's subject."""
     subject = screen.get_subject() if hasattr(screen, "get_subject") else None
-    return {entity.kind for entity in (selected, subject) if entity is not None}
+    return [entity for entity in (selected, subject) if entity is not None]
 
 
-def _list_disabled(screen: Screen[Any]) -> set[str | None]:
-    """Return the ids of the buttons of commands that can't work now."""
-    rows = [child for child in screen.children if child.has_class("commands")]
-    return {button.id for row in rows for button in row.children if isinstance(button, Button) and button.disabled}
+def _find_item(command_id: str, items: list[Entity]) -> Entity | None:
+    """Return the item that a command would act on."""
+    return next((item for item in items if item.kind in KINDS.get(command_id, ())), None)
 
 
-def _resolve(spec: CommandSpec, home: DOMNode, bindings: dict[str, tuple[DOMNode, Binding]]) -> Available:
+def _resolve(spec: CommandSpec, home: DOMNode, bindings: Bindings, obstacle: str = "") -> Available:
     """Find a command's first key that works. A widget may do the same in its own way, as ``fields.copy`` does."""
-    command = Available(spec.id, "", spec.title, spec.help, node=home, action=spec.action, scope=spec.scope)
+    command = Available(
+        spec.id, "", spec.title, spec.help, node=home, action=spec.action, scope=spec.scope, obstacle=obstacle
+    )
     for key in spec.key.split(","):
         if key in bindings:
             node, binding = bindings[key]
             if (binding.id or "").partition(".")[2] == spec.id.partition(".")[2]:
-                return command._replace(key=key, node=node, action=binding.action)
+                return command._replace(key=key, node=node, action=binding.action, back_key=spec.back_key)
     return command
 
 
-def _iter_own_keys(bindings: dict[str, tuple[DOMNode, Binding]], taken: set[str]) -> Iterator[Available]:
-    seen = {spec.id for spec in COMMANDS}
+def _iter_own_keys(bindings: Bindings, taken: set[str]) -> Iterator[Available]:
+    seen = set(_REGISTERED)
     for key, (node, binding) in bindings.items():
         if binding.id and binding.id not in seen and key not in taken and key not in MOVING:
             seen.add(binding.id)
             yield Available(binding.id, key, binding.description, binding.tooltip, node=node, action=binding.action)
 
 
-def explain_missing_item(screen: Screen[Any], key: str, selected: Callable[[], Entity | None]) -> str:
-    """Return why a key's command can't work on the selected item; empty if it can, or if there is no such command."""
+def explain_key(screen: Screen[Any], key: str, selected: Callable[[], Entity | None]) -> str:
+    """Return why a key's command can't work now; empty if it can, or if there is no such command."""
     _, binding = find_bindings(screen).get(key, (None, None))
-    command_id = "" if binding is None else binding.id or ""
-    if command_id not in KINDS or _list_kinds(screen, selected()).intersection(KINDS[command_id]):
+    if binding is None or binding.id not in _REGISTERED:
         return ""
+    command_id = binding.id
+    item = _find_item(command_id, _list_items(screen, selected())) if command_id in KINDS else None
+    if item is not None or command_id not in KINDS:
+        return cast("Program", screen.app).find_obstacle(screen, command_id, item)
     named = [kind for kind in KINDS[command_id] if kind != "real"]  # those are blocks and transactions, too
     kinds = " or ".join(f"an {kind}" if kind[0] in "aeiou" else f"a {kind}" for kind in named)
     return f"“{get_command(command_id).title}” needs {kinds}. Select one, then press {format_key(key)}."
@@ -139,4 +146,4 @@ def find_key(screen: Screen[Any], command_id: str) -> str:
 def describe_way(app: "Program", command_id: str) -> str:
     """Return what follows "press" for a command on the top page: its key, or else the way through the menu."""
     page = next(screen for screen in reversed(app.screen_stack) if not screen.is_modal)
-    return find_key(page, command_id) or f"{find_key(page, MENU)} and choose “{get_command(command_id).title}”"
+    return find_key(page, command_id) or name_entry(get_command(command_id).title, find_key(page, MENU))

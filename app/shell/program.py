@@ -20,6 +20,7 @@ from textual.color import Color
 from textual.filter import LineFilter
 from textual.geometry import Offset
 from textual.notifications import Notification, Notify
+from textual.screen import Screen
 
 from app.background import IS_POSSIBLE
 from app.entities import Entity
@@ -135,6 +136,9 @@ class Program(BaseApp):
     def action_menu(self, pointer: Offset | None = None) -> None:
         """Open the menu, near a click if there was one."""
 
+    def choose_entry(self, title: str) -> None:
+        """Do what an entry of the menu does."""
+
     @property
     def cursor_position(self) -> Offset:
         """Position of the terminal's cursor: in the focused field, otherwise on the selection."""
@@ -158,6 +162,9 @@ class Program(BaseApp):
 
         A digit is a view's key, but a dialog hides the views: there it is what the text wants typed.
         """
+        if key.startswith("“"):  # an entry of the menu
+            self.choose_entry(key.strip("“”"))
+            return
         is_text = self.screen.is_modal and key.isdigit()
         if is_field(self.focused) and not is_text:
             self.screen.set_focus(None)
@@ -203,9 +210,13 @@ class Program(BaseApp):
         """Return whether to show a command. Fingers need no letters; not all protocols let a node propose a block."""
         if command_id == "go.jump":
             return not self.has_class("-touched")
-        if self.session is None or command_id not in ("do.mine", "node.mine"):
+        if self.session is None or command_id != "do.mine":
             return True
         return self.session.simulation.world.consensus.rules.proposes_on_demand
+
+    def find_obstacle(self, screen: Screen[Any], command_id: str, item: Entity | None) -> str:
+        """Return why a command can't be done now, on a screen and with an item; empty if it can."""
+        return ""
 
     def submit(self, command: "Command") -> bool:
         """Apply a command now. Return whether it was accepted."""
@@ -248,7 +259,7 @@ class Program(BaseApp):
 
     # Pages ------------------------------------------------------------------------------------------------------------
 
-    def action_page(self, where: str) -> None:
+    def action_page(self, where: str, *given: object) -> None:
         """Open a screen, or call a function that opens a dialog."""
         target = find_page(where)
         if self.session is None or (isinstance(target, type) and isinstance(self.screen, target)):
@@ -256,7 +267,7 @@ class Program(BaseApp):
         if isinstance(target, type):
             self.push_screen(target())
         else:
-            self.start(target, self)
+            self.start(target, self, *given)
 
     def action_glossary(self, term: str) -> None:
         """Open the glossary at a term."""

@@ -18,7 +18,7 @@ from app.entities import Entity
 from app.shell.accessibility import is_field
 from app.shell.bindings import get_bindings
 from app.shell.hints import build_hints
-from app.shell.keys_in_force import explain_missing_item
+from app.shell.keys_in_force import explain_key
 from app.shell.program import Program
 from app.widgets.canvas import LinesWidget
 from app.widgets.header import HeaderBar
@@ -116,9 +116,10 @@ class RunScreen(BaseScreen):
             )
 
     def on_key(self, event: events.Key) -> None:
-        """Say if a key needs another kind of item. Keep ``home`` in a form or a list from leaving the moment."""
-        if problem := explain_missing_item(self, event.key, self.get_focused_entity):
+        """Say why a key can't work now. Keep ``home`` in a form or a list from leaving the moment."""
+        if problem := explain_key(self, event.key, self.get_focused_entity):
             event.stop()
+            event.prevent_default()
             self.app.show_notice(problem)
         focused = self.focused
         if event.key != "home" or focused is None or get_key_bindings(focused, "home"):

@@ -71,12 +71,12 @@ class ProgramStart(NamedTuple):
 class TabApp(ChainroomApp):
     """Leaves sharing to the page, which can copy during a click and knows whether that has worked."""
 
-    def action_page(self, where: str) -> None:
+    def action_page(self, where: str, *given: object) -> None:
         """Open a screen, or call a function that opens a dialog."""
         if where == SHARE:
             send_link(self)
         else:
-            super().action_page(where)
+            super().action_page(where, *given)
 
 
 def _prepare_last_run(opening: Opening, entry: dict[str, str], saves: Saves) -> bool:

@@ -1,10 +1,16 @@
 """Key bindings of widgets, and texts that press a key or close a dialog when they are clicked."""
 
+import re
+from typing import Final
+
 from textual.binding import Binding
 from textual.content import Content
 from textual.style import Style
 
 from app.widgets.text import list_offers
+
+_ENTRY: Final = re.compile(r"(?:[Pp]ress |then |and |or |, )\w+ and type (“[^”]+”)")
+"""The way to an entry of the menu, which a click takes at once."""
 
 
 class Offer(str):
@@ -37,5 +43,7 @@ def link_keys(text: str, action: str = "app.press") -> Content:
     """Return plain ``text`` that presses the keys it names when they are clicked."""
     content = Content(text)
     for start, end, key in list_offers(text):
-        content = content.stylize(Style.from_meta({"@click": f"{action}({key!r})"}), start, end)
+        entry = _ENTRY.match(text, start)
+        pressed = key if entry is None else entry[1]
+        content = content.stylize(Style.from_meta({"@click": f"{action}({pressed!r})"}), start, end)
     return content

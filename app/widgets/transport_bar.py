@@ -52,8 +52,8 @@ class TransportBar(CanvasWidget, can_focus=True):
     BINDINGS = [
         bind("left", "scrub(-1)", "transport.left", "Go to an earlier moment"),
         bind("right", "scrub(1)", "transport.right", "Go to a later moment"),
-        bind("left_square_bracket", "app.page('timeline.bookmarks:go_back')", "transport.before", "Previous mark"),
-        bind("right_square_bracket", "app.page('timeline.bookmarks:go_on')", "transport.after", "Next mark"),
+        bind("left_square_bracket", "app.page('timeline.bookmarks:go_on', -1)", "transport.before", "Previous mark"),
+        bind("right_square_bracket", "app.page('timeline.bookmarks:go_on', 1)", "transport.after", "Next mark"),
     ]
     WHY: Final = Explanation(
         "The timeline",

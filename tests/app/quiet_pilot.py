@@ -187,3 +187,8 @@ def install(monkeypatch: pytest.MonkeyPatch) -> None:
     keep_messages(monkeypatch)
     monkeypatch.setattr("textual.pilot.Pilot", QuietPilot)
     monkeypatch.setattr("textual.app.wait_for_idle", _go_on)
+
+
+def in_menu(title: str) -> tuple[str, ...]:
+    """Return the keys that choose an entry of the menu."""
+    return ("M", *title, "enter")

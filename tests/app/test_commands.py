@@ -7,10 +7,12 @@ from pathlib import Path
 
 import pytest
 
-from app.commands import COMMANDS, GLOBAL, name_key
+from app.commands import COMMANDS, GLOBAL, get_command, list_directions, name_key
+from app.lessons.wording import fill_controls
 from app.run.starting import list_scenario_choices
 
 ROOT = Path(__file__).parents[2]
+WAYS = [way for spec in COMMANDS for way in list_directions(spec)]
 KEY = r"(?:ctrl\+\w|f\d+|space|[b-zA-Z0-9?/<>+\[\]{}]|a(?! \w)|a(?= (?:to|for|again)\b))(?![\w+'])"
 LITERAL_KEY = re.compile(rf"\b[Pp]ress(?: [^.:;\n]*?(?:then|or|,))? {KEY}")
 """A key after "press", or later in that sentence. Enter, esc and the arrows mean the same everywhere."""
@@ -19,7 +21,6 @@ HIDDEN_KEYS = {
     ("wallet.faucet", "do.fault"): "The first key that new users learn: lessons and many messages say '3, then f'.",
     ("lab.compare", "go.consensus"): "The Lab shows the key beside the experiment, and both concern the protocols.",
     ("page.proof", "go.playground"): "The page shows the key, and a playground has nothing to do with its subject.",
-    ("node.mine", "do.mine"): "The same meaning, for the node of the page.",
     ("debugger.opcode", "run.step"): "The same meaning, on the debugger's timeline.",
     ("debugger.opcode-back", "run.back"): "The same meaning, on the debugger's timeline.",
     ("debugger.first", "run.start"): "The same meaning, on the debugger's timeline.",
@@ -77,12 +78,37 @@ def test_scenarios_name_the_keys_that_are_bound() -> None:
 
 
 def test_a_page_takes_a_global_key_only_for_a_listed_reason() -> None:
-    owners = {key: spec.id for spec in COMMANDS if spec.scope in GLOBAL for key in spec.key.split(",") if key}
+    owners = {key: spec.id for spec in WAYS if spec.scope in GLOBAL for key in spec.key.split(",") if key}
     hidden = {
         (spec.id, owners[key])
-        for spec in COMMANDS
+        for spec in WAYS
         if spec.scope not in GLOBAL
         for key in spec.key.split(",")
         if key in owners
     }
     assert hidden == HIDDEN_KEYS.keys()
+
+
+def test_commands_and_global_keys_are_few() -> None:
+    assert len(COMMANDS) <= 120
+    assert len([spec for spec in COMMANDS if spec.scope in GLOBAL and spec.key]) <= 40
+
+
+def test_missing_the_shift_key_never_changes_the_run() -> None:
+    changing = {"do.mine", "do.send", "run.bookmark", "run.branch", "wallet.faucet"}
+    changing |= {"node.stop", "node.cut", "node.lag", "access.grant", "access.revoke", "access.own"}
+    assert changing <= {spec.id for spec in COMMANDS}
+    for scope in {spec.scope for spec in COMMANDS}:
+        in_force = [spec for name in (*GLOBAL, scope) for spec in WAYS if spec.scope == name]
+        owners = {key: spec.id for spec in in_force for key in spec.key.split(",")}
+        slips = {key: owners.get(key.lower()) for key in owners if key.isupper()}
+        assert not {key: slip for key, slip in slips.items() if slip in changing}, scope
+
+
+def test_lessons_can_name_every_released_command() -> None:
+    for command_id in (ROOT / "tests" / "released" / "commands.txt").read_text(encoding="utf-8").split():
+        spec = get_command(command_id)
+        filled = fill_controls(f"{{{command_id}}}")
+        assert filled == name_key(command_id) != ""
+        assert spec.key or filled == f"M and type “{spec.title}”"
+    assert fill_controls("{previous} {start} {mine} {history}") == "[ home z M and type “Follow the payment”"

@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import pytest
+from quiet_pilot import in_menu
 from wallet_player import play_with_coins
 
 from app import formatting
@@ -54,7 +55,7 @@ async def test_every_page_shows_the_right_amounts(home: Path) -> None:
         app.futures.append(other)
         await player.press("f")
         await player.see("+100 ")
-        await player.press("T", "enter", "enter")
+        await player.press(*in_menu("Futures"), "enter", "enter")
         await player.until(lambda: app.session is not other and app.screen is app.home, "the first run again")
         await player.see("100 CR can be spent")
         await player.press("s", *encode_address(FIRST), "tab", *"0.000000000000000001", "tab", "tab", "enter")

@@ -112,7 +112,7 @@ async def test_a_fork_uses_two_miners_even_if_the_first_is_the_easternmost(still
     async with app.run_test(size=(80, 24)) as pilot:
         await app.wait_for_run()
         app.play(60)
-        await pilot.press("space", "m", "right", "m")
+        await pilot.press("space", "z", "right", "z")
         assert "A fork: " in build_caption(app.run_shown)
 
 

@@ -10,13 +10,11 @@ from textual.screen import Screen
 from textual.widget import Widget
 
 from app.commands import name_key
-from app.contracts.debugger import find_debugged
 from app.entities import Entity
 from app.explorer.model import NotThere, Page
 from app.explorer.pages import build_page
 from app.explorer.screens.page import PageScreen
 from app.explorer.screens.safety import SafetyChart
-from app.explorer.transaction_history import build_history_page
 from app.explorer.transaction_safety import TITLE
 from app.run.index import get_including_block
 from app.run.session import Session
@@ -183,14 +181,6 @@ class EntityPage(PageScreen):
         hint = f"Only transactions and balances can be proved. Select one, then press {name_key('page.proof')}."
         self._push(entity and ProofPage(entity), hint)
 
-    def action_history(self) -> None:
-        """Open the transaction's full history."""
-        entity = self._get_entity_of("transaction")
-        self._push(
-            entity and HistoryPage(entity),
-            f"Only transactions have a history. Select one, then press {name_key('page.history')}.",
-        )
-
     def action_tamper(self) -> None:
         """Open the tampering page for the block, or for the one that includes the transaction."""
         from app.explorer.screens.tampering import TamperPage
@@ -208,14 +198,6 @@ class EntityPage(PageScreen):
             page, f"This isn't in a block yet. Wait for one, or choose a block, then press {name_key('page.tamper')}."
         )
 
-    def list_unavailable(self) -> tuple[str, ...]:
-        """Return the commands that apply to the selected kind of item, but not to this one."""
-        entity = self._get_entity_of("transaction")
-        session = self.app.run_shown
-        if entity is None or find_debugged(session.simulation.world, Hash(entity.key), session.cursor_us):
-            return ()
-        return ("page.debug",)
-
     def action_debug(self) -> None:
         """Open the debugger for the transaction."""
         from app.contracts.screens.debugger import build_debugger_screen
@@ -229,20 +211,6 @@ class EntityPage(PageScreen):
             screen,
             f"Select a confirmed transaction that created or called a contract, then press {name_key('page.debug')}.",
         )
-
-
-class HistoryPage(PageScreen):
-    """The transaction from its submission to the final block. Press enter on a line to open it."""
-
-    app: WalletProgram
-
-    AUTO_FOCUS = "Timeline"
-
-    def build_page(self, session: Session) -> Page | NotThere:
-        """Return the history up to the cursor."""
-        simulation = session.simulation
-        key = self._entity.key
-        return build_history_page(simulation, get_holders(self.app, simulation.world), Hash(key), session.cursor_us)
 
 
 def show_safety(app: WalletProgram) -> None:

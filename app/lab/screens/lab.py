@@ -142,8 +142,13 @@ class LabView(Panels, View):
             text = HINT
         if state.content != text:
             state.update(clean(text, 160))
-        self.query_one("#lab-compare", Button).disabled = self._worker is not None
-        self.query_one("#lab-stop", Button).disabled = self._worker is None
+        self.query_one("#lab-compare", Button).disabled = self.is_comparing
+        self.query_one("#lab-stop", Button).disabled = not self.is_comparing
+
+    @property
+    def is_comparing(self) -> bool:
+        """Whether a comparison is running."""
+        return self._worker is not None
 
     def _show_board(self) -> None:
         self._first = min(self._first, self._count_positions() - 1)

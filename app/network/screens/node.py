@@ -6,12 +6,14 @@ from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
 from textual.widgets import Button
 
+from app.commands import name_key
 from app.entities import Entity
 from app.network.map import STRIP_HEIGHTS
 from app.network.node import (
     build_events,
     build_fields,
     build_mempool_table,
+    build_peers,
     build_peers_table,
     describe_node,
     get_lag_us,
@@ -32,6 +34,20 @@ LAG_US: Final = 2 * SECOND
 """Delay that the Lag button adds to all messages to and from the node."""
 
 
+def list_switches(session: Session, node: int) -> dict[str, tuple[str, c.Command]]:
+    """Return what each of the commands that go both ways would do to a node now, with a title."""
+    simulation = session.simulation
+    at_us = session.cursor_us
+    is_online = simulation.world.network.links.is_online(node, at_us)
+    is_cut = any(peer.state == "cut" for peer in build_peers(simulation, node, at_us))
+    is_lagged = get_lag_us(simulation, node, at_us) > 0
+    return {
+        "stop": ("Stop", c.StopNode(node)) if is_online else ("Start", c.StartNode(node)),
+        "cut": ("Reconnect", c.ReconnectNode(node)) if is_cut else ("Cut", c.CutNode(node)),
+        "lag": ("Lag off", c.SetLag(node, 0)) if is_lagged else ("Lag", c.SetLag(node, LAG_US)),
+    }
+
+
 class NodePage(Choosing, RunScreen):
     """Status and events on the left, peers and mempool on the right, the chain below."""
 
@@ -40,6 +56,8 @@ class NodePage(Choosing, RunScreen):
     DEFAULT_CSS = """
     NodePage #lists { width: 1fr; }
     NodePage #node-lag { min-width: 13; }
+    NodePage #node-stop { min-width: 11; }
+    NodePage #node-cut { min-width: 15; }
     NodePage.-wide NodePanel.panel { width: 52; }
     """
 
@@ -58,7 +76,7 @@ class NodePage(Choosing, RunScreen):
         strip = BlockStrip(classes="panel")
         strip.border_title = "Its chain"
         yield strip
-        yield CommandButtons("node")
+        yield CommandButtons("node", also=("do.mine",))
 
     def start(self, node: int) -> None:
         """Reset the page to show another node."""
@@ -96,22 +114,12 @@ class NodePage(Choosing, RunScreen):
                 widget = self.query_one(f"#{name}", VirtualTable)
                 widget.border_title = table.title
                 widget.show_table(table)
-            self._show_buttons(session, {peer.state for peer in peers.items})
+            self._show_buttons(session)
 
-    def _show_buttons(self, session: Session, links: set[str]) -> None:
-        is_online = session.simulation.world.network.links.is_online(self.node, session.cursor_us)
-        possible = {
-            "stop": is_online,
-            "start": not is_online,
-            "cut": "open" in links,
-            "reconnect": "cut" in links,
-            "mine": is_online,
-        }
-        for name, is_possible in possible.items():
-            self.query_one(f"#node-{name}", Button).disabled = not is_possible
-        self.query_one("#node-mine").display = self.app.offers("node.mine")
-        is_lagged = get_lag_us(session.simulation, self.node, session.cursor_us) > 0
-        self.query_one("#node-lag", Button).label = "Lag off (l)" if is_lagged else "Lag (l)"
+    def _show_buttons(self, session: Session) -> None:
+        self.query_one("#do-mine").display = self.app.offers("do.mine")
+        for name, (title, _) in list_switches(session, self.node).items():
+            self.query_one(f"#node-{name}", Button).label = f"{title} ({name_key(f'node.{name}')})"
 
     def get_subject(self) -> Entity | None:
         """Return the node."""
@@ -120,18 +128,14 @@ class NodePage(Choosing, RunScreen):
     # Actions ---------------------------------------------------------------------------------------------------------
 
     def action_do(self, name: str) -> None:
-        """Submit a command for this node."""
-        session = self.app.run_shown
-        lag_us = get_lag_us(session.simulation, self.node, session.cursor_us)
-        commands: dict[str, c.Command] = {
-            "stop": c.StopNode(self.node),
-            "start": c.StartNode(self.node),
-            "cut": c.CutNode(self.node),
-            "reconnect": c.ReconnectNode(self.node),
-            "lag": c.SetLag(self.node, 0 if lag_us else LAG_US),
-            "mine": c.MineBlock(self.node),
-        }
-        if self.app.submit(commands[name]):
+        """Flip one of the node's switches."""
+        _, command = list_switches(self.app.run_shown, self.node)[name]
+        if self.app.submit(command):
+            self.renew()
+
+    def action_mine(self) -> None:
+        """Let this node propose a block, whichever peer is selected."""
+        if self.app.submit(c.MineBlock(self.node)):
             self.renew()
 
     def action_turn(self, step: int) -> None:

@@ -79,9 +79,14 @@ class AccessPage(Panels, RunScreen):
             self.query_one("#access-chosen", Static).update(f"{name_node(world, node)} {self.get_right().value}:")
             for name in ("grant", "revoke", "share", "own"):
                 self.query_one(f"#access-{name}", Button).disabled = world.access.is_public
-            self.query_one("#access-export", Button).disabled = not self._table("anchors").count
+            self.query_one("#access-export", Button).disabled = not self.has_anchors
             self.query_one("#access-public", Button).display = world.access.kind == "hybrid"
         self.fold()
+
+    @property
+    def has_anchors(self) -> bool:
+        """Whether there is an anchor to export."""
+        return bool(self._table("anchors").count)
 
     def get_panels(self) -> list[Panel]:
         """Return the panels for this kind of network, with short titles for tabs."""

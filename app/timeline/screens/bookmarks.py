@@ -2,7 +2,6 @@
 
 import re
 from bisect import bisect_left
-from functools import partial
 
 from app.background import IS_POSSIBLE
 from app.commands import name_key
@@ -62,7 +61,7 @@ def ask_moment(app: WalletProgram) -> None:
     app.push_screen(dialog, lambda key: _go(app, moments[int(key)]) if key else None)
 
 
-def go_on(app: WalletProgram, step: int = 1) -> None:
+def go_on(app: WalletProgram, step: int) -> None:
     """Go to the next moment, or with -1 to the previous one."""
     session = app.run_shown
     ahead = [moment for moment in find_moments(app) if (moment.time_us - session.cursor_us) * step > 0]
@@ -75,9 +74,6 @@ def go_on(app: WalletProgram, step: int = 1) -> None:
         app.show_notice(f"{SIGNS.get(chosen.kind, '')} {chosen.kind}: {chosen.text}".strip())
 
 
-go_back = partial(go_on, step=-1)
-
-
 def set_bookmark(app: WalletProgram) -> None:
     """Bookmark this moment, or edit the caption of a bookmark that has just been set."""
     session = app.run_shown
@@ -88,7 +84,7 @@ def set_bookmark(app: WalletProgram) -> None:
         ask_caption(app, near[-1])
         return
     mark = session.bookmark(f"bookmark {len(session.bookmarks) + 1}")
-    app.show_notice(f"Marked as {mark.name}. Press {describe_way(app, 'run.bookmark')} again to write a caption.")
+    app.show_notice(f"Marked as {mark.name}. Press {describe_way(app, 'run.bookmark')} to write a caption.")
     app.show()
 
 

@@ -1,8 +1,7 @@
-"""The wallet's menu (key ``e``). Each item is a Textual action: a page's function, or an action of the wallet view."""
+"""The wallet's group in the menu. Each item is a Textual action: a page's function, or an action of the wallet view."""
 
 from typing import Final
 
-from app.commands import name_key
 from app.widgets.models import Choice
 
 
@@ -12,20 +11,15 @@ def _call(name: str) -> str:
 
 MENU: Final[tuple[Choice, ...]] = (
     Choice("", "Receive and pay"),
-    Choice(
-        _call("accounts:show_qr"), "Request a payment", f"address, payment link, QR code  ({name_key('wallet.qr')})"
-    ),
-    Choice(
-        _call("accounts:get_coins"), "Get coins", f"100 simulated coins from the faucet  ({name_key('wallet.faucet')})"
-    ),
-    Choice("note_contact(True)", "Add a contact", f"to the address book  ({name_key('wallet.contact')})"),
+    Choice(_call("accounts:show_qr"), "Request a payment", "address, payment link, QR code"),
+    Choice("note_contact(True)", "Add a contact", "to the address book"),
     Choice("pay_many", "Pay several at once", "in one transaction: all are paid, or none"),
     Choice("pay_later", "Pay later", "send the payment in the form at a set time"),
     Choice(_call("pay:list_scheduled"), "Scheduled payments", "view or cancel them"),
     Choice(_call("pay:open_proposal"), "Partially signed payment", "open one, sign it, send it"),
     Choice("", "History"),
-    Choice("filter", "Search the history", f"by state, name, memo, amount …  ({name_key('wallet.filter')})"),
-    Choice("label", "Label the selected payment", f"a note that only you see  ({name_key('wallet.label')})"),
+    Choice("filter", "Search history", "by state, name, memo, amount …"),
+    Choice("label", "Label", "a note that only you see"),
     Choice("export_csv", "Export the payments", "as CSV, for a spreadsheet", more="bank statement accounting"),
     Choice("", "Tokens"),
     Choice(
@@ -35,9 +29,7 @@ MENU: Final[tuple[Choice, ...]] = (
         more="allowance permission spender",
     ),
     Choice("", "Accounts"),
-    Choice(
-        _call("accounts:add_account"), "New account", f"from your phrase, or watch-only  ({name_key('wallet.add')})"
-    ),
+    Choice(_call("accounts:add_account"), "New account", "from your phrase, or watch-only"),
     Choice(_call("accounts:rename_account"), "Rename this account"),
     Choice(_call("accounts:hide_account"), "Hide this account", "it keeps its coins and key"),
     Choice(_call("accounts:unhide_account"), "Show a hidden account"),
@@ -48,13 +40,10 @@ MENU: Final[tuple[Choice, ...]] = (
     Choice(_call("accounts:sign_text"), "Sign a message", "prove that this account is yours"),
     Choice(_call("accounts:verify_text"), "Verify a signed message", "see who signed it"),
     Choice("", "Wallets"),
+    Choice(_call("accounts:get_coins"), "Get coins", "100 simulated coins from the faucet", more="free money"),
     Choice(_call("manage:switch_wallet"), "Switch to another wallet"),
-    Choice(
-        _call("manage:make_wallet"), "Make another wallet", f"with a new recovery phrase  ({name_key('wallet.make')})"
-    ),
-    Choice(
-        _call("manage:restore_wallet"), "Restore a wallet", f"from its recovery phrase  ({name_key('wallet.restore')})"
-    ),
+    Choice(_call("manage:make_wallet"), "Make a wallet", "with a new recovery phrase", more="create key seed"),
+    Choice(_call("manage:restore_wallet"), "Restore a wallet", "from its recovery phrase"),
     Choice(
         _call("manage:show_addresses"),
         "Addresses on real chains",

@@ -12,7 +12,7 @@ from typing import Final
 
 from textual.widgets import Static
 
-from app.commands import name_key
+from app.commands import name_entry, name_key
 from app.formatting import MOMENTS, format_clock, format_coins
 from app.run.address_holders import write_address
 from app.run.engine_thread import run_in_turns
@@ -118,14 +118,21 @@ async def _watch_spread(app: WalletProgram, signed: SignedTransaction) -> None:
         await asyncio.sleep(WATCH_EVERY_S)
 
 
+def explain_no_replacement(payment: Payment | None) -> str:
+    """Return why a payment can't be sped up or cancelled; empty if it can."""
+    if payment is not None and payment.is_outgoing and payment.view.height is not None:
+        return (
+            f"It is too late: block {payment.view.height} includes this payment. Only the recipient can send it back."
+        )
+    if payment is None or not payment.is_outgoing or not payment.view.is_waiting:
+        return "Select one of your pending payments first."
+    return ""
+
+
 async def replace_payment(app: WalletProgram, payment: Payment | None, is_cancel: bool) -> None:
     """Replace a pending payment with one that pays a higher fee or cancels it."""
-    if payment is not None and payment.is_outgoing and payment.view.height is not None:
-        height = payment.view.height
-        text = f"It is too late: block {height} includes this payment. Only the recipient can send it back."
-        raise ChainroomError(text)
-    if payment is None or not payment.is_outgoing or not payment.view.is_waiting:
-        raise ChainroomError("Select one of your pending payments first.")
+    if (obstacle := explain_no_replacement(payment)) or payment is None:
+        raise ChainroomError(obstacle)
     draft = app.payments.prepare_replacement(payment.id, is_cancel=is_cancel)
     title = "Cancel by replacing" if is_cancel else "Speed up by replacing"
     session = app.payments.session
@@ -216,7 +223,7 @@ async def pay_later(app: WalletProgram, form: SendForm) -> None:
             )
         )
     ):
-        app.show_notice(f"Scheduled. Press {name_key('wallet.menu')} to see scheduled payments.")
+        app.show_notice(f"Scheduled. Press {name_entry('Scheduled payments')} to see them all.")
         form.fill()
 
 
@@ -292,8 +299,7 @@ async def collect_signatures(app: WalletProgram, proposal: MultisigProposal, pro
                 if proposal.missing_count < proposal.policy.threshold:
                     app.unfinished = format_proposal(proposal)
                     app.show_notice(
-                        "This payment is not sent yet. To continue, "
-                        f"press {name_key('wallet.menu')} and choose “Partially signed payment”."
+                        f"This payment is not sent yet. To continue, press {name_entry('Partially signed payment')}."
                     )
                 return False
             if choice == "send":

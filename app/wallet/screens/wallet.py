@@ -16,7 +16,7 @@ from textual.content import Content
 from textual.widgets import Button, Static
 
 from app.background import IS_POSSIBLE
-from app.commands import name_key
+from app.commands import WALLET_GROUP, name_key
 from app.entities import Entity
 from app.formatting import format_amount
 from app.protocols.finality import get_promise
@@ -24,7 +24,7 @@ from app.run.address_holders import Holders, write_address
 from app.run.payment import Payment
 from app.run.session import Session
 from app.shell.bindings import get_bindings
-from app.shell.dialogs import ChoiceDialog, build_save_dialog
+from app.shell.dialogs import build_save_dialog
 from app.shell.forms import Dialog, Field, Form, Values
 from app.shell.panels import Panel, Panels
 from app.shell.view import View
@@ -55,12 +55,11 @@ from app.wallet.screens.accounts import get_coins
 from app.wallet.screens.dialogs import ContactDialog, Recipient
 from app.wallet.screens.holders import get_holders, get_kind, write_account
 from app.wallet.screens.manage import need_account
-from app.wallet.screens.menu import FIRST_WITHOUT_ACCOUNT, MENU
-from app.wallet.screens.pay import pay_later, pay_many, replace_payment, review_and_send
+from app.wallet.screens.pay import explain_no_replacement, pay_later, pay_many, replace_payment, review_and_send
 from app.wallet.screens.program import WalletProgram
 from app.wallet.screens.send import PaymentRequest, SendForm
 from app.wallet.screens.widgets import Line, Lines, Span
-from app.widgets.keys import Offer, build_key_link
+from app.widgets.keys import Offer, bind, build_key_link
 from app.widgets.models import Cell, Explanation, Tone
 from app.widgets.text import clean, wrap
 from app.widgets.virtual_table import VirtualTable
@@ -82,7 +81,10 @@ TIGHT_CELLS: Final = 64  # phones have 60: below this width, columns and buttons
 class WalletView(Panels, View):
     """Accounts next to the send form, with the history below."""
 
-    BINDINGS = get_bindings("wallet")
+    BINDINGS = [
+        *get_bindings("wallet"),
+        bind("e", f"app.menu(None, {WALLET_GROUP!r})", "wallet.menu", "Menu of the wallet"),
+    ]
     BESIDE = (2, 2)
     FRAMES = 4  # between fee estimates
     BESIDE_FROM = 114
@@ -155,7 +157,13 @@ class WalletView(Panels, View):
                 "cancel x", "x", id="do-cancel", disabled=True, tooltip="Replace it with a payment to yourself (x)"
             )
             yield _build_button("label n", "n", tooltip="Add a private note (n)")
-            yield _build_button("search F", "F", id="do-search", tooltip="Filter the payments (F)")
+            yield Button(
+                "search",
+                compact=True,
+                action="app.press('“Search history”')",
+                id="do-search",
+                tooltip="Filter the payments",
+            )
             yield _build_button("several +", "plus", tooltip="Pay several recipients at once (+)")
             yield _build_button("more e", "e", tooltip="Wallets, backups, messages … (e)")
         with Vertical(id="wallet-none"):
@@ -342,7 +350,7 @@ class WalletView(Panels, View):
             )
             table.show(len(shown), lambda row: build_row(shown[row], label=labels.get_transaction_label(shown[row].id)))
         payment = self.get_payment()
-        can_replace = payment is not None and payment.view.is_waiting and payment.is_outgoing
+        can_replace = not explain_no_replacement(payment)
         if self.is_new("buttons", can_replace):
             usual = (("enter open", "enter"), ("? why", "question_mark"))
             keys = (("u speed up", "u"), ("x cancel", "x")) if can_replace else usual
@@ -387,14 +395,6 @@ class WalletView(Panels, View):
             self.form.fill(self.form.get_name(contact.address) or contact.label)
             self.start_payment()
             self.form.enter()
-
-    def action_menu(self) -> None:
-        async def follow(action: str | None) -> None:
-            if action is not None:
-                await self.run_action(action)
-
-        lines = MENU if self.app.wallets.account is not None else MENU[MENU.index(FIRST_WITHOUT_ACCOUNT) :]
-        self.app.push_screen(ChoiceDialog("Wallet", lines), follow)
 
     # Paying ----------------------------------------------------------------------------------------------------------
 
@@ -476,7 +476,7 @@ class WalletView(Panels, View):
             found = payments.compute_account(address, sys.maxsize).payments  # the screen lists only the newest
             return build_csv(filter_payments(found, self.words, holders, get_label), holders, get_label)
 
-        which = f"only the payments with “{clean(self.words, 30)}”. To export all, clear the search (F)"
+        which = f"only the payments with “{clean(self.words, 30)}”. To export all, clear the search"
         contents = which if self.words else "all payments of this account"
         lead = f"The file contains {contents}."
         self.app.push_screen(build_save_dialog("history.csv", build, lead=lead))

@@ -15,7 +15,7 @@ from textual.widgets import Input
 from app.app import ChainroomApp
 from app.entities import Entity
 from app.explorer.pages import LISTS
-from app.explorer.screens.entity import EntityPage, HistoryPage
+from app.explorer.screens.entity import EntityPage
 from app.explorer.screens.proof import ProofPage
 from app.explorer.screens.tampering import TamperPage
 from app.playgrounds.screens.playground import PlaygroundScreen
@@ -155,20 +155,16 @@ async def test_a_transaction_outside_any_block_has_no_proof(opened: Opened, stor
         assert "there is nothing to prove yet" in get_text(app)
 
 
-# Life of a transaction -------------------------------------------------------------------------------------------
+# History of a transaction ----------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("size", SIZES, scope="module")
-async def test_shows_the_full_history_of_a_transaction(opened: Opened, story: Any, size: tuple[int, int]) -> None:
+async def test_shows_the_history_of_a_transaction(opened: Opened, story: Any, size: tuple[int, int]) -> None:
     async with opened(size) as (app, pilot):
         await open_entity(app, pilot, "transaction", story.transaction)
-        await press(app, pilot, "j")
-        assert isinstance(app.screen, HistoryPage)
         texts = [event.text for event in app.screen.query_one(Timeline).events]
         parts = (
-            "coins requested",
-            "signed by faucet",
-            "mempool of n04",
+            "submitted to",
             "in block #2′",
             "back in the mempools",
             "in block #4",
@@ -176,8 +172,6 @@ async def test_shows_the_full_history_of_a_transaction(opened: Opened, story: An
         )
         positions = [next(index for index, text in enumerate(texts) if part in text) for part in parts]
         assert positions == sorted(positions)
-        await press(app, pilot, "escape", "escape")
-        assert app.screen is app.home
 
 
 # Why -------------------------------------------------------------------------------------------------------------
@@ -276,7 +270,7 @@ async def test_hostile_text_stays_text_on_every_page(opened: Opened, monkeypatch
                 seen += get_text(app)
             if kind == "transaction":
                 assert "[/x][bold" in seen
-                await press(app, pilot, "j", "question_mark", "escape", "escape", "p", "k", "escape")
+                await press(app, pilot, "question_mark", "escape", "p", "k", "escape")
             await press(app, pilot, "escape")
             assert app.screen is app.home
         app.push_screen(TamperPage(block.hash, 0))

@@ -5,6 +5,7 @@ from contextlib import AbstractAsyncContextManager
 from typing import Any
 
 import pytest
+from quiet_pilot import in_menu
 from textual.pilot import Pilot
 
 from app.lab.experiments import measure_attack
@@ -74,7 +75,7 @@ async def test_the_timeline_lists_the_outcome_of_an_attack(start_still: Start) -
     async with start_still((80, 24)) as (app, pilot):
         await pilot.press("a", *"surround", "enter")
         app.play(600)
-        await pilot.press("J", *"outcome")
+        await pilot.press(*in_menu("Go to a moment"), *"outcome")
         assert "Ines has handed over the goods, and still sees" in " ".join(app.get_text().split())
         result = measure_attack(app.world, app.session.now_us)
         await pilot.press("escape", "f", *"end the attack", "enter")

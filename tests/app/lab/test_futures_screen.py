@@ -6,6 +6,7 @@ from contextlib import AbstractAsyncContextManager
 from typing import Any
 
 import pytest
+from quiet_pilot import in_menu
 from textual.pilot import Pilot
 from textual.widgets import Input
 
@@ -52,7 +53,7 @@ async def test_a_result_does_not_steal_keyboard_input(start_still: Start, monkey
         await app.wait_until(lambda: "None has ended yet" in str(app.run_shown.results))
         await pilot.press("question_mark")
         assert "The same past, continued with other luck" in app.get_text()
-        await pilot.press("escape", "G", *"rai")
+        await pilot.press("escape", *in_menu("Glossary"), *"rai")
         may_end.set()
         await app.wait_until(lambda: any("The Lab has the picture" in notice for notice in app.notices))
         await pilot.press(*"ser")

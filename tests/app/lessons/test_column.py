@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 import pytest_asyncio
+from quiet_pilot import in_menu
 from textual.pilot import Pilot
 from textual.widgets._toast import Toast
 
@@ -58,8 +59,8 @@ async def test_a_lesson_asks_for_a_guess_and_is_saved_when_finished(
     await pilot.press("i")
     assert not app._notifications
     await pilot.press("enter")
-    assert "Press m" in app.get_text()
-    await pilot.press("I")
+    assert "Press z" in app.get_text()
+    await pilot.press(*in_menu("Notes for the teacher"))
     assert "What comes next: While the clock is stopped" in app.get_text()
     assert "What many believe: “The first one wins.”" in app.get_text()
     await pilot.press("w", "enter")
@@ -70,7 +71,7 @@ async def test_a_lesson_asks_for_a_guess_and_is_saved_when_finished(
     }  # some may be over by now
     assert len(drawn) <= 1, "the message is drawn twice"
     assert "clock stopped" not in app.get_text()
-    await pilot.press("escape", "m", "left", "m")
+    await pilot.press("escape", "z", "left", "z")
     assert "clock stopped: space" in app.get_text()
     app.play(1)
     await pilot.pause()
@@ -113,13 +114,13 @@ async def test_help_shows_the_solution_and_a_step_can_be_undone(lesson: tuple[An
     await app.wait_until(lambda: len(app.futures) == 2)
     app.show()
     await pilot.pause()
-    assert "Press m" in app.get_text()
+    assert "Press z" in app.get_text()
     assert app.run_shown.parent is app.futures[0]
 
 
 async def test_a_closed_lesson_survives_a_restart(lesson: tuple[Any, Pilot[None]]) -> None:
     app, pilot = lesson
-    await pilot.press("i", "enter", "m", "left", "m")
+    await pilot.press("i", "enter", "z", "left", "z")
     app.play(1)
     await pilot.press("i", *["down"] * 4, "enter")
     assert "Press 2" not in app.get_text()
@@ -150,7 +151,7 @@ async def test_one_key_returns_to_the_previous_run(still_app: Callable[..., Any]
     async with app.run_test(size=(80, 24), notifications=True) as pilot:
         await app.wait_for_run()
         app.play(20)
-        await pilot.press("m", "i", "enter")
+        await pilot.press("z", "i", "enter")
         await app.wait_until(lambda: "Yesterday you paid" in app.get_text() or app.show())
         await pilot.press("O")
         await app.wait_until(lambda: app.run_shown.simulation.seed == 7)
@@ -182,7 +183,7 @@ async def test_homework_is_named_only_once_it_has_been_written(
         await pilot.press("i", "enter")
         with monkeypatch.context() as full_disk:
             full_disk.setattr("os.fsync", fail)
-            await pilot.press("m", "left", "m")
+            await pilot.press("z", "left", "z")
             app.play(120)
             await pilot.pause()
             app.clear_notifications()

@@ -14,7 +14,7 @@ from app.widgets.text import list_keys
 @pytest.mark.parametrize(
     ("text", "keys", "buttons"),
     [
-        ("Press {mine}.", "Press m.", "Press “Find a block”."),
+        ("Press {mine}.", "Press z.", "Press “Find a block”."),
         ("{fault stop half}", "Press f, type stop half, and press Enter.", "Your teacher chooses “stop half”."),
         ("{Press {chain} to see|See} both.", "Press 2 to see both.", "See both."),
         ("{Press {pause}.|} Wait.", "Press space. Wait.", "Wait."),

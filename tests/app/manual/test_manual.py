@@ -61,7 +61,7 @@ def test_every_page_is_installed_and_listed() -> None:
 
 async def test_searches_the_manual_and_follows_its_links(start_still: Any) -> None:
     async with start_still((80, 24), seconds=10) as (app, pilot):
-        await pilot.press("M", "right")
+        await pilot.press("M", *"manu")
         await pilot.click(offset=app.find_text("Manual"))
         await app.wait_until(lambda: isinstance(app.screen, ManualContents))
         await pilot.pause()

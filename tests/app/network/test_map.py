@@ -214,7 +214,7 @@ def test_a_node_shows_only_what_it_knows(run: Simulation) -> None:
 def test_describes_the_active_miners(run: Simulation) -> None:
     assert "10 miners at work" in describe_mining(compute_mining(run.world, run.now_us))
     assert "9 miners at work" in describe_mining(compute_mining(run.world, TimeUs(90 * SECOND)))
-    assert "press m" in describe_mining(compute_mining(build_run("quiet").world, TimeUs(0)))
+    assert "press z" in describe_mining(compute_mining(build_run("quiet").world, TimeUs(0)))
 
 
 def test_secret_blocks_do_not_count_towards_the_block_rate() -> None:

@@ -119,8 +119,8 @@ async def test_buttons_and_their_keys_submit_commands(start_still: Any) -> None:
         await pilot.pause()
         await pilot.click("#node-stop")
         assert not app.run_shown.simulation.world.network.links.is_online_now(3)
-        assert app.screen.query_one("#node-stop", Button).disabled
-        await pilot.press("X", "C", "r", "l", "m")
+        assert str(app.screen.query_one("#node-stop", Button).label) == "Start (x)"
+        await pilot.press("x", "C", "C", "l", "z")
         names = [type(entry.command).__name__ for entry in app.run_shown.simulation.log]
         assert names == ["StopNode", "StartNode", "CutNode", "ReconnectNode", "SetLag", "MineBlock"]
         await pilot.press("l")  # the same key removes the lag

@@ -6,6 +6,7 @@ from importlib.resources import files
 from pathlib import Path
 from typing import Any
 
+from quiet_pilot import in_menu
 from textual.widgets import Button, Input
 
 from app.entities import Entity
@@ -159,7 +160,7 @@ async def test_the_public_chain_is_one_key_or_click_away(start_still: Start) -> 
     async with start_still(seconds=120, scenario="classroom-hybrid") as (app, pilot):
         for size in SIZES:
             await pilot.resize_terminal(*size)
-            await pilot.press("A")
+            await pilot.press(*in_menu("Permissions"))
             await pilot.pause()
             await pilot.click("#access-public")
             await pilot.pause()
@@ -177,7 +178,7 @@ async def test_rights_are_granted_and_revoked_by_key(start_still: Start) -> None
     async with start_still(seconds=30, scenario="classroom-private") as (app, pilot):
         for size in SIZES:
             await pilot.resize_terminal(*size)
-            await pilot.press("A")
+            await pilot.press(*in_menu("Permissions"))
             await pilot.pause()
             assert isinstance(app.screen, AccessPage)
             assert "join read send  propose" in app.get_text()
@@ -201,7 +202,7 @@ async def test_rights_are_granted_and_revoked_by_key(start_still: Start) -> None
 async def test_revokes_rights_by_mouse_and_explains_refusals(start_still: Start) -> None:
     async with start_still(size=(200, 50), seconds=30, scenario="classroom-private") as (app, pilot):
         assert "Raft ▾ · private · 12 nodes" in app.get_text()
-        await pilot.press("A")
+        await pilot.press(*in_menu("Permissions"))
         await pilot.pause()
         await pilot.click("#access-revoke")  # n00: join
         await pilot.pause()
@@ -216,7 +217,7 @@ async def test_revokes_rights_by_mouse_and_explains_refusals(start_still: Start)
 
 async def test_every_panel_is_reachable_on_a_small_screen(start_still: Start) -> None:
     async with start_still(size=(80, 24), seconds=120, scenario="classroom-hybrid") as (app, pilot):
-        await pilot.press("A")
+        await pilot.press(*in_menu("Permissions"))
         await pilot.pause()
         seen = []
         for _ in range(4):
@@ -230,7 +231,7 @@ async def test_every_panel_is_reachable_on_a_small_screen(start_still: Start) ->
 
 async def test_an_anchor_is_verified_and_exported(start_still: Start, tmp_path: Path) -> None:
     async with start_still(seconds=200, scenario="classroom-hybrid") as (app, pilot):
-        await pilot.press("A")
+        await pilot.press(*in_menu("Permissions"))
         await pilot.pause()
         table = app.screen.query_one("#anchors", VirtualTable)
         table.focus()
@@ -250,7 +251,7 @@ async def test_an_anchor_is_verified_and_exported(start_still: Start, tmp_path: 
 
 async def test_shares_a_text_with_the_named_members(start_still: Start) -> None:
     async with start_still(size=(80, 24), seconds=30, scenario="classroom-private") as (app, pilot):
-        await pilot.press("A")
+        await pilot.press(*in_menu("Permissions"))
         await pilot.pause()
         await pilot.press("down", "x")
         await pilot.pause()
@@ -284,7 +285,7 @@ async def test_shares_a_text_with_the_named_members(start_still: Start) -> None:
 async def test_adds_the_users_accounts_to_the_allowlist(start_still: Start, tmp_path: Path) -> None:
     account = Keystore(tmp_path / "wallet.json", cost=CHEAPEST).create(PHRASE, Secret("violet tractor 81"))
     async with start_still(seconds=5, scenario="classroom-private") as (app, pilot):
-        await pilot.press("A")
+        await pilot.press(*in_menu("Permissions"))
         await pilot.pause()
         await pilot.press("w")
         await pilot.pause()
@@ -294,7 +295,7 @@ async def test_adds_the_users_accounts_to_the_allowlist(start_still: Start, tmp_
 
 async def test_a_public_network_has_nothing_to_grant(start_still: Start) -> None:
     async with start_still(seconds=5, scenario="quiet") as (app, pilot):
-        await pilot.press("A")
+        await pilot.press(*in_menu("Permissions"))
         await pilot.pause()
         assert "public" in app.get_text()
         assert app.screen.query_one("#access-grant", Button).disabled
@@ -305,8 +306,7 @@ async def test_a_public_network_has_nothing_to_grant(start_still: Start) -> None
         await pilot.pause()
         await pilot.press("g")
         await pilot.pause()
-        assert app.last_refusal is not None
-        assert app.last_refusal.rule == "access/kind"
+        assert app.notices[-1] == "This network is public, so everyone may do everything."
 
 
 def test_a_node_without_read_permission_says_so() -> None:

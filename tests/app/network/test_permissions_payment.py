@@ -4,6 +4,7 @@ import os
 from pathlib import Path
 
 import pytest
+from quiet_pilot import in_menu
 from wallet_player import PASSWORD, PHRASE, play
 
 from app.network.screens.permissions import AccessPage
@@ -41,7 +42,7 @@ async def test_refuses_a_payment_until_the_sender_is_on_the_allowlist(home: Path
         await player.expect(ExplanationModal)
         await player.see("access/send", "may not send")
 
-        await player.press("escape", "A")
+        await player.press("escape", *in_menu("Permissions"))
         await player.until(lambda: isinstance(player.app.screen, AccessPage), "who may do what")
         await player.press("w")
         assert world.access.is_allowed(Right.SEND, account.address, world.now_us)

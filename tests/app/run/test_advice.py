@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import pytest
+from quiet_pilot import in_menu
 from wallet_player import PASSWORD, PHRASE, play
 
 from app.network.screens.permissions import AccessPage
@@ -62,16 +63,16 @@ async def test_advice_in_a_private_network_explains_how_to_get_access(home: Path
         await player.advance_until(lambda: player.payments and player.payments[0].state in ("confirmed", "final"))
 
         await player.pay(BAKERY, "5")
-        await player.see("rule access/send", "What to do: press A, then w", "Send it anyway", "esc back")
+        await player.see("rule access/send", "What to do: press M", "Send it anyway", "esc back")
         await player.press("enter")  # submitted anyway, so that the history says the same
         await player.see("Refused by n00")
         await player.press("escape")
         await player.until(lambda: len(player.payments) == 2 and player.payments[0].state == "refused", "refused")
         await player.press("question_mark")
-        await player.see("access/send", "What to do: press A")
+        await player.see("access/send", "What to do: press M", "“Permissions”")
         await player.press("escape")
 
-        await player.press("A")
+        await player.press(*in_menu("Permissions"))
         await player.until(lambda: isinstance(player.app.screen, AccessPage), "the page of access")
         await player.press("w")
         assert access.is_allowed(Right.SEND, account.address, player.session.now_us)

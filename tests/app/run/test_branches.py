@@ -1,5 +1,6 @@
 """Several futures of one run: none is lost, and they can be switched and compared."""
 
+from quiet_pilot import in_menu
 from textual.widgets import TextArea
 
 from app.run.branches import compare, find_parting
@@ -47,12 +48,12 @@ async def test_both_futures_are_kept_and_can_be_compared(start_still):
         assert listed == sorted(gaps.values(), reverse=True)[: len(listed)], "those that differ most come first"
         assert len(listed) > 1
 
-        await pilot.press("T", "enter", "c")
+        await pilot.press(*in_menu("Futures"), "enter", "c")
         await app.wait_until(lambda: bool(app.screen.query(TextArea)))
         text = app.screen.query_one(TextArea).text
         assert "height" in text
         assert first.name in text
-        await pilot.press("escape", "T", "enter", "enter")
+        await pilot.press("escape", *in_menu("Futures"), "enter", "enter")
         await app.wait_until(lambda: app.run_shown is first)
         assert app.saves.read(second.name)["digest"] == second.simulation.compute_digest()
 
@@ -76,11 +77,11 @@ async def test_a_future_can_be_renamed_and_deleted(start_still):
     async with start_still(seconds=60) as (app, pilot):
         first, second = await begin_another(app, pilot, 30 * SECOND)
         old = first.name
-        await pilot.press("T", "enter", "n")
+        await pilot.press(*in_menu("Futures"), "enter", "n")
         await pilot.press("ctrl+u", *"calm", "enter")
         await app.wait_until(lambda: first.name == "calm")
         assert {entry.name for entry in app.saves.get_entries() if not entry.is_shipped} == {"calm"}
         assert old != "calm"
-        await pilot.press("T", "enter", "x")
+        await pilot.press(*in_menu("Futures"), "enter", "x")
         await app.wait_until(lambda: app.futures == [second])
         assert not [entry for entry in app.saves.get_entries() if not entry.is_shipped]

@@ -12,6 +12,7 @@ from typing import Any
 import httpx2
 import pytest
 from click.testing import CliRunner
+from quiet_pilot import in_menu
 
 from app.cli.root import cli
 from app.run.last_run import build_document, continue_run, keep_run
@@ -180,7 +181,7 @@ async def test_the_interface_pauses_and_opens_the_run_again(
         play(app.session, lambda: RunApp._tick(app))
         await pilot.pause()
         assert "because of a bug (AssertionError)" in " ".join(str(note.message) for note in app._notifications)
-        await pilot.press("Y")
+        await pilot.press(*in_menu("Copy this moment"))
         line = read_line(app.clipboard)
         with pytest.raises(AssertionError):
             line.simulation.run_until(line.at_us)

@@ -2,6 +2,7 @@
 
 import pytest
 from conftest import Opened
+from quiet_pilot import in_menu
 from textual import events
 
 from app.run.sharing import PREFIX, find_line, read_line
@@ -43,7 +44,7 @@ async def test_a_moment_is_chosen_from_a_list(story_app: Opened) -> None:
     async with story_app((80, 24)) as (program, pilot):
         for name in ("one", "another"):  # at the same moment
             program.run_shown.bookmark(name)
-        await pilot.press("J")
+        await pilot.press(*in_menu("Go to a moment"))
         assert isinstance(program.screen, ChoiceDialog)
         await pilot.press(*"reorg", "enter")
         await pilot.pause()
@@ -54,7 +55,7 @@ async def test_a_moment_is_chosen_from_a_list(story_app: Opened) -> None:
 async def test_the_chain_shows_the_block_that_a_moment_is_about(story_app: Opened) -> None:
     async with story_app((80, 24)) as (program, pilot):
         program.run_shown.bookmark("look at #3")
-        await pilot.press("2", "home", "J", *"look", "enter")
+        await pilot.press("2", "home", *in_menu("Go to a moment"), *"look", "enter")
         assert "Block #3" in program.get_text()
 
 
@@ -64,7 +65,7 @@ async def test_a_moment_is_copied_and_opened_again(
     async with story_app((80, 24)) as (program, pilot):
         first = program.run_shown
         first.seek(first.now_us // 3)
-        await pilot.press("Y")
+        await pilot.press(*in_menu("Copy this moment"))
         line = program.clipboard
         opened = []
         assert line.startswith(PREFIX)
@@ -89,21 +90,21 @@ async def test_a_moment_is_copied_and_opened_again(
         assert read_line(opened[0].name).at_us == first.cursor_us
 
 
-async def test_a_bookmark_gets_its_caption_with_the_same_key(story_app: Opened) -> None:
+async def test_a_bookmark_gets_its_caption_with_the_same_command(story_app: Opened) -> None:
     async with story_app() as (program, pilot):
         session = program.run_shown
         session.bookmarks = []
-        await pilot.press("b")
+        await pilot.press(*in_menu("Bookmark"))
         assert [bookmark.name for bookmark in session.bookmarks] == ["bookmark 1"]
         assert "bookmark" not in build_caption(session)
-        await pilot.press("b")
+        await pilot.press(*in_menu("Bookmark"))
         assert isinstance(program.screen, Dialog)
         await pilot.press(*"Who wins?", "tab", *"ask them", "enter")
         await pilot.pause()
         [mark] = session.bookmarks
         assert (mark.name, mark.note) == ("Who wins?", "ask them")
         assert build_caption(session) == "Who wins?"
-        await pilot.press("b")
+        await pilot.press(*in_menu("Bookmark"))
         await pilot.click(program.screen.query("Button").first())
         await pilot.pause()
         assert session.bookmarks == []

@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 
 import pytest
 from msgspec.structs import replace
+from quiet_pilot import in_menu
 from wallet_player import PASSWORD, PHRASE
 
 from app.protocols.finality import is_never_final
@@ -170,7 +171,7 @@ async def test_a_click_on_the_protocol_replays_the_run_and_keeps_both(start_stil
         assert app.saves.read(first.name)["digest"] == first.simulation.compute_digest()
         assert app.payments.compute_account(app.wallets.account.address).balance.spendable == 100 * COIN
 
-        await pilot.press("T", "enter", "c")
+        await pilot.press(*in_menu("Futures"), "enter", "c")
         await app.wait_until(lambda: "Back to Proof of Work" in app.get_text())
         await pilot.pause()
         await pilot.press("left", "enter")
@@ -194,5 +195,5 @@ async def test_a_locked_wallet_is_asked_before_it_signs_again(start_still: Any, 
         await pilot.pause()
         await pilot.press("w")
         await app.wait_until(lambda: "Maya signed it" in app.get_text())
-        await pilot.press("T")
+        await pilot.press(*in_menu("Futures"))
         await app.wait_until(lambda: " under Proof of Work" in app.get_text())

@@ -2,6 +2,8 @@
 
 import re
 
+from quiet_pilot import in_menu
+
 from app.actions.language import parse_actions
 from app.lessons.catalogue import get_own
 from app.run.starting import build_session
@@ -31,7 +33,7 @@ hints = ["He has forgotten.", "He will pay."]
 
 async def test_all_front_ends_give_the_same_sentence(start_still, saves, access):
     async with start_still(size=(80, 24), seconds=1) as (app, pilot):
-        await pilot.press("P")
+        await pilot.press(*in_menu("Presenter mode"))
         for _, plan in parse_actions(f"0s {action}" for action in ACTIONS):
             app.submit(*plan(app.run_shown.simulation))
         app.play(1)

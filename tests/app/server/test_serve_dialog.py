@@ -6,7 +6,7 @@ from pathlib import Path
 import httpx2
 import pytest
 from conftest import get_text
-from quiet_pilot import wait_until
+from quiet_pilot import in_menu, wait_until
 
 from app.app import ChainroomApp
 from app.server.authentication import Authenticator, read_secret
@@ -24,7 +24,7 @@ async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest
         with socket.create_server(("127.0.0.1", 0)) as free:
             port = free.getsockname()[1]
         monkeypatch.setattr("app.server.screens.serve.PORT", port)
-        await pilot.press("S")
+        await pilot.press(*in_menu("Let others join"))
         await wait_until(lambda: isinstance(program.screen, Dialog))
         _, _, url, _, _, _, code = program.screen.form.lead.rstrip(".").split()
         async with httpx2.AsyncClient(base_url=f"{url}/api/v1") as client:
@@ -60,7 +60,7 @@ async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest
             await wait_until(lambda: program.session.is_lesson)
             await wait_until(lambda: len(program.session.simulation.world.tables.owners) == 13)
         assert "Ana" in [owner.name for owner in program.session.simulation.world.tables.owners.values()]
-        await pilot.press("S", "x")
+        await pilot.press(*in_menu("Let others join"), "x")
         await wait_until(lambda: not [worker for worker in program.workers if worker.group == "serve"])
         assert url.endswith(f":{port}")  # known before, so open pages reconnect
         async with httpx2.AsyncClient() as client:

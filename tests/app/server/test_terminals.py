@@ -74,7 +74,7 @@ async def test_a_terminal_mirrors_the_run_and_mines_for_its_own_wallet(host: Ses
     async with joined.run_test(size=(80, 24)) as pilot:
         await wait_until(lambda: joined.session is not None and joined.session.now_us >= 5 * MINUTE)
         assert joined.payments.node == 1
-        await pilot.press("m")  # her own node is selected
+        await pilot.press("z")  # her own node is selected
         tree = joined.session.simulation.world.tree
         await wait_until(lambda: any(record.block.header.proposer == OWN for record in tree.records))
         world = joined.session.simulation.world
@@ -205,7 +205,7 @@ async def test_a_lesson_reserves_privileged_actions_for_the_teacher(host: Sessio
     async with joined.run_test(size=(80, 24)):
         room = Classroom(host, Authenticator(b"s" * 32))
         await start_lesson(room, "forks")
-        await wait_until(lambda: is_shown("Press m: your node finds a block. Two of you must do it."))
+        await wait_until(lambda: is_shown("Press z: your node finds a block. Two of you must do it."))
         await start_lesson(room, "partition")
         await wait_until(lambda: is_shown("Your teacher chooses “partition half”."))
         joined.submit(MineBlock(joined.own_node))

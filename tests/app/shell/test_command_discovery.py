@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from quiet_pilot import in_menu
 from textual.widgets import Button
 
 from app.explorer.screens.chain import ChainView
@@ -71,7 +72,7 @@ async def test_the_palette_finds_commands_by_synonyms(start_still: Any) -> None:
             best = sorted(hits, key=lambda hit: -hit.score)[:6]
             assert title in [str(hit.match_display) for hit in best], query
         assert [str(hit.display) async for hit in provider.discover()][:2] == ["Lessons", "Send coins"]
-        await app.run_command("wallet.menu")
+        await app.run_command("wallet.faucet")
         assert app.home.get_view().id == "wallet"
 
 
@@ -89,7 +90,7 @@ async def test_going_to_a_fork_scrolls_it_into_view(start_still: Any) -> None:
         attack = next(attack for attack in NETWORK_ATTACKS if attack.name == "double-spend")
         attack.start(app.run_shown, app.run_shown.simulation)
         app.play(240)
-        await pilot.press("2", "J", *"fork", "enter")
+        await pilot.press("2", *in_menu("Go to a moment"), *"fork", "enter")
         assert f"Block #{next(find_forks(app.world)).rival.height}" in app.get_text()
         assert "└─" in app.get_text(), "where the branches split"
 

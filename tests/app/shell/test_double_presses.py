@@ -25,7 +25,6 @@ from app.app import ChainroomApp
 from app.commands import COMMANDS, EVERYWHERE, RUN, iter_commands
 from app.entities import Entity
 from app.lab.screens import futures
-from app.palette import run_in_wallet
 from app.shell.forms import SecretInput
 from app.wallet.screens.dialogs import ReviewDialog
 from app.wallet.screens.menu import MENU
@@ -227,7 +226,15 @@ async def type_secrets(hands: Hands) -> None:
 
 async def change_runs(hands: Hands) -> None:
     """Open runs, lessons and futures without waiting for them."""
-    ways = (("i", "enter"), ("o", "enter"), ("o", "down", "enter"), ("O",), ("home", "B"), ("T", "enter"), ("m", "b"))
+    ways = (
+        ("i", "enter"),
+        ("o", "enter"),
+        ("o", "down", "enter"),
+        ("O",),
+        ("home", "B"),
+        ("M", " Futures", "enter", "enter"),
+        ("z",),
+    )
     for way in hands.luck.choices(ways, k=12):
         await hands.press(*way)
         await asyncio.sleep(hands.luck.random() * 0.3)
@@ -257,9 +264,9 @@ async def test_every_dialog_tolerates_a_double_answer(
             ]
             if scope == "wallet":
                 openers += [
-                    partial(run_in_wallet, app, entry.key)
+                    partial(app.run_in_wallet, entry.key)
                     for entry in MENU
-                    if entry.key and not entry.note.endswith(")")
+                    if entry.key and entry.title not in {command.title for command in COMMANDS}
                 ]
             for opener in luck.sample(openers, (len(openers) + 2) // 3):
                 await go(hands, scope)

@@ -19,6 +19,7 @@ from app.network.screens.node import NodePage
 from app.shell import input_queue
 from app.shell.dialogs import ChoiceDialog, NameDialog
 from app.shell.forms import Dialog, Field, Form
+from app.shell.menu import MenuScreen
 from app.wallet.screens.dialogs import ReviewDialog
 from chain.simulation.commands import RequestCoins, Stop, SubmitTransaction, Traffic
 
@@ -159,12 +160,12 @@ async def test_a_double_press_does_nothing_twice_and_signs_nothing(
         assert count(SubmitTransaction) == 1
 
         monkeypatch.setattr(input_queue, "MOMENT_S", 3600.0)
-        await burst(program, "e", "down", "enter", "enter")
-        assert count(RequestCoins) == 3, "the second line of the menu asks the faucet"
+        await burst(program, "e", *"faucet", "enter", "enter")
+        assert count(RequestCoins) == 3, "the line of the menu asks the faucet"
         assert program.screen is program.home, "a second enter opened the payment under the menu"
         await burst(program, "e")
         await click(program, 40, 12)
-        assert isinstance(program.screen, ChoiceDialog), "the second click chose a line of the menu"
+        assert isinstance(program.screen, MenuScreen), "the second click chose a line of the menu"
 
         monkeypatch.setattr(input_queue, "MOMENT_S", 0.0)
         monkeypatch.setattr(input_queue, "LEAVE_AFTER_S", 0.0)

@@ -1,19 +1,21 @@
-"""The menu lists what works on the selected item and everywhere; arrows, enter and escape are enough to use it."""
+"""The menu lists what can be done now; arrows, enter and escape reach everything else, and so does typing."""
 
+from pathlib import Path
 from typing import Any
 
 import pytest
-from quiet_pilot import wait_for_posted
+from quiet_pilot import in_menu, wait_for_posted
 from textual import events
 from textual.widgets import Input, OptionList
+from wallet_player import play_with_coins
 
 from app import commands
 from app.commands import COMMANDS, GLOBAL, CommandSpec
 from app.entities import Entity
-from app.menu import build_columns
+from app.menu import build_menu
 from app.network.screens.node import NodePage
 from app.shell.forms import Dialog, Form, FormButton
-from app.shell.menu import MenuScreen
+from app.shell.menu import MenuScreen, find_entries, iter_entries
 from app.widgets.network_map import NetworkMap
 from chain.simulation.commands import StopNode
 
@@ -21,15 +23,18 @@ VIEWS = ("network", "wallet")
 
 
 def list_entries(app: Any) -> dict[str, str]:
-    """The keys of all entries by title, including those in groups."""
-    entries = [entry for column in build_columns(app) for entry in column.entries]
-    return {entry.title: entry.label for outer in entries for entry in (outer, *outer.group)}
+    """The shortcuts of all entries by title, including those in groups."""
+    return {entry.title: entry.key for entry in reversed([*iter_entries(build_menu(app))])}
+
+
+def list_titles(app: Any) -> list[str]:
+    return [entry.title for entry in app.screen.entries]
 
 
 async def choose(app: Any, pilot: Any, title: str) -> None:
     """Move down to an entry, and press enter."""
-    for _ in range(app.focused.option_count):
-        if title in str(app.focused.highlighted_option.prompt):
+    for _ in app.screen.entries:
+        if list_titles(app)[app.screen.options.highlighted] == title:
             await pilot.press("enter")
             return
         await pilot.press("down")
@@ -38,23 +43,75 @@ async def choose(app: Any, pilot: Any, title: str) -> None:
 
 async def test_reaches_every_command_and_new_ones_join(start_still: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     async with start_still((80, 24)) as (app, pilot):
-        entries = list_entries(app)
-        expected = {spec.title for spec in COMMANDS if spec.scope in GLOBAL and spec.id not in commands.KINDS}
-        assert expected - set(entries) == {"Menu", "Back"}
-        assert (entries["Save the run"], entries["Map, graph, ring"], entries["Stop"]) == ("ctrl+s", "g", "↵ x")
+        expected = {spec.title for spec in COMMANDS if spec.scope in GLOBAL}
+        assert expected - set(list_entries(app)) == {"Menu", "Back"}
+        for title in expected - {"Menu", "Back"}:
+            assert find_entries(build_menu(app), title)[0].title == title, "texts say to type it"
+        assert list_entries(app)["Previous mark"] == "left_curly_bracket"
         new = CommandSpec("novel.command", "", "Something new", "It has no group.", "heal", scope=commands.RUN)
-        monkeypatch.setattr("app.shell.keys_in_force.COMMANDS", (*COMMANDS, new))
+        for module in ("app.commands", "app.shell.keys_in_force"):
+            monkeypatch.setattr(f"{module}.COMMANDS", (*COMMANDS, new))
         assert "Something new" in list_entries(app)
 
-        await pilot.press("M", "right")
+        await pilot.press("M")
+        await choose(app, pilot, "All commands")
         await choose(app, pilot, "Pages")
         await pilot.press("escape")
         assert isinstance(app.screen, MenuScreen), "escape only leaves the group"
-        await pilot.press("right")
+        await pilot.press("enter")
         await choose(app, pilot, "Wallet")
         assert app.get_view_name() == "wallet"
-        await pilot.press("M", "1")
-        assert app.get_view_name() == "network", "an entry's key works in the menu"
+
+
+async def test_digits_choose_letters_search_and_shortcuts_work(start_still: Any) -> None:
+    async with start_still((80, 24)) as (app, pilot):
+        await pilot.press("m")
+        digit = str(list_titles(app).index("Save the run") + 1)
+        assert f"{digit}  Save the run" in app.get_text()
+        assert not app.run_shown.simulation.log, "a missed shift key mines no block"
+        for keys in ((digit,), ("M", "ctrl+s")):
+            await pilot.press(*keys)
+            assert "Save  ↵" in app.get_text()
+            await pilot.press("escape")
+
+        await pilot.press("M", "o")
+        assert list_titles(app)[0] == "Replay or open a run"
+        assert "Without the menu: o" in app.get_text()
+        await pilot.press("5", "1")
+        assert (app.screen.field.value, list_titles(app)) == ("o51", [])
+        await pilot.press("enter")
+        assert "Nothing found" in app.get_text()
+        await pilot.press("escape", *"multis")
+        assert list_titles(app)[0] == "New multisig account"
+        assert "You have no account yet" in app.get_text()
+        await pilot.press("escape", "escape", *in_menu("Lists"), "down", "enter")
+        assert "Rich list" in app.get_text()
+        assert not app.screen.is_modal
+
+
+async def test_a_payment_offers_only_what_can_be_done_with_it(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    async with play_with_coins(tmp_path, (80, 24)) as player:
+        app = player.app
+        await player.pay("Omar", "5")
+        await player.sign()
+        await player.press("M")
+        assert list_titles(app)[:3] == ["Speed up", "Cancel", "Follow the payment"]
+        await player.press("escape")
+        await player.advance_until(lambda: player.payments[0].state == "final")
+        assert "speed up" not in player.text.splitlines()[-1]
+        await player.press("x")
+        await player.see("It is too late")
+
+        await player.press("M")
+        assert len(list_titles(app)) == 9
+        assert not {"Speed up", "Cancel"} & set(list_titles(app))
+        await player.press(*"speed", "enter")
+        assert isinstance(app.screen, MenuScreen)
+        await player.see("Speed up · It is too late")
+        await player.press("escape", "1")
+        await player.press("M")
+        assert "Follow the payment" not in list_titles(app)
 
 
 async def test_a_right_click_selects_a_node_and_offers_its_commands(start_still: Any) -> None:
@@ -68,12 +125,13 @@ async def test_a_right_click_selects_a_node_and_offers_its_commands(start_still:
         await wait_for_posted(app)
         await pilot.pause()
         assert "Node n05" in app.get_text()
+        assert not {"Start", "Reconnect"} & list_entries(app).keys()
         await choose(app, pilot, "Stop")
         await app.wait_until(lambda: bool(app.run_shown.simulation.log))
         assert app.run_shown.simulation.log[-1].command == StopNode(5)
         assert isinstance(app.screen, NodePage)
         entries = list_entries(app)
-        assert ("Stop" in entries, entries["Start"]) == (False, "X")
+        assert ("Stop" in entries, entries["Start"]) == (False, "x")
 
 
 async def test_offers_only_keys_that_work(start_still: Any) -> None:

@@ -1,4 +1,4 @@
-"""``m`` is offered if the protocol lets a node propose a block on demand; otherwise it only explains why it can't."""
+"""``z`` is offered if the protocol lets a node propose a block on demand; otherwise it only explains why it can't."""
 
 from collections.abc import Callable
 from typing import Any
@@ -17,15 +17,15 @@ async def test_mining_is_offered_only_if_the_protocol_supports_it(
 ) -> None:
     async with start_still(size=(160, 40), scenario=scenario) as (app, pilot):
         titles = [hint.title for hint in app.screen.query_one(KeyHints).hints]
-        assert ("mine" in titles, "bookmark" in titles) == (is_offered, True)
+        assert ("mine" in titles, "branch" in titles) == (is_offered, True)
         assert ("Mine now" in [command.title for command in app.get_system_commands(app.screen)]) == is_offered
         keys = [key for _, _, rows in build_sections(app.screen) for key, _ in rows]
-        assert ("m" in keys, "b" in keys) == (is_offered, True)
+        assert ("z" in keys, "B" in keys) == (is_offered, True)
         run = app.session.simulation
         notices = []
         app.show_notice = lambda text, *_: notices.append(str(text))
         digest = run.compute_digest()
-        await pilot.press("m")
+        await pilot.press("z")
         assert (run.compute_digest() != digest) == is_offered
         assert notices == ["n00 made a block."] if is_offered else "What to do: wait for the next block." in notices[0]
         await pilot.press("h")

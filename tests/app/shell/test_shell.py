@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quiet_pilot import PATIENCE_S, paint
+from quiet_pilot import PATIENCE_S, in_menu, paint
 from textual import events
 from textual.widgets import Button, ContentSwitcher, Input, OptionList, Static
 
@@ -66,7 +66,7 @@ def test_every_command_has_an_action(scope: str, home_class: type) -> None:
             home = ChainroomApp if name.startswith("app.") else home_class
             assert hasattr(home, f"action_{name.removeprefix('app.')}"), spec.id
             if name == "app.page":
-                assert callable(find_page(argument.strip("')"))), spec.id
+                assert callable(find_page(argument.split("'")[1])), spec.id
 
 
 def test_no_plain_letter_has_priority_over_a_field() -> None:
@@ -228,7 +228,7 @@ async def test_scrubs_with_the_mouse_and_with_keys_on_the_timeline(start_still: 
 
 async def test_marks_bookmarks_and_faults_on_the_timeline(start_still: Any) -> None:
     async with start_still() as (app, pilot):
-        await pilot.press("b")
+        await pilot.press(*in_menu("Bookmark"))
         app.submit(CutNode(3))
         app.play(10)
         marks = app.screen.query_one(TransportBar).view.marks
@@ -330,7 +330,7 @@ async def test_an_invalid_user_theme_is_reported_once(start_still: Any, tmp_path
 
 async def test_presenting_shows_captions_and_no_toasts(start_still: Any) -> None:
     async with start_still() as (app, pilot):
-        await pilot.press("P")
+        await pilot.press(*in_menu("Presenter mode"))
         await pilot.pause()
         assert app.is_presenting
         caption = app.screen.query_one("#caption", Static)
@@ -407,8 +407,8 @@ async def test_opens_another_scenario(start_still: Any) -> None:
         await app.wait_until(lambda: app.run_shown.simulation.scenario.name == "quiet")  # type: ignore[attr-defined]
         app.show()
         await pilot.pause()
-        assert "press m" in app.get_text()
-        await pilot.press("m")
+        assert "press z" in app.get_text()
+        await pilot.press("z")
         assert app.run_shown.simulation.world.tree.get_best(app.run_shown.now_us).height == 1
 
 

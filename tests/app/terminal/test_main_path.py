@@ -96,9 +96,9 @@ class Typist(Newcomer):
 
     def choose_in_menu(self, title: str, expected: str) -> None:
         self.terminal.press("M")
-        self.terminal.wait_for("Help and settings")
-        lines = self.locate(f"  {title}")[1] - self.locate("Everywhere")[1] - 1
-        self.terminal.press(RIGHT + DOWN * lines)
+        self.terminal.wait_for("All commands")
+        lines = self.locate(f"  {title}")[1] - self.locate("type to search")[1] - 2
+        self.terminal.press(DOWN * lines)
         self.press_enter(expected)
 
     def choose_protocol(self, before: str, after: str) -> None:
@@ -135,7 +135,7 @@ class Clicker(Newcomer):
 
     def choose_in_menu(self, title: str, expected: str) -> None:
         self.click(2, 0, button=2)
-        self.terminal.wait_for("Help and settings")
+        self.terminal.wait_for("All commands")
         self.click_text(f"  {title}", expected)
 
     def choose_protocol(self, before: str, after: str) -> None:

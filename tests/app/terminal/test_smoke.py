@@ -75,11 +75,11 @@ def test_a_run_resumes_after_the_program_is_terminated(open_terminal: Open, tmp_
     for count, (number, code) in enumerate({signal.SIGTERM: 143, signal.SIGHUP: 129, signal.SIGKILL: -9}.items(), 1):
         terminal.wait_for("miners at work")
         if count == 1:
-            terminal.press("bm")
+            terminal.press("MBookmark\rz")
         elif number == signal.SIGKILL:
-            terminal.press(" m")
+            terminal.press(" z")
         else:
-            terminal.press("m")
+            terminal.press("z")
         terminal.wait_until(  # a kill loses only changes that are not in the journal yet
             lambda _, count=count: read_journals(saves).count('"mine-block"') == count, "the journal never had it"
         )

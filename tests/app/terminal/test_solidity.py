@@ -66,7 +66,7 @@ def test_a_pasted_token_is_compiled_deployed_called_and_debugged(tmp_path: Path)
         step_to(terminal, LEFT, r"_transfer\(msg\.sender")
 
         user.go_back("to deploy")
-        terminal.press("Y")
+        terminal.press("MCopy this moment\r")
         terminal.wait_until(lambda _: CLIPBOARD.search(terminal.raw), "nothing was copied")
     moment = read_line(b64decode(CLIPBOARD.search(terminal.raw)[1]).decode())
     moment.simulation.run_until(moment.at_us)

@@ -8,14 +8,16 @@ from decimal import Decimal
 from pathlib import Path
 
 import pytest
+from quiet_pilot import in_menu
 from textual import events
-from textual.widgets import Button, Input, OptionList, TextArea
+from textual.widgets import Button, Input, TextArea
 from wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
 
 from app.app import ChainroomApp
 from app.shell import input_queue
 from app.shell.dialogs import ChoiceDialog, TextDialog
 from app.shell.forms import Dialog
+from app.shell.menu import MenuScreen
 from app.storage.encryption import CHEAPEST
 from app.storage.keystore import Keystore
 from app.wallet.scheduled_payments import Scheduled
@@ -54,9 +56,9 @@ async def choose(player: Player, name: str) -> None:
     if isinstance(player.app.screen.focused, Input):
         await player.press("escape")
     await player.press("e")
-    menu = await player.expect(ChoiceDialog)
-    options = menu.query_one(OptionList)
-    options.highlighted = options.get_option_index(next(key for key in ITEMS if name in key))
+    menu = await player.expect(MenuScreen)
+    title = next(item.title for item in MENU if name in item.key)
+    menu.options.highlighted = [entry.title for entry in menu.entries].index(title)
     await player.press("enter")
 
 
@@ -102,7 +104,7 @@ async def test_every_menu_item_opens_in_both_sizes_and_closes_on_a_click(home: P
         wallets.schedule.add(player.app.payments.chain_name, sender, (Transfer(BAKERY, 1),), "slow", None, 900)
         await player.pause(0.1)
         check_harmless(player.text)
-        for number, key in enumerate((*ITEMS, LOCK, "menu")):
+        for number, key in enumerate((*ITEMS, LOCK)):
             if "hide_account" in key or "get_coins" in key:  # do it immediately, and say so
                 continue
             if number % 10 == 9:
@@ -149,7 +151,7 @@ async def test_the_menu_restores_a_phrase_from_another_wallet_program(home: Path
     async with play(home, (80, 24), scenario="quiet") as player:
         await player.press("3")
         await player.click("More e")
-        menu = await player.expect(ChoiceDialog)
+        menu = await player.expect(MenuScreen)
         assert "Restore from a key file" in player.text
         await player.press("escape")
         await player.home_again()
@@ -316,12 +318,12 @@ async def test_a_payment_is_labelled_found_and_exported_and_a_message_signed(hom
         await player.expect(Dialog)
         await fill(player, "=HYPERLINK() first coins")
         await player.home_again()
-        await player.press("F")
+        await player.press(*in_menu("Search history"))
         await player.expect(Dialog)
         await fill(player, "nothing like this")
         await player.home_again()
         await player.see("History · 0 of 1")
-        await player.press("F")
+        await player.press(*in_menu("Search history"))
         await player.expect(Dialog)
         await fill(player, "first in")
         await player.home_again()

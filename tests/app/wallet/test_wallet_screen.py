@@ -584,7 +584,7 @@ async def test_shows_how_long_to_wait_for_an_included_payment(home: Path) -> Non
         player.wallet.history.cursor = 1
         await player.app.run_command("go.safety")
         await player.see("An attacker with")
-        await player.press("j", "end")
+        await player.press("v", "end")
         await player.see("final by depth after 5 more blocks")
 
 

@@ -11,7 +11,6 @@ from textual.widget import Widget
 from textual.widgets import OptionList
 
 from app.entities import Entity
-from app.explorer.screens.entity import HistoryPage
 from app.explorer.screens.proof import ProofPage
 from app.explorer.screens.tampering import TamperPage
 from app.network.screens.consensus import ConsensusPage
@@ -46,7 +45,6 @@ PAGES: dict[str, Any] = {
     "node": lambda app, story: app.open_entity(Entity("node", 0)),
     "transaction": lambda app, story: app.open_entity(Entity("transaction", story.transaction)),
     "proof": lambda app, story: app.push_screen(ProofPage(Entity("transaction", story.transaction))),
-    "history": lambda app, story: app.push_screen(HistoryPage(Entity("transaction", story.transaction))),
     "tampering": lambda app, story: app.push_screen(TamperPage(story.simulation.world.tree.records[1].hash, 0)),
     "wallet": open_wallet,
     "scenarios": lambda app, story: ask_open(app),
