@@ -131,4 +131,4 @@ def iter_choices(app: RunApp) -> Iterator[PaletteEntry]:
     ):
         for choice in choices:
             if choice.key:
-                yield PaletteEntry(choice.title, partial(start, choice.key), choice.note, choice.more)
+                yield PaletteEntry(choice.title, partial(start, choice.key), choice.detail or choice.note, choice.more)
