@@ -225,20 +225,24 @@ def test_a_newcomer_walks_the_main_path(kind: type[Newcomer], protocol: str, tmp
     assert [entry["command"]["command"] for entry in run["commands"]] == ["request-coins", "submit-transaction"]
 
 
+def wait_for_offer(terminal: Terminal) -> str:
+    offers = "See what happens next|Race it under Tendermint|Go on with Tendermint"
+    return re.findall(offers, terminal.wait_until(lambda shown: bool(re.search(offers, shown)), "no offer came"))[0]
+
+
 def test_enter_and_typed_values_go_through_the_whole_tour(tmp_path: Path) -> None:
     with closing(Terminal(tmp_path, columns=80, rows=24)) as terminal:
         user = Typist(terminal)
         user.press_button("Tour  ↵", "step 1/4")
         make_wallet(user)
         for offer in ("Pay someone  ↵", "Cut the network and pay again  ↵"):
-            user.press_button(offer, "Enter leads to")
+            user.press_button(offer, "Enter leads")
             user.press_button("Review and sign ↵", "Sign and send")
             user.press_button("Sign and send", "mempool of")
         user.press_button("Heal the network  ↵", "went stale")
-        if "See what happens next" in terminal.wait_until(lambda shown: "  ↵" in shown, "no offer came"):
-            user.press_enter("Race it")
-        user.press_button("Race it under Tendermint  ↵", "Go on with Tendermint")
-        assert "5 CR to Omar" in terminal.read()
+        while (offer := wait_for_offer(terminal)) != "Go on with Tendermint":  # a fork may undo the payment again
+            user.press_enter(rf"(?s)\A(?!.*{offer})")
+        terminal.wait_for("5 CR to Omar")
         user.press_button("Go on with Tendermint", NO_DIALOG)
         user.press_button("Watch your story  ↵", "replaying")
         terminal.wait_for("You paid Omar 5 CR.")
