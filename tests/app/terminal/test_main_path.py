@@ -50,12 +50,15 @@ class Newcomer(ABC):
         act()
         patience_s = AGAIN_AFTER_S
         due_s = time.monotonic() + patience_s
+        was_dropped = False
 
         def has_come(shown: str) -> bool:
-            nonlocal due_s, patience_s
+            nonlocal due_s, patience_s, was_dropped
             if re.search(expected, shown):
                 return True
-            if "too fast" in shown and time.monotonic() > due_s:  # it stays there until a press is taken
+            was_dropped = was_dropped or "too fast" in shown  # outside dialogs, that is only shown for a moment
+            if was_dropped and time.monotonic() > due_s:
+                was_dropped = False
                 act()
                 patience_s *= 2
                 due_s = time.monotonic() + patience_s
