@@ -3,7 +3,7 @@
 from typing import Any, Final
 
 from app.app import ChainroomApp
-from app.commands import COMMANDS
+from app.commands import COMMANDS, list_directions
 from app.contracts.captured_call import CapturedCall
 from app.contracts.debugger import Debugger
 from app.contracts.screens.debugger import DebuggerScreen
@@ -15,9 +15,10 @@ from chain.scenario import build
 
 _GENERAL: Final = {"go.back", "go.jump", "go.panel", "go.focus", "thing.why"}
 _GENERAL.update(f"app.{name}" for name in ("menu", "palette", "help", "manual", "theme", "picture", "quit"))
-_OFFERED: Final = frozenset(spec.id for spec in COMMANDS if spec.id in _GENERAL or spec.scope == "debugger")
+_ALL: Final = [way for spec in COMMANDS for way in list_directions(spec)]
+_OFFERED: Final = frozenset(spec.id for spec in _ALL if spec.id in _GENERAL or spec.scope == "debugger")
 """All other commands concern a run, and this program has only an empty one, for its units."""
-_OTHER_ACTIONS: Final = {spec.action for spec in COMMANDS} - {spec.action for spec in COMMANDS if spec.id in _OFFERED}
+_OTHER_ACTIONS: Final = {spec.action for spec in _ALL} - {spec.action for spec in _ALL if spec.id in _OFFERED}
 
 
 class TransactionDebuggerScreen(DebuggerScreen):
@@ -67,7 +68,7 @@ class DebugApp(ChainroomApp):
 
     def offers(self, command_id: str | None) -> bool:
         """Offer only what concerns the debugger."""
-        return command_id in _OFFERED or not any(spec.id == command_id for spec in COMMANDS)
+        return command_id in _OFFERED or not any(spec.id == command_id for spec in _ALL)
 
     async def run_action(self, action: Any, *args: Any, **options: Any) -> bool:
         """Ignore the keys of commands that aren't offered."""

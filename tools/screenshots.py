@@ -87,7 +87,13 @@ SHOTS: Final = (
     Shot("mempool", keys=("4",)),
     Shot("wallet", moment="quiet", keys=("3",), has_wallet=True),
     Shot("why", keys=("question_mark",)),
-    Shot("access", scenario="classroom-hybrid", after_s=400, moment="quiet", keys=("A", "down", "down", "right")),
+    Shot(
+        "access",
+        scenario="classroom-hybrid",
+        after_s=400,
+        moment="quiet",
+        keys=("M", *"permissions", "enter", "down", "down", "right"),
+    ),
     Shot(
         "tamper",
         moment="quiet",

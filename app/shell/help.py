@@ -10,7 +10,7 @@ from textual.keys import format_key
 from textual.screen import Screen
 from textual.widgets import Static
 
-from app.commands import EVERYWHERE, RUN, get_key, iter_commands, name_key
+from app.commands import EVERYWHERE, RUN, get_key, iter_commands, list_directions, name_key
 from app.shell.program import Program
 from app.widgets.internals import get_border_title, list_bindings
 from app.widgets.keys import bind, build_way_back, link_keys
@@ -119,7 +119,7 @@ def build_sections(screen: Screen[Any]) -> list[Section]:
 
 def _get_rows(node: DOMNode, taken: set[str]) -> Rows:
     """Return a widget's own keys, without the global ones."""
-    shared = {spec.id for scope in (RUN, EVERYWHERE) for spec in iter_commands(scope)}
+    shared = {way.id for scope in (RUN, EVERYWHERE) for spec in iter_commands(scope) for way in list_directions(spec)}
     rows: dict[str, str] = {}
     for binding in list_bindings(node):
         key = _WRITTEN_OUT.get(binding.key) or format_key(binding.key).replace("^", "ctrl+")
@@ -135,7 +135,8 @@ def _is_offered(node: DOMNode, command_id: str) -> bool:
 def _get_spec_rows(screen: Screen[Any], scope: str, taken: set[str]) -> Rows:
     rows = [
         (get_key(spec), f"{spec.title}: {spec.help}")
-        for spec in iter_commands(scope)
+        for command in iter_commands(scope)
+        for spec in list_directions(command)
         if spec.key and _is_offered(screen, spec.id)
     ]
     return [(key, text) for key, text in rows if key not in taken]

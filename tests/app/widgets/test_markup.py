@@ -20,6 +20,7 @@ from wallet_player import PASSWORD, PHRASE, Player, play
 from app.commands import COMMANDS, EVERYWHERE, RUN, CommandSpec
 from app.contracts.tokens import list_tokens
 from app.entities import Entity
+from app.explorer.screens.lists import LISTS
 from app.shell.program import Program
 from app.storage.encryption import CHEAPEST
 from app.storage.keystore import Keystore
@@ -48,6 +49,8 @@ SKIPPED = {
     "lab.compare": "computes for a long time",
     "tamper.mine": "computes for a long time",
     "tamper.all": "computes for a long time",
+    "node.stop": "would leave the wallet's node off",
+    "node.cut": "would leave the wallet's node alone",
     "wallet.lock": "hides the other dialogs",
 }
 
@@ -138,6 +141,7 @@ class Visitor:
         block = next(record for record in world.tree.records if record.block.transactions)
         entities = [Entity("transaction", transaction_id) for transaction_id in transaction_ids]
         entities += [Entity("node", 0), Entity("block", block.hash), Entity("address", token.address)]
+        entities += [Entity("list", choice.key.encode()) for choice in LISTS]
         for entity in entities:
             await self.visit([partial(self.open_entity, entity)])
         for spec in list(self.left.values()):
