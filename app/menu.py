@@ -29,11 +29,14 @@ from app.shell.keys_in_force import Available, list_available, list_nodes
 from app.shell.menu import MenuEntry
 from app.shell.run_screen import RunScreen
 from app.wallet.screens import menu as wallet
+from app.widgets.text import cut
 
 LENGTH: Final = 8
 """Entries before “All commands”."""
 MAX_OWN: Final = 4
 """How many of them concern the selected item or its page."""
+SUMMARY_CELLS: Final = 130
+"""Room for the titles in a group, below the list."""
 MOVING_ON: Final = ("go.panel", "go.focus")
 """Commands that move within a page. They are listed with its own."""
 NO_ACCOUNT: Final = "You have no account yet. Get coins, or make a wallet."
@@ -178,7 +181,7 @@ def _name(app: RunApp, entity: Entity) -> str:
 
 def _build_group(title: str, entries: list[MenuEntry]) -> MenuEntry:
     summary = " · ".join(entry.title for entry in entries if entry.act)
-    return MenuEntry(title, summary, group=tuple(entries))
+    return MenuEntry(title, cut(summary, SUMMARY_CELLS), group=tuple(entries))
 
 
 def _iter_wallet_entries(app: RunApp) -> Iterator[MenuEntry]:

@@ -15,7 +15,7 @@ from app.widgets.header import TabBar
 
 PAGES = [
     "1", "1 enter", "2", "2 t", "2 enter", "3", "4", "5", "5 enter", "5 F", "5 n", "6", "7", "c", "N", "p",
-    "M p e r m i enter", "M g l o s enter", "M 9", "3 e",
+    "M p e r m i enter", "M g l o s enter",
     "o", "i", "a", "f", "M", "slash", "h", "question_mark",
 ]  # fmt: skip
 """The keys that open each page from the home screen."""

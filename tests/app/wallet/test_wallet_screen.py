@@ -584,8 +584,7 @@ async def test_shows_how_long_to_wait_for_an_included_payment(home: Path) -> Non
         player.wallet.history.cursor = 1
         await player.app.run_command("go.safety")
         await player.see("An attacker with")
-        await player.press("v", "end")
-        await player.see("final by depth after 5 more blocks")
+        await player.see("Final by depth after 5 more blocks")
 
 
 async def test_a_dev_chain_shows_0x_addresses(home: Path) -> None:
