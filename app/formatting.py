@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Sequence
+from decimal import Decimal
 from math import floor, log10
 from typing import Final, NamedTuple
 
@@ -33,6 +34,8 @@ MAX_NAMES: Final = 4
 """Number of names in a list before the rest are counted."""
 FULL_CELLS: Final = 48
 """Enough for a participant's full name."""
+_GROUP: Final = 7
+"""Characters of an address between two spaces: six whole groups."""
 
 
 def format_span(span_us: int) -> str:
@@ -142,6 +145,11 @@ def shorten_hash(digest: bytes) -> str:
     return f"{text[:4]}…{text[-4:]}"
 
 
+def group_address(text: str) -> str:
+    """Return an address in groups that are easy to compare. Wherever one is read, the spaces are ignored."""
+    return " ".join(text[start : start + _GROUP] for start in range(0, len(text), _GROUP))
+
+
 def name_node(world: World, node: int, cells: int = NAME_CELLS) -> str:
     """Return a node's name: ``n07``, or that of the participant who runs it."""
     owner = world.tables.owners.get(node)
@@ -192,24 +200,57 @@ _SEPARATORS: Final = str.maketrans("\u066b\uff0e\uff0c", "..,", "\u066c")
 """Those of Arabic and East Asian keyboards."""
 
 
+_PRINTED: Final = re.compile(r"[+−]?(?P<number>[\d.,_ ]+|(?P<tiny>\d(?:\.\d)?e-\d\d?) ?)(?P<unit>[A-Za-z]{2,12})?")
+"""An amount as screens show it. The sign is a history's, which says who paid; a typed hyphen is not accepted."""
+
+
+class UnclearAmount(InvalidInput):
+    """An amount that can be read in two ways. Its message is the question."""
+
+    def __init__(self, text: str) -> None:
+        whole = text.replace(",", "")
+        super().__init__("amount", text, "without a comma before three digits")
+        other = f" or {format(Decimal(text.replace(',', '.')).normalize(), 'f')}" if text.count(",") == 1 else ""
+        self.args = (f"Do you mean {whole}{other}? Write it without the comma.",)
+
+
+class OtherUnit(InvalidInput):
+    """An amount of something other than coins, such as a token."""
+
+    def __init__(self, text: str, unit: str) -> None:
+        self.unit = unit
+        super().__init__("amount", text, f"in {COIN_SYMBOL}; to send a token, call its contract's transfer")
+
+
 def read_amount(text: str, ledger: LedgerParameters) -> Amount:
-    """Parse an amount with a decimal point or comma, such as 1200.5 or 1,200.50, in the digits of any script.
+    """Parse an amount as it is typed or printed: 1200.5, 1,200.50 or −1 200.5 CR, in the digits of any script.
 
     Raises InvalidInput, also for ambiguous amounts such as 1,000.
     """
     text = "".join(str(int(sign)) if sign.isdecimal() else sign for sign in text).translate(_SEPARATORS)
-    if _GROUPED.fullmatch(text.strip()):
+    text = " ".join(text.split())
+    if printed := _PRINTED.fullmatch(text):
+        if printed["unit"] and printed["unit"].upper() != COIN_SYMBOL:
+            raise OtherUnit(text, printed["unit"])
+        text = format(Decimal(printed["tiny"]), "f") if printed["tiny"] else printed["number"].strip()
+    if _GROUPED.fullmatch(text):
         text = text.replace("," if text.index(",") < text.index(".") else ".", "")
-    if _THOUSANDS.fullmatch(text.strip()):
-        raise InvalidInput("amount", text, "clear: 1000 for a thousand, 1.0 for one, no comma before three digits")
+    if _THOUSANDS.fullmatch(text):
+        raise UnclearAmount(text)
     if "," in text and "." in text:
-        raise InvalidInput("amount", text, "clear: one point or comma, before the decimals")
+        raise InvalidInput("amount", text, "a number with one point or comma, before the decimals")
     return parse_amount(text.replace(",", "."), ledger.decimals)
 
 
 MOMENTS: Final = "in 10m, 02:30:00, day 1 08:00, or block 120"
 _CLOCK: Final = re.compile(r"(?:day\s*(\d{1,6})\s+)?(\d{1,2}):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,6}))?)?", re.ASCII)
-_BLOCK: Final = re.compile(r"(?:block\s*|#\s*)(\d{1,12})", re.ASCII)
+_HEIGHT: Final = re.compile(r"(?:block ?)?#? ?(\d{1,12}|\d{1,3}(?: \d{3}){1,3})[′']?", re.ASCII)
+
+
+def read_height(text: str) -> int | None:
+    """Return the height in ``812``, ``block 1 200`` or ``#6′``; None for any other text."""
+    found = _HEIGHT.fullmatch(" ".join(text.lower().split()))
+    return None if found is None else int(found[1].replace(" ", ""))
 
 
 class Moment(NamedTuple):
@@ -222,8 +263,8 @@ class Moment(NamedTuple):
 def parse_moment(text: str, now_us: int) -> Moment:
     """Parse a moment. Raises InvalidInput."""
     typed = " ".join(text.lower().split())
-    if (match := _BLOCK.fullmatch(typed)) is not None:
-        return Moment(None, int(match[1]))
+    if typed.startswith(("block", "#")) and (height := read_height(typed)) is not None:
+        return Moment(None, height)
     if (match := _CLOCK.fullmatch(typed)) is not None:
         days, hours, minutes, seconds, fraction = match.groups(default="0")
         at_us = int(days) * DAY + int(hours) * HOUR + int(minutes) * MINUTE + int(seconds) * SECOND

@@ -1,48 +1,21 @@
-"""Approvals of tokens (ERC-20) and of items in collections (ERC-721): read them, list them and revoke them."""
-
-from typing import Final, Literal, NamedTuple
+"""Approvals of tokens (ERC-20) and of items in collections (ERC-721): describe them, list them and revoke them."""
 
 from app.contracts.tokens import TokenReader, encode_call
 from app.run.index import get_including_block, get_index
+from app.run.token_approvals import NOBODY, Approval, read_approval
 from app.wallet.effects import Permission
 from chain.consensus.block_tree import BlockRecord
-from chain.contracts.evm.message import Log
-from chain.crypto.keccak import compute_keccak
 from chain.ledger.actions import Call
 from chain.simulation.world import World
 from chain.units import Address, TimeUs
 
-APPROVAL: Final = compute_keccak(b"Approval(address,address,uint256)")
-APPROVAL_FOR_ALL: Final = compute_keccak(b"ApprovalForAll(address,address,bool)")
-NOBODY: Final = Address(bytes(20))
 
-
-class Approval(NamedTuple):
-    """A spender's right to take an owner's tokens."""
-
-    kind: Literal["amount", "item", "collection"]
-    contract: Address
-    spender: Address
-    value: int
-    """The amount, the number of the item, or 1 for a whole collection and 0 for none of it."""
-
-    def build_revocation(self) -> Call:
-        """Return the call that ends it."""
-        if self.kind == "collection":
-            return Call(self.contract, 0, encode_call("setApprovalForAll(address,bool)", self.spender, 0))
-        arguments = (NOBODY, self.value) if self.kind == "item" else (self.spender, 0)
-        return Call(self.contract, 0, encode_call("approve(address,uint256)", *arguments))
-
-
-def read_approval(log: Log, owner: Address) -> Approval | None:
-    """Return the approval that a log reports for an owner; None for any other log."""
-    if len(log.topics) < 3 or log.topics[0] not in (APPROVAL, APPROVAL_FOR_ALL) or log.topics[1][-20:] != owner:
-        return None
-    spender = Address(log.topics[2][-20:])
-    if len(log.topics) > 3:
-        return Approval("item", log.address, spender, int.from_bytes(log.topics[3]))
-    kind: Literal["amount", "collection"] = "amount" if log.topics[0] == APPROVAL else "collection"
-    return Approval(kind, log.address, spender, int.from_bytes(log.data[:32]))
+def build_revocation(approval: Approval) -> Call:
+    """Return the call that ends an approval."""
+    if approval.kind == "collection":
+        return Call(approval.contract, 0, encode_call("setApprovalForAll(address,bool)", approval.spender, 0))
+    arguments = (NOBODY, approval.value) if approval.kind == "item" else (approval.spender, 0)
+    return Call(approval.contract, 0, encode_call("approve(address,uint256)", *arguments))
 
 
 def describe_approval(approval: Approval, reader: TokenReader) -> Permission:
@@ -50,9 +23,9 @@ def describe_approval(approval: Approval, reader: TokenReader) -> Permission:
     token = reader.read_token(approval.contract)
     spender = approval.spender
     if approval.kind == "item":
-        return Permission(spender, f"your {token.unit} #{approval.value}", is_revoked=spender == NOBODY)
-    if not approval.value:
-        return Permission(spender, f"none of your {token.unit}", is_revoked=True)
+        return Permission(spender, f"your {token.unit} #{approval.value}", is_revoked=approval.is_revocation)
+    if approval.is_revocation:
+        return Permission(spender, f"your {token.unit}", is_revoked=True)
     if approval.kind == "collection":
         return Permission(spender, f"all of your {token.unit}", is_unlimited=True)
     if token.is_unlimited(approval.value):

@@ -7,12 +7,13 @@ from collections import Counter
 from collections.abc import Collection, Iterator
 from typing import Final
 
-from app.contracts.approvals import NOBODY, describe_approval, read_approval
+from app.contracts.approvals import describe_approval
 from app.contracts.failures import describe_failure
 from app.contracts.tokens import TokenReader
 from app.formatting import format_amount
 from app.run.address_holders import Holders
 from app.run.movements import read_token_movement
+from app.run.token_approvals import NOBODY, read_approval
 from app.wallet.effects import Effects, Flow
 from app.wallet.payments import Payments
 from app.wallet.signing_warnings import Preview, find_acquaintances, find_warnings
@@ -20,6 +21,7 @@ from app.widgets.text import clean
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.contracts.evm.host import Host
+from chain.contracts.evm.journal import get_delegate
 from chain.contracts.evm.message import Log, Message
 from chain.contracts.evm.transaction import execute_message
 from chain.errors import InvalidTransaction
@@ -67,7 +69,9 @@ def build_preview(
     warnings = find_warnings(action, effects, find_acquaintances(world, own, at_us), own, holders)
     sentences = effects.describe(holders.describe)
     if not sentences and isinstance(action, Call | Create):
-        sentences = ("Only the fee leaves. No coins or tokens arrive.",)
+        sentences = ("You pay only the fee, and receive no coins or tokens.",)
+    elif not sentences and action.amount and not effects.failure:
+        sentences = ("You pay yourself, so only the fee leaves the account.",)
     return Preview(sentences, warnings)
 
 
@@ -86,9 +90,12 @@ def compute_effects(
     def write_coins(amount: int) -> str:
         return f"{format_amount(amount, world.setup.ledger)} {coin_unit}"
 
-    paid = (Flow(write_coins(action.amount), True, _find_receiver(action)),) if action.amount else ()
+    kept = sum(payment.amount for payment in action.get_payments() if payment.recipient == sender)
+    spent = action.amount - kept
+    paid = (Flow(write_coins(spent), True, _find_receiver(action, sender)),) if spent else ()
+    keepers = _find_paid_contracts(world, head, action)
     if gas is None or not isinstance(action, Call | Create | Transfer):
-        return Effects(paid)
+        return Effects(paid, keepers=keepers)
     time_us = max(at_us, head.block.header.time_us + 1)
     before = TokenReader(*world.ledger.open_next(head.hash, time_us))
     after = TokenReader(*world.ledger.open_next(head.hash, time_us))
@@ -101,23 +108,30 @@ def compute_effects(
         return Effects(paid)
     if not result.success:
         reason = clean(describe_failure(result, Abi()), 200).rstrip(".")
-        return Effects(failure=f"The call will fail: {reason}.")
-    received = _get_balance(after.host, sender) - _get_balance(before.host, sender) + action.amount
+        what = "payment" if isinstance(action, Transfer) else "call"
+        return Effects(failure=f"The {what} will fail: {reason}.")
+    received = _get_balance(after.host, sender) - _get_balance(before.host, sender) + spent
     coins = (Flow(write_coins(abs(received)), is_outgoing=received < 0),) if received else ()
     contracts = [*filter(None, [message.target or result.created]), *(log.address for log in result.logs)]
     tokens = _iter_token_flows(result.logs, contracts, sender, before=before, after=after)
     approvals = filter(None, (read_approval(log, sender) for log in result.logs))
     permissions = [describe_approval(approval, after) for approval in approvals]
-    return Effects(
-        flows=tuple(sorted((*paid, *coins, *tokens), key=lambda flow: not flow.is_outgoing)),
-        permissions=tuple(permissions),
-    )
+    flows = sorted((*paid, *coins, *tokens), key=lambda flow: not flow.is_outgoing)
+    is_answered = bool(result.logs) or any(not flow.is_outgoing for flow in flows)
+    return Effects(tuple(flows), tuple(permissions), keepers=() if is_answered else keepers)
 
 
-def _find_receiver(action: Action) -> Address | None:
+def _find_paid_contracts(world: World, head: BlockRecord, action: Action) -> tuple[Address, ...]:
+    """Return the recipients of plain payments that have code, and no key as an account that delegates has."""
+    state = world.ledger.state(head.hash)
+    codes = {payment.recipient: state.get_code(payment.recipient) for payment in action.get_payments()}
+    return tuple(address for address, code in codes.items() if code and get_delegate(code) is None)
+
+
+def _find_receiver(action: Action, sender: Address) -> Address | None:
     if isinstance(action, Call):
         return action.contract
-    receivers = {payment.recipient for payment in action.get_payments()}
+    receivers = {payment.recipient for payment in action.get_payments()} - {sender}
     return receivers.pop() if len(receivers) == 1 else None
 
 
@@ -151,7 +165,7 @@ def _iter_token_flows(
         if is_item:
             what = f"{token.unit} #{item}"
         logged[log.address] += -amount if source == owner else amount
-        yield Flow(what, source == owner, None if receiver in (owner, NOBODY) else receiver, is_singular=is_item)
+        yield Flow(what, source == owner, None if receiver in (owner, NOBODY) else receiver, is_item=is_item)
     for contract in list(dict.fromkeys(contracts))[:MAX_QUERIED_TOKENS]:
         token = after.read_token(contract)
         old, new = (reader.read_number(contract, "balanceOf(address)", owner) or 0 for reader in (before, after))

@@ -12,6 +12,7 @@ from app.formatting import format_count
 from app.run.cache import per_world
 from app.run.heads import get_canonical
 from app.run.index import get_index
+from app.run.token_approvals import ENDLESS
 from app.widgets.text import clean
 from chain.contracts.abi import Function
 from chain.contracts.evm.host import Context, Host
@@ -57,7 +58,7 @@ class Token(NamedTuple):
 
     def is_unlimited(self, amount: int) -> bool:
         """Return whether an allowance is so large that it is no limit."""
-        return bool(amount >= min(UNLIMITED * 10**self._decimal_count, 2**255))
+        return bool(amount >= min(UNLIMITED * 10**self._decimal_count, ENDLESS))
 
     def format_whole(self, amount: int) -> str:
         """Return an amount in whole tokens, without the unit."""

@@ -14,7 +14,7 @@ from app.contracts.tokens import list_tokens
 from app.entities import Entity, Kind
 from app.explorer.pages import LISTS
 from app.explorer.status import format_title, get_block_status
-from app.formatting import format_clock, format_coins, name_node, plural, shorten_hash
+from app.formatting import format_clock, format_coins, name_node, plural, read_height, shorten_hash
 from app.run.address_holders import Holders
 from app.run.heads import get_canonical
 from app.run.index import PrefixIndex, RunIndex, get_block, get_index, get_submitted
@@ -32,6 +32,7 @@ from chain.wallet.bech32m import CHARSET
 R = TypeVar("R")
 
 MAX_RESULTS: Final = 60
+HASH_DIGITS: Final = 64
 LEAST_HASH_DIGITS: Final = 3
 LEAST_ADDRESS_LETTERS: Final = 3
 LEAST_EVENT_LETTERS: Final = 4
@@ -39,10 +40,9 @@ EVENTS_SEARCHED: Final = 5_000
 """Number of latest events searched for text."""
 MAX_EVENTS: Final = 20
 _ADDRESS_HEAD: Final = encode_address(Address(bytes(ADDRESS_BYTES)))[:4]
-_HEIGHT: Final = re.compile(r"#?\s*(\d{1,12})[′']?")
 _NODE: Final = re.compile(r"(?:n|node|v|validator|signer|producer|miner)\s*(\d{1,5})")
-_HASH: Final = re.compile(rf"(?:0x)?([0-9a-f]{{{LEAST_HASH_DIGITS},64}})")
-_SHORT_HASH: Final = re.compile(r"([0-9a-f]{2,8})(?:…|\.{2,3})([0-9a-f]{2,8})")
+_HASH: Final = re.compile(rf"(?:0x)?([0-9a-f]{{{LEAST_HASH_DIGITS},{HASH_DIGITS}}})")
+_SHORT_HASH: Final = re.compile(r"(?:0x)?([0-9a-f]{2,40})(?:…|\.{2,3})([0-9a-f]{2,8})")
 ALLOWED: Final = (
     "a height (812), a hash or either end of it (9f3a), an address (cr1… or 0x…), a node or validator (n07), a name, "
     "token or label (faucet), or a list (stale)"
@@ -92,12 +92,12 @@ def search(world: World, holders: Holders, text: str, at_us: TimeUs) -> SearchRe
 
 def explain_nothing(world: World, query: str, at_us: TimeUs) -> str:
     """Return why there are no matches."""
-    height = _HEIGHT.fullmatch(query)
+    height = read_height(query)
     node = _NODE.fullmatch(query)
     head = get_canonical(world, at_us)
     moment = format_clock(at_us)
-    if height and int(height[1]) > head.height:
-        return f"There is no block #{height[1]} at {moment}: the chain has reached #{head.height}."
+    if height is not None and height > head.height:
+        return f"There is no block #{height} at {moment}: the chain has reached #{head.height}."
     if node and int(node[1]) >= world.node_count:
         return f"There is no node n{node[1]}: this network has n00 to {name_node(world, world.node_count - 1)}."
     if is_address(query) and not _HASH.fullmatch(query):
@@ -159,10 +159,10 @@ def _build_holder(world: World, holders: Holders, address: Address, at_us: TimeU
 
 
 def _find_heights(world: World, _holders: Holders, query: str, at_us: TimeUs) -> list[SearchResult]:
-    match = _HEIGHT.fullmatch(query)
+    height = read_height(query)
     index = get_index(world)
     head = get_canonical(world, at_us)
-    records = index.get_at_height(int(match[1]), at_us) if match else []
+    records = [] if height is None else index.get_at_height(height, at_us)
     records.sort(key=lambda record: not index.is_on_branch(record, head))
     return [_build_block(world, record, at_us) for record in records]
 
@@ -204,14 +204,14 @@ def _find_addresses(index: RunIndex, query: str, at_us: TimeUs) -> list[Address]
 
     Each letter encodes five bits, which are converted to hexadecimal digits for the index.
     """
-    if (ethereum := _HASH.fullmatch(query)) is not None:
+    if ways := _get_ways(query):
         used = (
             Address(address)
-            for address in index.addresses.iter_with(ethereum[1], "")
+            for address in index.addresses.iter_with(*ways[0])
             if is_used(index, Address(address), at_us)
         )
         return list(islice(used, MAX_RESULTS))
-    begin, _, end = query.replace("...", "…").partition("…")
+    begin, _, end = query.replace(" ", "").replace("...", "…").partition("…")
     letters = begin[len(_ADDRESS_HEAD) :]
     if len(letters) < LEAST_ADDRESS_LETTERS or any(letter not in CHARSET for letter in letters):
         return []
@@ -309,7 +309,8 @@ def _find_hashes(world: World, _holders: Holders, query: str, at_us: TimeUs) -> 
 def _get_ways(query: str) -> tuple[tuple[str, str], ...]:
     """Return the (prefix, suffix) pairs of hashes that match a query."""
     short = _SHORT_HASH.fullmatch(query)
-    whole = _HASH.fullmatch(query)
+    joined = query.replace(" ", "")  # a whole hash may have been broken across lines
+    whole = _HASH.fullmatch(joined if len(joined) >= HASH_DIGITS else query)
     if short is not None:
         return ((short[1], short[2]),)
     return ((whole[1], ""), ("", whole[1])) if whole is not None else ()

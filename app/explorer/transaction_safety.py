@@ -150,8 +150,9 @@ def _build_stages(world: World, record: TransactionRecord, steps: list[SafetyMil
     numbers = tuple((str(step.reached), format_clock(step.time_us)) for step in steps)
     text = promise.keeps if stage == promise.final else promise.waits
     reached = "Final" if stage == promise.final else str(stage).capitalize()
+    summary = f"{reached} {format_span(since_us - record.submitted_us)} after it was sent."
     return SafetyCurve(
-        (f"{reached} {format_span(since_us - record.submitted_us)} after it was sent.", ""),
+        ("Not in a block yet." if stage == "sent" else summary, ""),
         tuple((depth, stage) for stage, depth in depths.items()),
         tuple((step.time_us, depths[str(step.reached)]) for step in steps),
         Explanation(TITLE, "consensus/finality", numbers, text),

@@ -17,7 +17,8 @@ from app.run.actions import describe_action
 from app.run.address_holders import Holders
 from app.run.heads import get_canonical, get_node_finalized
 from app.run.index import get_index
-from app.run.transaction_view import TransactionViews
+from app.run.transaction_view import TransactionView, TransactionViews
+from app.run.transaction_words import name_cancelled
 from app.widgets.glyphs import BLOCK, FINAL, PAYMENT
 from app.widgets.journey_models import Conveyor, Crate, Heading, RailStop
 from app.widgets.models import MapKey, MapView, Pulse
@@ -42,8 +43,11 @@ _MARKS: Final = {
 }
 
 
-def build_heading(holders: Holders, signed: SignedTransaction) -> Heading:
+def build_heading(holders: Holders, view: TransactionView) -> Heading:
     """Return who does what."""
+    signed = view.signed
+    if cancelled := name_cancelled(view, holders):
+        return Heading(holders.describe(signed.sender), f"cancel {cancelled}", "", "", signed.id.hex())
     action = signed.transaction.action
     phrase = describe_action(action, holders)
     is_payment = bool(action.get_payments())

@@ -31,7 +31,7 @@ def draw(board: Board) -> None:
     is_one = len(heads) == 1
     note = "all agree" if len(heads) == 1 else f"{len(heads)} heads"
     board.add("preference", said, *names.items(), tone="good" if is_one else "warning", note=note)
-    rule = f"{parameters.alpha} of {parameters.sample_size} agree, {parameters.beta} in a row"
+    rule = f"needs {parameters.alpha} of {parameters.sample_size}, {parameters.beta} times in a row"
     numbers = (
         ("K, peers asked", parameters.sample_size),
         ("alpha, must agree", parameters.alpha),

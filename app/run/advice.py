@@ -54,6 +54,8 @@ def explain_mistake(error: ChainroomError, limit: int = 120) -> str:
     """Return an error as text, without file paths and with at most ``limit`` cells of the user's input."""
     if isinstance(error, InvalidAddress) and error.thing == "checksum":
         return f"this address has a typo; {error.hint or 'its checksum does not match'}"
+    if isinstance(error, InvalidAddress) and error.thing == "shortened address":
+        return "this address is shortened, and others may have the same ends; copy the whole one"
     if isinstance(error, InvalidAddress) and error.thing == "address length":
         return f"this address has {error.value} characters; a complete one has {error.allowed}"
     if isinstance(error, InvalidInput) and str(error) == str(error.list_mistakes()[0]):  # it has no words of its own

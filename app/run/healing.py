@@ -13,7 +13,7 @@ from chain.simulation.world import World
 
 def can_heal(session: Session) -> bool:
     """Return whether to offer ``heal``: the user may change the run now, and something in it can be ended."""
-    is_own_run = session.send is None and session.replay is None
+    is_own_run = session.send is None and session.replay is None and not session.is_lesson  # its faults teach
     return is_own_run and session.is_at_work and next(_iter_cures(session.simulation.world), None) is not None
 
 

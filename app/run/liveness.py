@@ -89,7 +89,7 @@ class Liveness:
         needed = running.needed if is_for_finality or self._quorum.is_needed_for_blocks else 1
         if node is None or running.present < needed:
             return TooFewValidators(running)
-        side = self._count_side(node)
+        side = self.count_side(node)
         may_lose = side.needed == 1 and side.present <= SAFE_SHARE * running.present
         if side.present < running.present and (side.present < side.needed or may_lose):
             return self.find_separation(node)
@@ -98,9 +98,10 @@ class Liveness:
     def find_separation(self, node: int) -> Partitioned:
         """Return a node's side of a partition."""
         nodes = np.flatnonzero(self._groups == self._groups[node])
-        return Partitioned(self._count_side(node), tuple(nodes.tolist()))
+        return Partitioned(self.count_side(node), tuple(nodes.tolist()))
 
-    def _count_side(self, node: int) -> Turnout:
+    def count_side(self, node: int) -> Turnout:
+        """Return how much of what makes blocks is running on a node's side."""
         return self._count([other for other in self._running if self.is_connected(node, other)])
 
     def _count(self, present: list[int]) -> Turnout:

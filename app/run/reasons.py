@@ -22,7 +22,7 @@ class NodeRefusal(NamedTuple):
 
     rule: str
     message: str
-    """The values that disagreed, in the engine's words."""
+    """The values that disagreed."""
 
 
 class Replaced(_Reason, frozen=True):

@@ -30,6 +30,7 @@ from app.run.index import get_including_block, get_index, get_submitted
 from app.run.liveness import Liveness, get_interval_us
 from app.run.movements import AssetMovement, get_coin_changes, has_run_code, read_token_movement, trace_coins
 from app.run.refusals import RefusedTransaction, list_refused
+from app.run.token_approvals import Approval, read_approval
 from app.run.tree import get_conflicting, get_rivals
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.actions import Action, Deposit
@@ -91,6 +92,14 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
     def is_to_self(self) -> bool:
         """Whether it pays nobody but its sender, so that only the fee leaves."""
         return bool(self.action.get_payments()) and self.recipients == (self.sender,)
+
+    @property
+    def cancelled(self) -> TransactionRecord | None:
+        """The earlier transaction whose nonce it is meant to use up, if it pays nobody else."""
+        if not self.is_to_self:
+            return None
+        first = next(iter(get_index(self.observer.world).get_sent(self.sender, self.signed.transaction.nonce)), None)
+        return None if first is None or first.signed.transaction.action == self.action else first
 
     @property
     def record(self) -> TransactionRecord | None:
@@ -224,6 +233,12 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
     def token_movements(self) -> tuple[AssetMovement, ...]:
         """The tokens that have moved, according to their contracts."""
         return () if self.receipt is None else tuple(filter(None, map(read_token_movement, self.receipt.logs)))
+
+    @property
+    def approval(self) -> Approval | None:
+        """The approval that it has granted or revoked, if it has done nothing else."""
+        logs = () if self.receipt is None else self.receipt.logs
+        return read_approval(logs[0], self.sender) if len(logs) == 1 else None
 
     def compute_change(self, address: Address) -> int:
         """Return the coins that an account has gained by it, or lost, apart from the fee."""

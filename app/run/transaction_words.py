@@ -40,6 +40,7 @@ STATE_MARKS: Final[dict[State, tuple[str, Tone]]] = {
 _DEEDS: Final = {
     "payment": ("{who} paid {whom} {coins}", "{whose} payment of {coins} to {whom}"),
     "own payment": ("{who} moved {coins} within one account", "{whose} payment of {coins} to the same account"),
+    "cancellation": ("{who} cancelled {whom}", "{whose} attempt to cancel {whom}"),
     "call": ("{who} called {whom}", "{whose} call of {whom}"),
     "paid call": ("{who} called {whom} with {coins}", "{whose} call of {whom} with {coins}"),
     "creation": ("{who} deployed {whom}", "{whose} deployment of {whom}"),
@@ -68,7 +69,9 @@ def describe_deed(view: TransactionView, holders: Holders, who: str = "", functi
     action = view.action
     phrase = describe_action(action, holders)
     whom = phrase.object
-    if isinstance(action, Batch):
+    if cancelled := name_cancelled(view, holders):
+        whom = cancelled
+    elif isinstance(action, Batch):
         recipients = view.recipients
         whom = holders.describe(recipients[0]) if len(recipients) == 1 else plural(len(recipients), "recipient")
     elif isinstance(action, Call) and function:
@@ -84,7 +87,27 @@ def describe_deed(view: TransactionView, holders: Holders, who: str = "", functi
     return _OUTCOMES[view.state].format(deed=deed) if view.state in _OUTCOMES else done
 
 
+def name_cancelled(view: TransactionView, holders: Holders) -> str:
+    """Return what a transaction cancels: ``the payment to Omar``; nothing for any other transaction."""
+    if view.cancelled is None:
+        return ""
+    action = view.cancelled.signed.transaction.action
+    return f"the payment to {holders.describe(action.recipient)}" if isinstance(action, Transfer) else "a transaction"
+
+
+def name_approval(view: TransactionView, holders: Holders) -> str:
+    """Return what a transaction has allowed, the kind first: ``unlimited approval: Omar``; nothing for another one."""
+    approval = view.approval
+    if approval is None:
+        return ""
+    kind = "unlimited approval" if approval.is_endless else "approval"
+    kind = "revoked" if approval.is_revocation else kind
+    return f"{kind}: {holders.describe(approval.spender)}" if any(approval.spender) else kind
+
+
 def _classify(view: TransactionView) -> str:
+    if view.cancelled is not None:
+        return "cancellation"
     match view.action:
         case Transfer() | Batch():
             return "own payment" if view.is_to_self else "payment"

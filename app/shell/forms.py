@@ -505,4 +505,6 @@ class Dialog(Modal[Any]):
             self.form.show_message("There is no field here. Press esc to go back, or enter twice to go on.")
             self.set_focus(None)  # an enter that ends this text is not an answer, but the next one is
         elif event.key == "enter" and self.focused is None:
-            self.set_timer(max(input_queue.MOMENT_S, 0.01), self.form.begin)
+            event.stop()
+            if event.time >= self.shown_s + input_queue.MOMENT_S:  # what was typed ahead answers nothing
+                self.form.begin()

@@ -16,14 +16,16 @@ class Flow(NamedTuple):
     is_outgoing: bool
     receiver: Address | None = None
     """Who gets what leaves, if that is one address."""
-    is_singular: bool = False
+    is_item: bool = False
+    """Whether it is one piece of a collection."""
 
     def describe(self, name: Name) -> str:
         """Return it as a sentence."""
-        verb = "leave" if self.is_outgoing else "arrive"
-        ending = "s" if self.is_singular else ""
-        destination = "" if self.receiver is None else f", to {name(self.receiver)}"
-        return f"{self.what} {verb}{ending}{destination}."
+        if not self.is_outgoing:
+            return f"You receive {self.what}."
+        verb = "give" if self.is_item else "pay"
+        destination = "" if self.receiver is None else f" to {name(self.receiver)}"
+        return f"You {verb} {self.what}{destination}."
 
 
 class Permission(NamedTuple):
@@ -31,15 +33,18 @@ class Permission(NamedTuple):
 
     spender: Address
     what: str
-    """What may be taken, such as ``up to 5 of your GLD``."""
+    """What may be taken, such as ``up to 5 of your GLD``; if it is revoked, what may no longer be."""
     is_unlimited: bool = False
     exceeds_supply: bool = False
     is_revoked: bool = False
 
     def describe(self, name: Name) -> str:
         """Return it as a sentence."""
-        spender = name(self.spender) if any(self.spender) else "nobody"
-        return f"You allow {spender} to take {self.what}."
+        if not self.is_revoked:
+            return f"You allow {name(self.spender)} to take {self.what}."
+        if not any(self.spender):
+            return f"The approval for {self.what} ends."
+        return f"{name(self.spender)} can no longer take {self.what}."
 
 
 class Effects(NamedTuple):
@@ -49,6 +54,8 @@ class Effects(NamedTuple):
     permissions: tuple[Permission, ...] = ()
     failure: str = ""
     """The sentence that says why the call fails; empty if it succeeds."""
+    keepers: tuple[Address, ...] = ()
+    """The contracts that get a plain payment, and give nothing for it."""
 
     def describe(self, name: Name) -> tuple[str, ...]:
         """Return a sentence for each effect."""

@@ -1,7 +1,7 @@
-"""Slow, normal and fast fees with their expected wait, estimated from a node's mempool and base fee.
+"""Slow, normal and fast fees with the blocks that they wait, estimated from a node's mempool and base fee.
 
-The sender pays base fee and tip, and keeps the rest of the fee cap (EIP-1559, chain/ledger/fees.py). The expected wait
-is the number of blocks that higher tips fill, times the protocol's target block interval.
+The sender pays base fee and tip, and keeps the rest of the fee cap (EIP-1559, chain/ledger/fees.py). It waits for as
+many blocks as higher tips fill. app/run/outlook.py says how long those take.
 """
 
 from collections.abc import Mapping, Sequence
@@ -9,14 +9,12 @@ from typing import Final
 
 from msgspec import Struct
 
-from app.formatting import format_span
-from app.run.liveness import get_interval_us
 from chain.ledger.actions import Action
 from chain.ledger.fees import compute_effective_tip, compute_fee_cap
 from chain.ledger.multisig import Policy
 from chain.ledger.transaction import Transaction
 from chain.simulation.world import World
-from chain.units import SECOND, NodeId, TimeUs
+from chain.units import NodeId, TimeUs
 
 NORMAL_TIP: Final = 60
 _LEAST_TIPS: Final = {"slow": 20, "normal": NORMAL_TIP, "fast": 200}
@@ -36,8 +34,6 @@ class FeeChoice(Struct, frozen=True):
     max_fee_per_gas: int
     blocks: int
     """Expected blocks until inclusion, if miners take the highest tips first."""
-    wait_us: int | None
-    """Expected wait; None if blocks are mined manually."""
 
     def build_transaction(self, world: World, authority: bytes | Policy, nonce: int, action: Action) -> Transaction:
         """Return an unsigned transaction with this fee."""
@@ -53,14 +49,6 @@ class FeeChoice(Struct, frozen=True):
     def max_fee(self) -> int:
         """Maximum fee, in units."""
         return self.gas_limit * self.max_fee_per_gas
-
-    def describe_wait(self) -> str:
-        """Describe when a payment with this fee is expected in a block."""
-        where = "next block" if self.blocks == 1 else f"{self.blocks} blocks"
-        if self.wait_us is None:
-            return "the next block made" if self.blocks == 1 else where
-        seconds = self.wait_us // SECOND
-        return f"~{seconds} s, {where}" if seconds < 100 else f"~{format_span(self.wait_us)}, {where}"
 
 
 def compute_fees(
@@ -81,7 +69,6 @@ def compute_fees(
         reverse=True,
     )
     block_gas = world.ledger.parameters.gas_limit
-    interval_us = get_interval_us(world)
     step = world.ledger.parameters.price_step
     least = {name: tip * step for name, tip in (tips or _LEAST_TIPS).items()}
     if tips is None:
@@ -89,7 +76,6 @@ def compute_fees(
     choices = []
     for name, tip in least.items():
         blocks = 1 + sum(gas for other, gas in waiting if other >= tip) // block_gas
-        wait_us = None if interval_us is None else blocks * interval_us
         choices.append(
             FeeChoice(
                 name=name,
@@ -98,7 +84,6 @@ def compute_fees(
                 tip_per_gas=tip,
                 max_fee_per_gas=compute_fee_cap(base_fee, tip),
                 blocks=blocks,
-                wait_us=wait_us,
             )
         )
     return tuple(choices)

@@ -17,7 +17,7 @@ from app.run.csv_export import format_number, make_harmless
 from app.run.lookalikes import find_distinct_parts
 from app.run.payment import Payment
 from app.run.transaction_view import State, TransactionView
-from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_reason
+from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_approval, name_reason
 from app.storage.accounts import WalletAccount
 from app.wallet.balances import AccountView
 from app.widgets.glyphs import get_bar
@@ -122,7 +122,7 @@ def build_history_row(
     if _is_deed(payment):  # the verb would leave no room for the contract's name
         phrase = describe_action(payment.action, holders)
         other = f"⇢ {phrase.object}"
-        label = label or phrase.verb
+        label = label or name_approval(payment.view, holders) or phrase.verb
     elif payment.other is not None and payment.other in parts and not payment.is_own:
         other = f"{other[0]} {parts[payment.other]}"
     who = Cell(other, "text")
@@ -324,6 +324,7 @@ def _has_word(payment: Payment, word: str, holders: Holders, get_label: GetLabel
         describe_other(payment, holders),
         *(holders.describe(party) for party in parties),
         payment.memo,
+        name_approval(payment.view, holders),
         get_label(payment.id),
         f"block {payment.view.height}" if payment.view.block is not None else "",
         format_number(payment.amount, holders.ledger),

@@ -13,6 +13,8 @@ from msgspec.structs import replace
 from app.commands import name_key, name_keys
 from app.formatting import format_coins, parse_moment, to_sentence
 from app.run.advice import get_advice
+from app.run.outlook import Outlook, compute_outlook
+from app.run.refusals import describe_shortfall
 from app.run.session import PAST, Session
 from app.storage.accounts import WalletAccount
 from app.storage.errors import WalletLocked
@@ -27,6 +29,7 @@ from chain.contracts.gas_estimate import estimate_gas
 from chain.errors import ChainroomError, InvalidInput, InvalidTransaction
 from chain.ledger.actions import Action, Batch, Transfer
 from chain.ledger.fees import compute_intrinsic_gas, compute_replacement_fee
+from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import SignedTransaction, Transaction, check_form, encode_transaction
 from chain.ledger.transaction_validation import check_balance, check_fee_cap, check_nonce_unused, check_unlocked
 from chain.simulation.commands import RequestCoins, SubmitTransaction
@@ -87,6 +90,10 @@ class Payments:
     def compute_account(self, address: Address, most: int = MAX_SHOWN) -> AccountView:
         """Return an address's balance and newest payments as the wallet's node sees them."""
         return compute_account(self.world, self.node, self.session.cursor_us, address, most)
+
+    def compute_outlook(self) -> Outlook:
+        """Return what a payment that is sent now can expect of the network."""
+        return compute_outlook(self.world, self.node, self.session.cursor_us)
 
     def get_fees(
         self,
@@ -212,7 +219,7 @@ class Payments:
             world.access.check_sender(sender, head.height + 1)
             check_nonce_unused(transaction, account)
             check_fee_cap(transaction, world.ledger.next_base_fee(head.hash))
-            check_balance(transaction, account.balance - committed, world.ledger.parameters)
+            _check_balance(transaction, account.balance - committed, world.ledger.parameters)
             check_unlocked(transaction, at_us)
         except InvalidTransaction as error:
             return error
@@ -317,6 +324,14 @@ class Payments:
         action = build_action(entry.payments)
         choice = next(fee for fee in self.get_fees(account, action) if fee.name == entry.fee)
         self.submit(self.sign(self.prepare(account, action, choice)))
+
+
+def _check_balance(transaction: Transaction, balance: int, ledger: LedgerParameters) -> None:
+    try:
+        check_balance(transaction, balance, ledger)
+    except InvalidTransaction as error:
+        message = describe_shortfall(transaction.compute_max_cost(), balance, ledger)
+        raise InvalidTransaction(error.rule, message) from None
 
 
 def build_action(payments: Sequence[Transfer]) -> Transfer | Batch:

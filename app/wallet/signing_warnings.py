@@ -10,12 +10,13 @@ from typing import Final, Literal, NamedTuple
 from app.run.address_holders import Holders
 from app.run.index import get_index
 from app.run.lookalikes import are_lookalikes, mark_difference
+from app.run.token_approvals import NOBODY
 from app.wallet.effects import Effects
 from chain.ledger.actions import Action, Call
 from chain.simulation.world import World
 from chain.units import Address, TimeUs
 
-WarningKind = Literal["failure", "look-alike", "unlimited-approval", "first-payment"]
+WarningKind = Literal["failure", "loss", "look-alike", "unlimited-approval", "first-payment", "outage"]
 _TOKEN_TRANSFER: Final = bytes.fromhex("a9059cbb") + bytes(12)
 """How the data of ``transfer(address,uint256)`` begins; the receiver follows."""
 _TOKEN_APPROVAL: Final = bytes.fromhex("095ea7b3") + bytes(12)
@@ -86,6 +87,8 @@ def find_warnings(
         *(permission.spender for permission in granted),
     ]
     warnings = [SigningWarning("failure", f"{effects.failure} It would still cost the fee.")] if effects.failure else []
+    dead_ends = _describe_dead_ends(payees, effects, holders)
+    warnings += [SigningWarning("loss", text) for text in dead_ends.values()]
     warnings += _iter_lookalikes([party for party in dict.fromkeys(parties) if party not in own], known, own, holders)
     for permission in granted:
         if permission.is_unlimited or permission.exceeds_supply:
@@ -93,11 +96,24 @@ def find_warnings(
             spender = holders.describe(permission.spender)
             text = f"{kind}: {spender} can take them all, at any time, until you revoke it."
             warnings.append(SigningWarning("unlimited-approval", text))
-    if new := [payee for payee in dict.fromkeys(payees) if payee not in known.paid and payee not in own]:
+    needs_no_hint = {*known.paid, *own, *dead_ends}
+    if new := [payee for payee in dict.fromkeys(payees) if payee not in needs_no_hint]:
         whom = holders.describe(new[0]) if len(new) == 1 else f"{len(new)} of these addresses"
         has_stranger = any(holders.get(payee) is None for payee in new)
         warnings.append(SigningWarning("first-payment", f"This is your first payment to {whom}.", (), has_stranger))
     return tuple(warnings)
+
+
+def _describe_dead_ends(payees: list[Address], effects: Effects, holders: Holders) -> dict[Address, str]:
+    """Return a sentence for each recipient from which nothing may ever come back."""
+    texts = {
+        contract: f"{holders.describe(contract)} is a contract. It gives you nothing for a plain payment, and the "
+        "coins may be stuck there for good. Call one of its functions instead."
+        for contract in effects.keepers
+    }
+    if NOBODY in payees and not effects.failure:
+        texts[NOBODY] = "This is the zero address. Nobody has its key, so what you send is lost for good."
+    return texts
 
 
 def _iter_lookalikes(

@@ -153,8 +153,8 @@ class Wallets:
         labels = {contact.address: contact.label for contact in self.contacts}
         return labels | {account.address: account.label for account in self.get_all()}
 
-    def find_address(self, text: str) -> Address:
-        """Resolve an address, an account's name or number, or a contact's name.
+    def find_address(self, text: str, find_in_run: Callable[[str], Address | None] = lambda _: None) -> Address:
+        """Resolve an address, an account's name or number, a contact's name, or else a name in a run.
 
         Raises InvalidAddress, StorageError, ChainroomError. No message repeats the text, which may be a secret.
         """
@@ -172,11 +172,13 @@ class Wallets:
                 raise ChainroomError(f"Several addresses have this name. Enter the address instead: {choices}.")
             if found:
                 return next(iter(found))
+        if address := find_in_run(text):
+            return address
         names = {fold_name(name): name for name, _ in known}
         begun = [name for name in names if name.startswith(fold_name(text))]
         near = [names[name] for name in begun[:5] or get_close_matches(fold_name(text), names)]
         hint = f"Did you mean {', '.join(near)}?" if near else "Enter an address, or add the name to the address book."
-        raise ChainroomError(f"No account and no contact has this name. {hint}")
+        raise ChainroomError(f"Nobody has this name. {hint}")
 
     def take_account(self, phrase: Secret[str] | None = None) -> WalletAccount:
         """Return the selected account. Without a wallet, make a throwaway account, which `create` can store later.

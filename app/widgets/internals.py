@@ -33,7 +33,7 @@ from textual.widget import Widget
 from textual.widgets import OptionList
 from textual.widgets._toggle_button import ToggleButton
 
-from app.widgets.text import clean_lines
+from app.widgets.text import SPACE_IN_NUMBER, clean_lines
 
 __all__ = ["SYNC_END", "SYNC_START", "ChopsUpdate", "CompositorUpdate", "ToggleButton", "XTermParser"]
 """Names that other modules import from here, besides those defined below."""
@@ -56,8 +56,8 @@ def _read_as_text(markup: str | Content) -> Content:
 
 
 def keep_numbers_on_one_line() -> None:
-    """Make this process treat a number such as ``5 000`` as one word when it wraps text."""
-    rich._wrap.re_word = re.compile(r"\s*\S+(?:(?<=\d) \d{3}(?!\d)\S*)*\s*")
+    """Make this process treat a number such as ``5 000 CR`` as one word when it wraps text."""
+    rich._wrap.re_word = re.compile(rf"\s*\S+(?:{SPACE_IN_NUMBER}\S+)*\s*")
 
 
 def get_border_title(node: DOMNode) -> str:

@@ -77,7 +77,7 @@ class StageRail(CanvasWidget, can_focus=True):
         x = canvas.put(1, 0, f"{PAYMENT} ", "payment")
         x = canvas.put(x, 0, clean(heading.sender, canvas.width // 4), "strong")
         x = canvas.put(x, 0, " → ", "muted")
-        x = canvas.put(x, 0, clean(heading.target, canvas.width // 3), "strong") + 2
+        x = canvas.put(x, 0, clean(heading.target, canvas.width // (3 if heading.amount else 2)), "strong") + 2
         x = canvas.put(x, 0, heading.amount, "payment") + 2
         if heading.memo and canvas.width - x > 8:
             x = canvas.put(x, 0, f"“{clean(heading.memo, min(30, canvas.width - x - 3))}”", "muted") + 2

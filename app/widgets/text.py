@@ -18,6 +18,10 @@ Justify = Literal["left", "right", "center"]
 _DROPPED: Final = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
 _SPACES: Final = frozenset("\t\n\r\x0b\x0c\x85\u2028\u2029\xa0\u202f")
 _INVISIBLE: Final = frozenset("\u115f\u1160\u3164\uffa0\u034f") | frozenset(chr(c) for c in range(0xFE00, 0xFE10))
+SPACE_IN_NUMBER: Final = r"(?<=\d) (?=\d{3}(?!\d)|CR\b)"
+"""A space at which no line breaks: those in ``7 777.03 CR``."""
+_GLUE: Final = "\u2007"
+"""A figure space, which ``textwrap`` takes for part of a word."""
 _MARKS_IN_A_ROW: Final = 2
 _ASKED: Final = re.compile(r"[Pp]ress [^.:?(\n]*|\(\? why\)")
 _KEY_LINE: Final = re.compile(r"^\w  [^·\n]*\w", re.MULTILINE)
@@ -64,8 +68,9 @@ def fit(text: str, width: int, justify: Justify = "left") -> str:
 
 
 def wrap(text: str, width: int, **options: Any) -> list[str]:
-    """Break ``text`` into lines. The width may be what a tiny window leaves, which is less than one."""
-    return textwrap.TextWrapper(max(1, width), **options).wrap(text)
+    """Break ``text`` into lines, but no amount. The width may be what a tiny window leaves, which is less than one."""
+    glued = re.sub(SPACE_IN_NUMBER, _GLUE, text)
+    return [line.replace(_GLUE, " ") for line in textwrap.TextWrapper(max(1, width), **options).wrap(glued)]
 
 
 def set_in(text: str, width: int, line: str) -> str:

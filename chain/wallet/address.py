@@ -59,19 +59,21 @@ def is_address(text: str) -> bool:
 
 
 def decode_address(text: str) -> Address:
-    """Return the address in a text. Surrounding spaces are ignored.
+    """Return the address in a text. Spaces and line breaks are ignored.
 
     Raises InvalidAddress with the reason: the prefix, the length, an invalid character with its position (from 1),
     mixed case, the version, or the checksum, if possible with the position of the wrong character. Errors never contain
     the full text, which may be a recovery phrase pasted into the wrong field.
     """
-    clean = text.strip()
+    clean = "".join(text.split())
     lower = clean.lower()
+    if is_address(clean) and ("…" in clean or "..." in clean):  # never completed: a look-alike has the same ends
+        raise InvalidAddress("shortened address", f"{len(clean)} characters", "the whole address")
     if lower.startswith(ETHEREUM_PREFIX):
         return _decode_ethereum_address(clean[len(ETHEREUM_PREFIX) :])
     if not lower.startswith(_HEAD):
         raise InvalidAddress(
-            "address", f"{len(clean)} characters", f"a text that begins with {_HEAD} or {ETHEREUM_PREFIX}"
+            "address", f"{len(text.strip())} characters", f"a text that begins with {_HEAD} or {ETHEREUM_PREFIX}"
         )  # never show the text
     check_case(clean)
     if len(lower) != ADDRESS_LENGTH:

@@ -1,5 +1,7 @@
 """A small run with one funded account, whose transactions a test signs by hand."""
 
+from copy import copy
+
 from app.run.liveness import get_interval_us
 from app.run.starting import read_shipped_scenario
 from app.run.transaction_view import TransactionViews
@@ -16,6 +18,12 @@ PAYEE = Address(bytes(range(20)))
 REVERTS = bytes.fromhex("5f5ffd")
 PAYS_HALF_BACK = bytes.fromhex("5f5f5f5f60023404335af100")
 """Runtime code: ``call(gas, caller, callvalue / 2)``."""
+
+
+def build_initcode(runtime):
+    """Return the code that deploys up to 32 bytes."""
+    size = len(runtime)
+    return bytes([0x5F + size]) + runtime + bytes([0x5F, 0x52, 0x60, size, 0x60, 32 - size, 0xF3])
 
 
 class Payer:
@@ -37,6 +45,12 @@ class Payer:
         self.simulation.submit(c.RequestCoins(0, self.address, 100 * COIN))
         self.run_until(self.get_balance)
 
+    def copy(self):
+        twin = copy(self)
+        twin.simulation = self.simulation.copy()
+        twin.world = twin.simulation.world
+        return twin
+
     def get_balance(self):
         return self.world.view(0).get_account_state().get_account(self.address).balance
 
@@ -52,9 +66,9 @@ class Payer:
             self.run(1)
         raise AssertionError(f"not within {seconds} s")
 
-    def send(self, action=None, *, nonce=None, tip=60, fee_cap=None, gas=None):
+    def send(self, action=None, *, coins=5, nonce=None, tip=60, fee_cap=None, gas=None):
         """Submit an action, by default a payment of 5 coins, and return its hash."""
-        action = action or Transfer(PAYEE, 5 * COIN)
+        action = action or Transfer(PAYEE, coins * COIN)
         base_fee = self.world.ledger.next_base_fee(self.world.view(0).get_head().hash)
         transaction = Transaction(
             chain_id=self.world.setup.ledger.chain_id,
@@ -80,9 +94,7 @@ class Payer:
 
     def call(self, runtime, coins=10):
         """Deploy a few bytes of code, and return the hash of a call that sends coins to them."""
-        size = len(runtime)
-        initcode = bytes([0x5F + size]) + runtime + bytes([0x5F, 0x52, 0x60, size, 0x60, 32 - size, 0xF3])
-        contract = self.include(self.send(Create(0, initcode), gas=100_000)).receipt.created
+        contract = self.include(self.send(Create(0, build_initcode(runtime)), gas=100_000)).receipt.created
         return self.send(Call(contract, coins * COIN), gas=100_000)
 
     def crowd(self, count, tip=500):

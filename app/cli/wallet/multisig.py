@@ -9,7 +9,7 @@ from app.cli.base import json_option, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.wallet import LIMIT_BYTES, get_fields, name_account, open_wallets, wallet
 from app.cli.wallet.preview import print_preview
-from app.cli.wallet.saved_run import SavedRun, go_on_options, run_options
+from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
 from app.contracts.calls import describe_call
 from app.contracts.contracts import get_library
 from app.formatting import format_coins, read_amount
@@ -116,8 +116,9 @@ def _propose(account: str, to: str, amount: str, target: Path, memo: str, tip: i
         raise InvalidInput("account", account, "a multisig or time-locked account; use 'wallet send' for others")
     check_memo(memo)
     ledger = run.read_ledger()
-    action = Transfer(wallets.find_address(to), read_amount(amount, ledger), memo)
+    units = read_amount(amount, ledger)
     payments = run.open(wallets)
+    action = Transfer(find_payee(wallets, lambda: payments, to), units, memo)
     (fee,) = payments.get_fees(chosen, action, tips={"own": tip})
     draft = payments.prepare(chosen, action, fee)
     print_preview(payments, draft)

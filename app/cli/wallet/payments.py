@@ -2,6 +2,7 @@
 
 import sys
 from collections import Counter
+from functools import cache, partial
 from pathlib import Path
 
 import click
@@ -11,19 +12,18 @@ from app.cli.run import run_to
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.wallet import LIMIT_BYTES, get_fields, open_wallets, wallet
 from app.cli.wallet.preview import print_preview
-from app.cli.wallet.saved_run import SavedRun, go_on_options, run_options
+from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
 from app.formatting import MOMENTS, format_clock, format_coins, parse_moment, plural, read_amount
 from app.run.address_holders import Holders
 from app.run.csv_export import write_csv
 from app.run.payment import read_payment
-from app.run.transaction_words import describe_why
+from app.run.transaction_words import describe_why, name_approval
 from app.storage.atomic import FILE_MODE
 from app.storage.texts import read_text
-from app.wallet.batch_payments import parse_payments
+from app.wallet.batch_payments import FindAddress, parse_payments
 from app.wallet.fee_estimates import NORMAL_TIP
 from app.wallet.payment_history import build_csv, describe_other, filter_payments, format_change
 from app.wallet.payments import Payments, build_action
-from app.wallet.wallet import Wallets
 from chain.errors import InvalidInput
 from chain.ledger.actions import Batch, Transfer, check_memo
 from chain.ledger.parameters import LedgerParameters
@@ -77,7 +77,7 @@ def show_history(account: str | None, search: str, target: Path | None, as_json:
             payment.state,
             describe_other(payment, holders),
             format_change(payment, holders.ledger, 9),
-            payment.memo,
+            payment.memo or name_approval(payment.view, holders),
         )
         for payment in payments
     ]
@@ -142,14 +142,22 @@ def send_coins(
 ) -> None:
     """Send AMOUNT coins to TO, at the end of a saved run.
 
-    TO is an address, a payment link, or the name of an account or a contact.
+    TO is an address, a payment link, or the name of an account, a contact or a person in the run.
 
     The run is replayed and verified, continues after the payment, and is saved again. If the node refuses the payment,
     nothing changes.
     """
     wallets = open_wallets()
-    action = _build_action(to, amount, memo, many=many, ledger=run.read_ledger(), wallets=wallets)
-    run.check_can_go_on()
+    lock_save = cache(run.check_can_go_on)
+
+    @cache
+    def open_run() -> Payments:
+        lock_save()  # first, so that no other command changes it after it is read
+        return run.open(wallets)
+
+    find_address = partial(find_payee, wallets, open_run)
+    action = _build_action(to, amount, memo, many=many, ledger=run.read_ledger(), find_address=find_address)
+    lock_save()
     payer = None if faucet else wallets.keystore.get_account(account)
     if payer is not None:
         if wallets.get_signer(payer) is None:
@@ -157,7 +165,7 @@ def send_coins(
                 "account", account, "one that needs a single signature; for others, use 'wallet multisig propose'"
             )
         wallets.unlock(password.read())
-    payments = run.open(wallets)
+    payments = open_run()
     if moment is not None:
         _wait_for(payments, moment)
     if payer is not None:
@@ -171,8 +179,8 @@ def send_coins(
     else:
         raise click.UsageError("The faucet pays only one account at a time")
     run.go_on(payments, sent, as_json)
-    labels = wallets.get_labels()
-    names = [labels[payment.recipient] for payment in action.get_payments() if payment.recipient in labels]
+    holders = Holders(payments.world, wallets.get_labels())
+    names = [holder.name for payment in action.get_payments() if (holder := holders.get(payment.recipient))]
     if names and not as_json:
         print_text(f"paid to {', '.join(names)}")
 
@@ -196,11 +204,16 @@ def _wait_for(payments: Payments, text: str) -> None:
 
 
 def _build_action(
-    to: str | None, amount: str | None, memo: str, many: Path | None, ledger: LedgerParameters, wallets: Wallets
+    to: str | None,
+    amount: str | None,
+    memo: str,
+    many: Path | None,
+    ledger: LedgerParameters,
+    find_address: FindAddress,
 ) -> Transfer | Batch:
     """Return the payment to send. Raises UsageError, InvalidInput, InvalidTransaction."""
     if many is not None:
-        return _read_many(to, many, ledger, wallets)
+        return _read_many(to, many, ledger, find_address)
     if to is None:
         raise click.UsageError("Enter TO and AMOUNT, a payment link, or --many FILE")
     units = None if amount is None else read_amount(amount, ledger)
@@ -210,17 +223,17 @@ def _build_action(
         memo = memo or link.memo
         units = units or link.amount
     else:
-        recipient = wallets.find_address(to)
+        recipient = find_address(to)
     if units is None:
         raise click.UsageError("Enter an AMOUNT too")
     check_memo(memo)
     return Transfer(recipient, units, memo)
 
 
-def _read_many(to: str | None, many: Path, ledger: LedgerParameters, wallets: Wallets) -> Transfer | Batch:
+def _read_many(to: str | None, many: Path, ledger: LedgerParameters, find_address: FindAddress) -> Transfer | Batch:
     if to is not None:
         raise click.UsageError("Use either TO and AMOUNT, or --many FILE")
-    reading = parse_payments(read_text(many, LIMIT_BYTES), wallets.find_address, ledger)
+    reading = parse_payments(read_text(many, LIMIT_BYTES), find_address, ledger)
     for text in (*reading.notes, *reading.problems[1:]):
         note(text)
     if reading.problems or not reading.payments:

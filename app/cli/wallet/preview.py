@@ -6,6 +6,7 @@ import click
 
 from app.cli.base import note
 from app.contracts.preview import preview_in_wallet
+from app.run.transaction_words import describe_reason
 from app.wallet.payments import Draft, Payments
 
 
@@ -19,5 +20,7 @@ def print_preview(payments: Payments, draft: Draft) -> None:
             note(line)
     for effect in preview.effects:
         note(effect)
+    if outage := payments.compute_outlook().outage:
+        note(describe_reason(outage, payments.world))
     if sys.stdin.isatty() and any(warning.kind == "look-alike" for warning in preview.warnings):
         click.confirm("Continue anyway?", abort=True, err=True)

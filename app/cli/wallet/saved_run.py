@@ -12,6 +12,7 @@ from app.cli.base import note, open_saves, print_result, saves_option
 from app.cli.run import check_is_free, reopen, run_to
 from app.cli.sources import is_path, read_save
 from app.formatting import format_coins
+from app.run.address_holders import Holders
 from app.run.last_run import extend_document
 from app.run.run_cache import cache_run
 from app.run.session import Session
@@ -27,7 +28,7 @@ from chain.errors import InvalidInput, InvalidReplay
 from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
 from chain.ledger.transaction import SignedTransaction
 from chain.replay import read
-from chain.units import TimeUs, parse_span
+from chain.units import Address, TimeUs, parse_span
 from chain.wallet.address import encode_address
 
 WAIT_S = 600
@@ -129,11 +130,24 @@ class SavedRun(NamedTuple):
         print_result(as_json, result, *lines)
 
 
+def find_payee(wallets: Wallets, open_run: Callable[[], Payments], text: str) -> Address:
+    """Resolve an address or a name. The run is opened only for a name that the wallet doesn't know."""
+    return wallets.find_address(text, lambda name: Holders(open_run().world).find(name))
+
+
+class NodeType(click.IntRange):
+    """A node by its number or its name: ``3`` or ``n03``."""
+
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        number: Any = str(value).removeprefix("n")
+        return super().convert(number, param, ctx)
+
+
 def run_options(function: Callable[..., Any]) -> Callable[..., Any]:
     """Add ``--run``, ``--node`` and ``--saves`` to a command, and pass it a SavedRun as ``run``."""
 
     @click.option("--run", "save", required=True, metavar="SAVE", help="Saved run: a name or the path of a .json file.")
-    @click.option("--node", type=click.IntRange(min=0), default=0, show_default=True, help="Node to query.")
+    @click.option("--node", type=NodeType(min=0), default=0, show_default=True, help="Node to query.")
     @saves_option
     @functools.wraps(function)
     def wrapper(*args: Any, save: str, node: int, span: str = "0s", save_as: str | None = None, **options: Any) -> Any:

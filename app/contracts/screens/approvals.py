@@ -1,6 +1,6 @@
 """The wallet's list of approvals. Choosing one revokes it, after the usual review."""
 
-from app.contracts.approvals import list_approvals
+from app.contracts.approvals import build_revocation, list_approvals
 from app.contracts.calls import try_action
 from app.contracts.contracts import get_library
 from app.shell.dialogs import ChoiceDialog
@@ -41,7 +41,7 @@ async def show_approvals(app: WalletProgram) -> None:
         return
     if hindrance := payments.find_hindrance(account):
         raise ChainroomError(hindrance)
-    call = approvals[int(chosen)][0].build_revocation()
+    call = build_revocation(approvals[int(chosen)][0])
     trial = try_action(
         session.simulation, payments.node, session.cursor_us, account, call, abi=Abi(), library=get_library()
     )

@@ -149,7 +149,7 @@ class FollowPage(RunScreen):
         if self._words_pace.is_due(session, *subject):
             holders = get_holders(self.app, world)
             mempool = get_mempool(world, traveller.origin, journey.at_us)
-            self.rail.show(build_heading(holders, traveller.signed), build_stops(world, journey))
+            self.rail.show(build_heading(holders, journey.view), build_stops(world, journey))
             self.card.show(Captioner(world, holders, journey).build(), self._build_prompt(session, journey))
             self.belt.show(build_conveyor(world, journey, mempool))
 
@@ -192,7 +192,7 @@ class FollowPage(RunScreen):
         """Return whether an outage holds the transaction up, and the user can end it."""
         session = self.app.run_shown
         is_held_up = self.journey is not None and isinstance(self.journey.view.obstacle, Outage)
-        return is_held_up and not session.is_lesson and not is_shared(session) and can_heal(session)
+        return is_held_up and not is_shared(session) and can_heal(session)
 
     # Keys and clicks -------------------------------------------------------------------------------------------------
 

@@ -3,18 +3,18 @@
 from collections.abc import Iterator
 from functools import lru_cache, partial
 from itertools import islice
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from app.actions.accounts import LEARNER
 from app.actions.language import build_own_action, find_account, find_address
 from app.actions.signing_requests import get_request
 from app.contracts.preview import compute_effects
 from app.contracts.tokens import ASK_GAS, get_token
+from app.formatting import group_address
 from app.lessons.conditions import fill_template
 from app.lessons.probe import Probe
 from app.playgrounds.exercises import draw_backup
 from app.run.address_holders import Holders
-from app.widgets.text import wrap
 from chain.contracts.abi import Abi
 from chain.contracts.evm.message import Log, Message, Result
 from chain.contracts.evm.transaction import execute_message
@@ -26,9 +26,6 @@ from chain.ledger.transaction import SignedTransaction
 from chain.units import Address, TimeUs
 from chain.wallet.address import encode_address, shorten_address
 from chain.wallet.mnemonic import check_phrase, get_word_list
-
-GROUP: Final = 7
-"""Characters of an address between two spaces."""
 
 
 class Movement(NamedTuple):
@@ -179,7 +176,7 @@ def _count_endings(beginning: str) -> int:
 
 
 def _spell(address: Address) -> str:
-    return " ".join(wrap(encode_address(address), GROUP))
+    return group_address(encode_address(address))
 
 
 def _name(probe: Probe, address: Address) -> str:

@@ -25,6 +25,7 @@ from app.mempool.next_blocks import (
 )
 from app.mempool.nodes import build_nodes_table
 from app.run.index import get_index
+from app.run.outlook import compute_outlook
 from app.run.session import Session
 from app.shell.bindings import get_bindings
 from app.shell.panels import Pace, Panel, Panels
@@ -149,7 +150,9 @@ class MempoolView(Panels, View):
             chart.show((line,))
         self.query_one(FieldList).show(build_fields(world, index, mempool))
         tips = self._get_table("tips")
-        ladder = build_ladder(mempool, compute_interval_us(world, index, mempool.head), self._tip)
+        outlook = compute_outlook(world, self._node, session.cursor_us)
+        interval_us = compute_interval_us(world, index, mempool.head) if outlook.interval_us else 0
+        ladder = build_ladder(mempool, interval_us, self._tip)
         if tips.model.items != ladder.items:
             tips.show_table(ladder)
         own = next((quote for quote in ladder.items if quote.tip == self._tip), None)

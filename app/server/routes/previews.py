@@ -9,6 +9,8 @@ from app.actions.language import build_contract_action
 from app.contracts.preview import build_preview
 from app.formatting import read_amount
 from app.run.address_holders import Holders
+from app.run.outlook import compute_outlook
+from app.run.transaction_words import describe_reason
 from app.server.classroom.steps import GONE_ON
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
@@ -59,4 +61,6 @@ async def preview(room: Room, node: Own, to: Text = "", amount: Text = "", text:
     transaction = fee.build_transaction(world, signer.public_key, 0, action)
     found = build_preview(world, NodeId(node), world.now_us, transaction, sender=signer.address, holders=holders)
     warnings = [WarningModel.model_validate(warning._asdict()) for warning in found.warnings]
+    if outage := compute_outlook(world, NodeId(node), world.now_us).outage:
+        warnings.append(WarningModel(kind="outage", text=describe_reason(outage, world), details=[], is_serious=False))
     return PreviewModel(effects=list(found.effects), warnings=warnings)

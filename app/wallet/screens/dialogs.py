@@ -10,8 +10,12 @@ from textual.widgets.button import ButtonVariant
 
 from app.background import run_beside
 from app.commands import name_key
+from app.run import reasons
 from app.run.address_holders import write_address
 from app.run.advice import get_advice
+from app.run.healing import can_heal, heal
+from app.run.outlook import Outlook
+from app.run.transaction_words import describe_reason
 from app.shell.dialogs import ChoiceDialog
 from app.shell.forms import Dialog, Field, Form, FormButton, Values
 from app.wallet.address_book import AddressBook
@@ -19,7 +23,7 @@ from app.wallet.payments import Draft
 from app.wallet.screens.holders import write_account
 from app.wallet.screens.program import WalletProgram
 from app.wallet.screens.review import Row, build_lines, build_preview_lines, build_review
-from app.wallet.screens.widgets import Line, Lines
+from app.wallet.screens.widgets import HEAL_KEY, Line, Lines
 from app.wallet.signing_warnings import Preview
 from app.wallet.wallet import Wallets
 from app.widgets.models import Choice
@@ -142,7 +146,10 @@ class ReviewDialog(Dialog):
     dialog also asks for the password, and returns what ``UnlockDialog`` does.
     """
 
-    DEFAULT_CSS = "ReviewDialog.-beside-lesson { background: $background 25%; }"
+    DEFAULT_CSS = """
+    ReviewDialog.-beside-lesson { background: $background 25%; }
+    ReviewDialog .outage { color: $warning; }
+    """
 
     app: WalletProgram
 
@@ -153,17 +160,22 @@ class ReviewDialog(Dialog):
         self._column_cells = _measure_lesson_column(app)
         self._cells = min(REVIEW_CELLS, app.size.width - self._column_cells)
         self._renewed_at: object = None
-        self._lines = Lines(_build_draft_lines(app, draft, self._preview, self._cells))
+        self._outlook = app.payments.compute_outlook()
+        self._lines = Lines(_build_draft_lines(app, draft, self._preview, self._outlook, self._cells))
         self._note = Static(note, classes="lead", markup=False)
         self._refusal = Static(classes="lead wrong", markup=False)
-        options = _ask_password(app.wallets) if app.wallets.is_locked else {"last": []}
-        options["last"] = [self._refusal, *options["last"]]  # a refusal stays visible below a long list
+        self._outage = Static(classes="lead outage", markup=False)
+        self._heal = FormButton("Heal", lambda _: heal(app.run_shown), HEAL_KEY, tooltip="Heal the network")
+        options = _ask_password(app.wallets) if app.wallets.is_locked else {"last": [], "others": []}
+        options["last"] = [self._refusal, self._outage, *options["last"]]  # they stay visible below a long list
+        options["others"] = [self._heal, *options["others"]]
         super().__init__(Form(title, "", [self._lines, self._note], "Sign and send", width=self._cells, **options))
         self.form.styles.margin = (0, self._column_cells, 0, 0)  # the task stays readable
         self.set_class(bool(self._column_cells), "-beside-lesson")
 
     def on_mount(self) -> None:
         """Follow the run."""
+        self._heal.can_focus = False  # tab and the arrows go the same way in every network
         self._show_verdict()
         self.set_interval(RENEW_EVERY_S, self._renew)
 
@@ -177,7 +189,8 @@ class ReviewDialog(Dialog):
         with suppress(ChainroomError):  # signing reports it
             self.draft = self.app.payments.renew(self.draft)
             self._renew_preview()
-            self._lines.show(_build_draft_lines(self.app, self.draft, self._preview, self._cells))
+            self._outlook = self.app.payments.compute_outlook()
+            self._lines.show(_build_draft_lines(self.app, self.draft, self._preview, self._outlook, self._cells))
             self._show_verdict()
 
     def _renew_preview(self) -> None:
@@ -191,13 +204,21 @@ class ReviewDialog(Dialog):
         if refusal != str(self._refusal.content):
             self._refusal.update(refusal)
         self._refusal.display = bool(refusal)
-        self._note.display = not refusal
+        self._show_outage(None if refusal else self._outlook.outage)
+        self._note.display = not (refusal or self._outage.display)
         button = self.form.main
         variant: ButtonVariant = "warning" if refusal else "primary"
         if button.variant != variant:
             button.variant = variant
             button.label = f"{'Send it anyway' if refusal else 'Sign and send'}  {button.key}"
             button.refresh(layout=True)
+
+    def _show_outage(self, outage: reasons.Outage | None) -> None:
+        self._outage.display = outage is not None
+        self._heal.display = outage is not None and can_heal(self.app.run_shown)
+        self._heal.disabled = not self._heal.display
+        if outage is not None:
+            self._outage.update(f"▲ {describe_reason(outage, self.app.world)}")
 
 
 def _get_preview_basis(app: WalletProgram, draft: Draft) -> object:
@@ -214,12 +235,12 @@ def _measure_lesson_column(app: WalletProgram) -> int:
     return 0
 
 
-def _build_draft_lines(app: WalletProgram, draft: Draft, preview: Preview, cells: int) -> list[Line]:
+def _build_draft_lines(app: WalletProgram, draft: Draft, preview: Preview, outlook: Outlook, cells: int) -> list[Line]:
     sender = write_account(draft.account, app.ledger)
     rows: list[Row] = [
         ("from", [(clean(draft.account.label, 40), "strong"), (f"  {sender}", "muted")]),
         *build_review(app, draft.transaction, draft.choice.fee),
-        ("through", [(f"n{draft.node:02d}", "text"), (f"  {draft.choice.describe_wait()}", "muted")]),
+        ("through", [(f"n{draft.node:02d}", "text"), (f"  {outlook.describe_wait(draft.choice.blocks)}", "muted")]),
     ]
     return [*build_preview_lines(preview, cells), *build_lines(rows, cells)]
 
@@ -229,9 +250,9 @@ def describe_refusal(draft: Draft) -> str:
     if (problem := draft.problem) is None:
         return ""
     if draft.waits:
-        text = f"▲ Your earlier payments come first, then {problem.message}. This one waits until more coins arrive."
+        text = f"▲ Your earlier payments come first, then {problem.message}."
         return (
-            f"{clean(text, 400)}\nUntil then, you can cancel it: select it in the history, "
+            f"{clean(text, 400)}\nThis one waits until more coins arrive. To cancel it, select it in the history, "
             f"and press {name_key('wallet.cancel')}."
         )
     refusal = f"✖ n{draft.node:02d} would refuse this: {problem.message}  (rule {problem.rule})"

@@ -9,7 +9,7 @@ from rich.cells import cell_len
 from rich.console import Console
 from rich.text import Text
 
-from app.formatting import format_coins, format_count
+from app.formatting import format_coins, format_count, group_address
 from app.run.actions import describe_action
 from app.wallet.screens.holders import get_holders
 from app.wallet.screens.program import WalletProgram
@@ -38,10 +38,8 @@ def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | 
 
     def name(label: str, address: Address) -> list[Row]:
         holder = holders.get(address)
-        text = encode_address(address)
-        groups = text[:3] + " " + " ".join(text[i : i + 4] for i in range(3, len(text), 4))
         named: list[Row] = [(label, [(holder.name, "strong"), (f"  {holder.kind}", "muted")])] if holder else []
-        written = holders.write(address) if ledger.is_for_tests else groups
+        written = holders.write(address) if ledger.is_for_tests else group_address(encode_address(address))
         rows = [*named, *_build_row("" if holder else label, written, "accent")]
         if not ledger.is_for_tests and (transaction.is_ethereum or ledger.gwei > 1):  # to compare with the input
             rows.append(("", [(encode_ethereum_address(address), "accent")]))

@@ -17,25 +17,31 @@ from textual.message import Message
 from textual.suggester import SuggestFromList
 from textual.widgets import Button, Input, Label, Static
 
-from app.formatting import format_amount, format_coins, read_amount
+from app.commands import name_key
+from app.formatting import OtherUnit, format_amount, format_coins, read_amount
 from app.run.address_holders import fold_name, write_address, write_short_address
 from app.run.advice import explain_mistake
+from app.run.healing import can_heal
+from app.run.outlook import Outlook
+from app.run.transaction_words import describe_reason
 from app.shell.forms import TAB_BINDINGS
+from app.storage.accounts import WalletAccount
 from app.wallet.balances import Balance
 from app.wallet.fee_estimates import FeeChoice
 from app.wallet.screens.dialogs import Recipient, RecipientDialog
 from app.wallet.screens.program import WalletProgram
-from app.wallet.screens.widgets import FeePicker, Line, Lines
+from app.wallet.screens.widgets import HEAL_KEY, FeePicker, Line, Lines
 from app.widgets.keys import bind
 from app.widgets.plain_input import PlainInput
 from app.widgets.text import clean
 from chain.errors import ChainroomError
 from chain.ledger.actions import Action, Transfer, check_memo
-from chain.units import Address
+from chain.units import COIN_SYMBOL, Address
 from chain.wallet.address import decode_address, is_address
 from chain.wallet.payment_link import is_link, parse_link
 
 MAX: Final = "max"
+WIDE_CELLS: Final = 72
 
 
 class PaymentRequest(NamedTuple):
@@ -80,6 +86,8 @@ class SendForm(Vertical):
     SendForm #send-name, SendForm #send-wait { margin-left: 2; }
     SendForm FeePicker { height: 1; width: 46; max-width: 66%; }
     SendForm .second { width: 6; margin-left: 2; }
+    SendForm #send-outage { display: none; }
+    SendForm #send-why { width: 1fr; color: $warning; }
     SendForm #send-last { height: 2; }
     SendForm #send-problem { width: 1fr; height: 2; color: $error; }
     SendForm #send-problem.-hindrance { color: $warning; }
@@ -103,7 +111,9 @@ class SendForm(Vertical):
     recipients: tuple[Recipient, ...] = ()
     _offered: Sequence[str] = ()
     balance: Balance | None = None
+    outlook = Outlook()
     sender = ""
+    sender_address: Address | None = None
     several = ""
     """A list of payments that has not been sent yet."""
     hindrance = ""
@@ -128,6 +138,9 @@ class SendForm(Vertical):
         with Horizontal():
             yield Label("after")
             yield Lines(id="send-after")
+        with Horizontal(id="send-outage"):
+            yield Static(id="send-why", markup=False)
+            yield Button(f"Heal {HEAL_KEY}", id="send-heal", compact=True, tooltip=f"Heal the network ({HEAL_KEY})")
         with Horizontal(id="send-last"):
             yield Static(id="send-problem", markup=False)
             yield Button("Review and sign ↵", id="send-review", compact=True, variant="primary")
@@ -135,8 +148,8 @@ class SendForm(Vertical):
     # What is shown ---------------------------------------------------------------------------------------------------
 
     def on_mount(self) -> None:
-        """Let tab skip two buttons that have a keyboard equivalent: ↓, and typing ``max``."""
-        for name in ("#send-pick", "#send-max"):
+        """Let tab skip the buttons that have a keyboard equivalent, such as ↓, or typing ``max``."""
+        for name in ("#send-pick", "#send-max", "#send-heal"):
             self.query_one(name).can_focus = False
 
     @property
@@ -154,9 +167,27 @@ class SendForm(Vertical):
         ]  # nobody means "Ana (simulated)"
         self.to_field.suggester = SuggestFromList(self._offered, case_sensitive=False)
 
-    def show(self, sender: str, balance: Balance, choices: tuple[FeeChoice, ...], hindrance: str = "") -> None:
+    @property
+    def outage_rows(self) -> int:
+        """Rows for the reason why a payment would wait."""
+        if self.outlook.outage is None:
+            return 0
+        return 2 if self.size.width >= WIDE_CELLS else 3
+
+    def show_outlook(self, outlook: Outlook) -> None:
+        """Say why a payment would wait, if it would, and offer to heal."""
+        self.outlook = outlook
+        row = self.query_one("#send-outage")
+        row.display = outlook.outage is not None
+        row.styles.height = self.outage_rows
+        if outlook.outage is not None:
+            self.query_one("#send-why", Static).update(f"▲ {describe_reason(outlook.outage, self.app.world)}")
+            self.query_one("#send-heal").display = can_heal(self.app.run_shown)
+
+    def show(self, sender: WalletAccount, balance: Balance, choices: tuple[FeeChoice, ...], hindrance: str) -> None:
         """Update the form for an account's current state."""
-        self.sender = sender
+        self.sender = clean(sender.label, 16)
+        self.sender_address = sender.address
         self.balance = balance
         self.hindrance = hindrance
         self.fees.show(choices)
@@ -170,8 +201,8 @@ class SendForm(Vertical):
         request, problem = self.read()
         self.query_one("#send-name", Lines).show([self._describe_recipient()])
         wait = self.query_one("#send-wait", Lines)
-        text = choice.describe_wait()
-        wait.show([[(text if len(text) <= wait.size.width else text.partition(",")[0], "muted")]])
+        is_short = len(self.outlook.describe_wait(choice.blocks)) > wait.size.width
+        wait.show([[(self.outlook.describe_wait(choice.blocks, is_short=is_short), "muted")]])
         self.query_one("#send-after", Lines).show([self._describe_after(request, choice)])
         line = self.query_one("#send-problem", Static)
         line.set_class(bool(self.hindrance), "-hindrance")
@@ -192,6 +223,8 @@ class SendForm(Vertical):
             address = decode_address(text)
         except ChainroomError:
             return [("", "muted")]
+        if address == self.sender_address:
+            return [("this account itself", "warning")]
         name = self.get_name(address)
         return [("✓ ", "good"), (clean(name, 30), "text")] if name else [("an unknown address", "muted")]
 
@@ -201,13 +234,14 @@ class SendForm(Vertical):
         assert balance is not None
         if request is None:
             return [("" if self.hindrance else f"{format_coins(balance.spendable, ledger, 4)} can be spent", "muted")]
-        left = balance.confirmed - balance.outgoing + balance.incoming - request.action.amount - choice.fee
+        paid = 0 if request.action.recipient == self.sender_address else request.action.amount
+        left = balance.confirmed - balance.outgoing + balance.incoming - paid - choice.fee
         them = clean(request.name, 16) or "them"
+        gain: Line = [(f"   {them} ", "muted"), (f"+{format_amount(paid, ledger, 4)}", "good")]
         return [
             (f"{self.sender} ", "muted"),
             (format_amount(left, ledger, 4), "strong" if left >= 0 else "bad"),
-            (f"   {them} ", "muted"),
-            (f"+{format_amount(request.action.amount, ledger, 4)}", "good"),
+            *(gain if paid else ()),
             (f"   fee {format_amount(choice.fee, ledger, 4)}", "muted"),
         ]
 
@@ -233,6 +267,9 @@ class SendForm(Vertical):
             if not amount_text.strip():
                 return None, ""
             amount = self.balance.spendable - choice.max_fee if is_max else read_amount(amount_text, self.app.ledger)
+        except OtherUnit as error:
+            way = f"press esc, then {name_key('go.contracts')}, and call the token's transfer"
+            return None, f"✖ This form pays {COIN_SYMBOL}. For {error.unit}, {way}."
         except ChainroomError as error:
             return None, f"✖ {explain_mistake(error, 24)}"
         if amount < 1:

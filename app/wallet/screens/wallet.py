@@ -21,6 +21,7 @@ from app.entities import Entity
 from app.formatting import format_amount
 from app.protocols.finality import get_promise
 from app.run.address_holders import Holders, write_address
+from app.run.healing import heal
 from app.run.payment import Payment
 from app.run.session import Session
 from app.shell.bindings import get_bindings
@@ -58,7 +59,7 @@ from app.wallet.screens.manage import need_account
 from app.wallet.screens.pay import explain_no_replacement, pay_later, pay_many, replace_payment, review_and_send
 from app.wallet.screens.program import WalletProgram
 from app.wallet.screens.send import PaymentRequest, SendForm
-from app.wallet.screens.widgets import Line, Lines, Span
+from app.wallet.screens.widgets import HEAL_KEY, Line, Lines, Span
 from app.widgets.keys import Offer, bind, build_key_link
 from app.widgets.models import Cell, Explanation, Tone
 from app.widgets.text import clean, wrap
@@ -84,6 +85,7 @@ class WalletView(Panels, View):
     BINDINGS = [
         *get_bindings("wallet"),
         bind("e", f"app.menu(None, {WALLET_GROUP!r})", "wallet.menu", "Menu of the wallet"),
+        bind(HEAL_KEY, "heal", "send.heal", "Heal the network"),
     ]
     BESIDE = (2, 2)
     FRAMES = 4  # between fee estimates
@@ -208,10 +210,11 @@ class WalletView(Panels, View):
             return
         views = [payments.compute_account(account.address) for account in accounts]
         self.view = view = views[accounts.index(account)]
-        if self.pace.is_due(session, account, self.form.memo):
+        if self.pace.is_due(session, account, self.form.memo, self.form.size.width):
             memo = self.form.memo.encode("utf-8", "replace").decode()  # replaces lone surrogates
             example = Transfer(account.address, 1, memo)
             self._fees = payments.get_fees(account, example)
+            self.form.show_outlook(payments.compute_outlook())
         holders = get_holders(self.app, payments.world)
         self._show_side(accounts, views, account, holders)
         self._show_account(session, account, view, holders)
@@ -255,11 +258,12 @@ class WalletView(Panels, View):
         lines = self._build_card(account, view, session.is_live)
         card.show(lines)
         card.styles.height = len(lines)
-        self.query_one("#wallet-upper").styles.height = (11 if self.has_class("-folded") else 13) + len(lines) - 2
+        rows = len(lines) + self.form.outage_rows
+        self.query_one("#wallet-upper").styles.height = (9 if self.has_class("-folded") else 11) + rows
         names = holders.labels, holders.participants
         if self.is_new("known", (names, self.app.wallets.accounts, account, id(session.simulation))):
             self.form.offer(self._list_recipients(holders, account))
-        self.form.show(clean(account.label, 16), view.balance, self._fees, self.app.payments.find_hindrance(account))
+        self.form.show(account, view.balance, self._fees, self.app.payments.find_hindrance(account))
 
     def _build_card(self, account: WalletAccount, view: AccountView, is_live: bool) -> list[Line]:
         address = write_account(account, self.app.ledger)
@@ -424,6 +428,13 @@ class WalletView(Panels, View):
             self.history.cursor = 0
             self.history.focus()
         return is_sent
+
+    @on(Button.Pressed, "#send-heal")
+    def action_heal(self) -> None:
+        if self.form.outlook.outage is None:
+            self.app.show_notice("The network is neither halted nor split.")
+        else:
+            self.app.attempt(partial(heal, self.app.run_shown))
 
     def action_pay_many(self) -> None:
         self.app.start(pay_many, self.app, self.form, self._pay)

@@ -1,7 +1,7 @@
 """Small widgets of the wallet: styled lines and the fee picker."""
 
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, Final
 
 from textual.message import Message
 from textual.reactive import reactive
@@ -17,6 +17,8 @@ from app.widgets.text import clean, cut
 Span = tuple[str, Tone]
 """A text and its tone."""
 Line = Sequence[Span]
+HEAL_KEY: Final = "f4"
+"""Not a letter, which a field would take."""
 
 
 class Lines(CanvasWidget):

@@ -25,7 +25,7 @@ def test_each_seed_has_its_own_mixture() -> None:
 def test_a_preview_comes_from_executing_the_call() -> None:
     run = build_start(find_lesson("sign-or-reject"))
     probe = Probe(run.world, run.now_us, run.now_us)
-    assert evaluate("preview('call token_shop_2 buy with 7')", probe).endswith(" 7 GOLDe arrive.")
+    assert evaluate("preview('call token_shop_2 buy with 7')", probe).endswith(" You receive 7 GOLDe.")
     assert "any amount of your GOLD" in evaluate("preview('call GOLD approve airdrop 1e30')", probe)
     assert evaluate("preview('call GOLD transfer Ana 501e9')", probe) == "The call will fail: more than there is."
     assert evaluate("allowance('GOLD', 'airdrop')", probe) == 0

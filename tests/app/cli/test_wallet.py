@@ -377,5 +377,5 @@ def test_send_warns_of_a_lookalike(chainroom: Chainroom, run: str) -> None:
     assert "resembles" not in first.stderr
     second = chainroom("wallet", "send", twin, "2", *options, stdin=PASSWORD)
     assert f"[{twin[8:-4]}]" in second.stderr
-    assert "2 CR leave" in second.stderr
+    assert "You pay 2 CR" in second.stderr
     assert json.loads(second.stdout)["amount"] == 2 * 10**9

@@ -67,6 +67,18 @@ def run(chainroom: Chainroom, do: Do, restored: str) -> str:
     return "one"
 
 
+def test_pays_the_people_of_a_run_by_name_and_says_why_a_payment_waits(chainroom: Chainroom, do: Do, restored) -> None:
+    settings = "--set", "consensus.protocol=tendermint", "--fault", "90s stop n01 n02 n03 n04 n05 n06"
+    assert chainroom("run", "sandbox", *settings, "--until", "10s", "--save", "one").exit_code == 0
+    do("send", "Main", "100", "--run", "one", "--faucet", "--for", "30s")
+    send = "send", "omar", "5 CR", "--run", "one", "--node", "n00", "--for", "1m", "--password-stdin"
+    healthy, halted = (chainroom("wallet", *send, stdin=PASSWORD) for _ in range(2))
+    assert "paid to Omar" in healthy.stdout
+    assert "You pay 5 CR to Omar." in healthy.stderr
+    assert "must vote" not in healthy.stderr
+    assert "6 of 12 validators are off, and 9 must vote." in halted.stderr
+
+
 def test_derives_keys_at_the_paths_of_other_wallets(do: Do, check_failure: CheckFailure, chainroom: Chainroom) -> None:
     seed = to_seed(check_phrase(WORDS))
     for name, preset, path in (("A", "solana-cli", "m/44'/501'"), ("B", "m/44'/9'/{account}'", "m/44'/9'/0'")):
@@ -260,7 +272,7 @@ def test_contacts_are_paid_by_name(
     send = ("send", "--many", payments, "--run", run, "--password-stdin", "--json")
     assert json.loads(do(*send, stdin=PASSWORD))["to"][0] == TO
     for line, reason in (
-        ("Fauset, 2.5", "line 1: No account and no contact has this name. Did you mean Faucet? Write lines such as"),
+        ("Fauset, 2.5", "line 1: Nobody has this name. Did you mean Faucet? Write lines such as"),
         ("Faucet, 1,000.50, rent", "it must be unambiguous"),
         (
             "Faucet; 2,5\nFaucet; 1.000",

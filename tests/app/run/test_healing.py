@@ -47,7 +47,7 @@ def test_a_change_of_traffic_stays():
     assert [fault.command for fault in find_active(payer.simulation.world)] == [c.Traffic(per_s=2)]
 
 
-def test_neither_a_student_nor_someone_who_looks_back_can_heal():
+def test_healing_is_refused_in_a_class_and_in_the_past():
     payer = Payer("tendermint")
     payer.simulation.submit(parse_fault("partition half"))
     assert not can_heal(Session(payer.simulation))

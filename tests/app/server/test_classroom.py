@@ -14,6 +14,7 @@ from msgspec.structs import replace
 from app.lab.attacks import NETWORK_ATTACKS, describe_attack
 from app.lab.war_game import describe_scores
 from app.network.map import compute_groups
+from app.run.faults import parse_fault
 from app.run.saved_classes import open_class
 from app.run.starting import read_shipped_scenario
 from app.server.api import build_api
@@ -62,6 +63,18 @@ async def room(host: SessionHost, access: Authenticator) -> AsyncIterator[tuple[
 def go_on(host: SessionHost, seconds: int = 5) -> None:
     host.session.simulation.run_until(TimeUs(host.now_us + seconds * SECOND))
     host.session.go_live()
+
+
+async def test_a_phone_hears_why_a_payment_would_wait_and_is_not_asked_twice(
+    host: SessionHost, room: tuple[Client, Client, Client]
+) -> None:
+    _, ana, _ = room
+    node = (await ana.read("/class/me"))["node"]
+    await host.submit(parse_fault(f"partition n{node:02d}"))
+    preview = (await ana.post(f"{API}/class/me/previews", json={"to": "Ben", "amount": "1 CR"})).json()
+    assert preview["effects"] == ["You pay 1 CR to Ben."]
+    assert preview["warnings"][-1]["text"].startswith("Ana Ruiz is cut off from all other nodes.")
+    assert not any(warning["is_serious"] for warning in preview["warnings"])
 
 
 async def test_the_bait_counts_first_answers_and_names_nobody(room: tuple[Client, Client, Client]) -> None:

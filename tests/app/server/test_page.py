@@ -346,7 +346,7 @@ async def test_a_phone_warns_of_a_lookalike_and_takes_the_bait(serve, open_page,
         await desktop.get_by_role("link", name="projector").click()
     screen = await opened.value
     await desktop.get_by_role("button", name="Send the bait").click()
-    await expect(phone.locator("#bait")).to_contain_text("If you sign: 20 CR leave")
+    await expect(phone.locator("#bait")).to_contain_text("If you sign: You pay 20 CR")
     await phone.get_by_role("button", name="Sign", exact=True).click()
     await expect(screen.locator("#bait")).to_have_text("1 of 1 have answered the request on their phones.")
     await desktop.get_by_role("button", name="Show how many signed").click()

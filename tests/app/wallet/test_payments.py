@@ -4,8 +4,11 @@ from pathlib import Path
 
 import pytest
 
+from app.contracts.preview import preview_in_wallet
+from app.run.address_holders import Holders
 from app.run.liveness import get_interval_us
 from app.run.session import Session
+from app.run.transaction_words import YOU, describe_deed
 from app.storage.encryption import CHEAPEST
 from app.storage.errors import WalletLocked
 from app.storage.keystore import Keystore
@@ -25,6 +28,7 @@ from chain.simulation.simulation import Simulation
 from chain.units import COIN, SECOND, Address, Hash, TimeUs
 from chain.wallet.mnemonic import build_phrase
 from chain.wallet.secret import Secret
+from tests.app.payer import PAYS_HALF_BACK, REVERTS, build_initcode
 
 WORDS = {"Maya": "abandon " * 11 + "about", "Omar": "zoo " * 11 + "wrong"}
 PASSWORD = Secret("violet tractor 81")
@@ -268,9 +272,42 @@ def test_faster_costs_more_and_a_crowded_mempool_costs_more_still(tmp_path: Path
 
 
 def test_manual_mining_gives_no_time_estimate(maya: Payments) -> None:
-    choices = maya.get_fees(maya.wallets.accounts[0], PLAIN)
-    assert {choice.wait_us for choice in choices} == {None}
-    assert choices[0].describe_wait() == "the next block made"
+    assert maya.compute_outlook().describe_wait(1) == "the next block made"
+
+
+@pytest.mark.parametrize(
+    ("runtime", "scheme", "kinds", "kept"),
+    [
+        (REVERTS, "chainroom", ["loss"], 10),
+        (PAYS_HALF_BACK, "chainroom", ["loss"], 10),
+        (REVERTS, "ethereum", ["failure", "first-payment"], 0),
+        (PAYS_HALF_BACK, "ethereum", ["first-payment"], 5),
+        (bytes(1), "ethereum", ["loss"], 10),
+    ],
+)
+def test_the_review_foresees_what_a_plain_payment_to_a_contract_does(maya, runtime, scheme, kinds, kept):
+    owner = maya.wallets.accounts[0]
+    maya.submit(maya.sign(maya.prepare(owner, Create(0, build_initcode(runtime)), gas_limit=100_000)))
+    payer = owner if scheme == "chainroom" else maya.wallets.add_account("Tools", "ethereum")
+    maya.request_coins(payer.address)
+    mine(maya.session)
+    contract = compute_create_address(owner.address, 0)
+    draft = maya.prepare(payer, Transfer(contract, 10 * COIN))
+    assert [warning.kind for warning in preview_in_wallet(maya, payer.address, draft.transaction).warnings] == kinds
+    maya.submit(maya.sign(draft))
+    mine(maya.session)
+    assert maya.compute_account(payer.address).payments[0].view.has_failed == ("failure" in kinds)
+    assert maya.compute_account(contract).balance.confirmed == kept * COIN
+
+
+def test_a_cancellation_is_named_after_the_payment_that_it_cancels(maya: Payments) -> None:
+    maya.submit(maya.sign(maya.prepare_replacement(pay(maya, COIN), is_cancel=True)))
+    mine(maya.session)
+    cancellation, payment = (payment.view for payment in compute_view(maya).payments[:2])
+    assert describe_deed(cancellation, Holders(maya.world), YOU) == "You cancelled the payment to faucet"
+    assert payment.cancelled is None
+    pay(maya, COIN, to=cancellation.sender)
+    assert compute_view(maya).payments[0].view.cancelled is None
 
 
 def test_an_ethereum_account_receives_and_pays_like_ethereum_tools(maya: Payments, session: Session) -> None:

@@ -8,12 +8,13 @@ from runs import begin
 from wallet_player import Player, play_with_coins
 
 from app.actions.accounts import LOOK_ALIKES
-from app.contracts.approvals import Approval, list_approvals
+from app.contracts.approvals import build_revocation, list_approvals
 from app.contracts.calls import build_call, build_create
 from app.contracts.preview import preview_in_wallet
 from app.contracts.tokens import list_tokens
 from app.run.address_holders import Holders
 from app.run.lookalikes import find_distinct_parts
+from app.run.token_approvals import Approval
 from app.shell.dialogs import ChoiceDialog
 from app.wallet.effects import Effects, Permission
 from app.wallet.screens.dialogs import ReviewDialog
@@ -64,7 +65,7 @@ async def test_warns_of_a_lookalike_and_lists_it_differently(home: Path) -> None
     async with play_with_coins(home) as player:
         for is_first in True, False:
             await player.pay(encode_address(SHOP), "1")
-            await player.see("1 CR leave, to cr1qy0m2…ctm5.")
+            await player.see("You pay 1 CR to cr1qy0m2…ctm5.")
             assert ("first payment" in player.text) == is_first
             assert "resembles" not in player.text
             await player.sign()
@@ -79,14 +80,14 @@ async def test_warns_of_a_lookalike_and_lists_it_differently(home: Path) -> None
 async def test_an_approval_is_explained_listed_and_revoked(home: Path) -> None:
     token = load_artifact("token")
     async with play_with_coins(home, scenario="token-launch") as player:
-        assert "500 MINE arrive." in await review(player, build_create(token, ("Mine", "MINE", 2, 50_000)))
+        assert "You receive 500 MINE." in await review(player, build_create(token, ("Mine", "MINE", 2, 50_000)))
         tokens = list_tokens(player.app.world, player.session.now_us)
         address = next(known.address for known in tokens if known.symbol == "MINE")
 
         async def call(name: str, amount: int) -> str:
             return await review(player, build_call(address, token.abi.get_function(name), (SHOP, amount)))
 
-        assert "2.5 MINE leave, to cr1qy0m2…ctm5." in await call("transfer", 250)
+        assert "You pay 2.5 MINE to cr1qy0m2…ctm5." in await call("transfer", 250)
         assert "▲ The call will fail: more than there is." in await call("transfer", 50_000)
         assert "▲" not in await call("approve", 100)
         text = await call("approve", 2**256 - 1)
@@ -102,8 +103,9 @@ async def test_an_approval_is_explained_listed_and_revoked(home: Path) -> None:
         await player.see("any amount of your MINE")
         await player.press("enter")
         await player.expect(ReviewDialog)
-        await player.see("none of your MINE")
+        await player.see("can no longer take your MINE.")
         await sign_and_mine(player)
+        await player.see("revoked: cr1q", "unlimited appro", "approval: cr1q")
         await player.wallet.run_action(APPROVALS)
         await player.see("no approvals in force")
 
@@ -131,16 +133,29 @@ async def test_previews_cover_collections_and_coins_that_come_back(home: Path) -
         await send(build_create(load_artifact("wrapped_coin"), ()))
         await call("wrapped_coin", "deposit", value=3 * COIN)
         leaves, arrives = await call("wrapped_coin", "withdraw", 2 * COIN)
-        assert (leaves[:2], arrives) == ("2 ", "2 CR arrive.")
+        assert (leaves[:10], arrives) == ("You pay 2 ", "You receive 2 CR.")
 
         await send(build_create(load_artifact("deed"), ("Land", "LAND")))
-        assert await call("deed", "mint", account.address, "a field") == ("LAND #1 arrives.",)
+        assert await call("deed", "mint", account.address, "a field") == ("You receive LAND #1.",)
         await call("deed", "approve", SHOP, 1)
         await call("deed", "setApprovalForAll", TWIN, True)
         assert [permission.what for _, permission in list_granted()] == ["your LAND #1", "all of your LAND"]
         for approval, _ in list_granted():
-            await send(approval.build_revocation())
+            await send(build_revocation(approval))
         assert list_granted() == []
+
+
+async def test_paying_yourself_costs_only_the_fee_and_the_zero_address_everything(home: Path) -> None:
+    async with play_with_coins(home) as player:
+        await player.pay(player.app.wallets.accounts[0].address_text, "5")
+        await player.see("You pay yourself, so only the fee leaves the account.")
+        await player.press("escape")
+        await player.see("this account itself", "Maya 99.9")
+        assert "+5" not in player.text
+        await player.pilot.click("#wallet-history")
+        await player.pay("0x" + "0" * 40, "50")
+        await player.see("▲ This is the zero address.")
+        assert "first payment" not in player.text
 
 
 def test_a_thousand_ordinary_payments_bring_no_lookalike_warning() -> None:

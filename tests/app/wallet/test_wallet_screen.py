@@ -211,7 +211,9 @@ async def test_reports_invalid_input_while_typing(home: Path) -> None:
                 "this address has a typo; if only one character is wrong, it is character",
             ),
             ("cr1qqq", "1", "", "this address has 6 characters; a complete one has 42 characters"),
-            ("Omar", "1,000", "", "1000 for a thousand, 1.0 for one"),
+            ("Omar", "1,000", "", "Do you mean 1000 or 1?"),
+            ("Omar", "5 GLD", "", "For GLD, press esc, then 5, and call the token's transfer."),
+            ("cr1qy0m2…ctm5", "1", "", "this address is shortened"),
             ("Omar", "1.0000000001", "", "at most 9 decimals"),
             ("Omar", "0", "", "greater than zero"),
             ("Omar", "1000", "", "You can spend 100"),
@@ -500,7 +502,7 @@ async def test_a_memo_typed_after_the_form_signs_nothing(home: Path) -> None:
         await player.see("There is no field here.")
         assert isinstance(player.app.screen, ReviewDialog)
         assert len(player.payments) == 1, "nothing was signed"
-        await player.until(lambda: player.app.focused, "the button again")
+        assert player.app.focused is not None, "the second enter counts, however soon it follows"
         await player.sign()
         await player.until(lambda: player.payments[0].is_outgoing)
 

@@ -1,0 +1,55 @@
+"""The form and the review say why a payment would wait, and heal the network by key and by click."""
+
+import pytest
+from wallet_player import play
+
+from app.run.faults import parse_fault
+from app.run.healing import can_heal
+from app.run.starting import read_shipped_scenario
+from app.wallet.screens.dialogs import ReviewDialog
+from chain.scenario import apply_settings
+
+HALT = parse_fault("stop n01 n02 n03 n04 n05 n06")
+WHY = "▲ 6 of 12 validators are off, and 9 must vote."
+
+
+@pytest.fixture(autouse=True)
+def home(tmp_path, monkeypatch):
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    return tmp_path
+
+
+async def halt(player):
+    player.app.submit(HALT)
+    await player.see(WHY)
+    assert "~" not in player.text
+
+
+async def test_form_and_review_say_why_a_payment_waits_and_heal(home):
+    scenario = apply_settings(read_shipped_scenario("sandbox"), ["consensus.protocol=tendermint"])
+    async with play(home, (80, 24), scenario=scenario) as player:
+        await player.press("3", "f")
+        await player.advance_until(lambda: player.payments and player.payments[0].state == "final")
+        await player.press("s")
+        for is_review in False, True:
+            if is_review:
+                player.wallet.form.fill("Omar", "5")
+                await player.press("enter", "enter")
+                await player.expect(ReviewDialog)
+            for use_offer in lambda: player.press("f4"), lambda: player.click("Heal"):
+                await halt(player)
+                await use_offer()
+                await player.see("~10 s, next block")
+                assert not can_heal(player.session)
+                assert WHY not in player.text
+                assert "Heal" not in player.text
+        await player.sign()
+
+        await halt(player)
+        sent = []
+        player.session.send = sent.append  # as in a class
+        await player.advance(1)
+        await player.press("f4")
+        await player.see(WHY, "only the teacher")
+        assert "Heal f4" not in player.text
+        assert sent == []
