@@ -144,7 +144,7 @@ class RunScreen(BaseScreen):
         """Show the keys in force, which are those of the top screen."""
         if self.is_ready:
             hints = build_hints(self.app.screen)
-            if self.has_invitation and self.is_current:
+            if self.has_invitation and self.app.screen is self:  # the line says what these keys do
                 hints = [hint for hint in hints if hint.press not in ("enter", "escape")]
             self.query_one(KeyHints).show(hints)
 

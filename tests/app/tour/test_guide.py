@@ -51,6 +51,7 @@ async def test_escape_ends_the_tour_for_good(home):
     async with play(home, SIZE, VIEWS) as player:
         await player.press("enter")
         await player.expect(CreateWallet)
+        await player.see("enter 12 words")
         await player.press("escape")
         await player.see("Make a wallet  ↵")
         await player.press("escape")
