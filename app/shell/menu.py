@@ -233,7 +233,7 @@ class MenuScreen(Modal[Act]):
 
     def on_click(self, event: events.Click) -> None:
         """Close on a click beside the menu."""
-        if event.widget is self:
+        if not self.query_one("#box").region.contains_point(event.screen_offset):
             self.dismiss()
 
     def on_key(self, event: events.Key) -> None:
