@@ -49,7 +49,7 @@ SCENARIO_BRIEFS: Final = {
     "token-launch": "a founder sells a token",
     "token-market": "five tokens and a rug pull",
     "trading-strategies": "momentum against market making",
-    "traitors": "a validator signs twice, and is caught",
+    "traitors": "a validator votes or proposes twice",
     "two-continents": "one slow link, and many forks",
     "uncertain-payment": "will the payment last?",
     "vault": "money that no single key can move",
