@@ -80,6 +80,7 @@ def test_healing_too_early_claims_no_reorg():
     tourist.pay_first()
     tourist.cut()
     tourist.pay()
+    tourist.run(0.1)
     heal(tourist.session)
     assert "stale" not in tourist.wait_for(Step.RACE).text
 
