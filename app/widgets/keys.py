@@ -25,7 +25,7 @@ def find_offer(text: str, index: int) -> Offer | None:
 
 
 def bind(key: str, action: str, name: str, tooltip: str, *, show: bool = False, priority: bool = False) -> Binding:
-    """Return a binding. ``name`` is its id, such as ``map.left``, by which users can remap it."""
+    """Return a binding. ``name`` is its id, such as ``map.left``."""
     return Binding(key, action, tooltip, show=show, id=name, tooltip=tooltip, priority=priority)
 
 
