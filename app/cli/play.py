@@ -16,7 +16,7 @@ from app.cli.root import cli, open_interface
 @saves_option
 @ascii_option
 def play(source: str, seed: int | None, settings: tuple[str, ...]) -> None:
-    """Open the interface on a scenario, a saved run, or a moment copied with Y."""
+    """Open the interface on a scenario, a saved run, or a copied moment."""
     open_interface(source, seed, settings)
 
 

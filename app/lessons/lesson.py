@@ -268,7 +268,7 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     rules: Annotated[int, Meta(ge=OLDEST_RULES_VERSION, le=RULES_VERSION)] | None = None
     """The rules version that it was written for; if None, that of the edition whose words it uses."""
     scenario: str = "classroom"
-    """A shipped scenario, or a moment copied with Y, which includes its seed and commands."""
+    """A shipped scenario, or a copied moment, which includes its seed and commands."""
     seed: int = 1
     random_seed: bool = False
     """Whether each start outside homework gets another seed, even if the texts have no dice."""
