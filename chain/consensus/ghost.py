@@ -66,7 +66,7 @@ class GhostParameters(Timed, frozen=True, forbid_unknown_fields=True):
     difficulty_rule: Literal["byzantium", "homestead"] = "byzantium"
     """Byzantium (EIP-100) counts uncles; Homestead (EIP-2) does not, and leads to 14.4 s instead of 13 s."""
     mining: Literal["automatic", "manual"] = "automatic"
-    """Whether miners find blocks by themselves, or only on command (``mine-block``, key m)."""
+    """Whether miners find blocks by themselves, or only on command (``mine-block``)."""
     confirmations: Annotated[int, Meta(ge=1, le=10_000)] = 12
     """Confirmations after which a block is called final by depth; 12 was usual in Ethereum's wallets."""
     grind_hashes: Annotated[int, Meta(ge=0, le=MAX_GRIND_HASHES)] = 4096

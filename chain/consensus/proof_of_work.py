@@ -53,7 +53,7 @@ class ProofOfWorkParameters(Timed, frozen=True, forbid_unknown_fields=True):
     interval: Span = Span(600 * SECOND)
     """Expected time between blocks at the initial hash rate. Bitcoin: 10 minutes."""
     mining: Literal["automatic", "manual"] = "automatic"
-    """Whether miners find blocks by themselves, or only on command (``mine-block``, key m)."""
+    """Whether miners find blocks by themselves, or only on command (``mine-block``)."""
     retarget_window: Annotated[int, Meta(ge=0, le=1_000_000)] = 0
     """Number of blocks after which the difficulty adjusts, at least 3; 0 never adjusts it. Bitcoin: 2016."""
     confirmations: Annotated[int, Meta(ge=0, le=10_000)] = 6
