@@ -9,6 +9,7 @@ from fractions import Fraction
 from typing import Final, NamedTuple
 
 from app.formatting import join_names, name_node, plural
+from app.protocols.presentation import rank_protocols
 from app.run import reasons
 from app.run.heads import get_canonical, get_node_head
 from app.run.index import get_index
@@ -24,8 +25,8 @@ from chain.simulation.fault_record import ActiveFault
 from chain.simulation.world import World
 from chain.units import COIN, Address, Hash, NodeId, TimeUs
 
-MINING: Final = "proof-of-work"
-VOTING: Final = "tendermint"
+MINING, VOTING = rank_protocols()[:2]
+"""The two protocols that a newcomer is offered first."""
 SUGGESTED_COINS: Final = 5
 SIDE_SHARE: Final = Fraction(1, 5)
 MAX_SIDE_SHARE: Final = Fraction(1, 3)

@@ -33,7 +33,7 @@ from app.wallet.screens.program import WalletProgram
 from app.wallet.screens.widgets import HEAL_KEY, FeePicker, Line, Lines
 from app.widgets.keys import bind
 from app.widgets.plain_input import PlainInput
-from app.widgets.text import clean
+from app.widgets.text import clean, wrap
 from chain.errors import ChainroomError
 from chain.ledger.actions import Action, Transfer, check_memo
 from chain.units import COIN_SYMBOL, Address
@@ -41,7 +41,9 @@ from chain.wallet.address import decode_address, is_address
 from chain.wallet.payment_link import is_link, parse_link
 
 MAX: Final = "max"
-WIDE_CELLS: Final = 72
+MAX_OUTAGE_ROWS: Final = 4
+HEAL_CELLS: Final = 12
+"""Width of the button beside the reason why a payment would wait."""
 
 
 class PaymentRequest(NamedTuple):
@@ -172,7 +174,10 @@ class SendForm(Vertical):
         """Rows for the reason why a payment would wait."""
         if self.outlook.outage is None:
             return 0
-        return 2 if self.size.width >= WIDE_CELLS else 3
+        return min(MAX_OUTAGE_ROWS, len(wrap(self._describe_outage(), self.size.width - HEAL_CELLS)))
+
+    def _describe_outage(self) -> str:
+        return f"▲ {describe_reason(self.outlook.outage, self.app.world)}"
 
     def show_outlook(self, outlook: Outlook) -> None:
         """Say why a payment would wait, if it would, and offer to heal."""
@@ -181,7 +186,7 @@ class SendForm(Vertical):
         row.display = outlook.outage is not None
         row.styles.height = self.outage_rows
         if outlook.outage is not None:
-            self.query_one("#send-why", Static).update(f"▲ {describe_reason(outlook.outage, self.app.world)}")
+            self.query_one("#send-why", Static).update(self._describe_outage())
             self.query_one("#send-heal").display = can_heal(self.app.run_shown)
 
     def show(self, sender: WalletAccount, balance: Balance, choices: tuple[FeeChoice, ...], hindrance: str) -> None:

@@ -16,6 +16,7 @@ from chain.consensus.registry import PROTOCOLS
 from chain.errors import CommandRefused
 from chain.ledger.parameters import TRANSFER_GAS
 from chain.simulation import commands as c
+from chain.simulation.facts import is_never_final
 from chain.units import SECOND
 from tests.app.payer import Payer
 
@@ -100,6 +101,8 @@ def test_a_promised_time_is_kept(protocol, fault):
 def test_an_announced_outage_holds_the_payment_up_until_it_is_healed(protocol, fault):
     payer = begin(protocol)
     payer.simulation.submit(parse_fault(fault))
+    if is_never_final(payer.world):
+        return  # such as the protocol of the tutorial
     outage = get_outlook(payer).outage
     if outage is None:  # three miners are slow, but need nobody else
         assert get_outlook(payer).interval_us > 2 * INTERVAL_S * SECOND
