@@ -15,6 +15,7 @@ from app.run_app import RunApp
 if TYPE_CHECKING:
     from app.lab.screens.lab import LabView
     from app.network.screens.permissions import AccessPage
+    from app.run.payment import Payment
     from app.wallet.screens.wallet import WalletView
 
 
@@ -27,15 +28,19 @@ class Situation(NamedTuple):
     """What it would act on, if it needs a certain kind of item."""
 
 
+def _get_payment(now: Situation) -> "Payment | None":
+    wallet = cast("WalletView", now.app.get_view("wallet"))
+    return wallet.get_payment() if wallet.is_built else None
+
+
 def _explain_replacing(now: Situation) -> str:
     from app.wallet.screens.pay import explain_no_replacement
 
-    return explain_no_replacement(cast("WalletView", now.app.get_view("wallet")).get_payment())
+    return explain_no_replacement(_get_payment(now))
 
 
 def _explain_labelling(now: Situation) -> str:
-    payment = cast("WalletView", now.app.get_view("wallet")).get_payment()
-    return "Select a payment in the history first." if payment is None else ""
+    return "Select a payment in the history first." if _get_payment(now) is None else ""
 
 
 def _explain_following(now: Situation) -> str:

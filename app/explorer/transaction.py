@@ -144,9 +144,9 @@ def _build_refused_page(simulation: Simulation, holders: Holders, transaction: H
         )
         return NotThere(title, message)
     rule = refusal.rule
-    message = refusal.reason
-    submitted = (refused.signed for refused in list_refused(simulation.world, at_us) if refused.id == transaction)
-    signed = next(submitted, None)  # of those that simulated people sent, only the hash is known
+    submitted = next((refused for refused in list_refused(simulation.world, at_us) if refused.id == transaction), None)
+    signed = submitted.signed if submitted else None  # of those that simulated people sent, only the hash is known
+    message = submitted.refusal.message if submitted else refusal.reason
     node = name_node(simulation.world, refusal.node)
     fields = build_refused_fields(simulation.world, refusal, rule, message)
     clock = format_clock(refusal.time_us)

@@ -65,7 +65,7 @@ def is_dearer(app: Any) -> bool:
 
 DEMONSTRATIONS: Final = {
     "fork": Demonstration(
-        "classroom", "space m → m space", 60, "The fork is over", lambda app: list(find_forks(get_world(app)))
+        "classroom", "space z → z space", 60, "The fork is over", lambda app: list(find_forks(get_world(app)))
     ),
     "partition": Demonstration("classroom", "f enter … f enter", 30, "4 blocks are undone", is_together, 120),
     "double spend": Demonstration("classroom", "a enter", 200, "the 30 coins are gone", has_lost_coins),

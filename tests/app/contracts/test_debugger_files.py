@@ -125,7 +125,8 @@ async def test_a_transaction_offers_the_debugger_only_if_it_ran_code(start_still
     async with start_still(size=(80, 24), seconds=0, run=simulation) as (app, _):
         for name, is_offered in (("deposit", True), ("transfer", False)):
             await open_page(app, sent[name])
-            assert ("page.debug" in [command.id for command in list_available(app.screen)]) == is_offered
+            offered = [command.id for command in list_available(app.screen) if not command.obstacle]
+            assert ("page.debug" in offered) == is_offered
 
 
 async def test_an_unmapped_step_shows_its_function(start_still, bank_run, monkeypatch):

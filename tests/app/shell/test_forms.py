@@ -163,7 +163,8 @@ async def test_a_dialog_receives_typed_and_pasted_text(
         entries = [entry for entry in dialog.form.query(".entry") if entry.region]
         assert dialog.focused in (entries[:1] or [dialog.form.main]), "the first field has the focus"
         assert dialog.region.contains_region(dialog.form.region)
-        assert not [button for button in dialog.query(Button) if button.disabled], "a button that cannot act says why"
+        shown = [button for button in dialog.query(Button) if button.display]
+        assert not [button for button in shown if button.disabled], "a button that cannot act says why"
         for options in dialog.form.query("OptionList.entry").results(OptionList):
             assert options.highlighted_option is not None, "enter chooses something"
             assert not options.highlighted_option.disabled
