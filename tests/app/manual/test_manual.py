@@ -65,7 +65,9 @@ async def test_searches_the_manual_and_follows_its_links(start_still: Any) -> No
         await pilot.click(offset=app.find_text("Manual"))
         await app.wait_until(lambda: isinstance(app.screen, ManualContents))
         await pilot.pause()
-        await pilot.press("enter", "right", "enter")
+        await pilot.press("enter", "pagedown")
+        await app.wait_until(lambda: "The menu" in app.get_text())
+        await pilot.press("right", "enter")
         await app.wait_until(lambda: "Manual · Keys" in app.get_text())
 
         await pilot.press("escape", "escape")
