@@ -178,7 +178,8 @@ class _Reader:
             return Scene(Step.AWAIT_REORG, "The links are open. Now one chain has to give way.", payment=view.id)
         undone = f"Block #{paid_in.height}′ went stale, which undid your payment."
         if view.is_waiting:
-            return Scene(Step.UNDONE, f"{undone} It waits in the mempool again.", "See what happens next", view.id)
+            # Another node may have mined it again already, which the page above shows.
+            return Scene(Step.UNDONE, f"{undone} It is back in your node's mempool.", "See what happens next", view.id)
         end = "No other block took it." if view.block is None else f"Block #{view.height} has included it again."
         return self._offer_race(f"{undone} {end}", view.id)
 
