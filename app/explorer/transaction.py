@@ -196,7 +196,9 @@ def build_signed_fields(holders: Holders, signed: SignedTransaction, *, is_paid:
     for index, payment in enumerate(payments[:MAX_SHOWN]):
         note = " · ".join(filter(None, (format_coins(payment.amount, holders.ledger), clean(payment.memo, 24))))
         others.append((f"to-{index}" if index else "to", "to", payment.recipient, note if len(payments) > 1 else ""))
-    amount = format_coins(action.amount, holders.ledger)
+    amount = NamedValue("amount", "amount", format_coins(action.amount, holders.ledger), "strong")
+    if not is_paid:
+        amount = amount._replace(tone="muted", note="not paid")
     prefix = "" if signed.envelope is None else "0x"
     type_fields = [] if kind is None else [NamedValue("type", "type", f"{kind}: {_TYPES[kind]}", note="Ethereum")]
     return [
@@ -205,7 +207,7 @@ def build_signed_fields(holders: Holders, signed: SignedTransaction, *, is_paid:
         NamedValue("action", "does", f"{phrase.verb} {phrase.object}", "strong", note=type(action).__name__.lower()),
         name_holder("from", "from", signed.sender),
         *(name_holder(*other) for other in others),
-        NamedValue("amount", "amount", amount, "strong" if is_paid else "muted", note="" if is_paid else "not paid"),
+        amount,
         NamedValue("memo", "memo", clean(memo, 256) or "–", "text" if memo else "muted"),
         NamedValue("nonce", "nonce", str(transaction.nonce), note=earlier, why=_explain_nonce(signed)),
         _build_signature_field(signed),
