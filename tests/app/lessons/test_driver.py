@@ -106,6 +106,19 @@ def test_a_second_press_does_nothing():
     assert len(run.session.simulation.log) == 3
 
 
+def test_another_try_leaves_the_refused_one_behind():
+    at_once = begin()
+    at_once.commit(RIGHT)
+    play(at_once)
+    retried = begin()
+    retried.commit(REFUSED)
+    play(retried)
+    assert retried.progress.setback
+    retried.commit(RIGHT)
+    assert play(retried).stage == "reached"
+    assert retried.session.simulation.log == at_once.session.simulation.log
+
+
 def test_the_speed_changes_nothing():
     digests = set()
     for speed in (3, 10_000):
