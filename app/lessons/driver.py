@@ -6,10 +6,10 @@ also in the middle of a step. The driver is its session's guide: the clock stops
 whole second, so the outcome doesn't depend on the speed.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Hashable, Iterable, Mapping
 from contextlib import suppress
 from types import MappingProxyType
-from typing import Final, Literal
+from typing import Any, Final, Literal
 
 from app.actions.language import Plan, parse_actions
 from app.formatting import to_sentence
@@ -54,6 +54,8 @@ class LessonRun:
         """The entries as they were last set for the learner, by a button or a solution."""
         self.revision = 0
         """Counts how often that has happened."""
+        self.memo: dict[Hashable, Any] = {}
+        """What the figures have worked out in this attempt at a step."""
         self._pending: list[tuple[TimeUs, Plan]] = []
         self._planned: Mark | None = None
         self._opened_us = max(session.end_us, session.catch_up_us or 0)
@@ -113,6 +115,7 @@ class LessonRun:
         if self.seen != len(self.progress.reached):
             self.seen = len(self.progress.reached)
             self._set_entries({})
+            self.memo = {}
 
     def enter(self, values: Mapping[str, str]) -> None:
         """Take what the learner has chosen or typed. Nothing is judged yet."""
@@ -133,6 +136,7 @@ class LessonRun:
         """Return the entries that the current step has a field for, with the givens of its playground."""
         progress = self.progress
         boxes = progress.build_boxes(self.world, self.session.now_us)
+        boxes |= progress.build_starts(self.world, len(progress.reached))
         keys = {*boxes, *(field.key for field in progress.step.input), REPLY}
         return boxes | {key: value for key, value in self.entries.items() if key in keys}
 
@@ -153,9 +157,9 @@ class LessonRun:
             return
         if progress.setback or (step.do and self.has_acted and not progress.reader.is_in_class):
             self.go_back()
-        if not progress.reader.is_on_page:  # what ``show`` has, the learner does by hand
+        if not (step.figure or progress.reader.is_on_page):  # what ``show`` has, the learner does by hand
             self.begin(step.build_actions(entries), entries)
-        elif is_plain_payment(step):
+        elif is_plain_payment(step) and not step.figure:
             self._pay()
         else:
             self.begin([*step.build_actions(entries), *step.show], entries)
@@ -207,6 +211,9 @@ class LessonRun:
     def go_back(self) -> None:
         """Return to the beginning of the current step, in a branch that takes the place of the session."""
         left = self.session
+        if self.progress.attempt is not None:  # it may have been begun before a restart
+            self.entries = self.progress.attempt.fields | self.entries
+        self.memo = {}
         left.is_playing = False
         left.seek(self.progress.since_us)
         self.session = left.branch()
@@ -226,6 +233,7 @@ class LessonRun:
         self._forget(self.progress.reached.pop().step, ("step",))
         self.progress.restart_step()
         self.hints = []
+        self.memo = {}
         self.go_on()
 
     # Help -------------------------------------------------------------------------------------------------------------

@@ -44,6 +44,8 @@ def is_plain_payment(step: Step) -> bool:
 
 def is_offered(step: Step) -> bool:
     """Return whether a page can offer a step. Others are done with the program's own pages, or name its keys."""
+    if step.figure:
+        return True
     if not step.button or step.goal.get("page") == "tamper":
         return False
     return not step.is_manual or is_plain_payment(step) or _list_solution(step) == [["faucet"]]

@@ -11,9 +11,9 @@ from chain.units import TimeUs
 
 
 def count_hints(progress: Progress) -> int:
-    """Return how many hints the current step has. On a page, a recipe without values would say nothing."""
+    """Return how many hints the current step has. On a page or a figure, a recipe without values would say nothing."""
     step = progress.step
-    if progress.reader.is_on_page:
+    if progress.reader.is_on_page or step.figure:
         return len(step.hints) + (progress.lesson.kind == "lesson" and is_offered(step) and bool(step.solution))
     return len(step.hints) + bool(step.button)
 
@@ -23,7 +23,7 @@ def build_hint(progress: Progress, index: int, world: World, at_us: TimeUs) -> s
     step = progress.step
     if index < len(step.hints):
         return step.hints[index]
-    sentences = [] if progress.reader.is_on_page else [fill_controls("Press {go.answer}."), step.keys]
+    sentences = [] if progress.reader.is_on_page or step.figure else [fill_controls("Press {go.answer}."), step.keys]
     if progress.lesson.kind == "lesson":
         sentences += iter_entries(progress, progress.fill_templates(step.solution, world, at_us))
     elif step.solution:
@@ -35,7 +35,10 @@ def iter_entries(progress: Progress, values: Values) -> Iterator[str]:
     """Yield the sentences that say how to enter values in the current step's form or playground."""
     confirmation = () if progress.reader.is_on_page else ("Press Enter.",)
     for field in progress.step.input:
-        if field.choices:
+        if progress.step.figure:
+            if field.key in values:
+                yield f"{field.label}: “{field.get_label(values[field.key])}”."
+        elif field.choices:
             yield f"Choose “{field.get_label(values[field.key])}”."
         else:
             yield f"Type “{values[field.key]}”."

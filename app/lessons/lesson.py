@@ -8,7 +8,7 @@ import re
 import secrets
 from collections.abc import Iterable, Iterator
 from functools import partial
-from typing import Annotated, Final, Literal
+from typing import Annotated, Any, Final, Literal
 
 import msgspec
 from msgspec import Meta
@@ -40,6 +40,8 @@ Text = Annotated[str, Meta(min_length=1, max_length=MAX_LETTERS)]
 Long = Annotated[str, Meta(min_length=1, max_length=400)]
 Paragraph = Annotated[str, Meta(min_length=1, max_length=700)]
 Values = dict[str, str]
+FigureTable = dict[str, Any]
+"""``is`` and ``of`` name a subject in app/lessons/figures; the other keys are its fields."""
 
 
 class Question(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -75,7 +77,7 @@ class Choice(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """A field of a step's own form: a whole number in a range, or one of some choices."""
+    """What a step asks for: a whole number in a range, one or several of some choices, or a text."""
 
     key: Annotated[str, Meta(pattern=r"^[a-z_]+$", description="lower-case letters and underscores, in quotes")]
     label: Short
@@ -85,6 +87,18 @@ class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """By their keys. In the short form, the key is also the label, and the text is the value."""
     shows: Annotated[str, Meta(max_length=400)] = ""
     """What the learner has to judge, above the label. It may contain measurements, taken when the step began."""
+    least: Annotated[int, Meta(ge=0, le=32)] = 1
+    most: Annotated[int, Meta(ge=1, le=32)] = 1
+    """How many of the choices can be picked on a figure. The entry is their keys in that order, separated by spaces."""
+    letters: Annotated[int, Meta(ge=0, le=200)] = 0
+    """If not 0, the entry is any text up to this length. Only a puzzle on a figure can have one."""
+    start: Annotated[str, Meta(max_length=400)] = ""
+    """The entry with which a figure begins. It may contain measurements."""
+
+    @property
+    def takes_several(self) -> bool:
+        """Whether its entry is a list of choices."""
+        return bool(self.choices) and (self.least, self.most) != (1, 1)
 
     @property
     def labels(self) -> Values:
@@ -99,6 +113,15 @@ class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     def parse(self, text: str) -> str:
         """Return the key of a choice, or a number. Labels and values name choices, too. Raises InvalidInput."""
+        if self.letters:
+            if len(text) > self.letters:
+                raise InvalidInput(self.key, text, f"up to {self.letters} characters")
+            return text
+        if self.takes_several:
+            keys = text.split()
+            if not (self.least <= len(keys) == len({*keys} & {*self.choices}) <= self.most):
+                raise InvalidInput(self.key, text, f"{self.least} to {self.most} of {', '.join(self.choices)}")
+            return " ".join(keys)
         if not self.choices:
             if not (re.fullmatch(r"-?[0-9]{1,18}", text.strip()) and self.min <= int(text) <= self.max):
                 raise InvalidInput(self.key, text, f"a whole number from {self.min} to {self.max}")
@@ -112,13 +135,15 @@ class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     def read(self, text: str) -> str:
         """Return what an entry stands for. Raises InvalidInput."""
-        entry = self.parse(text)
-        return self.meanings.get(entry, entry)
+        return self._look_up(text, self.meanings, " ")
 
     def get_label(self, text: str) -> str:
         """Return an entry as the learner sees it. Raises InvalidInput."""
+        return self._look_up(text, self.labels, ", ")
+
+    def _look_up(self, text: str, words: Values, separator: str) -> str:
         entry = self.parse(text)
-        return self.labels.get(entry, entry)
+        return separator.join(words[key] for key in entry.split()) if self.takes_several else words.get(entry, entry)
 
 
 class Setback(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -131,7 +156,7 @@ class Setback(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """One idea and one task."""
 
-    text: Long
+    text: Annotated[str, Meta(max_length=400)]
     """With placeholders, like ``task`` and ``hints``. Each must fit ``Text`` once filled in."""
     task: Long
     goal: dict[str, str | int | Values]
@@ -145,8 +170,8 @@ class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """What to press and type after the button, for the last hint of a step that has no form."""
     one_for_all: bool = False
     """Whether one person does it for the whole class."""
-    button: Annotated[str, Meta(max_length=21)] = ""
-    """The label of the step's button. Without one, the task itself names the keys."""
+    button: Annotated[str, Meta(max_length=40)] = ""
+    """The label of the step's button; below a figure, ``{key}`` is an entry. Without one, the task names the keys."""
     opens: str = ""
     """The command in app/commands.py that the button runs first."""
     input: Annotated[tuple[StepInput, ...], Meta(max_length=4)] = ()
@@ -157,6 +182,12 @@ class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     allowed: tuple[str, ...] | None = None
     """The engine's commands that the learner may use; None allows all."""
     setback: tuple[Setback, ...] = ()
+    figure: FigureTable = {}
+    """What the step is played on."""
+    beside: FigureTable = {}
+    """A small second figure."""
+    afterwards: FigureTable = {}
+    """What takes the place of both once the entries are committed."""
 
     @property
     def is_puzzle(self) -> bool:
@@ -255,7 +286,7 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     idea: Text
     question: Question
     """Guessed before the first step, and answered after the last one."""
-    step: Annotated[tuple[Step, ...], Meta(min_length=1, max_length=6)]
+    step: Annotated[tuple[Step, ...], Meta(min_length=1, max_length=12)]
     notes: Annotated[tuple[Long, ...], Meta(min_length=1)]
     """For the teacher, each with its minute: ``3m Ask who is right.``"""
     review: Question | None = None

@@ -118,6 +118,17 @@ class Progress:
         inputs = (replace(field, shows=self._fill_once(field.shows, world, self.since_us)) for field in self.step.input)
         return replace(self.step, input=tuple(inputs))
 
+    def build_starts(self, world: World, index: int) -> Values:
+        """Return the entries with which the figures of a step begin."""
+        step = self.lesson.step[index]
+        since_us = self.reached[index - 1].time_us if index else self.begin_us
+        probe = Probe(world, since_us, since_us, self.begin_us)
+        starts = {}
+        for field in step.input if step.figure else ():
+            usual = "" if field.choices or field.letters else str(field.min)
+            starts[field.key] = fill_template(field.start, probe) or usual
+        return starts
+
     def _fill_once(self, template: str, world: World, at_us: TimeUs) -> str:
         """Return a text that is shown in every frame of a step, with the measurements of when it was first shown."""
         key = (template, self.number, self.since_us)
@@ -194,7 +205,8 @@ class Progress:
 
     def fill_values(self, values: Values, world: World, at_us: TimeUs) -> Values:
         """Return all entries of the current step once an author's values are entered. Raises InvalidInput."""
-        fields = self.build_boxes(world, at_us) | self.fill_templates(values, world, at_us)
+        given = self.build_boxes(world, at_us) | self.build_starts(world, len(self.reached))
+        fields = given | self.fill_templates(values, world, at_us)
         if self.playground is not None and (button := fields.pop(PRESS, "")):
             fields |= self.press(button, fields, world)
         return self.step.parse_entries(fields)
@@ -209,7 +221,7 @@ class Progress:
         """Return the actions that solve the current step."""
         if self.step.is_puzzle:
             return []
-        values = self.fill_templates(self.step.solution, world, at_us)
+        values = self.fill_values(self.step.solution, world, at_us)
         return [*self.step.build_actions(values), *self.step.show]
 
     # Advancing --------------------------------------------------------------------------------------------------------

@@ -12,8 +12,9 @@ from app.commands import list_ids
 from app.formatting import plural
 from app.lessons.conditions import check_template, parse_condition
 from app.lessons.dice import fill
+from app.lessons.figures import get_fields, import_subject
 from app.lessons.goals import MEASURED_GOALS, Goal, read_defaults, read_parameter
-from app.lessons.lesson import MAX_LETTERS, Lesson, LessonClaim, Step, Values, Wrong
+from app.lessons.lesson import MAX_LETTERS, FigureTable, Lesson, LessonClaim, Step, StepInput, Values, Wrong
 from app.lessons.wording import fill_controls
 from app.playgrounds.playground import PLAYGROUNDS
 from app.run.sharing import is_line
@@ -25,6 +26,8 @@ from chain.toml_reader import TomlReader
 from chain.units import parse_span
 
 MIN_HINTS: Final = 3
+COLUMN_BUTTON_LETTERS: Final = 21
+FIGURE_KEYS: Final = ("figure", "beside", "afterwards")
 
 
 class InvalidLesson(ChainroomError):
@@ -126,7 +129,50 @@ def _check_step(reader: TomlReader, step: Step, key: str) -> None:
         for index, field in enumerate(step.input):
             with reader.at(f"{key}.input[{index}].shows"):
                 check_template(field.shows)
+            _check_input(reader, step, field, f"{key}.input[{index}]")
     _check_button(reader, step, key)
+    _check_figures(reader, step, key)
+
+
+def _check_input(reader: TomlReader, step: Step, field: StepInput, key: str) -> None:
+    with reader.at(f"{key}.letters"):
+        if field.letters and not (step.figure and step.is_puzzle):  # in ``do``, a text could be any action
+            raise InvalidLesson("only a puzzle with a figure can take a text")
+    with reader.at(f"{key}.most"):
+        if field.takes_several and not step.figure:
+            raise InvalidLesson("several choices can only be picked on a figure")
+        if field.takes_several and not field.least <= min(field.most, len(field.choices)):
+            raise InvalidLesson("'least' must not exceed 'most', or the number of choices")
+    with reader.at(f"{key}.start"):
+        check_template(field.start)
+
+
+def _check_figures(reader: TomlReader, step: Step, key: str) -> None:
+    """Check the subjects, and that each input can be filled on them."""
+    filled: set[str] = set()
+    for name in FIGURE_KEYS:
+        with reader.at(f"{key}.{name}"):
+            if table := getattr(step, name):
+                filled |= _check_figure(reader, step, table, f"{key}.{name}")
+    with reader.at(f"{key}.figure"):
+        if not step.figure and (step.beside or step.afterwards):
+            raise InvalidLesson("'beside' and 'afterwards' need a 'figure'")
+        if step.figure and (step.opens or step.keys or "page" in step.goal or step.goal["is"] == "answer"):
+            raise InvalidLesson("a step on a figure opens no other page, so leave out 'opens', 'keys' and 'page'")
+        if step.figure and not step.button:
+            raise InvalidLesson("a step on a figure needs a label for its button")
+        missing = [field.key for field in step.input if field.key not in filled]
+        if step.figure and missing and reader.is_valid(*(f"{key}.{name}" for name in FIGURE_KEYS)):
+            raise InvalidLesson(f"no part of the figure fills the input '{missing[0]}'")
+
+
+def _check_figure(reader: TomlReader, step: Step, table: FigureTable, key: str) -> set[str]:
+    """Return the inputs that a figure fills."""
+    keys = set(reader.convert(get_fields(table), import_subject(table), key).iter_inputs())
+    known = [field.key for field in step.input]
+    if unknown := sorted(keys.difference(known)):
+        raise InvalidInput("input", unknown[0], ", ".join(known) or "none in this step")
+    return keys
 
 
 def _convert_parameters(reader: TomlReader, goal: dict[str, Any], key: str) -> None:
@@ -159,6 +205,8 @@ def _check_button(reader: TomlReader, step: Step, key: str) -> None:
     with reader.at(f"{key}.button"):
         if not step.button and (step.input or step.do or step.opens or step.keys or step.goal.get("is") == "puzzle"):
             raise InvalidLesson("this step needs a label for its button")
+        if not step.figure and len(step.button) > COLUMN_BUTTON_LETTERS:
+            raise InvalidLesson(f"without a figure, a button has room for {COLUMN_BUTTON_LETTERS} letters")
     with reader.at(f"{key}.opens"):
         commands = list_ids()
         if step.opens and step.opens not in commands:
@@ -169,11 +217,19 @@ def _check_button(reader: TomlReader, step: Step, key: str) -> None:
     with reader.at(f"{key}.solution"):
         _check_values(reader, step, step.solution, f"{key}.solution")
     with reader.at(f"{key}.do"):
-        usual = {field.key: next(iter(field.choices), str(field.min)) for field in step.input}
+        usual = {field.key: _list_samples(field)[0] for field in step.input}
         parse_actions(step.build_actions(usual))
         for field in step.input:
-            for choice in field.choices:
-                parse_actions(step.build_actions(usual | {field.key: choice}))
+            for entry in _list_samples(field):
+                parse_actions(step.build_actions(usual | {field.key: entry}))
+
+
+def _list_samples(field: StepInput) -> list[str]:
+    """Return entries that use each choice of an input."""
+    keys = [*field.choices]
+    if field.takes_several:
+        return [" ".join((keys * 2)[first : first + max(1, field.least)]) for first in range(len(keys))]
+    return keys or ["" if field.letters else str(field.min)]
 
 
 def _check_values(reader: TomlReader, step: Step, values: Values, key: str) -> None:
@@ -183,8 +239,9 @@ def _check_values(reader: TomlReader, step: Step, values: Values, key: str) -> N
             check_template(value)
     for field in step.input:
         with reader.at(f"{key}.{field.key}"):
-            if "{" not in values.get(field.key, ""):
-                field.read(values.get(field.key, ""))
+            entry = values.get(field.key, field.start)
+            if "{" not in entry:
+                field.read(entry)
 
 
 def _check_wrong(reader: TomlReader, lesson: Lesson, wrong: Wrong, key: str) -> None:

@@ -3,8 +3,10 @@
 from dataclasses import dataclass, field
 from typing import Literal
 
+from app.figures.model import Figure
 from app.lessons.driver import LessonRun, Stage
 from app.lessons.forms import StepFormModel, build_form, is_offered
+from app.lessons.gestures import build_moment, is_complete, list_figures
 from app.lessons.hints import count_hints
 from app.lessons.lesson import Question, Step, Values
 from app.lessons.marks import Independence, compute_independence, find_choice, find_first
@@ -12,6 +14,7 @@ from app.lessons.wording import Reader
 from app.playgrounds.playground import RULES, get_playground
 from app.run.address_holders import get_person_name
 from app.run.lesson_marks import Kind
+from chain.errors import InvalidInput
 from chain.simulation.double_spend_attack import get_people
 
 Lead = Literal["commit", "go_back", "wait", "by_hand", "program", "teacher", "go_on"]
@@ -69,6 +72,15 @@ class PlaygroundView:
 
 
 @dataclass
+class ButtonView:
+    """The button below a figure, which commits its entries."""
+
+    label: str
+    is_ready: bool
+    """Whether all inputs have an entry."""
+
+
+@dataclass
 class StepView:
     """A step, open or complete."""
 
@@ -87,6 +99,9 @@ class StepView:
     can_go_back: bool = False
     form: StepFormModel | None = None
     playground: PlaygroundView | None = None
+    figures: list[Figure] = field(default_factory=list)
+    """What the step is played on, and perhaps a small second figure. They take the place of form and playground."""
+    button: ButtonView | None = None
 
 
 @dataclass
@@ -148,7 +163,8 @@ def describe_step(run: LessonRun, index: int) -> StepView:
     if index < len(progress.reached):
         mark = progress.reached[index]
         playground = _describe_playground(run, step, mark.fields, mark.fields)
-        return StepView(step.text, step.task, happened=mark.text, playground=playground)
+        figures = list_figures(run) if _has_figures(run, index) else []
+        return StepView(step.text, step.task, happened=mark.text, playground=playground, figures=figures)
     view = StepView(
         text=step.text,
         task=step.task,
@@ -159,13 +175,38 @@ def describe_step(run: LessonRun, index: int) -> StepView:
         has_more_hints=len(run.hints) < count_hints(progress),
         can_go_back=progress.attempt is not None and bool(step.do or step.show),
     )
-    if progress.playground is not None:
+    if _has_figures(run, index):
+        view.figures = list_figures(run)
+        if view.lead == "commit" and all(figure.has_button for figure in view.figures):
+            view.button = _describe_button(step, build_moment(run).entries)
+    elif progress.playground is not None:
         given = progress.build_boxes(run.world, run.session.now_us) | run.given
         view.playground = _describe_playground(run, step, given, run.list_entries())
     elif view.lead == "commit":
         recipients = _list_recipients(run) if progress.reader.is_on_page else None
         view.form = build_form(progress.fill_step(run.world), recipients)
     return view
+
+
+def _has_figures(run: LessonRun, index: int) -> bool:
+    """Return whether a step is shown on its figures. In a class, what each person does happens in their own wallet."""
+    step = run.lesson.step[index]
+    reader = run.progress.reader
+    if reader is Reader.CLASS_TERMINAL or (reader is Reader.CLASS and step.is_personal):
+        return False
+    return bool(step.figure) and index == run.seen
+
+
+def _describe_button(step: Step, entries: Values) -> ButtonView:
+    label = step.button
+    for entry in step.input:
+        text = entries.get(entry.key, "")
+        try:
+            shown = entry.get_label(text)
+        except InvalidInput:
+            shown = ""
+        label = label.replace(f"{{{entry.key}}}", shown or "…")
+    return ButtonView(label, is_complete(step, entries))
 
 
 def _find_lead(run: LessonRun) -> Lead:

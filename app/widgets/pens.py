@@ -71,6 +71,11 @@ PEN_RULES: Final[dict[str, Pen]] = {
     "loud-good": Pen("success", is_bold=True),
     "loud-final": Pen("final", is_bold=True),
     "loud-bad": Pen("error", is_bold=True),
+    "yours": Pen("primary", is_bold=True),
+    "solid-plain": Pen("foreground", is_bold=True, background="panel"),
+    "solid-yours": Pen("background", is_bold=True, background="primary"),
+    "solid-holds": Pen("background", is_bold=True, background="success"),
+    "solid-broken": Pen("background", is_bold=True, background="error"),
     "qr": Pen("#000000", background="#ffffff"),
     **{f"head-{number}": Pen(f"head-{number}", is_bold=True) for number in _GROUPS},
     **{f"chip-{number}": Pen("background", is_bold=True, background=f"head-{number}") for number in _GROUPS},
@@ -89,6 +94,7 @@ def get_style(tone: Tone) -> str:
 
 _WITHOUT_COLOUR: Final[dict[str, Style]] = {
     **dict.fromkeys(("cursor", "brand", "chip-final", *(f"chip-{number}" for number in _GROUPS)), Style(reverse=True)),
+    **dict.fromkeys(("solid-yours", "solid-holds", "solid-broken"), Style(reverse=True)),
     **dict.fromkeys(("tab", "hover", "cursor-dim", "attack", "bad", "zeros"), Style(underline=True)),
 }
 

@@ -1,0 +1,1 @@
+"""The ten figures as typed data, and in ``screens`` their painters for a terminal."""
