@@ -9,14 +9,17 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 from typing import Final, NamedTuple
 
+import msgspec
 from msgspec.structs import replace
 
 from app.formatting import format_clock, plural
-from app.lessons.conditions import evaluate, format_value, list_terms
+from app.lessons.conditions import evaluate, format_value, list_names, list_terms
+from app.lessons.driver import LessonRun
+from app.lessons.gestures import build_moment, list_figures
 from app.lessons.lesson import Lesson, LessonClaim, Values, perform
 from app.lessons.probe import Probe
 from app.lessons.progress import Progress
-from app.lessons.solving import iter_solution
+from app.lessons.solving import copy_run, iter_solution, play_entries
 from app.run.sharing import is_line
 from chain.simulation.simulation import Simulation
 from chain.units import TimeUs, parse_span
@@ -26,6 +29,7 @@ LASTS_BLOCKS: Final = 60
 """Block intervals for which a claim must keep holding, unless it says otherwise."""
 MOMENTS: Final = 7
 """Moments at which it is measured, evenly spread over that span."""
+OF_FIGURES: Final = frozenset({"caption", "figure_has"})
 
 
 class Refutation(NamedTuple):
@@ -102,8 +106,15 @@ def _iter_refutations(lesson: Lesson, seed: int, claims: list[LessonClaim]) -> I
         solved = len(progress.reached)
         by_actions: dict[tuple[str, ...], list[_Test]] = defaultdict(list)
         for claim in pending:
-            if _count_steps(lesson, claim) <= solved:
-                test, actions = _prepare(claim, progress.lesson.claim[lesson.claim.index(claim)], simulation, progress)
+            if _count_steps(lesson, claim) > solved:
+                continue
+            filled = progress.lesson.claim[lesson.claim.index(claim)]
+            if list_names(claim.holds) & OF_FIGURES:
+                probe = _probe_figures(copy_run(lesson, played), filled)
+                if not evaluate(filled.holds, probe):
+                    yield Refutation(claim, seed, _describe_evidence(filled.holds, probe))
+            else:
+                test, actions = _prepare(claim, filled, simulation, progress)
                 by_actions[actions].append(test)
         for actions, due in by_actions.items():
             since_us = simulation.now_us if actions else _get_last_step_begin(progress)
@@ -119,6 +130,33 @@ def _iter_refutations(lesson: Lesson, seed: int, claims: list[LessonClaim]) -> I
 
 def _count_steps(lesson: Lesson, claim: LessonClaim) -> int:
     return len(lesson.step) if claim.after is None else claim.after
+
+
+def _probe_figures(run: LessonRun, claim: LessonClaim) -> Probe:
+    """Return the end of the last solved step; or the next one with the claim's values, played if the claim waits."""
+    if claim.values or not run.progress.reached:
+        run.leave_moment()
+        run.enter(run.progress.fill_values(claim.values, run.world, run.session.now_us) if claim.values else {})
+        if parse_span(claim.wait):
+            play_entries(run)
+    else:
+        run.seen -= 1
+    figures = list_figures(run)
+    if not figures:
+        return build_moment(run).probe
+    parts = [replace(figure, controls=(), focus="") for figure in figures]
+    texts = [text for text in _iter_texts(msgspec.to_builtins(parts)) if text != figures[0].sentence]
+    return build_moment(run).probe._replace(shown=(figures[0].sentence, *texts))
+
+
+def _iter_texts(data: object) -> Iterator[str]:
+    if isinstance(data, str):
+        yield data
+    elif isinstance(data, dict):
+        yield from _iter_texts([value for key, value in data.items() if key not in ("id", "kind", "state")])
+    elif isinstance(data, list | tuple):
+        for value in data:
+            yield from _iter_texts(value)
 
 
 def _prepare(

@@ -86,6 +86,11 @@ def list_terms(text: str) -> list[str]:
     return list(dict.fromkeys(terms))
 
 
+def list_names(text: str) -> set[str]:
+    """Return the measurements and functions that a condition uses."""
+    return {node.id for node in ast.walk(ast.parse(text.strip(), mode="eval")) if isinstance(node, ast.Name)}
+
+
 @lru_cache(maxsize=1024)
 def parse_condition(text: str) -> Expression:
     """Return the function that evaluates a text. Raises InvalidInput."""

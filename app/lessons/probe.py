@@ -30,6 +30,8 @@ class Probe(NamedTuple):
     """What the learner has entered for a puzzle."""
     has_onlookers: bool = False
     """Whether a teacher does the step for a class, whose students may join and pay each other meanwhile."""
+    shown: tuple[str, ...] = ()
+    """For a claim about a figure: its sentence, then all other texts of the step's figures."""
 
     @property
     def head(self) -> BlockRecord:

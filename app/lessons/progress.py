@@ -29,6 +29,7 @@ ALWAYS_ALLOWED: Final = ("take-node", "leave-node", "request-coins", "publish-co
 """Commands that the program gives for the learner, or that solve nothing."""
 PRESS: Final = "press"
 """The key under which a solution names a button of the playground."""
+UNEXPLAINED: Final = "That doesn't solve it yet."
 
 
 class Progress:
@@ -178,7 +179,7 @@ class Progress:
         """Return why an answer is wrong."""
         if not self.step.is_puzzle:
             return explain_wrong_answer(self.step.goal, fields.get(REPLY, ""), fields)
-        return self._describe_setback(world, at_us, self.step.read_values(fields)) or "That doesn't solve it yet."
+        return self._describe_setback(world, at_us, self.step.read_values(fields)) or UNEXPLAINED
 
     # The author's solution --------------------------------------------------------------------------------------------
 

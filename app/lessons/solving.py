@@ -5,8 +5,10 @@ from contextlib import suppress
 from typing import Final, NamedTuple
 
 from app.lessons.driver import LessonRun
-from app.lessons.lesson import Lesson, Wrong, build_start, perform
-from app.lessons.progress import Progress
+from app.lessons.exploring import NoRoute, explore, find_route
+from app.lessons.gestures import commit, list_figures
+from app.lessons.lesson import Lesson, Values, Wrong, build_start, perform
+from app.lessons.progress import UNEXPLAINED, Progress
 from app.run.lesson_marks import REPLY, Mark
 from app.run.session import Session
 from chain.errors import ChainroomError, CommandRefused
@@ -19,6 +21,8 @@ MAX_STEP_US: Final = 90 * MINUTE
 PATIENCE: Final = 2
 """Wrong actions in a step get this many times as long as the right ones."""
 MIN_PATIENCE_US: Final = 2 * MINUTE
+MAX_PLAYED: Final = 400
+"""Entries per step that are played. Of more, an evenly spread sample is."""
 
 
 class FaultyLesson(ChainroomError):
@@ -33,12 +37,31 @@ class Trial(NamedTuple):
     """What the learner is told after each wrong solution; empty if nothing happens."""
 
 
+class Outcome(NamedTuple):
+    """What some entries on a step's figure lead to."""
+
+    entries: Values
+    is_right: bool
+    says: str
+    captions: list[str]
+    """The sentences of the figures, before the commit and at the end."""
+
+
+class Survey(NamedTuple):
+    """The outcomes of what the controls of a step allow."""
+
+    step: int
+    outcomes: list[Outcome]
+    is_whole: bool
+
+
 def _open(lesson: Lesson, simulation: Simulation, bookmarks: list[Bookmark]) -> LessonRun:
     session = Session(simulation, is_playing=False, cursor_us=simulation.now_us, bookmarks=list(bookmarks))
     return LessonRun(session, Progress(lesson, simulation))
 
 
-def _copy(lesson: Lesson, run: LessonRun) -> LessonRun:
+def copy_run(lesson: Lesson, run: LessonRun) -> LessonRun:
+    """Return a run that goes on independently, at the beginning of the current step."""
     return _open(lesson, run.session.simulation.copy(), run.session.bookmarks)
 
 
@@ -76,7 +99,7 @@ def try_lesson(lesson: Lesson) -> Trial:
     """Play the solution, the wrong solutions and doing nothing. Raises FaultyLesson with the first problem."""
     stages = []
     for solved in iter_solution(lesson):
-        stages.append(_copy(lesson, solved))
+        stages.append(copy_run(lesson, solved))
     progress = solved.progress
     if not progress.is_done:
         reason = progress.setback or progress.objection
@@ -89,7 +112,7 @@ def try_lesson(lesson: Lesson) -> Trial:
     for wrong in (Wrong("do nothing"), *solved.lesson.wrong):
         try:
             if wrong.step:
-                setback = _try_step(_copy(lesson, stages[wrong.step - 1]), wrong, stages[wrong.step].session.now_us)
+                setback = _try_step(copy_run(lesson, stages[wrong.step - 1]), wrong, stages[wrong.step].session.now_us)
             else:
                 setback = _try_all_steps(lesson, wrong, solved.session.now_us)
         except FaultyLesson as fault:
@@ -135,3 +158,47 @@ def _try_step(run: LessonRun, wrong: Wrong, solved_us: TimeUs) -> str:
     if entries and progress.is_waiting:
         raise FaultyLesson(f"ends in no setback, so the learner would wait for ever in step {wrong.step}")
     return progress.setback or progress.objection
+
+
+# Figures ---------------------------------------------------------------------------------------------------------
+
+
+def iter_surveys(lesson: Lesson, limit: int = MAX_PLAYED) -> Iterator[Survey]:
+    """Play what can be entered in each step that has a figure. Raises FaultyLesson with the first problem."""
+    for solved in iter_solution(lesson):
+        if solved.progress.is_done or not solved.progress.step.figure:
+            continue
+        run = copy_run(lesson, solved)
+        number = run.progress.number
+        try:
+            run.leave_moment()
+            find_route(run, run.progress.step.solution)
+            commitments, is_whole = explore(run)
+            played = commitments[:: -(-len(commitments) // limit) or 1]
+            outcomes = [_survey(lesson, run, entries) for entries in played]
+        except (FaultyLesson, NoRoute) as fault:
+            raise FaultyLesson(str(fault)) from None
+        except ChainroomError as error:
+            raise FaultyLesson(f"the figure of step {number} cannot be played: {error}") from None
+        yield Survey(number, outcomes, is_whole and played == commitments)
+
+
+def _survey(lesson: Lesson, start: LessonRun, entries: Values) -> Outcome:
+    run = copy_run(lesson, start)
+    progress = run.progress
+    number = progress.number
+    run.enter(entries)
+    captions = [figure.sentence for figure in list_figures(run)]
+    is_right = play_entries(run)
+    says = progress.reached[-1].text if is_right else progress.setback or progress.objection
+    if says in ("", UNEXPLAINED):
+        values = ", ".join(f"{key} = “{entry}”" for key, entry in entries.items())
+        raise FaultyLesson(f"in step {number}, the figure allows {values}, but no setback says what that leads to")
+    return Outcome(entries, is_right, says, [*captions, *(figure.sentence for figure in list_figures(run))])
+
+
+def play_entries(run: LessonRun) -> bool:
+    """Commit what has been entered, and let the attempt end. Return whether the step is complete."""
+    number = run.progress.number
+    commit(run)
+    return _wait(run, number, MAX_STEP_US)
