@@ -32,7 +32,7 @@ from tools.site.story import build_story
 
 TOOLS = ROOT / "tools/site"
 OURS = [ROOT / name for name in ("app", "chain", "themes", "saves", "docs")]
-FOLDERS = ("components", "site", "worker")
+FOLDERS = ("components", "components/figures", "site", "worker")
 AT_THE_TOP = ("index.html", "offline.js")
 """These are beside the hashed folders: the page, and its service worker, which only covers its own folder."""
 

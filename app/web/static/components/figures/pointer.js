@@ -1,0 +1,61 @@
+// Gestures that last: dragging along a scale, and holding a button. The window follows the pointer, because the
+// element that was touched may be moved or replaced meanwhile.
+
+const FIRST_REPEAT_MS = 350;
+const REPEAT_MS = 70;
+
+/** Return a signal that aborts when the pointer is lifted. */
+function untilLifted({ pointerId }) {
+  const controller = new AbortController();
+  const lift = (event) => event.pointerId === pointerId && controller.abort();
+  for (const name of ["pointerup", "pointercancel"]) addEventListener(name, lift, { signal: controller.signal });
+  return controller.signal;
+}
+
+/**
+ * Report each new value that a pointer is over, from the moment it is put down on a Slider.
+ * @param {any} start
+ * @param {import("./model.js").Drag} control
+ * @param {(value: number) => void} onMove
+ */
+export function followPointer(start, { least, most, value, is_vertical: isVertical }, onMove) {
+  if (start.button !== 0) return;
+  const scale = start.currentTarget.getBoundingClientRect();
+  let last = value;
+  const move = ({ pointerId, clientX, clientY }) => {
+    const share = isVertical ? (clientY - scale.top) / scale.height : (clientX - scale.left) / scale.width;
+    const next = least + Math.round(Math.max(0, Math.min(1, share)) * (most - least));
+    if (pointerId !== start.pointerId || next === last) return;
+    last = next;
+    onMove(next);
+  };
+  start.preventDefault(); // or the mouse would take the focus away again
+  start.currentTarget.querySelector("input").focus({ preventScroll: true, focusVisible: false });
+  addEventListener("pointermove", move, { signal: untilLifted(start) });
+  move(start);
+}
+
+/** Whether the button that is down has been repeating. Lifting the finger is then no further press. */
+let hasRepeated = false;
+
+/** Return the props of a button that is pressed again and again while it is held. */
+export function repeatWhileHeld(/** @type {() => void} */ press) {
+  const onpointerdown = (event) => {
+    if (event.button !== 0) return;
+    const button = event.currentTarget;
+    const lifted = untilLifted(event);
+    const repeat = () => {
+      if (lifted.aborted || !button.matches(":root [data-repeats]")) return;
+      hasRepeated = true;
+      button.click(); // its handler is that of the newest figure
+      setTimeout(repeat, REPEAT_MS);
+    };
+    hasRepeated = false;
+    setTimeout(repeat, FIRST_REPEAT_MS);
+  };
+  const onclick = (event) => {
+    const isByPointer = event.detail > 0;
+    if (!(isByPointer && hasRepeated)) press();
+  };
+  return { "data-repeats": true, onpointerdown, onclick, oncontextmenu: (event) => event.preventDefault() };
+}
