@@ -18,6 +18,14 @@ def _get_head(world: World, at_us: TimeUs, node: int | None) -> BlockRecord:
     return world.get_canonical(at_us) if node is None else get_node_head(world, node, at_us)
 
 
+def iter_sent(world: World, since_us: TimeUs, at_us: TimeUs, *, is_gift: bool = False) -> Iterator[TransactionRecord]:
+    """Yield the user's transactions that were sent within a time span, or the faucet's, newest first."""
+    kind = c.RequestCoins if is_gift else c.SubmitTransaction
+    times = dict.fromkeys(at for at, command in iter_commands(world, since_us, at_us) if type(command) is kind)
+    sent = (record for at in times for record in world.transactions.get_recent(at - 1, at))
+    return (record for record in sent if (record.signed.sender == world.faucet.address) == is_gift)
+
+
 def iter_own(
     world: World, since_us: TimeUs, at_us: TimeUs, *, is_gift: bool = False, node: int | None = None
 ) -> Iterator[tuple[TransactionRecord, BlockRecord]]:
@@ -27,10 +35,7 @@ def iter_own(
     """
     records: Iterator[TransactionRecord]
     if node is None:
-        kind = c.RequestCoins if is_gift else c.SubmitTransaction
-        times = dict.fromkeys(at for at, command in iter_commands(world, since_us, at_us) if type(command) is kind)
-        sent = (record for at in times for record in world.transactions.get_recent(at - 1, at))
-        records = (record for record in sent if (record.signed.sender == world.faucet.address) == is_gift)
+        records = iter_sent(world, since_us, at_us, is_gift=is_gift)
     else:
         address = world.tables.owners[node].address
         sender = world.faucet.address if is_gift else address

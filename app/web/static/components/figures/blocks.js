@@ -1,6 +1,134 @@
-import { h } from "../dom.js";
+// Close up, blocks couple by their hashes like wagons. From afar, chains race in lanes.
+import { classes, h } from "../dom.js";
+import { Mark, Part, Verbatim, vars } from "./parts.js";
+import { Ruler } from "./ruler.js";
 
-/** @type {import("./model.js").Painter<any>} */
-export function Blocks(_figure, _hands) {
-  return h("div", { class: "blocks-figure" });
+/** @import {Banner, Block, BlocksFigure, Lane, Wagon} from "./blocks.d.ts" */
+/** @import {Hands} from "./model.js" */
+
+/** @type {import("./model.js").Painter<BlocksFigure>} */
+export function Blocks(figure, hands) {
+  return figure.wagons.length > 0 ? Wagons(hands, figure.wagons) : Lanes(hands, figure);
+}
+
+/**
+ * @param {Hands} hands
+ * @param {Wagon[]} wagons
+ */
+function Wagons(hands, wagons) {
+  const drawSlot = (/** @type {Wagon} */ wagon, index) =>
+    h(
+      "li",
+      { key: wagon.id, class: classes("blocks-slot", !wagon.is_coupled && "blocks-adrift") },
+      h("div", { class: "blocks-original" }, h("span", null, "others have"), Verbatim(wagon.original)),
+      h("div", { class: "blocks-break" }, !wagon.is_coupled && Break(wagons[index - 1], wagon)),
+      drawWagon(hands, wagon, wagons[index + 1]),
+    );
+  return h("ol", { key: "wagons", class: "blocks-wagons" }, wagons.map(drawSlot));
+}
+
+/**
+ * @param {Wagon | undefined} before
+ * @param {Wagon} wagon
+ */
+function Break(before, wagon) {
+  return [Mark("broken"), before && Verbatim(`${before.hash} ≠ ${wagon.parent}`)];
+}
+
+/**
+ * @param {Hands} hands
+ * @param {Wagon} wagon
+ * @param {Wagon | undefined} next
+ */
+function drawWagon(hands, wagon, next) {
+  const tools = wagon.tools.filter((tool) => hands.find(tool.id));
+  const drawTool = (tool) => Part(hands, tool, { class: "blocks-tool" }, tool.label);
+  return Part(
+    hands,
+    wagon,
+    { class: classes("blocks-wagon", tools.length > 1 && "blocks-open") },
+    h("b", { class: "blocks-height" }, wagon.label),
+    Coupler("parent", wagon.parent, wagon),
+    Coupler("hash", wagon.hash, next),
+    h(
+      "span",
+      { class: "blocks-words" },
+      h(wagon.is_struck ? "s" : "span", { class: "blocks-content" }, wagon.content),
+      h("small", null, wagon.state === "broken" ? wagon.verdict : wagon.change || wagon.verdict),
+    ),
+    h("span", { class: "blocks-tools" }, tools.length > 0 ? tools.map(drawTool) : Mark(wagon.state)),
+  );
+}
+
+/**
+ * One half of a coupling. Both halves take their look from the later wagon.
+ * @param {"parent" | "hash"} name
+ * @param {string} digits
+ * @param {Wagon | undefined} later
+ */
+function Coupler(name, digits, later) {
+  const look = later?.is_coupled === false ? "loose" : (later?.state ?? "end");
+  return h(
+    "span",
+    { key: name, class: `blocks-coupler blocks-${name} blocks-link-${look}` },
+    Verbatim(digits),
+    h("small", null, name),
+  );
+}
+
+/**
+ * @param {Hands} hands
+ * @param {BlocksFigure} figure
+ */
+function Lanes(hands, { banner, lanes, columns, ruler }) {
+  return h(
+    "div",
+    { key: "lanes", class: "blocks-lanes", style: vars({ columns, lanes: lanes.length }) },
+    banner && drawBanner(hands, banner),
+    h(
+      "div",
+      { class: "blocks-field" },
+      lanes.map((lane, index) => drawLane(hands, lane, index > 0)),
+    ),
+    ruler && Ruler(hands, ruler),
+  );
+}
+
+/**
+ * @param {Hands} hands
+ * @param {Banner} banner
+ */
+function drawBanner(hands, banner) {
+  const note = banner.note && h("span", null, Mark(banner.state), " ", banner.note);
+  return Part(hands, banner, { class: "blocks-banner" }, h("b", null, banner.label), note);
+}
+
+/**
+ * @param {Hands} hands
+ * @param {Lane} lane
+ * @param {boolean} isBranch
+ */
+function drawLane(hands, lane, isBranch) {
+  const start = lane.blocks[0]?.column;
+  const drawBlock = (/** @type {Block} */ block) =>
+    Part(
+      hands,
+      block,
+      { class: classes("blocks-block", block.mark && "blocks-marked"), style: vars({ column: block.column }) },
+      h("b", null, block.mark),
+      h("span", null, block.label),
+      h("small", null, block.note),
+    );
+  return Part(
+    hands,
+    lane,
+    { class: classes("blocks-lane", isBranch && "blocks-branch", lane.is_secret && "blocks-secret") },
+    h("div", { class: "blocks-heading" }, h("span", null, lane.label), h("b", null, lane.note)),
+    h(
+      "div",
+      { class: "blocks-track", "aria-hidden": true },
+      isBranch && start > 0 && h("i", { class: "blocks-elbow", style: vars({ column: start }) }),
+      lane.blocks.map(drawBlock),
+    ),
+  );
 }

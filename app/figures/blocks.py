@@ -1,0 +1,65 @@
+"""The figure ``blocks``. Close up, blocks couple by their hashes like wagons. From afar, chains race in lanes."""
+
+from typing import Final
+
+from app.figures.model import Figure, Part
+from app.figures.ruler import Ruler
+
+PAYMENT: Final = "★"
+"""Marks the block with the payment that is being watched."""
+
+
+class Wagon(Part, frozen=True, kw_only=True):
+    """A block close up. Its label is its height."""
+
+    parent: str
+    """The hash that it names as its parent's, abbreviated like the others."""
+    hash: str
+    original: str
+    """The hash of the block that other nodes have at this height."""
+    is_coupled: bool
+    """Whether ``parent`` is the hash of the block before it."""
+    content: str
+    is_struck: bool = False
+    """Whether the content has been removed."""
+    change: str = ""
+    """What has been done to it."""
+    verdict: str
+    """What other nodes say."""
+    tools: tuple[Part, ...] = ()
+    """Buttons for what can be done to it."""
+
+
+class Block(Part, frozen=True):
+    """A block from afar. Its label is left out where there is no room."""
+
+    column: int
+    mark: str = ""
+    """One character that is always shown."""
+    note: str = ""
+    """Stands below it, if there is room."""
+
+
+class Lane(Part, frozen=True):
+    """A chain. Each lane after the first branches off the first one, just before its own first block."""
+
+    blocks: tuple[Block, ...]
+    note: str = ""
+    is_secret: bool = False
+
+
+class Banner(Part, frozen=True):
+    """What is at stake in the lanes."""
+
+    note: str
+
+
+class BlocksFigure(Figure, frozen=True, kw_only=True, tag="blocks"):
+    """It has either wagons or lanes."""
+
+    wagons: tuple[Wagon, ...] = ()
+    lanes: tuple[Lane, ...] = ()
+    columns: int = 0
+    """For how many blocks the lanes have room. The more, the thinner they are."""
+    banner: Banner | None = None
+    ruler: Ruler | None = None

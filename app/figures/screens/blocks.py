@@ -1,0 +1,18 @@
+"""Paints the figure ``blocks``."""
+
+from app.figures.blocks import BlocksFigure
+from app.figures.screens import lanes, wagons
+from app.figures.screens.sheet import Sheet
+
+
+def paint(sheet: Sheet, figure: BlocksFigure) -> None:
+    """Draw the blocks close up, or from afar."""
+    if figure.wagons:
+        wagons.paint_wagons(sheet, figure.wagons)
+    else:
+        lanes.paint_lanes(sheet, figure)
+
+
+def count_rows(figure: BlocksFigure, width: int) -> int:  # noqa: ARG001  # blocks get thinner instead
+    """Return the rows that it needs as a small figure."""
+    return wagons.LEAST_ROWS if figure.wagons else lanes.count_least_rows(figure)

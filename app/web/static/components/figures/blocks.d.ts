@@ -1,0 +1,39 @@
+// app/figures/blocks.py
+import type { Figure, Part } from "./model.js";
+import type { RulerModel } from "./ruler.js";
+
+export interface Wagon extends Part {
+  parent: string;
+  hash: string;
+  original: string;
+  is_coupled: boolean;
+  content: string;
+  is_struck: boolean;
+  change: string;
+  verdict: string;
+  tools: Part[];
+}
+
+export interface Block extends Part {
+  column: number;
+  mark: string;
+  note: string;
+}
+
+export interface Lane extends Part {
+  blocks: Block[];
+  note: string;
+  is_secret: boolean;
+}
+
+export interface Banner extends Part {
+  note: string;
+}
+
+export interface BlocksFigure extends Figure {
+  wagons: Wagon[];
+  lanes: Lane[];
+  columns: number;
+  banner: Banner | null;
+  ruler: RulerModel | null;
+}
