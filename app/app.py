@@ -77,6 +77,7 @@ class ChainroomApp(RunApp):
     CSS = """
     ToastRack { layer: default; max-height: 6; margin: 0 0 1 0; scrollbar-size-vertical: 0; }
     RunScreen > ToastRack { dock: none; margin: 0; }
+    LessonScreen > ToastRack { position: absolute; offset: 0 0; }
     Toast { width: 1fr; max-width: 100%; margin: 0; padding: 0 1; background: $panel; }
     .-touched.-taught Dialog.-tall { align: center top; }
     .-touched.-taught Dialog.-tall Form { max-height: 65%; }
@@ -144,6 +145,7 @@ class ChainroomApp(RunApp):
         self.follow_run()
         await self.home.mount_views("network", session.first_view, *(["contracts"] if session.has_applications else []))
         self.home.begin()
+        self.arrange_lesson()
         self.run_worker(self.enter())
         self._offer_first_run()
         with suppress(StorageError):  # before this program has a journal, too

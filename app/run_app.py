@@ -139,14 +139,15 @@ class RunApp(WalletProgram):
         if has_bars:
             from app.timeline.timeline import build_bars
 
-            lesson = None
+            lesson = reminder = None
             if self.session.is_lesson or self.session.asked:
-                from app.lessons.screens.column import build_column
+                from app.lessons.screens.column import build_column, build_reminder
 
                 lesson = build_column(self)
+                reminder = build_reminder(self.session)
             bars = build_bars(self.session, is_presenting=self.is_presenting, is_taught=lesson is not None)
             screen.show_invitation(None if self.tour is None else self.tour.build_invitation())
-            screen.show_bars(bars, lesson)
+            screen.show_bars(bars, lesson, reminder)
         screen.show(self.session)
 
     def show_hints(self) -> None:
@@ -174,6 +175,20 @@ class RunApp(WalletProgram):
             follow_lesson(self)
         if self.tour is not None:
             self.tour.follow_run()
+
+    def arrange_lesson(self) -> None:
+        """Open or close the screen that a lesson with figures has to itself. A link may name a view instead."""
+        if self.session is None or not self.session.is_lesson:
+            return
+        from app.lessons.screens.attempt import get_attempt
+
+        attempt = get_attempt(self.session)
+        if attempt is not None and self.entry:
+            attempt.is_screen_due = False
+        elif attempt is not None and any(step.figure for step in attempt.lesson.step):
+            from app.lessons.screens.whole_screen import arrange
+
+            arrange(self, attempt)
 
     def action_tour(self, what: str) -> None:
         """Call ``begin``, ``follow_run``, ``take`` or ``leave`` of the tour's guide."""
@@ -273,6 +288,7 @@ class RunApp(WalletProgram):
             self._pay_due()
             self._follow_replayed_payment()
             self.follow_run()  # afterwards, since a lesson may set an earlier time at which the clock has to wait
+            self.arrange_lesson()
             self.show(has_bars=frames_per_s < FRAMES_PER_S or self._frames % BARS_EVERY == 0)
         session = self.session
         is_slow = session is not None and session.speed < SLOW and (session.replay, session.catch_up_us) == (None, None)
@@ -489,6 +505,7 @@ class RunApp(WalletProgram):
         self.follow_run()
         self.action_go("network")
         self.home.begin()
+        self.arrange_lesson()
 
     async def prepare_run(self, simulation: "Simulation") -> None:
         """Index a long run in the background."""

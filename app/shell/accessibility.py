@@ -20,6 +20,11 @@ def is_field(widget: Widget | None) -> "TypeGuard[Input | TextArea]":
     return hasattr(type(widget), "cursor_screen_offset")
 
 
+def takes_letters(widget: Widget | None) -> bool:
+    """Return whether a widget uses all printable keys at the moment."""
+    return is_field(widget) or (widget is not None and widget.has_class("typed"))
+
+
 def find_cursor(widget: Widget) -> Offset:
     """Return the cell of a widget's selection, or its first cell."""
     if is_field(widget):

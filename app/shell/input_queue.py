@@ -23,7 +23,7 @@ from textual.geometry import Offset
 from textual.widget import Widget
 
 from app.commands import get_command
-from app.shell.accessibility import is_field
+from app.shell.accessibility import is_field, takes_letters
 from app.widgets.internals import get_key_bindings, is_loop_idle, report_crash
 from app.widgets.modal import Modal
 
@@ -277,9 +277,7 @@ class InputQueue:
 
     def _read_state(self, event: events.Key | events.MouseDown, target: object) -> InputState:
         screen = self._app.screen
-        changed_s = self._rested_s
-        if isinstance(screen, Modal):
-            changed_s = max(changed_s, screen.shown_s)
+        changed_s = max(self._rested_s, getattr(screen, "shown_s", 0.0))
         clicked: list[Widget] = []
         if isinstance(event, events.MouseDown):
             clicked = [widget for widget, _ in screen.get_widgets_at(*event.screen_offset)]
@@ -290,7 +288,7 @@ class InputQueue:
             is_in_dialog=isinstance(screen, Modal),
             is_question=isinstance(screen, Modal) and screen.is_question,
             is_in_word=event.time < self._pressed_s + MOMENT_S,
-            is_in_field=is_field(self._app.focused),
+            is_in_field=takes_letters(self._app.focused),
             hits_removed_widget=not all(widget.is_attached for widget in clicked),
         )
 

@@ -14,7 +14,7 @@ from textual.screen import Screen
 
 from app.commands import COMMANDS, GLOBAL, KINDS, MENU, CommandSpec, format_key, get_command, list_ids, name_entry
 from app.entities import Entity
-from app.shell.accessibility import is_field
+from app.shell.accessibility import takes_letters
 from app.widgets.internals import list_bindings
 
 if TYPE_CHECKING:
@@ -57,8 +57,7 @@ def list_nodes(screen: Screen[Any]) -> list[DOMNode]:
 
 def find_bindings(screen: Screen[Any]) -> Bindings:
     """Return the binding that each key reaches."""
-    focused = screen.focused
-    is_typing = is_field(focused) or (focused is not None and focused.has_class("typed"))
+    is_typing = takes_letters(screen.focused)
     found = Bindings()
     for node in list_nodes(screen):
         for binding in list_bindings(node):

@@ -180,6 +180,14 @@ class Program(BaseApp):
     def show_hints(self) -> None:
         """Update only the key line."""
 
+    def arrange_lesson(self) -> None:
+        """Open or close the screen that a lesson with figures has to itself."""
+
+    @property
+    def is_in_lesson(self) -> bool:
+        """Whether that screen is open."""
+        return any(screen.has_class("-lesson") for screen in self.screen_stack)
+
     @property
     def run_shown(self) -> "Session":
         """The run on screen. It exists from the first paint on."""

@@ -54,6 +54,9 @@ class RunScreen(BaseScreen):
     RunScreen > #lesson { display: none; dock: right; width: 26; height: 1fr; padding: 0 1; background: $panel; }
     RunScreen.-taught > #lesson { display: block; }
     RunScreen.-narrow.-tall > #lesson { dock: none; width: 1fr; height: auto; max-height: 50%; }
+    RunScreen.-reminded > #lesson, RunScreen.-narrow.-tall.-reminded > #lesson {
+        display: block; dock: none; width: 1fr; height: 1; padding: 0; link-style: none;
+    }
     RunScreen > #too-small { display: none; width: 1fr; height: 1fr; content-align: center middle; text-align: center; }
     RunScreen .panel {
         width: 1fr; height: 1fr; padding: 0;
@@ -99,7 +102,7 @@ class RunScreen(BaseScreen):
         """Mount the composed widgets, and mark the screen as built."""
         await super().mount_composed_widgets(widgets)
         for notices in self.query_children("ToastRack"):
-            self.move_child(notices, before=self.query_one(TransportBar))
+            self.move_child(notices, before=self.query_children("TransportBar, KeyHints").first())
         self._is_built = True
 
     def on_resize(self, event: events.Resize) -> None:
@@ -157,8 +160,8 @@ class RunScreen(BaseScreen):
         if not self.has_class("-too-small"):
             self.show_body(session)
 
-    def show_bars(self, bars: Bars, lesson: Content | None = None) -> None:
-        """Update everything around the body. ``lesson`` is the text of the lesson's column."""
+    def show_bars(self, bars: Bars, lesson: Content | None = None, reminder: Content | None = None) -> None:
+        """Update everything around the body. ``lesson`` is the lesson's column, ``reminder`` a line in its place."""
         self.show_hints()
         for notices in self.query_children("ToastRack"):
             notices.display = bool(notices.children)  # when the last one is over, it would keep a row
@@ -167,8 +170,9 @@ class RunScreen(BaseScreen):
         self.set_class(self.app.is_presenting, "-presenting")
         for node in (self, self.app):  # messages over a dialog keep clear of the column, too
             node.set_class(lesson is not None, "-taught")
-        if lesson is not None:
-            self.query_one("#lesson", Static).update(lesson)
+        self.set_class(lesson is None and reminder is not None, "-reminded")
+        if (text := lesson or reminder) is not None:
+            self.query_one("#lesson", Static).update(text)
         self.set_class(bool(bars.caption), "-captioned")
         if bars.caption:
             self.query_one("#caption", Static).update("\n".join(clean(line, 400) for line in bars.caption))

@@ -69,6 +69,8 @@ def quiet_pilot() -> Iterator[None]:
         monkeypatch.setattr("app.contracts.screens.desk.run_in_turns", run_at_once)
         monkeypatch.setattr("app.app.REST_AFTER_S", 0.0)
         monkeypatch.setattr("app.shell.input_queue.MOMENT_S", 0.0)  # tests press keys faster than people
+        monkeypatch.setattr("app.figures.screens.view.HELD_S", 0.0)
+        monkeypatch.setattr("app.figures.screens.motion.MOTION_S", 0.0)
         monkeypatch.setattr("app.server.screens.serve.EVERYWHERE", "127.0.0.1")
         yield
 

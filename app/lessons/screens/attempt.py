@@ -14,10 +14,12 @@ from app.lessons.progress import Progress
 from app.lessons.saving import save_lesson
 from app.lessons.wording import Reader
 from app.run.cache import per_world
-from app.run.session import Session
+from app.run.session import SPEEDS, Session
 from app.shell.program import Program
 from chain.errors import ChainroomError
 
+HURRY: Final = 10
+"""How many times faster the clock runs after each press of enter."""
 RETRY_S = 3.0
 """Time between attempts to save a lesson after one has failed."""
 _get_missing: Final = per_world(set[str])
@@ -41,6 +43,34 @@ class Attempt(LessonRun):
         self.ended_s = 0.0
         """When the last step was completed, if that has just happened."""
         self.noticed = self.count_results()
+        self.is_screen_due = True
+        """Whether the lesson's own screen opens as soon as there is something for it to show."""
+        self.unhurried_speed = 0.0
+        """The speed to return to after an attempt that the learner has hurried."""
+
+    @property
+    def is_on_figures(self) -> bool:
+        """Whether the learner plays this lesson on figures. Replays, second screens and classes have the column."""
+        session = self.session
+        is_own = session.replay is None and not session.is_copy and not self.progress.reader.is_in_class
+        return is_own and not self.is_closed and any(step.figure for step in self.lesson.step)
+
+    @property
+    def has_screen(self) -> bool:
+        """Whether the present stage is shown on the lesson's own screen, instead of the column."""
+        if not self.is_on_figures:
+            return False
+        return self.stage not in ("step", "reached") or bool(self.lesson.step[self.seen].figure)
+
+    def hurry(self) -> None:
+        """Let the rest of an attempt pass faster."""
+        session = self.session
+        self.unhurried_speed = self.unhurried_speed or session.speed
+        session.speed = min(SPEEDS[-1], session.speed * HURRY)
+
+    def drop_objection(self) -> None:
+        """Return from a wrong answer to the task."""
+        self.progress.objection = ""
 
     @property
     def is_complete(self) -> bool:
@@ -98,13 +128,19 @@ def _is_done_by_hand(attempt: Attempt) -> bool:
     if not progress.is_waiting or progress.attempt is not None or attempt.session.is_copy:
         return False
     step = progress.step
+    if step.figure and not progress.reader.is_in_class:
+        return False
     has_commands = bool(step.button and step.show) and progress.count_commands(attempt.world) >= len(step.show)
     return has_commands and attempt.session.is_at_work
 
 
 def _keep_results(app: Program, attempt: Attempt) -> None:
-    if attempt.progress.is_done:
-        attempt.go_on()  # the column shows the last outcome above the ending
+    session = attempt.session
+    if attempt.unhurried_speed and not session.is_playing:
+        session.speed = attempt.unhurried_speed
+        attempt.unhurried_speed = 0.0
+    if not attempt.has_screen and (attempt.progress.is_done or session.replay is not None or session.is_copy):
+        attempt.go_on()  # the column shows the last outcome above what follows
     results = attempt.count_results()
     is_new = results > attempt.noticed
     attempt.noticed = results

@@ -47,7 +47,7 @@ def build_column(app: Program) -> Content | None:
     asked = session.asked
     if asked is not None and (attempt is None or asked.own is None or asked.right is not None):
         return _join(_build_question(asked))
-    if attempt is None or attempt.is_closed:
+    if attempt is None or attempt.is_closed or attempt.has_screen:
         return None
     lesson = attempt.lesson
     reached = sum(mark.time_us <= session.cursor_us for mark in attempt.progress.reached)
@@ -69,12 +69,23 @@ def build_column(app: Program) -> Content | None:
     return _fit(optional, needed, app.size.height)
 
 
+def build_reminder(session: Session) -> Content | None:
+    """Return the line that leads from the program's views back to a lesson that has a screen of its own."""
+    attempt = get_attempt(session)
+    if attempt is None or not attempt.has_screen:
+        return None
+    line = Content.assemble((f" {LESSON}  back to the lesson ", BUTTON), "  ", (attempt.lesson.title, "bold"))
+    return line.stylize(Style.from_meta({"@click": f"app.press({LESSON!r})"}))
+
+
 def waits_on_outcome(app: Program, attempt: Attempt) -> bool:
-    """Return whether the column shows only what has just happened, because the next step doesn't fit below it."""
+    """Return whether the column shows only what has just happened, because the next step has no room below it."""
     progress = attempt.progress
     reached = len(progress.reached)
     if attempt.stage != "reached" or progress.is_done or not attempt.session.is_live:
         return False
+    if attempt.is_on_figures and progress.step.figure:
+        return True
     if not progress.step.button or progress.attempt or progress.setback or progress.reader.is_in_class:
         return False
     outcome = (f"✓ {progress.reached[-1].text}", PROSE)
@@ -170,7 +181,9 @@ def link_terms(text: str) -> Content:
     """Return plain text in which a click on a term opens its entry in the glossary."""
     content = Content(text)
     for start, end, term in find_terms(text):
-        content = content.stylize(Style.from_meta({"@click": f"app.glossary({term!r})"}), start, end)
+        content = content.stylize(
+            Style(underline=True) + Style.from_meta({"@click": f"app.glossary({term!r})"}), start, end
+        )
     return content
 
 
@@ -185,8 +198,7 @@ def _build_ending(session: Session, attempt: Attempt, folder: Path) -> list[Part
         parts = [(f"Complete: {summary.mark}", "bold"), _build_button("Read the summary")]
     else:
         parts = _build_reveal(summary.guess)
-    if get_student(session.simulation):
-        parts += _build_hand_in(session, attempt, folder)
+    parts += describe_hand_in(attempt, folder)
     if time.monotonic() > attempt.ended_s + FINGER_S:
         parts += [(f"{LESSON}  next lesson", OFFER), (f"{OWN}  leave the lesson", OFFER)]
     return parts
@@ -198,8 +210,11 @@ def _build_reveal(guess: ResultView) -> list[Part]:
     return [*own, (f"{verdict} {guess.reveal}", PROSE)]
 
 
-def _build_hand_in(session: Session, attempt: Attempt, folder: Path) -> list[Part]:
-    """Name the file to hand in, if it has been written."""
+def describe_hand_in(attempt: Attempt, folder: Path) -> list[Part]:
+    """Name the file to hand in, if this is homework and the file has been written."""
+    session = attempt.session
+    if not get_student(session.simulation):
+        return []
     if not IS_POSSIBLE:  # the files of a browser tab are out of the student's reach
         return [("Press “Hand in” in the bar above.", "bold")]
     if not attempt.is_saved:

@@ -15,7 +15,7 @@ from app.lessons.screens.answering import commit, open_playground
 from app.lessons.screens.attempt import Attempt, driving, get_attempt
 from app.lessons.screens.column import waits_on_outcome
 from app.lessons.screens.course_map import CourseMap, UnitDialog
-from app.lessons.screens.questions import GuessDialog, SummaryDialog, build_step_form
+from app.lessons.screens.questions import REVIEW_NOTE, GuessDialog, SummaryDialog, build_step_form
 from app.lessons.view import describe_step, describe_summary
 from app.run.lesson_marks import REPLY
 from app.run.session import Answer
@@ -47,6 +47,8 @@ def ask_lesson(app: Program) -> None:
                 session.send(Answer(index, asked.ask))
 
         app.push_screen(GuessDialog(asked), send)
+    elif attempt is not None and attempt.has_screen and not app.is_in_lesson:
+        _return_to_screen(app, attempt)
     elif attempt is None or attempt.progress.is_done or attempt.is_closed:
         choose_lesson(app)
     elif attempt.stage == "guess":
@@ -55,13 +57,21 @@ def ask_lesson(app: Program) -> None:
         _offer_help(app, attempt)
 
 
+def _return_to_screen(app: Program, attempt: Attempt) -> None:
+    attempt.is_screen_due = True
+    app.arrange_lesson()
+
+
 def _ask_guess(app: Program, attempt: Attempt) -> None:
     def note(index: int | None) -> None:
         if index is not None:
             attempt.guess(index)
             app.show()
 
-    app.push_screen(GuessDialog(attempt.lesson.question), note)
+    if attempt.has_screen:  # the question is already on it
+        choose_lesson(app)
+    else:
+        app.push_screen(GuessDialog(attempt.lesson.question), note)
 
 
 # The button ------------------------------------------------------------------------------------------------------
@@ -73,14 +83,19 @@ async def press_button(app: Program) -> None:
     attempt = get_attempt(session)
     if attempt is None or attempt.is_closed or (session.asked is not None and session.asked.own is None):
         ask_lesson(app)
+    elif attempt.has_screen:
+        _return_to_screen(app, attempt)
     elif attempt.progress.is_done and not attempt.progress.reader.is_in_class:
         _conclude(app, attempt)
     elif attempt.progress.is_done or attempt.stage == "guess":
         ask_lesson(app)
     elif waits_on_outcome(app, attempt):
         attempt.go_on()
+        app.arrange_lesson()
     elif session.replay is not None:
         app.show_notice("This is a replay. Branch off it to take over the lesson.")
+    elif session.is_copy and session.send is None:
+        app.show_notice("This terminal only watches. Use the other one to go on.")
     elif describe_step(attempt, len(attempt.progress.reached)).lead == "teacher":
         app.show_notice("Your teacher does this step.")
     else:
@@ -126,7 +141,7 @@ def _conclude(app: Program, attempt: Attempt) -> None:
             _conclude(app, attempt)
 
     if review is not None and not attempt.is_complete:
-        app.push_screen(GuessDialog(review, "What follows from this?", "Your first answer counts."), note)
+        app.push_screen(GuessDialog(review, "What follows from this?", REVIEW_NOTE), note)
     else:
         summary = SummaryDialog(attempt.lesson.title, describe_summary(attempt))
         app.push_screen(summary, lambda goes_on: choose_lesson(app) if goes_on else None)
@@ -163,6 +178,7 @@ def _help(app: Program, attempt: Attempt, number: int, key: str | None) -> None:
         app.show_notice("You have just completed that step.")
     elif kind == "hint":
         attempt.hint()
+        attempt.drop_objection()
     elif kind == "answer":
         app.start(press_button, app)
     elif kind == "show":
@@ -175,6 +191,7 @@ def _help(app: Program, attempt: Attempt, number: int, key: str | None) -> None:
         app.action_glossary(term)
     elif kind:
         _do_other(app, attempt, kind)
+    app.call_later(app.arrange_lesson)
     app.show()
 
 
@@ -227,7 +244,7 @@ def choose_lesson(app: Program) -> None:
     verb = "Next" if finished or present else "Start"
     first = Choice(f"next/{waiting}", f"{verb}: {lessons[waiting].title}", detail=lessons[waiting].idea)
     if attempt is not None and attempt.is_closed:
-        first = Choice("open", f"Continue: {attempt.lesson.title}", "Show its column again.")
+        first = Choice("open", f"Continue: {attempt.lesson.title}", "Show it again.")
     elif begun is not None and begun.lesson in lessons and begun.lesson != present:
         first = Choice(f"save/{begun.save}", f"Continue: {lessons[begun.lesson].title}", f"From step {begun.step}.")
     others = OTHERS if attempt is not None and not attempt.is_closed else ()
@@ -253,10 +270,11 @@ def choose_lesson(app: Program) -> None:
 
 
 def _do_other(app: Program, attempt: Attempt, key: str) -> None:
-    """Hide the column, show it again, or show the notes."""
+    """Hide the lesson, show it again, or show the notes."""
     attempt.is_closed = key == "close" or (key != "open" and attempt.is_closed)
     if key == "notes":
         show_notes(app)
+    app.call_later(app.arrange_lesson)
     app.show()
 
 

@@ -1,6 +1,7 @@
 """The dialogs that ask something in a lesson: its questions, a step's form, and the summary at its end."""
 
 from collections.abc import Callable, Sequence
+from typing import Final
 
 from textual import on
 from textual.containers import VerticalScroll
@@ -13,6 +14,9 @@ from app.lessons.view import ResultView, StepView, SummaryView
 from app.run.session import Asked
 from app.shell.forms import Dialog, Field, Form
 from app.widgets.keys import bind
+
+GUESS_NOTE: Final = "You will see at the end whether your guess is right."
+REVIEW_NOTE: Final = "Your first answer counts."
 
 
 class OptionsForm(Form):
@@ -66,7 +70,7 @@ class GuessDialog(Dialog):
     def __init__(self, question: Question | Asked, title: str = "Your guess", note: str = "") -> None:
         if isinstance(question, Asked):
             note = "You can change your answer until your teacher shows all votes."
-        note = note or "You will see at the end whether your guess is right."
+        note = note or GUESS_NOTE
         lead = Content.assemble((question.ask, "bold"), "\n\n", (note, "$muted"))
         super().__init__(OptionsForm(title, lead, question.answers, lambda index: index))
 
@@ -109,17 +113,22 @@ class SummaryDialog(Dialog):
     BINDINGS = [bind("enter", "go_on", "summary.next", "Next lesson")]
 
     def __init__(self, title: str, summary: SummaryView) -> None:
-        paragraphs = [_build_verdict(result) for result in (summary.review, summary.guess) if result is not None]
-        if summary.background:
-            paragraphs.append(Content.styled("In the real world", "bold $primary"))
-        paragraphs += map(link_terms, summary.background)
-        text = ScrollingText(Content("\n\n").join(paragraphs))
+        text = ScrollingText(build_summary(summary))
         title = f"{title} · {summary.mark}"
         super().__init__(Form(title, "", [text], "Next lesson", way_back="↑ ↓ scroll · esc back"))
 
     def action_go_on(self) -> None:
         """Press the button while the text has the focus."""
         self.form.submit()
+
+
+def build_summary(summary: SummaryView) -> Content:
+    """Return the answers to a lesson's questions, and its background."""
+    paragraphs = [_build_verdict(result) for result in (summary.review, summary.guess) if result is not None]
+    if summary.background:
+        paragraphs.append(Content.styled("In the real world", "bold $primary"))
+    paragraphs += map(link_terms, summary.background)
+    return Content("\n\n").join(paragraphs)
 
 
 def _build_verdict(result: ResultView) -> Content:

@@ -1,0 +1,124 @@
+"""What the lesson's own screen shows at each stage, and what its button does."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+
+from msgspec.structs import replace
+from textual.content import Content
+
+from app.figures.model import COMMIT, Figure, Pick
+from app.figures.screens.answers import build_answers
+from app.figures.screens.layout import Button
+from app.lessons.gestures import commit, commits, touch
+from app.lessons.screens.attempt import Attempt
+from app.lessons.screens.column import describe_hand_in, link_terms
+from app.lessons.screens.lesson import choose_lesson
+from app.lessons.screens.questions import GUESS_NOTE, REVIEW_NOTE, build_summary
+from app.lessons.view import StepView, describe_step, describe_summary
+from app.shell.program import Program
+
+
+@dataclass
+class Page:
+    """A stage of a lesson, as the terminal lays it out."""
+
+    position: str
+    """Where in the lesson it is: “step 2 of 3”."""
+    lead: Sequence[Content] = ()
+    """The lines above the figure."""
+    figures: Sequence[Figure] = ()
+    reading: Content | None = None
+    """A long text in place of a figure."""
+    button: Button | None = None
+    phase: str = ""
+    """Changes within a position when the button does something else."""
+    help: str = "lessons"
+    """What the lesson's key offers."""
+    press: Callable[[], object] = field(default=lambda: None, compare=False)
+    touch: Callable[[str, str], object] = field(default=lambda *_: None, compare=False)
+    """Takes the id of a control, and its value."""
+
+    @property
+    def stakes(self) -> tuple[object, ...]:
+        """What enter can do here that can't be taken back. When this changes, the learner needs a moment to see it."""
+        committing = [control.id for figure in self.figures for control in figure.controls if commits(control)]
+        return self.position, self.phase, committing, any(figure.focus == COMMIT for figure in self.figures)
+
+
+def build_page(app: Program, attempt: Attempt) -> Page:
+    """Return what a lesson with figures shows now."""
+    lesson = attempt.lesson
+    stage = attempt.stage
+    if attempt.session.catch_up_us is not None:
+        return Page("", [Content.styled("◌ preparing the lesson …", "$muted")])
+    if stage == "guess":
+        lead = [link_terms(lesson.idea), Content(), _style_task(lesson.question.ask)]
+        answers = build_answers(lesson.question.answers, GUESS_NOTE)
+        return Page("your guess", lead, [answers], touch=lambda index, _: attempt.guess(int(index)))
+    if stage == "review" and lesson.review is not None:
+        answers = build_answers(lesson.review.answers, REVIEW_NOTE)
+        lead = [_style_task(lesson.review.ask)]
+        return Page("one last question", lead, [answers], touch=lambda index, _: attempt.review(int(index)))
+    if stage == "summary":
+        return _build_summary(app, attempt)
+    return _build_step(attempt)
+
+
+def _style_task(task: str) -> Content:
+    return link_terms(task).stylize("bold $primary")
+
+
+def _build_summary(app: Program, attempt: Attempt) -> Page:
+    summary = describe_summary(attempt)
+    lead = [Content.styled(f"✓ Complete: {summary.mark}", "bold $success")]
+    lead += (Content.styled(*line) for line in describe_hand_in(attempt, app.saves.directory))
+    reading = build_summary(summary)
+    return Page("summary", lead, reading=reading, button=Button("Next lesson"), press=partial(choose_lesson, app))
+
+
+def _build_step(attempt: Attempt) -> Page:
+    step = describe_step(attempt, attempt.seen)
+    position = f"step {attempt.seen + 1} of {len(attempt.lesson.step)}"
+    page = Page(position, _build_lead(step), step.figures, help="hint", touch=partial(touch, attempt))
+    if attempt.progress.is_done:
+        page.help = "lessons"
+    if step.lead == "commit" and not step.objection:
+        page.button = step.button and Button(step.button.label, step.button.is_ready)
+        page.press = partial(commit, attempt)
+        return page
+    page.phase, page.press = _find_way_on(attempt, step)
+    page.button = Button(page.phase)
+    page.figures = [*map(_lead_to_button, step.figures)]
+    return page
+
+
+def _build_lead(step: StepView) -> list[Content]:
+    """Return the text and the task, or in their place the outcome. A hint takes the place of the text."""
+    hints = [Content.assemble(("Hint: ", "bold $accent"), link_terms(hint)) for hint in step.hints[-1:]]
+    if step.lead == "go_on":
+        return [link_terms(f"✓ {step.happened}").stylize("bold $success")]
+    if failure := step.setback or step.objection:
+        return [link_terms(f"✗ {failure}").stylize("bold $error")]
+    if hints:
+        return [_style_task(step.task), *hints]
+    return [link_terms(step.text), _style_task(step.task)] if step.text else [_style_task(step.task)]
+
+
+def _find_way_on(attempt: Attempt, step: StepView) -> tuple[str, Callable[[], object]]:
+    """Return the label and the action of the button once the entries are committed."""
+    if step.lead == "go_on":
+        return "Next", attempt.go_on
+    if step.setback:
+        return "Go back in time", attempt.go_back
+    if step.objection:
+        return "Try again", attempt.drop_objection
+    if attempt.session.is_playing:
+        return "Faster", attempt.hurry
+    return "Let the clock run", partial(setattr, attempt.session, "is_playing", True)
+
+
+def _lead_to_button(figure: Figure) -> Figure:
+    """Return a figure on which enter presses the button, as it does on a scale or in a text."""
+    control = figure.find_control(figure.focus)
+    return replace(figure, focus=COMMIT) if control is None or isinstance(control, Pick) else figure

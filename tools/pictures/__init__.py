@@ -1,0 +1,1 @@
+"""Pictures of every step of a lesson, for each front end."""
