@@ -53,6 +53,7 @@ from chain.units import Address, NodeId, TimeUs, parse_span
 Plan = Callable[[Simulation], list[c.Command]]
 """Builds the commands for a run in its current state."""
 MAKER: Final = "maker"
+TERAHASH: Final = 10**12
 
 
 def parse_timed(text: str) -> tuple[TimeUs, str]:
@@ -172,6 +173,16 @@ def _sanction(world: World, name: str, behaviour: str, nodes: str) -> list[c.Com
     return [c.TurnByzantine(int(node), behaviour, accounts) for node in re.findall(r"[0-9]+", nodes)]
 
 
+def _spread(world: World, terahashes: str, names: str, first: str, last: str) -> list[c.Command]:
+    """Divide a hash rate evenly among the first few of some nodes, and switch off the miners on the others."""
+    nodes = range(int(first), min(int(last) + 1, world.node_count))
+    if not 1 <= int(names) <= len(nodes):
+        raise InvalidInput("names", names, f"1 to {len(nodes)}")
+    each, rest = divmod(int(terahashes) * TERAHASH, int(names))
+    rates = [each + rest, *[each] * (int(names) - 1), *[0] * (len(nodes) - int(names))]
+    return [c.SetHashRate(NodeId(node), rate) for node, rate in zip(nodes, rates, strict=True)]
+
+
 def _commit(world: World, contract: str, answer: str) -> list[c.Command]:
     """Commit to an answer as sealed_puzzle.vy expects."""
     parameters = load_artifact("sealed_puzzle").abi.get_function("compute_commitment").inputs
@@ -214,6 +225,7 @@ FORMS: Final[dict[str, tuple[str, Callable[..., list[c.Command]]]]] = {
     "as": (r"as (\S+) ((?:deploy|call \w+) \w+.*)", _contract_from),
     "sign": (r"sign request ([0-9]{1,2})", _sign_request),
     "sanction": (r"sanction (\S+) by (censoring|boycotting) at((?: n[0-9]{1,5})+)", _sanction),
+    "spread": (r"spread ([0-9]{1,6}) TH/s over ([0-9]{1,3}) of n([0-9]{1,3})-n([0-9]{1,3})", _spread),
     "commit": (r"commit (\w+) (\w+)", _commit),
     "reveal": (r"reveal (\w+) (\w+)", _reveal),
     "deploy": (r"(deploy \w+.*)", _contract),

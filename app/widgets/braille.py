@@ -79,6 +79,13 @@ class BrailleCanvas:
     def draw_line(self, x0: int, y0: int, x1: int, y1: int, pen: int) -> None:
         self.set_dots(get_line_dots(x0, y0, x1, y1), pen)
 
+    def iter_cells(self) -> Iterator[tuple[int, int, str, int]]:
+        """Yield the column, row, character and pen of each cell that has dots."""
+        for y, pens in enumerate(self.pens):
+            for x, (character, pen) in enumerate(zip(self.get_row(y), pens, strict=True)):
+                if pen:
+                    yield x, y, character, pen
+
     def get_row(self, y: int) -> str:
         """Return a row as text, one character per cell."""
         return get_braille_text(self.bits[y])

@@ -1,6 +1,6 @@
 """Charts: braille line charts, histograms, and stacked bands for projected blocks.
 
-Charts are redrawn only if their data or size changes. Axis labels are 1, 2 or 5 times a power of ten.
+Charts are redrawn only if their data or size changes.
 """
 
 import math
@@ -16,20 +16,10 @@ from app.widgets.canvas import Canvas, CanvasWidget
 from app.widgets.glyphs import HEADS, RISING, format_short
 from app.widgets.models import Bar, ComparedBar, Series
 from app.widgets.text import clean, cut, fit, set_in
+from app.widgets.ticks import get_ticks
 
 _LABEL_CELLS: Final = 6
 _FEES: Final = 5
-
-
-def get_ticks(low: float, high: float, most: int) -> list[float]:
-    """Return at most ``most`` round numbers from ``low`` to ``high``."""
-    span = high - low
-    if span <= 0 or not math.isfinite(span) or most < 1:
-        return [low]
-    power = 10.0 ** math.floor(math.log10(span / most))
-    step = next(factor * power for factor in (1, 2, 5, 10, 20) if span / (factor * power) <= most)
-    first = math.ceil(low / step - 1e-9)
-    return [round(number * step, 12) for number in range(first, math.floor(high / step + 1e-9) + 1)]
 
 
 class LineChart(CanvasWidget):
@@ -98,10 +88,8 @@ class LineChart(CanvasWidget):
 
         for number, line in enumerate(self.series):
             self._draw_series(dots, [to_dot(x, y) for x, y in line.points if math.isfinite(y)], number)
-        for y in range(height):
-            for x, (char, rank) in enumerate(zip(dots.get_row(y), dots.pens[y], strict=True)):
-                if rank:
-                    canvas.put(left + x, top + y, char, self._get_pen(len(self.series) - rank))
+        for x, y, character, rank in dots.iter_cells():
+            canvas.put(left + x, top + y, character, self._get_pen(len(self.series) - rank))
         for number, line in enumerate(self.markers):
             for x, y in (to_dot(x, y) for x, y in line.points if math.isfinite(y)):
                 canvas.put(left + x // 2, top + y // 4, HEADS[number % len(HEADS)], self._get_pen(number))

@@ -1,8 +1,8 @@
 """Miners: hash rate, difficulty, income, and the chains that they follow."""
 
 from itertools import islice
-from typing import Final
 
+from app.actions.language import TERAHASH
 from app.formatting import count_zeros
 from app.lab.war_game import GRACE_US
 from app.lessons.probe import Probe
@@ -15,8 +15,6 @@ from chain.consensus.difficulty import compute_work, decode_compact
 from chain.consensus.proof_of_work import ProofOfWorkRules
 from chain.simulation.facts import is_ancestor
 from chain.units import SECOND, TimeUs
-
-TERAHASH: Final = 10**12
 
 
 def measure_nonce_zeros(probe: Probe) -> int:

@@ -5,9 +5,10 @@ import math
 import pytest
 
 from app.widgets.canvas import Canvas
-from app.widgets.charts import Histogram, LineChart, StackedBands, get_ticks
+from app.widgets.charts import Histogram, LineChart, StackedBands
 from app.widgets.models import Bar, Series
 from app.widgets.pens import PEN
+from app.widgets.ticks import get_ticks
 
 CURVE = Series("expected", tuple((x / 10, 1 - math.exp(-x / 10)) for x in range(50)))
 

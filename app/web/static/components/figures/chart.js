@@ -1,6 +1,92 @@
-import { h } from "../dom.js";
+// One curve, and a point to drag along it.
+import { classes, h } from "../dom.js";
+import { Knob, Slider, vars } from "./parts.js";
 
-/** @type {import("./model.js").Painter<any>} */
-export function Chart(_figure, _hands) {
-  return h("div", { class: "chart-figure" });
+/** @import {ChartFigure, Count, Tick} from "./chart.d.ts" */
+
+const THINGS_ACROSS = 40;
+/** A tick so near the zone's edge would run into its label. */
+const CROWDED = 0.07;
+
+/** @type {import("./model.js").Painter<ChartFigure>} */
+export function Chart(figure, hands) {
+  const { x_axis: xAxis, y_axis: yAxis, point, zone, count } = figure;
+  const ticks = yAxis.ticks.filter((tick) => !zone || Math.abs(tick.position - zone.edge.position) > CROWDED);
+  const letters = Math.max(1, ...[...ticks, zone?.edge].map((tick) => tick?.label.length ?? 0));
+  return h(
+    "div",
+    { class: classes("chart-figure", count && "with-count", !zone && "without-zone"), style: vars({ letters }) },
+    h("div", { class: "chart-title" }, yAxis.label),
+    h(
+      "div",
+      { class: "chart-plot" },
+      ticks.map((tick) => Level(tick)),
+      zone && Zone(zone),
+      zone && Level(zone.edge, "edge"),
+      h("div", { class: "chart-scale" }, Curve(figure.curve), Point(point, hands), Slider(hands, point.id)),
+    ),
+    h(
+      "div",
+      { class: "chart-ticks", "aria-hidden": true },
+      xAxis.ticks.map(({ position, label }) => h("span", { style: vars({ x: position }) }, label)),
+      h("b", { style: vars({ x: point.x }) }, point.label),
+    ),
+    h("div", { class: "chart-axis" }, xAxis.label),
+    count && Things(count),
+  );
+}
+
+function Level(/** @type {Tick} */ { position, label }, name = "") {
+  return h("div", { class: classes("chart-level", name), style: vars({ y: position }) }, h("span", null, label));
+}
+
+function Zone(/** @type {NonNullable<ChartFigure["zone"]>} */ { label, edge, is_below: isBelow }) {
+  return h("div", { class: classes("chart-zone", !isBelow && "above"), style: vars({ y: edge.position }) }, label);
+}
+
+function Curve(/** @type {ChartFigure["curve"]} */ samples) {
+  const locate = ({ x, y }) => `${x} ${1 - y}`;
+  const trace = (chosen) => chosen.map((sample) => `M${locate(sample)}h0`).join("");
+  const inside = samples.filter((sample) => sample.is_in_zone);
+  const outside = samples.filter((sample) => !sample.is_in_zone);
+  const steps = samples.slice(1).map((end, index) => [samples[index], end]);
+  const join = (isInside) =>
+    steps
+      .filter(([start, end]) => (start.is_in_zone && end.is_in_zone) === isInside)
+      .map(([start, end]) => `M${locate(start)}L${locate(end)}`)
+      .join("");
+  return h(
+    "svg",
+    { class: "chart-curve", viewBox: "0 0 1 1", preserveAspectRatio: "none", "aria-hidden": true },
+    h("path", { d: join(false) }),
+    h("path", { class: "inside", d: join(true) }),
+    h("path", { class: "dots", d: trace(outside) }),
+    h("path", { class: "dots inside", d: trace(inside) }),
+  );
+}
+
+function Point(/** @type {ChartFigure["point"]} */ { id, x, y, reading }, hands) {
+  return h(
+    "div",
+    { class: classes("chart-point", x > 0.7 && "flipped"), style: vars({ x, y: y ?? 0.5 }) },
+    hands.find(id) ? Knob() : h("i"),
+    h("b", null, reading),
+  );
+}
+
+function Things(/** @type {Count} */ { marked, total, number, label }) {
+  const rows = Math.ceil(total / THINGS_ACROSS);
+  const lines = Array.from({ length: rows }, (_, row) => `M0 ${row}h${THINGS_ACROSS - 0.5}`);
+  const dots = marked.map((index) => `M${index % THINGS_ACROSS} ${Math.floor(index / THINGS_ACROSS)}h0`);
+  return h(
+    "div",
+    { class: classes("chart-count", marked.length ? "state-broken" : "state-holds") },
+    h("div", null, h("b", null, number), ` ${label}`),
+    h(
+      "svg",
+      { viewBox: `-1 -1 ${THINGS_ACROSS + 1} ${rows + 1}`, "aria-hidden": true },
+      h("path", { class: "all", d: lines.join("") }),
+      h("path", { d: dots.join("") }),
+    ),
+  );
 }

@@ -1,6 +1,79 @@
-import { h } from "../dom.js";
+// Columns that are stacked against a line, with the members and gauges that fill them.
+import { classes, h } from "../dom.js";
+import { Knob, Mark, Part, Slider, vars } from "./parts.js";
 
-/** @type {import("./model.js").Painter<any>} */
-export function Tally(_figure, _hands) {
-  return h("div", { class: "tally-figure" });
+/** @import {Column, Gauge, Member, TallyFigure} from "./tally.d.ts" */
+/** @import {Hands} from "./model.js" */
+
+/** @type {import("./model.js").Painter<TallyFigure>} */
+export function Tally({ columns, line, members, gauges }, hands) {
+  return h(
+    "div",
+    { class: "tally-figure" },
+    h(
+      "div",
+      { class: "tally-board", style: vars({ columns: columns.length, "line-at": line.position }) },
+      columns.map((column, index) => [Heading(column, index), Stack(column, index)]),
+      h("div", { class: "tally-line" }, h("div", null, h("b", null, line.label), h("span", null, line.note))),
+    ),
+    members.length + gauges.length > 0 &&
+      h(
+        "div",
+        { class: "tally-controls" },
+        members.length > 0 &&
+          h(
+            "div",
+            { class: "tally-members" },
+            members.map((member) => Card(member, hands)),
+          ),
+        gauges.map((gauge) => Meter(gauge, hands)),
+      ),
+  );
+}
+
+function Heading(/** @type {Column} */ { id, label, state, note, side }, index) {
+  return h(
+    "div",
+    { key: `heading ${id}`, class: classes("tally-heading", `state-${state}`, side), style: vars({ index }) },
+    h("span", null, label),
+    h("b", null, note),
+    Mark(state),
+  );
+}
+
+function Stack(/** @type {Column} */ { id, segments, side }, index) {
+  let reached = 0;
+  const placed = segments.map((segment) => {
+    const from = reached;
+    reached += segment.size;
+    return { ...segment, from };
+  });
+  placed.sort((one, other) => one.id.localeCompare(other.id));
+  return h(
+    "div",
+    { key: id, class: classes("tally-stack", side), style: vars({ index }) },
+    placed.map(({ id: key, label, state, amount, from, size }) =>
+      h(
+        "div",
+        { key, class: `tally-segment state-${state}`, style: vars({ from, size }) },
+        h("div", null, h("span", { translate: "no" }, label), h("b", null, amount)),
+      ),
+    ),
+  );
+}
+
+function Card(/** @type {Member} */ member, /** @type {Hands} */ hands) {
+  const words = [h("b", null, member.amount), h("span", { translate: "no" }, member.label)];
+  return Part(hands, member, { class: "tally-member", title: member.note }, words);
+}
+
+function Meter(/** @type {Gauge} */ { id, label, state, share, text }, /** @type {Hands} */ hands) {
+  const slider = Slider(hands, id);
+  return h(
+    "div",
+    { key: id, class: classes("tally-gauge", `state-${state}`, slider && "movable"), style: vars({ share }) },
+    h("span", null, label),
+    h("b", null, text),
+    h("div", { class: "tally-track" }, h("i"), slider && Knob(), slider),
+  );
 }

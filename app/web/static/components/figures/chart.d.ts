@@ -1,0 +1,30 @@
+// app/figures/chart.py
+import type { Figure, Part } from "./model.js";
+
+export interface Tick {
+  position: number;
+  label: string;
+}
+
+export interface Axis {
+  label: string;
+  ticks: Tick[];
+}
+
+export interface Count {
+  marked: number[];
+  total: number;
+  number: string;
+  label: string;
+}
+
+export interface ChartFigure extends Figure {
+  x_axis: Axis;
+  y_axis: Axis;
+  curve: { x: number; y: number; is_in_zone: boolean }[];
+  point: Part & { x: number; y: number | null; reading: string };
+  zone: { label: string; edge: Tick; is_below: boolean } | null;
+  count: Count | null;
+}
+
+export function Chart(figure: ChartFigure, hands: import("./model.js").Hands): import("../dom.js").Child;

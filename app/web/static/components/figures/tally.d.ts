@@ -1,0 +1,32 @@
+// app/figures/tally.py
+import type { Figure, Part } from "./model.js";
+
+export interface Segment extends Part {
+  size: number;
+  amount: string;
+}
+
+export interface Column extends Part {
+  note: string;
+  segments: Segment[];
+  side: "" | "first" | "second";
+}
+
+export interface Member extends Part {
+  amount: number;
+  note: string;
+}
+
+export interface Gauge extends Part {
+  share: number;
+  text: string;
+}
+
+export interface TallyFigure extends Figure {
+  columns: Column[];
+  line: { position: number; label: string; note: string };
+  members: Member[];
+  gauges: Gauge[];
+}
+
+export function Tally(figure: TallyFigure, hands: import("./model.js").Hands): import("../dom.js").Child;
