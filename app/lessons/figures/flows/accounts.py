@@ -1,0 +1,382 @@
+"""Flows between accounts that a lesson names."""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from typing import Annotated, Final, Literal
+
+import msgspec
+from msgspec import Meta, field
+
+from app.figures.flows import AMOUNT, MAX_HOLDERS, MAX_RANKS, Flow, FlowsFigure, Holder, Shape, Slot, route_flows
+from app.figures.model import COMMIT, Control, Drag, Pick, State
+from app.formatting import to_sentence
+from app.lessons.figures.flows._books import Attempt, Books, Pair, find_asset, find_holder, read_books
+from app.lessons.figures.subject import BaseSubject, Moment
+from chain.errors import InvalidInput
+from chain.units import Address
+from chain.wallet.address import shorten_address
+
+PICKED: Final = "flows-picked"
+"""The entry with the holder that the sentence is about."""
+MAX_SENTENCE: Final = 110
+BRIEF_SENTENCE: Final = 85
+"""Nothing is added to a sentence beyond this length."""
+_STATES: Final[dict[str, State]] = {"plain": "plain", "yours": "yours", "hostile": "broken"}
+_ARTICLES: Final = ("You", "Your", "The", "A", "An")
+_WAITING: Final = ("pending", "queued")
+
+
+class Account(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A holder in the figure."""
+
+    label: Annotated[str, Meta(min_length=1, max_length=24)]
+    name: str = ""
+    role: Literal["plain", "yours", "hostile"] = field(default="plain", name="is")
+    aside: bool = False
+    choice: str = ""
+    about: Annotated[str, Meta(max_length=MAX_SENTENCE)] = ""
+
+    @property
+    def id(self) -> str:
+        return f"holder-{self.name or self.label}"
+
+    @property
+    def phrase(self) -> str:
+        """The label in the middle of a sentence."""
+        is_common = self.label.partition(" ")[0] in _ARTICLES
+        return self.label[0].lower() + self.label[1:] if is_common else self.label
+
+    def inflect(self, plain: str, third_person: str) -> str:
+        """Return the label with a verb: ``You have``, ``Omar has``."""
+        return f"{self.label} {plain if self.label == 'You' else third_person}"
+
+
+class Arrow(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A payment or allowance that hasn't happened."""
+
+    source: str = field(name="from")
+    target: str = field(name="to")
+
+
+class Expected(Arrow, frozen=True):
+    """A payment that is due."""
+
+    amount: Annotated[float, Meta(gt=0, le=1e15)]
+
+
+class Dragged(Arrow, frozen=True):
+    """An amount that the learner sets."""
+
+    input: str
+    allowance: bool = False
+
+
+class Subject(BaseSubject, frozen=True):
+    """What has really passed between some accounts, with their balances. Picking one tells its side of the story."""
+
+    holders: Annotated[tuple[Account, ...], Meta(min_length=1, max_length=MAX_HOLDERS)]
+    """Each has a `label` that suits a sentence (“The shop”), and the `name` of its account or contract, as in actions.
+    `is` may be `yours` or `hostile`. Up to four stand in line; one with `aside = true` stands beside the one before it.
+    `about` is the sentence when it is picked, and `choice` the key of the choice that picking it makes."""
+    token: str = ""
+    """The symbol of a token, to show it and its allowances instead of coins."""
+    since: Literal["step", "lesson"] = "step"
+    """`lesson` also shows what has passed in earlier steps."""
+    expected: Annotated[tuple[Expected, ...], Meta(max_length=3)] = ()
+    """Payments that are due, each with `from`, `to` and `amount`. They are dashed until they come."""
+    choice: str = ""
+    """The input that picking a holder fills. Its choices without a holder become buttons."""
+    drag: Dragged | None = None
+    """An amount to drag, with `input`, `from` and `to`. With `allowance = true`, it is drawn as one."""
+
+    def iter_inputs(self) -> Iterator[str]:
+        yield from filter(None, (self.choice, self.drag and self.drag.input))
+
+    def build(self, moment: Moment) -> FlowsFigure:
+        probe = moment.probe
+        state = (self, probe.head.hash, len(moment.world.history.commands), len(moment.world.transactions))
+        scene = Scene(self, moment, *moment.remember(state, lambda: self._read(moment)))
+        holders = tuple(map(scene.build_holder, self.holders, self._list_slots()))
+        controls = tuple(scene.iter_controls())
+        return FlowsFigure(
+            sentence=scene.describe(),
+            controls=controls,
+            focus=scene.find_focus(controls),
+            holders=holders,
+            flows=route_flows(scene.iter_flows(), holders),
+        )
+
+    def _read(self, moment: Moment) -> tuple[dict[Address, Account], Books]:
+        probe = moment.probe
+        found = [(find_holder(probe.world, account.name), account) for account in self.holders]
+        named = [(address, account) for address, account in found if address is not None]
+        accounts = dict(named)
+        if len(accounts) < len(named) or len({account.id for account in self.holders}) < len(self.holders):
+            raise InvalidInput("holders", ", ".join(account.label for account in self.holders), "each account once")
+        if self.since == "lesson":
+            probe = probe._replace(since_us=probe.begin_us)
+        return accounts, read_books(probe, find_asset(probe, self.token), list(accounts))
+
+    def _list_slots(self) -> list[Slot]:
+        slots: list[Slot] = []
+        for account in self.holders:
+            rank = slots[-1].rank if slots else -1
+            slot = Slot(rank, 1) if account.aside else Slot(rank + 1)
+            if slot in slots or not 0 <= slot.rank < MAX_RANKS:
+                raise InvalidInput(
+                    "holders", account.label, f"up to {MAX_RANKS} in line, with at most one aside of each"
+                )
+            slots.append(slot)
+        return slots
+
+
+@dataclass(frozen=True)
+class Scene:
+    """A subject at one moment."""
+
+    subject: Subject
+    moment: Moment
+    accounts: dict[Address, Account]
+    books: Books
+
+    def _find_ends(self, arrow: Arrow) -> tuple[Account, Account]:
+        """Return the source and the target of an author's arrow. Raises InvalidInput."""
+        named = {account.name: account for account in self.subject.holders if account.name}
+        if len({arrow.source, arrow.target} & {*named}) != 2:
+            raise InvalidInput("from and to", f"{arrow.source}, {arrow.target}", f"two of {', '.join(named)}")
+        return named[arrow.source], named[arrow.target]
+
+    def _get_ends(self, pair: Pair) -> tuple[Account, Account]:
+        return self.accounts[pair[0]], self.accounts[pair[1]]
+
+    def _find_address(self, account: Account) -> Address | None:
+        return next((address for address, known in self.accounts.items() if known == account), None)
+
+    def _iter_debts(self) -> Iterator[tuple[Account, Account, int, int]]:
+        """Yield the expected payments that aren't complete: source, target, what has come, and what is missing."""
+        paid = {self._get_ends(pair): sum(amounts) for pair, amounts in self.books.payments.items()}
+        decimals = self.books.asset.decimals
+        for expected in self.subject.expected:
+            ends = self._find_ends(expected)
+            missing = round(expected.amount * 10**6) * 10**decimals // 10**6 - paid.get(ends, 0)
+            if missing > 0:
+                yield *ends, paid.get(ends, 0), missing
+
+    @property
+    def _is_over(self) -> bool:
+        return self.moment.phase in ("failed", "done")
+
+    @property
+    def _choices(self) -> dict[str, str]:
+        """The labels of the choices by key."""
+        return self.moment.get_input(self.subject.choice).labels if self.subject.choice else {}
+
+    @property
+    def _chosen(self) -> str:
+        return self.moment.entries.get(self.subject.choice, "")
+
+    # Holders -----------------------------------------------------------------------------------------------------
+
+    def build_holder(self, account: Account, slot: Slot) -> Holder:
+        """Return an account as it is drawn."""
+        is_chosen = bool(account.choice) and account.choice == self._chosen
+        note = self._choices.get(account.choice, "") if is_chosen or self.moment.is_open else ""
+        for _, target, _, missing in self._iter_debts():
+            if target == account and self._is_over and not note:
+                note = f"still owed {self.books.asset.format(missing)}"
+        holder = Holder(account.id, account.label, _STATES[account.role], slot, note=note, is_chosen=is_chosen)
+        address = self._find_address(account)
+        if address is None:
+            return holder
+        asset = self.books.asset
+        before = asset.round(self.books.before[address])
+        now = asset.round(self.books.now[address])
+        earlier = [f"was {asset.format(before)}"] if before not in (0, now) else []
+        return msgspec.structs.replace(
+            holder,
+            balance=asset.format(now),
+            unit=asset.get_unit(now),
+            change=self._format_change(now - before),
+            history=", ".join((*earlier, *self._list_extras(address))),
+            address=shorten_address(address),
+        )
+
+    def _format_change(self, change: int) -> str:
+        sign = "+" if change > 0 else "−"
+        return f"{sign}{self.books.asset.format(abs(change))}" if change else ""
+
+    def _list_extras(self, address: Address) -> list[str]:
+        """Return what has changed a balance besides the arrows."""
+        asset = self.books.asset
+        fees = asset.round(self.books.fees[address])
+        rest = asset.round(self.books.compute_rest(address))
+        extras = [f"fees {asset.format(fees)}"] if fees else []
+        return [*extras, f"others {self._format_change(rest)}"] if rest else extras
+
+    # Arrows ------------------------------------------------------------------------------------------------------
+
+    def iter_flows(self) -> Iterator[Flow]:
+        """Yield what is allowed, was paid, was tried, and is due."""
+        books = self.books
+        asset = books.asset
+        drag = self.subject.drag if self.moment.is_open else None
+        if drag is not None:
+            shape: Shape = "allowance" if drag.allowance else "unpaid"
+            note = "may take" if drag.allowance else ""
+            amount = str(self._build_drag(drag).value)
+            yield _connect("dragged", self._find_ends(drag), amount, "yours", shape=shape, note=note)
+        for pair, allowed in books.allowances.items():
+            ends = self._get_ends(pair)
+            if not (drag and drag.allowance and self._find_ends(drag) == ends):  # a new approval replaces it
+                state: State = "yours" if allowed else "faded"
+                yield _connect(
+                    "allowed", ends, self._format_allowed(allowed), state, shape="allowance", note="may take"
+                )
+        for pair, amounts in books.payments.items():
+            ends = self._get_ends(pair)
+            state = "broken" if ends[1].role == "hostile" else "holds"
+            note = f"{len(amounts)} times" if len(amounts) > 1 else ""
+            yield _connect("paid", ends, asset.format(sum(amounts)), state, note=note, payments=len(amounts))
+        for pair, (_, asked, ending) in books.attempts.items():
+            state = "pending" if ending in _WAITING else "broken"
+            note = "waiting" if ending in _WAITING else ending
+            label = "call" if asked is None else asset.format(asked)
+            yield _connect("tried", self._get_ends(pair), label, state, shape="unpaid", note=note)
+        tried = {self._get_ends(pair) for pair in books.attempts}
+        for source, target, paid, missing in self._iter_debts():
+            if not paid and (source, target) not in tried:
+                label, note = ("", "nothing") if self._is_over else (asset.format(missing), "due")
+                yield _connect("due", (source, target), label, "pending", shape="unpaid", note=note)
+
+    def _format_allowed(self, allowed: int) -> str:
+        asset = self.books.asset
+        return "all" if asset.token and asset.token.is_unlimited(allowed) else asset.format(allowed)
+
+    # Controls ----------------------------------------------------------------------------------------------------
+
+    def iter_controls(self) -> Iterator[Control]:
+        """Yield a pick for each holder and each other choice, and the drag."""
+        subject = self.subject
+        choices = self._choices
+        for account in subject.holders:
+            if account.choice and account.choice not in choices:
+                raise InvalidInput("choice", account.choice, ", ".join(choices) or "none, as the figure has no input")
+            if account.choice and self.moment.is_open:
+                sets = {subject.choice: account.choice, PICKED: ""}
+                yield Pick(
+                    id=account.id, label=choices[account.choice], sets=sets, is_on=account.choice == self._chosen
+                )
+            elif not (self.moment.is_open and any(subject.iter_inputs())):
+                is_picked = account == self._find_picked()
+                sets = {PICKED: "" if is_picked else f"{self.moment.is_open} {account.id}"}
+                yield Pick(id=account.id, label=f"About {account.phrase}", sets=sets, is_on=is_picked)
+        for key, label in choices.items():
+            if all(account.choice != key for account in subject.holders):
+                sets = {subject.choice: key}
+                yield Pick(id=f"choice-{key}", label=label, sets=sets, is_on=key == self._chosen, is_in_bar=True)
+        if subject.drag is not None:
+            yield self._build_drag(subject.drag)
+
+    def _build_drag(self, drag: Dragged) -> Drag:
+        asked = self.moment.get_input(drag.input)
+        if asked.choices or asked.letters:
+            raise InvalidInput("input", drag.input, "one that asks for a number")
+        value = max(asked.min, min(asked.max, self.moment.read_number(drag.input, asked.min)))
+        asset = self.books.asset
+        text = asset.describe(value * 10**asset.decimals)
+        return Drag(
+            id=AMOUNT, label=asked.label, key=drag.input, value=value, least=asked.min, most=asked.max, text=text
+        )
+
+    def find_focus(self, controls: Iterable[Control]) -> str:
+        """Return the first choice until one is made, or the drag."""
+        if self.moment.is_open and self.subject.choice and not self._chosen:
+            return next((control.id for control in controls), COMMIT)
+        return AMOUNT if self.moment.is_open and self.subject.drag else COMMIT
+
+    def _find_picked(self) -> Account | None:
+        """Return the holder that was picked. A pick before the commit doesn't hide the outcome after it."""
+        picked = self.moment.entries.get(PICKED)
+        return next(
+            (account for account in self.subject.holders if picked == f"{self.moment.is_open} {account.id}"), None
+        )
+
+    # The sentence ------------------------------------------------------------------------------------------------
+
+    def describe(self) -> str:
+        """Return as many of the sentences as fit."""
+        picked = self._find_picked()
+        sentence = ""
+        for addition in self._iter_summary() if picked is None else self._iter_account(picked):
+            longer = f"{sentence} {to_sentence(addition)}".strip()
+            sentence = longer if len(longer) <= BRIEF_SENTENCE or not sentence else sentence
+        return sentence
+
+    def _iter_account(self, account: Account) -> Iterator[str]:
+        address = self._find_address(account)
+        if account.about:
+            yield self.moment.fill(account.about)
+            return
+        if address is None:
+            yield f"{account.inflect('have', 'has')} no account here"
+            return
+        books = self.books
+        asset = books.asset
+        amounts = {"received": books.add_received(address), "paid": books.add_paid(address)}
+        deeds = " and ".join(f"{verb} {asset.format(amount)}" for verb, amount in amounts.items() if amount)
+        yield f"{account.inflect('have', 'has')} {asset.describe(asset.round(books.now[address]))}" + (
+            f", having {deeds}" if deeds else ""
+        )
+
+    def _iter_summary(self) -> Iterator[str]:
+        books = self.books
+        asset = books.asset
+        drag = self.subject.drag
+        if self.moment.is_open and drag is not None:
+            source, target = self._find_ends(drag)
+            amount = self._build_drag(drag).text
+            if drag.allowance:
+                yield f"{target.label} could take up to {amount} from {source.phrase}"
+            else:
+                yield f"{source.label} would pay {target.phrase} {amount}"
+            return
+        if self.moment.is_open and self._chosen in self._choices:
+            yield f"Your choice: {self._choices[self._chosen]}"
+            return
+        yield from map(self._describe_attempt, list(books.attempts.values())[-1:])
+        payments = [(*self._get_ends(pair), sum(amounts)) for pair, amounts in books.payments.items()]
+        for source, target, paid in payments[:1]:
+            yield f"{asset.describe(paid)} went from {source.phrase} to {target.phrase}"
+        if not payments and (self._is_over or not self.subject.expected):
+            yield f"No {asset.unit} moved between them" if self._is_over else f"No {asset.unit} moved so far"
+        for source, target, paid, missing in self._iter_debts():
+            if self._is_over and not paid and not books.add_received(self._find_address(target) or Address(b"")):
+                yield f"{target.label} got nothing"
+            else:
+                yield f"{source.inflect('owe', 'owes')} {target.phrase} {asset.format(missing)}"
+        for _, target, paid in payments[1:][-1:]:
+            yield f"{target.label} got {asset.format(paid)}"
+        for pair, allowed in books.allowances.items():
+            owner, spender = self._get_ends(pair)
+            if allowed:
+                yield f"{spender.label} may take {self._format_allowed(allowed)} {asset.unit} from {owner.phrase}"
+
+    def _describe_attempt(self, attempt: Attempt) -> str:
+        source, target = self._get_ends(attempt.pair)
+        what = "A call" if attempt.amount is None else f"A payment of {self.books.asset.describe(attempt.amount)}"
+        endings = {"failed": "failed", "expired": "expired", **dict.fromkeys(_WAITING, "waits for a block")}
+        return f"{what} from {source.phrase} to {target.phrase} {endings.get(attempt.state, f'was {attempt.state}')}"
+
+
+def _connect(
+    name: str,
+    ends: tuple[Account, Account],
+    label: str,
+    state: State,
+    *,
+    shape: Shape = "paid",
+    note: str = "",
+    payments: int = 0,
+) -> Flow:
+    source, target = (account.id for account in ends)
+    return Flow(f"{name} {source} {target}", label, state, source, target, shape=shape, note=note, payments=payments)

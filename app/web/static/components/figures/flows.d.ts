@@ -1,0 +1,31 @@
+// app/figures/flows.py
+import type { Figure, Part, State } from "./model.js";
+
+export type Slot = [rank: number, lane: number];
+
+export interface Holder extends Part {
+  slot: Slot;
+  balance: string;
+  unit: string;
+  change: string;
+  history: string;
+  address: string;
+  note: string;
+  piles: [label: string, state: State][];
+  is_chosen: boolean;
+}
+
+export interface Flow extends Part {
+  source: string;
+  target: string;
+  shape: "paid" | "unpaid" | "allowance";
+  note: string;
+  payments: number;
+  bends: Slot[];
+  shift: number;
+}
+
+export interface FlowsFigure extends Figure {
+  holders: Holder[];
+  flows: Flow[];
+}
