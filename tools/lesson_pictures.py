@@ -3,6 +3,7 @@
 ::
 
     python tools/lesson_pictures.py terminal NAME OUT [--size 120x36] [--light] [--ascii]
+    python tools/lesson_pictures.py web NAME OUT [--size 844x390] [--light]
 
 NAME is a lesson of the course, or a file. Each step is pictured at its start, ready to commit, after its first wrong
 solution, and after its success. The contact sheet has them all.
@@ -16,7 +17,7 @@ from pathlib import Path
 
 from pictures.contact_sheet import build_contact_sheet
 
-SIZES = {"terminal": "80x24"}
+SIZES = {"terminal": "80x24", "web": "390x664"}
 """The usual size of each front end. Its module in ``pictures`` has ``take_pictures(name, size, options)``."""
 
 

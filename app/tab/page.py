@@ -50,7 +50,8 @@ class PageHost:
         gc.enable()
         try:
             self.run = self._open()
-            self._send(geography=build_geography(self.run.world))
+            if self.run.has_map:
+                self._send(geography=build_geography(self.run.world))
             await self._follow(self.run)
         except ChainroomError as error:
             self._send(problem=to_sentence(str(error)))
@@ -86,13 +87,15 @@ class PageHost:
     def act(self, action: str, values: Values) -> None:
         """Perform an action of the visitor, and report its effect or why it was refused."""
         refusal = None
-        if self.run is not None:
-            try:
-                self.run.act(action, values)
-            except ChainroomError as error:
-                refusal = to_sentence(explain_mistake(error))
-            self._report(self.run)
-        send("acted", refusal)
+        try:
+            if self.run is not None:
+                try:
+                    self.run.act(action, values)
+                except ChainroomError as error:
+                    refusal = to_sentence(explain_mistake(error))
+                self._report(self.run)
+        finally:  # the page sends no further gesture before this answer
+            send("acted", refusal)
 
     def close(self) -> None:
         """Stop, and save."""

@@ -21,6 +21,11 @@ class PageRun(ABC):
         """The tables of the run."""
         return self.session.simulation.world
 
+    @property
+    def has_map(self) -> bool:
+        """Whether the page needs the network's geography at some point."""
+        return True
+
     def tick(self, elapsed_s: float) -> None:
         """Let real time pass. Raises ChainroomError."""
         self.session.tick(elapsed_s)

@@ -1,11 +1,13 @@
 """A lesson as a web page: it passes on what the visitor does, saves the run, and adds the network to the lesson."""
 
 import sys
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
 
 from app.homework.links import LESSON_KEY, read_assignment
+from app.lessons import gestures
 from app.lessons.catalogue import find_lesson_of
 from app.lessons.driver import LessonRun, Stage
 from app.lessons.glossary import find_entries, find_terms
@@ -37,8 +39,14 @@ EXPLORERS: Final = ("go.chain", "go.contracts")
 MIN_ANIMATED_US: Final = 2 * SECOND
 """Real time between blocks below which each one's animation would be cut short by the next."""
 MAX_NAMED_NODES: Final = 16
-STAGES: Final = {"guess": "guess", "continue": "reached", "review": "review", "restart": "summary"}
-"""The stage that an action belongs to, unless it is a step."""
+STAGES: Final = {
+    "guess": ("guess",),
+    "touch": ("step", "reached"),
+    "continue": ("reached",),
+    "review": ("review",),
+    "restart": ("summary",),
+}
+"""The stages that an action belongs to, unless that is only a step."""
 
 
 class WebLesson(PageRun):
@@ -70,6 +78,10 @@ class WebLesson(PageRun):
         """What the page shows."""
         return self.run.stage
 
+    @property
+    def has_map(self) -> bool:
+        return not all(step.figure for step in self.run.lesson.step)
+
     def tick(self, elapsed_s: float) -> None:
         """Let real time pass."""
         super().tick(elapsed_s)
@@ -81,7 +93,7 @@ class WebLesson(PageRun):
 
     def act(self, action: str, values: Values) -> None:
         """Ignore an action that was meant for an earlier stage, such as the second of a double tap."""
-        if STAGES.get(action, "step") == self.stage:
+        if self.stage in STAGES.get(action, ("step",)):
             try:
                 super().act(action, values)
             finally:
@@ -127,6 +139,15 @@ class WebLesson(PageRun):
         """Press the step's button. Raises ChainroomError."""
         self.run.commit(values)
 
+    def on_touch(self, values: Values) -> None:
+        """Use a control of the step's figures. Raises ChainroomError."""
+        gestures.touch(self.run, values["control"], values["value"])
+
+    def on_commit(self, values: Values) -> None:
+        """Press the button below the figures. Raises ChainroomError."""
+        if not self.progress.setback:
+            gestures.commit(self.run)
+
     def on_hint(self, values: Values) -> None:
         """Show the next hint."""
         self.run.hint()
@@ -159,16 +180,18 @@ class WebLesson(PageRun):
     # What the page shows ---------------------------------------------------------------------------------------------
 
     def describe(self) -> dict[str, Any]:
-        """Return the driver's description, the terms of its step, and the network."""
+        """Return the driver's description, the terms of its step, and the network where the page shows it."""
         view = describe(self.run)
         page: dict[str, Any] = msgspec.to_builtins(view)
-        if view.stage == "summary":
-            return page
-        if view.step is not None:
+        steps = self.run.lesson.step
+        if view.step is None:
+            is_on_map = view.stage != "summary" and not any(step.figure for step in steps)
+        else:
             page["terms"] = _explain_terms(f"{view.step.text} {view.step.task}")
-            has_blocks = self.run.lesson.step[view.number - 1].opens in EXPLORERS and not view.is_playing
+            has_blocks = steps[view.number - 1].opens in EXPLORERS and not (view.is_playing or view.step.figures)
             page["step"]["blocks"] = self._list_contents() if has_blocks else []
-        return page | self._describe_network()
+            is_on_map = not (view.step.figures or view.step.playground)
+        return page | self._describe_network() if is_on_map else page
 
     def _list_contents(self) -> "list[BlockContents]":
         from app.web.transactions import list_contents
@@ -201,5 +224,6 @@ class WebLesson(PageRun):
         }
 
 
+@lru_cache(maxsize=1)
 def _explain_terms(text: str) -> list[dict[str, str]]:
     return [find_entries(term)[0]._asdict() for _, _, term in find_terms(text)]

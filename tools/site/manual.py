@@ -67,6 +67,7 @@ def _convert(path: Path, names: dict[Path, str], folder: Path) -> str:
         return f' {match[1]}="{link}"' if link else ""
 
     html = MARKDOWN.render(path.read_text(encoding="utf-8"))
+    html = html.replace("<code", '<code translate="no"')
     return re.sub(r' (href|src)="([^"]*)"(?=[^<>]*>)', relink, html).replace("<img ", '<img loading="lazy" ')
 
 

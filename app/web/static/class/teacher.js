@@ -96,7 +96,7 @@ function Room(state) {
     "section",
     { key: "room" },
     h("h1", null, `Join at ${withoutProtocol(room.url)}`),
-    h("div", { id: "code", class: "code" }, room.code),
+    h("div", { id: "code", class: "code", translate: "no" }, room.code),
     h("p", { id: "state" }, news.join(" ")),
     h("p", null, h("a", { href: room.screen, target: "_blank", rel: "noopener" }, "Open the page for the projector")),
     Backdrops(room),

@@ -56,7 +56,20 @@ export function Field({ form, feedback, label, options, tag = "input", ...props 
 }
 
 /**
- * `fields` are props of `Field`, and `onSubmit` gets their values by name. `children` follow the button.
+ * Like a menu, but with a button for each value.
+ * @param {{form: string, feedback: Feedback, name: string, label: Child, choices: [string, string][]}} props
+ */
+function Choices({ form, feedback, name, label, choices }) {
+  const drawChoice = ([value, title]) =>
+    h("label", { key: value }, h("input", { type: "radio", name, value, required: true }), h("span", null, title));
+  return [
+    h("fieldset", { key: name, class: "choices" }, h("legend", null, label), choices.map(drawChoice)),
+    Notice(feedback, form, name),
+  ];
+}
+
+/**
+ * `fields` are props of `Field` or `Choices`, and `onSubmit` gets their values by name. `children` follow the button.
  * @param {{id: string, feedback: Feedback, button: string, fields?: any[], lead?: Child, key?: string,
  *   onSubmit: (values: Record<string, any>) => void}} props
  * @param {Child[]} children
@@ -72,7 +85,7 @@ export function Form({ id, key, feedback, button, fields = [], lead, onSubmit },
     "form",
     { id, key, onsubmit },
     lead,
-    fields.map((field) => Field({ form: id, feedback, ...field })),
+    fields.map((field) => (field.choices ? Choices : Field)({ form: id, feedback, ...field })),
     h("button", { type: "submit", class: "main", "aria-busy": feedback.busy.includes(id) || null }, button),
     !hasField && Notice(feedback, id, message?.field),
     children,

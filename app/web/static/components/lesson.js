@@ -21,18 +21,26 @@ export function Step({ happened, text, task, setback }) {
 /** What the learner has to judge is set off above the field's name. */
 const Label = (shows, name) => (shows ? [h("span", { class: "shown" }, `${shows}\n`), name] : name);
 
-/** @param {StepForm["inputs"]} inputs */
-export function toFields(inputs) {
+/**
+ * @param {StepForm["inputs"]} inputs
+ * @param {number} maxButtons more choices than this are a menu
+ */
+export function toFields(inputs, maxButtons = 0) {
   return inputs.map(({ key, label, shows, choices, keys, min, max }) => {
     const field = { name: key, label: Label(shows, label), required: true };
     const options = choices.map((choice, index) => [keys[index], choice]);
-    if (options.length) return { ...field, options: [["", "Choose…"], ...options] };
+    if (options.length > maxButtons) return { ...field, options: [["", "Choose…"], ...options] };
+    if (options.length > 0) return { ...field, choices: options };
     if (min === null) return { ...field, inputmode: "decimal" };
     return { ...field, label: Label(shows, `${label} (${min} to ${max})`), type: "number", min, max };
   });
 }
 
-/** @param {{form: StepForm, feedback: Feedback, onSubmit: (values: Record<string, string>) => void}} props */
-export function StepButton({ form, feedback, onSubmit }) {
-  return Form({ id: "step", key: form.label, feedback, button: form.label, fields: toFields(form.inputs), onSubmit });
+/**
+ * @param {{form: StepForm, feedback: Feedback, maxButtons?: number,
+ *   onSubmit: (values: Record<string, string>) => void}} props
+ */
+export function StepButton({ form, feedback, maxButtons, onSubmit }) {
+  const fields = toFields(form.inputs, maxButtons);
+  return Form({ id: "step", key: form.label, feedback, button: form.label, fields, onSubmit });
 }

@@ -1,4 +1,5 @@
 // Starts Python in a worker, makes it run what the route asks for, and puts what it reports into the state.
+import { COMMIT, enqueue } from "../components/figures/gestures.js";
 import { revealMessage } from "../components/form.js";
 import { remember, SITE } from "./routes.js";
 import { keepVisits, NEW_PAGE, NEW_PROGRAM, showNotice, store } from "./state.js";
@@ -9,6 +10,8 @@ import { getTerminal, loadTerminal } from "./terminal.js";
 const RETRY_MS = [1000, 3000];
 const SILENCE_MS = 2000;
 const OWN = "program";
+/** What a refused gesture's message is near. */
+export const FIGURE = "figure";
 
 /** @type {Worker | null} */
 let worker = null;
@@ -29,8 +32,21 @@ export function call(/** @type {string} */ name, ...values) {
 export function act(near, action, values = {}) {
   const { busy, page } = store.state;
   if (!page.view) return;
-  store.update({ busy: [...busy, near], message: null });
   call("act", action, JSON.stringify(values));
+  store.update({ busy: [...busy, near], message: null });
+}
+
+/** Pass on a gesture on a lesson's figures, once those before it have been answered. */
+export function touch(/** @type {string} */ id, value = "") {
+  const { gestures, page } = store.state;
+  store.update({ gestures: enqueue(gestures, page.view.step.figures, id, value) });
+  if (gestures.length === 0) sendGesture();
+}
+
+function sendGesture() {
+  const [{ id, value }] = store.state.gestures;
+  if (id === COMMIT) act(FIGURE, "commit");
+  else act(FIGURE, "touch", { control: id, value });
 }
 
 const setEngine = (changes) => store.update({ engine: { ...store.state.engine, ...changes } });
@@ -64,7 +80,9 @@ const RECEIVERS = {
   acted(refusal) {
     const [near, ...busy] = store.state.busy;
     const message = refusal && near ? { text: refusal, near } : null;
-    store.update({ busy, message });
+    const gestures = store.state.gestures.slice(near === FIGURE ? 1 : 0);
+    store.update({ busy, message, gestures });
+    if (near === FIGURE && gestures.length > 0) sendGesture();
     if (message && near !== "playground") revealMessage(message); // there it sticks to the screen
   },
   program({ ticket: number, hasThrowaway = store.state.hasThrowaway, ...parts }) {
@@ -163,7 +181,7 @@ function openProgram({ isRevisit }, target) {
 function begin(run) {
   running = run;
   ticket += 1;
-  store.update({ page: NEW_PAGE, program: NEW_PROGRAM, isCaptionClosed: false, busy: [], message: null });
+  store.update({ page: NEW_PAGE, program: NEW_PROGRAM, isCaptionClosed: false, busy: [], gestures: [], message: null });
   if (ticket === 1) navigator.storage?.persist?.().catch(() => false); // or the browser may evict the files
   return ticket;
 }

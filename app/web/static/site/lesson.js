@@ -1,13 +1,15 @@
 // A lesson as a web page. It draws what app/web/web_lesson.py describes, and knows no lesson in particular.
 import { classes, h } from "../components/dom.js";
-import { Button, Notice } from "../components/form.js";
+import { Notice } from "../components/form.js";
 import { Step, StepButton } from "../components/lesson.js";
 import { Legend } from "../components/map.js";
 import { Payments } from "../components/payment.js";
 import { Question } from "../components/question.js";
 import { findNextLesson } from "./course.js";
-import { act, call } from "./engine.js";
-import { LinkButton, Loading, MainLink, Picture } from "./parts.js";
+import { act } from "./engine.js";
+import { FigureStep, isOnFigures } from "./figure-step.js";
+import { Action, Continue, GoBack, HandIn, Hints, LessonHeader, linkInside } from "./lesson-frame.js";
+import { Loading, MainLink, Picture } from "./parts.js";
 import { Playground } from "./playground.js";
 import { LESSONS } from "./routes.js";
 import { ShareButton } from "./share.js";
@@ -15,16 +17,10 @@ import { store } from "./state.js";
 
 /** @import {State} from "./state.js" */
 
-const linkInside = (route) => `#lesson=${route.target}&view=network`;
+const MAX_BUTTONS = 8;
+
 const findListed = (name) => LESSONS.find((lesson) => lesson.name === name);
 export const getLessonTitle = (name, view) => view?.title ?? findListed(name)?.title ?? "Lesson";
-
-const HandIn = (label, props = {}) => h("button", { type: "button", onclick: () => call("hand_in"), ...props }, label);
-
-function Action(action, label, props = {}) {
-  const onclick = () => store.state.busy.includes(action) || act(action, action);
-  return Button({ id: action, feedback: store.state, onclick, ...props }, label);
-}
 
 function Ask(question, action) {
   const onChoose = (index) => act(action, action, { answer: String(index) });
@@ -32,6 +28,7 @@ function Ask(question, action) {
 }
 
 function Network({ page: { geography, view } }) {
+  if (!view.scene) return null;
   return h(
     "div",
     { key: "network", class: classes("picture", view.is_hurried && "hurried") },
@@ -58,64 +55,33 @@ function Contents({ blocks, setback }) {
 
 /** What leads on in a step that isn't done in a playground. */
 function Controls(state, { step, is_playing: isPlaying }) {
-  if (step.lead === "go_back") return Action("retry", "Try again", { class: "main" });
+  if (step.lead === "go_back") return GoBack({ class: "main" });
   if (step.lead === "program") {
     const text = "This step needs the whole program. Your progress goes with you, and comes back.";
     return [h("p", null, text), MainLink(linkInside(state.route), "Look inside")];
   }
-  if (step.form)
-    return StepButton({ form: step.form, feedback: state, onSubmit: (values) => act("step", "submit", values) });
+  const onSubmit = (values) => act("step", "submit", values);
+  if (step.form) return StepButton({ form: step.form, feedback: state, maxButtons: MAX_BUTTONS, onSubmit });
   return h(
     "div",
     { class: "row minor" },
     Action("clock", isPlaying ? "Pause" : "Let the clock run", { class: !isPlaying && "main" }),
     Action("faster", "Faster"),
-    step.can_go_back && Action("retry", "Start over"),
-  );
-}
-
-function Help({ step, terms }, student) {
-  const drawTerm = ({ term, meaning }) => h("p", null, h("b", null, `${term}: `), meaning);
-  return h(
-    "div",
-    { key: "help", class: "help" },
-    h(
-      "div",
-      { id: "hints", role: "status" },
-      step.hints.map((hint) => h("p", { class: "hint" }, `Hint: ${hint}`)),
-    ),
-    h(
-      "div",
-      { class: "row minor" },
-      step.has_more_hints && Action("hint", "Hint"),
-      step.lead !== "program" && Action("show", "Show me"),
-    ),
-    student && h("p", { class: "weak" }, "Hints are free. A step that you are shown earns no points."),
-    terms.length > 0 && h("details", null, h("summary", null, "What do these words mean?"), terms.map(drawTerm)),
-    student &&
-      h(
-        "details",
-        null,
-        h("summary", null, "Can't finish now?"),
-        h("p", null, "Your link continues here, in this browser. Or hand in the steps that you have done."),
-        HandIn("Hand in unfinished"),
-      ),
+    step.can_go_back && GoBack(),
   );
 }
 
 /** @param {State} state */
-function Work(state, view, student) {
+function Work(state, view) {
   const { step } = view;
   const isReached = view.stage === "reached";
-  const lead = isReached
-    ? Action("continue", view.number < view.count ? "Next step" : "Go on", { class: "main" })
-    : !step.playground && Controls(state, view);
+  const lead = isReached ? Continue(view, { class: "main" }) : !step.playground && Controls(state, view);
   return {
     words: [
       Step(isReached ? { text: step.text, happened: `✓ ${step.happened}` } : step),
       h("div", { key: "lead", class: "controls" }, lead),
       step.blocks.length > 0 && Contents(step),
-      !isReached && Help(view, student),
+      h("div", { key: "hints", class: "hints" }, Hints(step)),
     ],
     picture: step.playground ? Playground(state, step, isReached) : Network(state),
   };
@@ -158,45 +124,37 @@ function Summary({ visits }, view, student) {
 
 /** @param {State} state */
 function build(state, { name, student }) {
-  const { view, problem, geography } = state.page;
+  const { view, problem } = state.page;
   if (problem) {
     const alert = h("p", { class: "problem", role: "alert" }, `This lesson cannot be opened. ${problem}`);
     return { words: [alert, MainLink("#course", "Choose a lesson")] };
   }
-  if (!view?.stage || !geography) return { words: [h("p", null, findListed(name)?.idea), Loading(state.engine)] };
+  if (!view?.stage) return { words: [h("p", { class: "idea" }, findListed(name)?.idea), Loading(state.engine)] };
   if (view.stage === "summary") return Summary(state, view, student);
   if (view.stage === "review") return { words: Ask(view.question, "review"), picture: Network(state) };
-  if (view.stage !== "guess") return Work(state, view, student);
+  if (view.stage !== "guess") return Work(state, view);
   const warning = view.needs_program && "A part of this lesson needs the whole program, which is made for a keyboard.";
-  const words = [h("p", null, view.idea), Ask(view.question, "guess"), h("p", { class: "weak" }, warning)];
+  const words = [h("p", { class: "idea" }, view.idea), Ask(view.question, "guess"), h("p", { class: "weak" }, warning)];
   return { words, picture: Network(state) };
 }
 
-function describePosition(view) {
-  if (["step", "reached"].includes(view?.stage)) return `Step ${view.number} of ${view.count}`;
-  return { guess: "Guess first", review: "One last question" }[view?.stage];
+/** @param {State} state */
+function Stage(state, route) {
+  const { words, picture = null } = build(state, route);
+  return h("div", { class: classes("stage", !picture && "is-bare") }, h("div", { class: "words" }, words), picture);
 }
 
 /** @param {State} state */
 export function LessonPage(state, route) {
   const { view } = state.page;
-  const { words, picture = null } = build(state, route);
-  const title = getLessonTitle(route.name, view);
+  const { problem } = state.unsaved;
+  const hasFigures = isOnFigures(view);
+  const data = { "data-stage": view?.stage, "data-step": view?.number, "data-busy": state.busy.length > 0 };
   return h(
     "section",
-    { id: "lesson", class: "stage", "data-stage": view?.stage, "data-step": view?.number },
-    h(
-      "div",
-      { class: "words" },
-      h("h1", { tabindex: -1 }, title, " ", h("small", null, describePosition(view))),
-      route.student && h("p", { id: "student", class: "weak" }, "Homework of ", h("bdi", null, route.student)),
-      words,
-    ),
-    picture,
+    { id: "lesson", class: hasFigures && "on-figures", ...data },
+    LessonHeader(route, getLessonTitle(route.name, view), view),
+    problem && h("p", { class: "unsaved", role: "alert" }, `Not saved: ${problem}`),
+    hasFigures ? FigureStep(state, view) : Stage(state, route),
   );
 }
-
-export const LessonLinks = (route) => [
-  h("a", { href: "#course" }, "Course"),
-  LinkButton(linkInside(route), "Look inside", { id: "inside", class: null }),
-];

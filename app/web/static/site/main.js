@@ -2,8 +2,9 @@
 import { byId, h, render } from "../components/dom.js";
 import { Course } from "./course.js";
 import { call, followRoute, startEngine } from "./engine.js";
+import { isOnFigures, keepFocus, watchFigures } from "./figure-step.js";
 import { Doors, Footer } from "./front.js";
-import { getLessonTitle, LessonLinks, LessonPage } from "./lesson.js";
+import { getLessonTitle, LessonPage } from "./lesson.js";
 import { LiveNetwork, QUESTION, Story } from "./opening.js";
 import { Header } from "./parts.js";
 import { ProgramPage } from "./program.js";
@@ -29,7 +30,7 @@ function buildContent(state) {
 
 /** @param {State} state */
 function WebPage(state) {
-  const { route, visits, unsaved } = state;
+  const { route, visits } = state;
   const onclick = () => {
     isResuming = true;
   };
@@ -39,10 +40,7 @@ function WebPage(state) {
   return h(
     "div",
     { id: "front" },
-    Header(route.kind === "lesson" ? LessonLinks(route) : links),
-    route.kind === "lesson" &&
-      unsaved.problem &&
-      h("p", { class: "unsaved", role: "alert" }, `Not saved: ${unsaved.problem}`),
+    route.kind !== "lesson" && Header(links),
     h("main", null, buildContent(state)),
     hasFooter && Footer(),
   );
@@ -68,8 +66,9 @@ function getScreen({ route, page }) {
 /**
  * @param {State} state
  * @param {State} before
+ * @param {Element | null} focused the element that had the focus before the page was drawn
  */
-function moveFocus(state, before) {
+function moveFocus(state, before, focused) {
   const isTouched = matchMedia("(pointer: coarse)").matches; // focusing the terminal would open the keyboard
   if (state.route.kind === "program") {
     const isNew = state.route !== before.route || state.program.isShown !== before.program.isShown;
@@ -83,6 +82,7 @@ function moveFocus(state, before) {
   if (isReached) byId("continue")?.focus({ preventScroll: true });
   else if (isNewScreen) document.querySelector("h1")?.focus({ preventScroll: true });
   else if (hasFailed) byId("retry")?.focus({ preventScroll: true });
+  else if (isOnFigures(state.page.view)) keepFocus(state, before, focused);
 }
 
 /**
@@ -91,6 +91,7 @@ function moveFocus(state, before) {
  */
 function draw(state, before) {
   const { route, program, notice, link, hasThrowaway, unsaved } = state;
+  const focused = document.activeElement;
   render(
     byId("page"),
     route.kind !== "program" && WebPage(state),
@@ -99,7 +100,7 @@ function draw(state, before) {
     link && ShareDialog(link),
   );
   if (link && !before.link) byId("sharing").showModal();
-  moveFocus(state, before);
+  moveFocus(state, before, focused);
   document.title = `${getTitle(state)} · chainroom`;
   Object.assign(root.dataset, { engine: state.engine.phase, height: program.height, digest: program.digest });
   getTerminal()?.field.setAttribute("inputmode", program.isTyping ? "text" : "none"); // phones hide their keyboard
@@ -133,6 +134,7 @@ for (const name of ["keydown", "pointerdown", "input", "focus", "visibilitychang
   addEventListener(name, claimStorage, true);
 addEventListener("hashchange", followAddress);
 addEventListener("online", () => store.state.engine.phase === "failed" && startEngine());
+watchFigures();
 byId("fallback").remove();
 remember({});
 if (!(/** @type {any} */ (navigator).connection?.saveData)) startEngine();

@@ -5,6 +5,8 @@ import { act } from "./engine.js";
 
 const ID = "playground";
 const SHORT_LETTERS = 22;
+/** The tones of hashes, addresses and recovery words. */
+const VERBATIM = ["strong", "accent", "warning"];
 /** A row of symbols, which must not wrap and is of no use when read aloud. */
 const isDrawing = (text) => /^[^\p{L}\p{N}]{20,}$/u.test(text);
 const readFields = () => Object.fromEntries(new FormData(byId(ID)));
@@ -33,7 +35,11 @@ export function Playground(state, { playground }, isSolved) {
       "p",
       { class: classes("output", tone) },
       label && h("b", null, label, " "),
-      h("span", isDrawing(text) ? { class: "drawing", "aria-hidden": true } : null, text),
+      h(
+        "span",
+        isDrawing(text) ? { class: "drawing", "aria-hidden": true } : { translate: VERBATIM.includes(tone) && "no" },
+        text,
+      ),
     );
   const onsubmit = (event) => {
     event.preventDefault();

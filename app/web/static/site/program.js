@@ -91,7 +91,7 @@ export function ProgramPage(state) {
       { id: "caption", role: "status", onclick: () => store.update({ isCaptionClosed: true }) },
       describeArrival(state),
     ),
-    h("div", { id: "terminal" }),
+    h("div", { id: "terminal", translate: "no" }),
     h("p", { id: "spoken", class: "unseen", "aria-live": "polite" }),
     h("p", { id: "column", class: "unseen", "aria-live": "polite" }, program.lesson),
     isOpen && isLoading && h("div", { id: "loading" }, Loading({ ...engine, progress })),

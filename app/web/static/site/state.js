@@ -66,6 +66,8 @@ export const store = createStore({
   link: null,
   /** @type {string[]} */
   busy: [],
+  /** @type {import("../components/figures/gestures.js").Gesture[]} */
+  gestures: [],
   /** @type {Message | null} */
   message: null,
 });

@@ -4,6 +4,7 @@ import { Blocks } from "./blocks.js";
 import { Chart } from "./chart.js";
 import { Code } from "./code.js";
 import { Flows } from "./flows.js";
+import { COMMIT } from "./gestures.js";
 import { Hash } from "./hash.js";
 import { Network } from "./network.js";
 import { describePick } from "./parts.js";
@@ -17,8 +18,6 @@ import { Wallet } from "./wallet.js";
 /** @import {Control, Drag, Figure, Hands} from "./model.js" */
 /** @typedef {(id: string, value: string) => void} OnTouch */
 
-/** The id of the button that commits, as `Figure.focus` has it. */
-export const COMMIT = "commit";
 const NUDGES = { [-1]: ["−", "less"], 1: ["+", "more"] };
 const UPRIGHT_NUDGES = { [-1]: ["↑", "up"], 1: ["↓", "down"] };
 /** @type {Record<string, import("./model.js").Painter<any>>} */
@@ -67,7 +66,7 @@ export function Figures({ figures, onTouch, isBusy = false }) {
   return h(
     "div",
     { key: "figures", class: "figures" },
-    h("div", { class: "figure-boxes" }, figures.map(drawFigure)),
+    h("div", { class: "figure-area" }, h("div", { class: "figure-boxes" }, figures.map(drawFigure))),
     h(
       "p",
       { class: "figure-caption", "aria-live": isBusy ? "off" : "polite", "aria-atomic": true },

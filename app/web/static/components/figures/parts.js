@@ -43,10 +43,10 @@ export function Part(hands, { id, state = "plain" }, props, ...children) {
  * @param {Hands} hands
  * @param {import("./model.js").Pick} control
  */
-export function describePick(hands, { id, is_on: isOn, repeats }) {
+export function describePick(hands, { id, is_on: isOn, commits, repeats }) {
   const pick = () => hands.touch(id);
   const handlers = repeats ? repeatWhileHeld(pick) : { onclick: pick };
-  return { type: "button", "data-control": id, "aria-pressed": isOn, ...handlers };
+  return { type: "button", "data-control": id, "data-commits": commits, "aria-pressed": isOn, ...handlers };
 }
 
 /**

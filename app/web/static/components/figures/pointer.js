@@ -3,6 +3,8 @@
 
 const FIRST_REPEAT_MS = 350;
 const REPEAT_MS = 70;
+const DOUBLE_TAP_MS = 350;
+const DOUBLE_TAP_PX = 20;
 
 /** Return a signal that aborts when the pointer is lifted. */
 function untilLifted({ pointerId }) {
@@ -58,4 +60,21 @@ export function repeatWhileHeld(/** @type {() => void} */ press) {
     if (!(isByPointer && hasRepeated)) press();
   };
   return { "data-repeats": true, onpointerdown, onclick, oncontextmenu: (event) => event.preventDefault() };
+}
+
+/** @type {{button: Element, x: number, y: number, timeStamp: number} | null} */
+let lastTap = null;
+
+/** Stop the second click of a double tap on a step, unless it repeats a button that simply does something. */
+export function ignoreSecondTap(event) {
+  const { x, y, timeStamp } = event;
+  const button = event.target.closest?.(".figures button, .figure-bar button");
+  if (!button || event.detail === 0) return;
+  const isSecond =
+    lastTap &&
+    timeStamp - lastTap.timeStamp < DOUBLE_TAP_MS &&
+    Math.hypot(x - lastTap.x, y - lastTap.y) < DOUBLE_TAP_PX;
+  const isRepeat = button === lastTap?.button && !button.matches("[aria-pressed], [data-commits], .leading");
+  if (isSecond && !isRepeat) event.stopPropagation();
+  else lastTap = { button, x, y, timeStamp };
 }

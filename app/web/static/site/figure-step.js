@@ -1,0 +1,98 @@
+// A step that is played on its figures: the task or its outcome, the figures, and the button that leads on.
+import { classes, h } from "../components/dom.js";
+import { anticipate, COMMIT } from "../components/figures/gestures.js";
+import { FigureBar, Figures } from "../components/figures/index.js";
+import { ignoreSecondTap } from "../components/figures/pointer.js";
+import { FIGURE, touch } from "./engine.js";
+import { Action, Continue, GoBack } from "./lesson-frame.js";
+
+/** @import {State} from "./state.js" */
+
+/** Upright, a window lower than this has lost the rest to the keyboard. */
+const KEYBOARD_BELOW_PX = 480;
+const LEADING = { class: "main leading" };
+
+/** @returns {any} */
+const findControl = (id) => document.querySelector(`#lesson [data-control="${CSS.escape(id)}"]`);
+const getFocus = ({ page }) => page.view?.step?.figures.find((figure) => figure.focus)?.focus ?? "";
+export const isOnFigures = (view) => view?.step?.figures.length > 0;
+
+/** The outcome takes the task's place, once the figure has moved. */
+function Words(step, message) {
+  const failure = step.setback || step.objection || (message?.near === FIGURE && message.text);
+  return h(
+    "div",
+    { id: "task", class: classes((step.happened || failure) && "is-over") },
+    h("p", { class: "asked" }, step.text, step.text && " ", h("b", null, step.task)),
+    h(
+      "div",
+      { class: "outcome", role: "status" },
+      step.happened && h("p", { key: "happened", class: "happened" }, `✓ ${step.happened}`),
+      failure && h("p", { key: "setback", class: "setback" }, `✗ ${failure}`),
+    ),
+  );
+}
+
+/** What leads on once the entries are committed. */
+function Lead(view) {
+  const { step, is_playing: isPlaying } = view;
+  if (view.stage === "reached") return Continue(view, LEADING);
+  if (step.lead === "go_back") return GoBack(LEADING);
+  if (step.lead !== "wait") return null;
+  if (isPlaying) return [Action("clock", "Pause"), Action("faster", "Faster", { class: "leading" })];
+  return [step.can_go_back && GoBack(), Action("clock", "Let the clock run", LEADING)];
+}
+
+/** @param {State} state */
+export function FigureStep(state, view) {
+  const { step } = view;
+  const figures = anticipate(step.figures, state.gestures);
+  const onkeydown = (event) => {
+    if (event.key !== "Enter" || event.isComposing) return;
+    if (event.repeat && !event.target.matches("[data-repeats]")) event.preventDefault();
+    else if (event.target.matches("input")) {
+      event.preventDefault(); // or the same key would press the button that gets the focus
+      if (step.button) touch(COMMIT);
+      else findControl(getFocus(state))?.focus();
+    }
+  };
+  const onCommit = () => touch(COMMIT);
+  return h(
+    "div",
+    { key: "figures", class: "figure-step", onkeydown },
+    Words(step, state.message),
+    Figures({ figures, onTouch: touch, isBusy: view.is_playing }),
+    FigureBar({ figures, onTouch: touch, button: step.button, onCommit }, Lead(view)),
+  );
+}
+
+/**
+ * Keep the focus on the control that had it. If that has gone, or a keyboard has picked it, go where the figure leads.
+ * @param {State} state
+ * @param {State} before
+ * @param {any} focused the element that had the focus before the page was drawn
+ */
+export function keepFocus(state, before, focused) {
+  if (!focused?.dataset.control && !focused?.matches(".leading, #clock, #retry, .nudge")) return;
+  const same = focused.isConnected ? focused : findControl(focused.dataset.control ?? "");
+  const focus = getFocus(state);
+  const isLedOn = focus !== getFocus(before) && focused.matches("button:focus-visible:not([data-repeats])");
+  const onward = [findControl(focus), document.querySelector(".figure-bar .leading"), document.querySelector("h1")];
+  const opensKeyboard = (element) => element.matches(".text-field") && matchMedia("(pointer: coarse)").matches;
+  const next = (isLedOn && onward[0]) || same || onward.find((element) => element && !opensKeyboard(element));
+  if (next !== document.activeElement) next?.focus({ preventScroll: true });
+}
+
+/** Phones lay their keyboard over the page, and tell only the visual viewport. */
+function fitAboveKeyboard({ target: { height, scale, offsetTop } }) {
+  const { style, classList } = document.documentElement;
+  classList.toggle("has-keyboard", height * scale < KEYBOARD_BELOW_PX);
+  style.setProperty("--seen-top", `${offsetTop}px`);
+  style.setProperty("--seen-height", `${height}px`);
+}
+
+export function watchFigures() {
+  addEventListener("click", ignoreSecondTap, true);
+  for (const name of ["resize", "scroll"])
+    visualViewport?.addEventListener(name, /** @type {any} */ (fitAboveKeyboard));
+}

@@ -1,0 +1,98 @@
+// What all stages of a lesson have in common: the header, the help behind its “?”, and the buttons that lead on.
+import { byId, classes, h } from "../components/dom.js";
+import { Button } from "../components/form.js";
+import { act, call } from "./engine.js";
+import { LinkButton } from "./parts.js";
+import { store } from "./state.js";
+
+export const linkInside = (route) => `#lesson=${route.target}&view=network`;
+
+export function Action(action, label, props = {}) {
+  const onclick = () => store.state.busy.includes(action) || act(action, action);
+  return Button({ id: action, feedback: store.state, onclick, ...props }, label);
+}
+
+export const GoBack = (props = {}) => Action("retry", "Go back in time", props);
+export const Continue = (view, props) => Action("continue", view.number < view.count ? "Next step" : "Go on", props);
+export const Hints = (step) => step.hints.map((hint) => h("p", { class: "hint" }, `Hint: ${hint}`));
+export const HandIn = (label, props = {}) =>
+  h("button", { type: "button", onclick: () => call("hand_in"), ...props }, label);
+
+function Dots({ stage, number, count }) {
+  const done = { guess: 0, review: count, summary: count }[stage] ?? number;
+  const label = { guess: "Guess first", review: "One last question", summary: "Complete" }[stage];
+  return h(
+    "span",
+    { class: "dots", role: "img", "aria-label": label ?? `Step ${number} of ${count}` },
+    Array.from({ length: count }, (_, index) => h("i", { class: classes(index < done && "done") })),
+  );
+}
+
+function StepHelp(step, student) {
+  const onclick = () => {
+    byId("help").close();
+    act("show", "show");
+  };
+  return [
+    h("div", { id: "hints", role: "status" }, Hints(step)),
+    h(
+      "div",
+      { key: "asking", class: "row" },
+      step.has_more_hints && Action("hint", "Hint", { class: "main" }),
+      step.lead !== "program" && Action("show", "Show me", { onclick }),
+    ),
+    student && h("p", { class: "weak" }, "Hints are free. A step that you are shown earns no points."),
+  ];
+}
+
+function Help(route, view) {
+  const isOpen = view?.stage === "step";
+  const drawTerm = ({ term, meaning }) => h("p", null, h("b", null, `${term}: `), meaning);
+  const close = () => byId("help").close();
+  return h(
+    "dialog",
+    { id: "help", "aria-labelledby": "help-title", onclick: (event) => event.target.id === "help" && close() },
+    h(
+      "div",
+      null,
+      h("h2", { id: "help-title" }, "Help"),
+      isOpen && StepHelp(view.step, route.student),
+      view?.terms?.length > 0 &&
+        h("details", { key: "terms" }, h("summary", null, "What do these words mean?"), view.terms.map(drawTerm)),
+      route.student &&
+        view?.step &&
+        h(
+          "details",
+          { key: "unfinished" },
+          h("summary", null, "Can't finish now?"),
+          h("p", null, "Your link continues here, in this browser. Or hand in the steps that you have done."),
+          HandIn("Hand in unfinished"),
+        ),
+      h(
+        "div",
+        { key: "leaving", class: "row" },
+        LinkButton(linkInside(route), "Look inside", { id: "inside" }),
+        h("button", { type: "button", onclick: close }, "Close"),
+      ),
+    ),
+  );
+}
+
+export function LessonHeader(route, title, view) {
+  const ask = { id: "ask-for-help", type: "button", "aria-label": "Help", onclick: () => byId("help").showModal() };
+  return h(
+    "header",
+    { class: "lesson-header" },
+    h("a", { class: "back", href: "#course", "aria-label": "Course" }),
+    h(
+      "div",
+      null,
+      h("h1", { tabindex: -1 }, title),
+      route.student &&
+        h("p", { id: "student", class: "weak" }, "Homework of ", h("bdi", { translate: "no" }, route.student)),
+    ),
+    view?.stage && Dots(view),
+    h("button", ask, h("span", { "aria-hidden": true }, "?")),
+    Help(route, view),
+  );
+}

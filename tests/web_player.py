@@ -1,0 +1,185 @@
+"""Plays a lesson's figures on the web page with a finger, and finds what is wrong with their layout."""
+
+import asyncio
+import math
+import time
+from collections.abc import AsyncIterator
+from typing import Protocol
+
+from playwright.async_api import Locator, Page
+
+from app.lessons.exploring import Gesture
+from app.lessons.lesson import Lesson, Values
+
+DOUBLE_TAP_S = 0.4
+FINGER_PX = 22
+FIND_FLAWS = """() => {
+  const TARGET = 43.5, SLACK = 2, BLEED = 8;
+  const flaws = [];
+  const isSeen = (element) => element.checkVisibility({ opacityProperty: true, visibilityProperty: true });
+  const reach = (box, around) =>
+    Math.max(around.left - box.left, box.right - around.right, around.top - box.top, box.bottom - around.bottom);
+  const root = document.documentElement;
+  const screen = new DOMRect(0, 0, root.clientWidth, root.clientHeight);
+  if (root.scrollWidth > screen.width || root.scrollHeight > screen.height)
+    flaws.push(`the page scrolls: ${root.scrollWidth}x${root.scrollHeight}`);
+  for (const control of document.querySelectorAll("#lesson :is(button, a, input:not([type=range]))")) {
+    const box = control.getBoundingClientRect();
+    const name = control.ariaLabel ?? control.textContent;
+    if (!isSeen(control)) continue;
+    if (Math.min(box.width, box.height) < TARGET)
+      flaws.push(`small target “${name}”: ${box.width.toFixed(0)}x${box.height.toFixed(0)}`);
+    if (reach(box, screen) > SLACK) flaws.push(`“${name}” is off the screen`);
+  }
+  const texts = document.createTreeWalker(document.querySelector(".figure-step"), NodeFilter.SHOW_TEXT);
+  while (texts.nextNode()) {
+    const { data, parentElement } = texts.currentNode;
+    const range = new Range();
+    range.selectNode(texts.currentNode);
+    const { x, y, width, height } = range.getBoundingClientRect();
+    if (!data.trim() || !width || !isSeen(parentElement) || parentElement.closest(".unseen")) continue;
+    const leading = parseFloat(getComputedStyle(parentElement).fontSize) / 5;
+    const ink = new DOMRect(x, y + leading, width, height - 2 * leading);
+    if (parentElement.closest("svg")) flaws.push(`“${data}” is SVG, which browsers don't translate`);
+    for (let around = parentElement; around.id !== "lesson"; around = around.parentElement) {
+      const beyond = reach(ink, around.getBoundingClientRect());
+      const isClipped = beyond > SLACK && getComputedStyle(around).overflow !== "visible";
+      if (isClipped || (beyond > BLEED && around.matches(".figure, .figure-bar > *"))) {
+        flaws.push(`“${data}” ${isClipped ? "is clipped by" : "overflows"} .${around.classList[0]}`);
+        break;
+      }
+    }
+  }
+  return [...new Set(flaws)];
+}"""
+FIND_SPOT = """(control) => {
+  const { x, y, width, height } = control.getBoundingClientRect();
+  const shares = [0.5, 0.25, 0.75];
+  const spots = shares.flatMap((down) => shares.map((across) => [x + across * width, y + down * height]));
+  return spots.find((spot) => control.contains(document.elementFromPoint(...spot)));
+}"""
+"""Returns where a finger reaches a button, without scrolling."""
+FIND_STROKE = """(input, target) => {
+  const { x, y, width, height } = input.getBoundingClientRect();
+  const locate = (value) => {
+    const share = (value - input.min) / (input.max - input.min || 1);
+    return input.ariaOrientation ? [x + width / 2, y + share * height] : [x + share * width, y + height / 2];
+  };
+  return [input.valueAsNumber, (input.valueAsNumber + target) / 2, target].map(locate);
+}"""
+
+
+class Engine(Protocol):
+    """The lesson behind a page."""
+
+    async def find_route(self, values: Values) -> list[Gesture]: ...
+
+    async def finish_attempt(self) -> None: ...
+
+
+async def swipe(page: Page, *points: tuple[float, float]) -> None:
+    finger = await page.context.new_cdp_session(page)
+    for index, (x, y) in enumerate(points):
+        kind = "touchMove" if index else "touchStart"
+        await finger.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": [{"x": x, "y": y}]})
+    await finger.send("Input.dispatchTouchEvent", {"type": "touchEnd", "touchPoints": []})
+    await finger.detach()
+
+
+class Player:
+    def __init__(self, page: Page, engine: Engine) -> None:
+        self.page = page
+        self.engine = engine
+        self._last_spot = (0.0, 0.0)
+        self._last_tap_s = 0.0
+
+    def find(self, control: str) -> Locator:
+        return self.page.locator(f'[data-control="{control}"]').first
+
+    async def settle(self) -> None:
+        await self.page.wait_for_selector("#lesson:not([data-busy])")
+
+    async def find_flaws(self) -> list[str]:
+        return await self.page.evaluate(FIND_FLAWS) if await self.page.locator(".figure-step").count() else []
+
+    async def tap(self, button: Locator) -> None:
+        spot = await button.evaluate(FIND_SPOT)
+        assert spot, f"a finger can't reach {button}"
+        if math.dist(spot, self._last_spot) < FINGER_PX:
+            await asyncio.sleep(self._last_tap_s + DOUBLE_TAP_S - time.monotonic())
+        await self.page.touchscreen.tap(*spot)
+        self._last_spot = spot
+        self._last_tap_s = time.monotonic()
+        await self.settle()
+
+    async def perform(self, gesture: Gesture) -> None:
+        control = self.find(gesture.control)
+        assert await control.count(), f"the figure draws no control “{gesture.control}”"
+        kind = await control.evaluate("control => control.type")
+        if kind == "button":
+            await self.tap(control)
+            return
+        if kind == "range":
+            await swipe(self.page, *await control.evaluate(FIND_STROKE, int(gesture.value)))
+        else:
+            await self.tap(control)
+            await control.fill(gesture.value)
+            await control.blur()
+        await self.settle()
+        if await control.count():
+            assert await control.input_value() == gesture.value, f"“{gesture.control}” didn't follow the finger"
+
+    async def commit(self, values: Values) -> AsyncIterator[None]:
+        """Enter values, and wait for their outcome. Yield once before the gesture that commits them."""
+        *entering, committing = await self.engine.find_route(values)
+        for gesture in entering:
+            await self.perform(gesture)
+        yield
+        await self.perform(committing)
+        await self.engine.finish_attempt()
+        await self.page.wait_for_selector("#task :is(.happened, .setback)")
+
+    async def play_step(self, lesson: Lesson, number: int) -> AsyncIterator[str]:
+        """Make the first listed mistake, go back, and solve the step. Yield the name of each moment worth a look."""
+        page = self.page
+        yield "start"
+        wrong = next((wrong for wrong in lesson.wrong if wrong.step == number and wrong.values), None)
+        if wrong:
+            async for _ in self.commit(wrong.values):
+                pass
+            yield "wrong"
+            assert await page.locator("#task .setback").count(), f"“{wrong.name}” has no setback"
+            if await page.locator("#retry").count():
+                await self.tap(page.get_by_role("button", name="Go back in time"))
+        async for _ in self.commit(lesson.step[number - 1].solution):
+            yield "ready"
+        yield "done"
+        assert await page.locator("#task .happened").count(), await page.inner_text("#task")
+
+    async def show(self) -> None:
+        await self.page.click("#ask-for-help")
+        await self.page.click("#show")
+        await self.settle()
+        await self.engine.finish_attempt()
+
+    async def play(self, lesson: Lesson) -> AsyncIterator[str]:
+        """Go from the guess to the summary. A step without a figure is shown."""
+        page = self.page
+        yield "guess"
+        await page.locator("#answers button").first.tap()
+        for number, step in enumerate(lesson.step, 1):
+            await page.wait_for_selector(f"#lesson[data-stage=step][data-step='{number}']")
+            if step.figure:
+                async for moment in self.play_step(lesson, number):
+                    yield f"{number}-{moment}"
+                await self.tap(page.locator("#continue"))
+            else:
+                yield f"{number}-start"
+                await self.show()
+                await page.tap("#continue")
+        if lesson.review:
+            await page.wait_for_selector("#lesson[data-stage=review]")
+            yield "review"
+            await page.locator("#answers button").first.tap()
+        await page.wait_for_selector("#lesson[data-stage=summary]")
+        yield "summary"
