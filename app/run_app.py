@@ -272,7 +272,7 @@ class RunApp(WalletProgram):
         self.guard(lambda session: session.tick(self._direct_replay(session, elapsed_s)))
         if is_watching and self.session is not None and self.session.is_over:
             way = describe_way(self, "run.pause")
-            self.show_notice(f"The recording ends here. Press {way} to continue it as a run of your own.")
+            self.show_notice(f"Press {way} to continue this recording as a run of your own.")
         self._show_busy_notice(now_s)
         self._report_failure()
         is_at_rest = self.session is not None and self.session.is_at_rest

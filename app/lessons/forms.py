@@ -10,7 +10,7 @@ from chain.errors import InvalidInput
 
 @dataclass
 class InputModel:
-    """A field of a step's form: one of some choices, a number in a range, or else an amount of coins."""
+    """A field of a step's form: one of some choices, a number in a range, or else a text such as an amount."""
 
     key: str
     label: str
@@ -60,6 +60,8 @@ def build_form(step: Step, recipients: Iterable[str] | None = None) -> StepFormM
     for entry in step.input:
         if entry.choices:
             inputs.append(InputModel(entry.key, entry.label, [*entry.labels.values()], [*entry.choices], entry.shows))
+        elif entry.letters:
+            inputs.append(InputModel(entry.key, entry.label))
         else:
             inputs.append(InputModel(entry.key, entry.label, shows=entry.shows, min=entry.min, max=entry.max))
     return StepFormModel(step.button, inputs)

@@ -7,6 +7,7 @@ so it is saved and graded with the run.
 import re
 import secrets
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from functools import partial
 from typing import Annotated, Any, Final, Literal
 
@@ -210,6 +211,16 @@ class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     def is_manual(self) -> bool:
         """Whether the learner does it with the program's own pages and forms."""
         return bool(self.show or self.keys or not self.button)
+
+    def fill_button(self, entered: Values) -> str:
+        """Return the label of the button, with the entries that it names as far as they are made."""
+        label = self.button
+        for field in self.input:
+            shown = ""
+            with suppress(InvalidInput):
+                shown = field.get_label(entered.get(field.key, ""))
+            label = label.replace(f"{{{field.key}}}", shown or "…")
+        return label
 
     def parse_entries(self, entered: Values) -> Values:
         """Return what the learner has entered, with the keys of choices. Raises InvalidInput."""

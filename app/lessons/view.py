@@ -6,7 +6,7 @@ from typing import Literal
 from app.figures.model import Figure
 from app.lessons.driver import LessonRun, Stage
 from app.lessons.forms import StepFormModel, build_form, is_offered
-from app.lessons.gestures import build_moment, is_complete, list_figures
+from app.lessons.gestures import is_complete, list_figures
 from app.lessons.hints import count_hints
 from app.lessons.lesson import Question, Step, Values
 from app.lessons.marks import Independence, compute_independence, find_choice, find_first
@@ -14,7 +14,6 @@ from app.lessons.wording import Reader
 from app.playgrounds.playground import RULES, get_playground
 from app.run.address_holders import get_person_name
 from app.run.lesson_marks import Kind
-from chain.errors import InvalidInput
 from chain.simulation.double_spend_attack import get_people
 
 Lead = Literal["commit", "go_back", "wait", "by_hand", "program", "teacher", "go_on"]
@@ -178,7 +177,8 @@ def describe_step(run: LessonRun, index: int) -> StepView:
     if _has_figures(run, index):
         view.figures = list_figures(run)
         if view.lead == "commit" and all(figure.has_button for figure in view.figures):
-            view.button = _describe_button(step, build_moment(run).entries)
+            entries = run.list_entries()
+            view.button = ButtonView(step.fill_button(entries), is_complete(step, entries))
     elif progress.playground is not None:
         given = progress.build_boxes(run.world, run.session.now_us) | run.given
         view.playground = _describe_playground(run, step, given, run.list_entries())
@@ -195,18 +195,6 @@ def _has_figures(run: LessonRun, index: int) -> bool:
     if reader is Reader.CLASS_TERMINAL or (reader is Reader.CLASS and step.is_personal):
         return False
     return bool(step.figure) and index == run.seen
-
-
-def _describe_button(step: Step, entries: Values) -> ButtonView:
-    label = step.button
-    for entry in step.input:
-        text = entries.get(entry.key, "")
-        try:
-            shown = entry.get_label(text)
-        except InvalidInput:
-            shown = ""
-        label = label.replace(f"{{{entry.key}}}", shown or "…")
-    return ButtonView(label, is_complete(step, entries))
 
 
 def _find_lead(run: LessonRun) -> Lead:

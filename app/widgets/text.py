@@ -18,8 +18,8 @@ Justify = Literal["left", "right", "center"]
 _DROPPED: Final = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
 _SPACES: Final = frozenset("\t\n\r\x0b\x0c\x85\u2028\u2029\xa0\u202f")
 _INVISIBLE: Final = frozenset("\u115f\u1160\u3164\uffa0\u034f") | frozenset(chr(c) for c in range(0xFE00, 0xFE10))
-SPACE_IN_NUMBER: Final = r"(?<=\d) (?=\d{3}(?!\d)|CR\b)"
-"""A space at which no line breaks: those in ``7 777.03 CR``."""
+SPACE_IN_NUMBER: Final = r"(?<=\d) (?=\d{3}(?!\d)|CR\b|%)"
+"""A space at which no line breaks: those in ``7 777.03 CR`` and ``22 %``."""
 _GLUE: Final = "\u2007"
 """A figure space, which ``textwrap`` takes for part of a word."""
 _MARKS_IN_A_ROW: Final = 2

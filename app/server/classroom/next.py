@@ -122,7 +122,11 @@ def _find_lesson_move(room: Classroom, progress: ClassProgress, values: Values) 
     """The guess, the steps, the guess's answer, the review and its answer. The teacher may ask more in between."""
     room.share(find_done)  # ends a step that everybody has done
     question = room.question
-    if question is not None and not is_guess_in_background(room):
+    is_asking = question is not None and not is_guess_in_background(room)
+    if progress.shows_outcome(room.host.session) and not (is_asking and not progress.is_done):
+        label = "Go on" if progress.is_done else f"Go to step {progress.number}"
+        return NextMove(label, partial(_leave_outcome, room, progress))
+    if question is not None and is_asking:
         if progress.is_done and question.right is None:
             return _offer_reveal(room, question)
         if not progress.is_done:
@@ -149,14 +153,19 @@ def _offer_steps(room: Classroom, progress: ClassProgress, question: ClassQuesti
 
     async def go_to_steps() -> None:
         room.questions.close()
-        room.host.session.is_playing |= not progress.waits_for_teacher()
+        await _leave_outcome(room, progress)
 
     return NextMove(f"Go to step {len(progress.reached) + 1}", go_to_steps)
 
 
+async def _leave_outcome(room: Classroom, progress: ClassProgress) -> None:
+    progress.go_on(room.host.session)
+    room.host.session.is_playing |= not progress.waits_for_teacher()
+
+
 def _find_step_move(room: Classroom, progress: ClassProgress, values: Values) -> NextMove:
     if progress.setback and progress.attempt is not None:
-        return NextMove("Try the step again", partial(retry_step, room))
+        return NextMove("Go back in time", partial(retry_step, room))
     if (form := find_teacher_form(room)) is not None:
         return NextMove(form.label, partial(press_for_class, room, values), tuple(form.inputs))
     if not room.host.session.is_playing:

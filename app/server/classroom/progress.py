@@ -22,6 +22,8 @@ class ClassProgress(Progress):
 
     def __init__(self, lesson: Lesson, run: Simulation) -> None:
         super().__init__(lesson, run, Reader.CLASS)
+        self.is_watched = False
+        """Whether the class has played a step on its figure, and so sees the outcome there before it goes on."""
 
     @property
     def is_personal(self) -> bool:
@@ -68,10 +70,20 @@ class ClassProgress(Progress):
         return next(drivers, None) or LessonRun(session, self)
 
     def follow(self, session: Session) -> None:
-        """Catch up with the run. A class sees an outcome and the next step together."""
+        """Catch up with the run. Without a figure, a class sees an outcome and the next step together."""
         driver = self.get_driver(session)
         driver.follow()
-        driver.go_on()
+        if not self.is_watched:
+            driver.go_on()
+
+    def shows_outcome(self, session: Session) -> bool:
+        """Return whether the class is still looking at the figure of a step that is complete."""
+        return self.get_driver(session).stage == "reached"
+
+    def go_on(self, session: Session) -> None:
+        """Leave the outcome of a step for what follows."""
+        self.is_watched = False
+        self.follow(session)
 
     def perform_due(self, session: Session) -> None:
         """Perform the actions of the teacher's attempt whose time has come."""
@@ -79,6 +91,7 @@ class ClassProgress(Progress):
 
     def begin_attempt(self, session: Session, values: Values) -> None:
         """Commit the class's decision. Raises ChainroomError."""
+        self.is_watched = bool(self.step.figure)
         self.get_driver(session).commit(values)
 
     # Each student ----------------------------------------------------------------------------------------------------

@@ -72,12 +72,15 @@ def find_scene(room: Classroom) -> SceneName:
     """Return the scene for what the class is doing, or else the one that the plan or the teacher has chosen."""
     if room.bait is not None:
         return "bait"
-    if room.question is not None and not is_guess_in_background(room):
+    progress = room.get_progress()
+    is_watching = progress is not None and progress.is_done and progress.shows_outcome(room.host.session)
+    if room.question is not None and not (is_guess_in_background(room) or is_watching):
         return "question"
     world = room.host.world
     now_us = room.host.now_us
-    if room.get_progress() is not None:
-        return "lesson" if _find_robbery(world, now_us) is None else "thief"
+    if progress is not None:
+        has_figures = any(step.figure for step in progress.lesson.step)
+        return "lesson" if has_figures or _find_robbery(world, now_us) is None else "thief"
     if compute_scores(world, now_us):
         return "war-game"
     chosen = get_stage(room).scene

@@ -8,7 +8,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from app.lessons.catalogue import find_lesson
-from app.lessons.forms import StepFormModel, is_offered, is_plain_payment
+from app.lessons.forms import StepFormModel, build_form, is_offered, is_plain_payment
 from app.lessons.lesson import Question, Step, build_start, fill_lesson, get_lesson_name
 from app.lessons.view import describe_step
 from app.lessons.wording import Reader
@@ -141,14 +141,20 @@ def find_teacher_form(room: Classroom) -> StepFormModel | None:
         return None
     if progress.is_asked and progress.step.needs_program:
         return None
-    return describe_step(progress.get_driver(room.host.session), len(progress.reached)).form
+    driver = progress.get_driver(room.host.session)
+    if not progress.step.figure:
+        return describe_step(driver, len(progress.reached)).form
+    if progress.attempt is not None or progress.setback:
+        return None
+    entries = driver.list_entries() if driver.stage == "step" else {}
+    return build_form(replace(progress.fill_step(room.host.world), button=progress.step.fill_button(entries)))
 
 
 def describe_decision(form: StepFormModel | None) -> list[str]:
     """Return what the teacher's form asks, so that the students can advise."""
     lines = []
     for field in form.inputs if form else ():
-        options = " · ".join(field.choices) or f"{field.min} to {field.max}"
+        options = " · ".join(field.choices) or ("" if field.min is None else f"{field.min} to {field.max}")
         lines.append(f"{field.shows}\n{field.label.removesuffix(':')}\n{options}".strip())
     return lines
 
@@ -169,7 +175,10 @@ async def retry_step(room: Classroom) -> None:
     progress = room.get_progress()
     if progress is None or progress.attempt is None:
         raise Refusal("", "This step has not been tried yet.")
+    entries = progress.attempt.fields
     await room.rewind(progress.since_us, "The class tries this step again. What happened since it began is undone.")
+    if (again := room.get_progress()) is not None:
+        again.get_driver(room.host.session).enter(entries)
     await room.host.store()
 
 
@@ -178,5 +187,6 @@ async def ask_review(room: Classroom) -> None:
     progress = room.get_progress()
     if progress is None or not progress.is_done or (review := progress.lesson.review) is None:
         raise Refusal("", "There is no review question at the moment.")
+    progress.go_on(room.host.session)
     _ask(room, review)
     await room.host.store()

@@ -18,6 +18,7 @@ from app.run.index import get_index
 from app.server.authentication import Grant, allow, find_grant
 from app.server.classroom import pages
 from app.server.classroom.bait import BaitModel
+from app.server.classroom.board import BoardModel, describe_board
 from app.server.classroom.lesson_words import LessonWords, describe_lesson, list_lines
 from app.server.classroom.pace import describe_stall
 from app.server.classroom.questions import ClassQuestion
@@ -177,6 +178,7 @@ class ScreenModel(SharedModel):
     chain: list[ClassBlockModel]
     race: RaceModel | None = Field(default=None, description="The mining game, if this network has one now.")
     stage: StageModel
+    board: BoardModel | None = None
 
 
 def get_url(room: Classroom, connection: HTTPConnection) -> str:
@@ -220,5 +222,6 @@ async def get_screen(room: Room, connection: HTTPConnection) -> ScreenModel:
     people |= pages.name_robbery(world, now_us)
     chain = list_blocks(world, now_us, room.share(find_leader))
     about = describe_all(room) | {"chain": chain, "race": describe_race(room), "stage": describe_stage(room)}
+    about["board"] = describe_board(room)
     shown = room.shown if room.shown in world.tables.owners else None
     return ScreenModel(**about, url=url, code=code, picture=picture, people=people, shown=shown)

@@ -15,6 +15,7 @@ from app.run.session import SPEEDS
 from app.server.actions import list_menu, name_action
 from app.server.authentication import Authenticator, is_teacher
 from app.server.classroom import pages, steps
+from app.server.classroom.board import BoardModel, describe_board, touch_board
 from app.server.classroom.lesson_words import describe_lesson, list_lines
 from app.server.classroom.next import NextModel, describe_next
 from app.server.classroom.questions import ClassQuestion
@@ -83,6 +84,7 @@ class ClassModel(SharedModel):
     shown: int | None = Field(description="Node of the participant whose page the projector shows.")
     lessons: list[str] = Field(description="Available lessons.")
     guide: GuideModel | None
+    board: BoardModel | None = None
     can_undo: bool = Field(description="Whether going back in time can be undone.")
     url: str = Field(description="Address at which phones reach the class.")
     command: str = Field(description="Continues the class if the server has stopped.")
@@ -136,6 +138,7 @@ async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
         "command": room.name_command(),
         "screen": f"/#token={access.issue(*SCREEN)}",
         "scene": find_scene(room),
+        "board": describe_board(room),
         "plan": describe_outline(room),
         "next": describe_next(room),
         "asked": [question.show(is_teacher=True) for question in room.questions.list_all()],
@@ -234,6 +237,18 @@ async def press_step(room: Room, values: Entries) -> None:
     This starts the clock. A decision is judged at once instead, and a wrong one is refused with the reason.
     """
     await press_for_class(room, values)
+
+
+@teacher.post("/lesson/gesture", dependencies=is_teacher)
+async def touch_figure(
+    room: Room,
+    number: Annotated[int, Body(strict=True)],
+    control: Short,
+    value: Annotated[str, Body(max_length=200)] = "",
+) -> BoardModel | None:
+    """Use a control of the figures in `board`, and return them as they are then."""
+    await touch_board(room, number, control, value)
+    return describe_board(room)
 
 
 @teacher.delete("/lesson/action", dependencies=is_teacher)

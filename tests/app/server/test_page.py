@@ -312,7 +312,7 @@ async def test_teacher_and_student_press_the_buttons_of_their_steps(serve, phone
     await teacher.get_by_label("Node (1 to 3)").fill("1")
     await press_next(teacher, "Stop it")
     await expect(phone.locator("#lesson")).to_contain_text("That was the wrong one.")
-    await press_next(teacher, "Try the step again")
+    await press_next(teacher, "Go back in time")
     await teacher.get_by_label("Node (1 to 3)").fill("2")
     await press_next(teacher, "Stop it")  # starts the clock, which the second action waits for
     await expect(phone.locator("#balance")).to_contain_text("1")
