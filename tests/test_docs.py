@@ -260,8 +260,10 @@ def test_glossary_terms_are_unique() -> None:
 
 def test_the_opening_picture_is_small_and_shows_one_payment_final_and_one_undone() -> None:
     picture = read("docs/screenshots/opening.svg")
-    assert re.search(r"<title>Signed\. .* Final by depth\. The network is split\. .* Undone by a reorg\.", picture)
-    assert len(picture) < 450_000
+    assert re.search(
+        r"<title>Signed\. .* Final by depth\. The network is split\. .* Undone by a reorg\. .*The replay", picture
+    )
+    assert len(picture) < 550_000
 
 
 async def test_the_opening_picture_respects_reduced_motion(desktop: Page) -> None:

@@ -1,4 +1,4 @@
-"""Film the moving picture at the top of the README: the tour, in which one payment is final and another undone.
+"""Film the moving picture at the top of the README: the tour, from the first payment to the replay.
 
 ::
 
@@ -14,6 +14,7 @@ import os
 import tempfile
 import tomllib
 from collections import defaultdict
+from collections.abc import Callable
 from functools import cache
 from html import escape
 from itertools import groupby
@@ -27,6 +28,7 @@ from textual.pilot import Pilot
 from app.app import ChainroomApp
 from app.follow.journey import Stage
 from app.follow.screens.follow import FollowPage, follow_transaction
+from app.timeline.screens.protocol_comparison import CoursesPicture
 from app.tour.tour import Step
 from app.widgets.internals import render_screen
 from chain.ledger.actions import Transfer
@@ -49,9 +51,13 @@ STAGE_HASTE: Final = {
 }
 HASTE: Final = {Step.AWAIT_BLOCK: 2, Step.AWAIT_LEAD: 2}
 """Factors on the page's speed, which keep the film short."""
-OFFER_FRAMES: Final = 35
+STILL_EVERY_S: Final = 8
+STILL_FRAMES: Final = 15
+"""The replay is shown as a few stills, since its motion would double the size of the file."""
+OFFER_FRAMES: Final = 30
 """Frames for reading an offer."""
-MAX_FRAMES: Final = 600
+RACE_FRAMES: Final = 55
+MAX_FRAMES: Final = 800
 WIDTH: Final = 10
 HEIGHT: Final = 20
 MARGIN: Final = 16
@@ -86,7 +92,6 @@ SHAPES: Final = {
     "■": ("solid", "m0 5h10v10h-10z"),
     "▣": ("solid", "m-1 4h12v12h-12zm2 2v8h8v-8zm2 2h4v4h-4z"),
     "◀": ("solid", "m0 10l10-6v12z"),
-    "█": ("solid", "m0 0h10.4v20h-10.4z"),
 }
 """Style and outline of glyphs, relative to the corner of their cell."""
 BRAILLE_DOTS: Final = ((0, 0), (0, 1), (0, 2), (1, 0), (1, 1), (1, 2), (0, 3), (1, 3))
@@ -123,6 +128,12 @@ class StillApp(ChainroomApp):
     def _prepare_pages(self) -> None:
         """Mount no pages in the background."""
 
+    def play_replay(self, elapsed_s: float) -> None:
+        """Let real time pass in a replay, at its own pace."""
+        self.run_shown.tick(self._direct_replay(self.run_shown, elapsed_s))
+        self.follow_run()
+        self.show()
+
 
 def read_colours(name: str) -> dict[str, str]:
     """Return the colours of one of the program's themes."""
@@ -143,20 +154,22 @@ def read_frame(app: ChainroomApp) -> set[Ink]:
     for row, strip in enumerate(render_screen(app.screen)[ROWS.start : ROWS.stop]):
         cells = ((glyph, segment.style) for segment in strip for glyph in segment.text)
         for column, (glyph, style) in enumerate(cells):
-            if style is None or style.color is None or style.bgcolor is None:
+            if style is None or style.bgcolor is None:
                 continue
             x = column * WIDTH
             y = row * HEIGHT
             behind = name_colour(style.bgcolor.get_truecolor().hex)
             if behind != "background":
                 frame.add(Ink(False, behind, False, y, x, "█"))
+            if style.color is None:
+                continue
             colour = name_colour(style.color.get_truecolor().hex)
             bits = ord(glyph) - 0x2800
             if 0 <= bits < 256:
                 dots = (dot for bit, dot in enumerate(BRAILLE_DOTS) if bits >> bit & 1)
                 frame |= {Ink(True, colour, False, y + 2 + 5 * down, x + 2 + 5 * right, "") for right, down in dots}
             elif glyph != " ":
-                frame.add(Ink(True, colour, bool(style.bold) and glyph not in SHAPES, y, x, glyph))
+                frame.add(Ink(True, colour, bool(style.bold) and glyph not in (*SHAPES, "█"), y, x, glyph))
     return frame
 
 
@@ -171,8 +184,46 @@ async def pay_bakery(app: ChainroomApp, pilot: Pilot[None], memo: str) -> Follow
     return app.screen
 
 
+async def record_ending(app: StillApp, pilot: Pilot[None]) -> list[set[Ink]]:
+    """Return the frames of the race, and of the replay up to the offer to share it."""
+    assert app.tour is not None
+    app.tour.take()
+    await wait_for(pilot, lambda: bool(app.screen.query(CoursesPicture)))
+    frames = [read_frame(app)] * RACE_FRAMES
+    await app.screen.dismiss("stay")
+    await wait_for(pilot, lambda: not app.screen.is_modal)
+    app.follow_run()
+    app.tour.take()
+    await wait_for(pilot, lambda: app.session is not None and app.session.replay is not None)
+    app.run_shown.clock = lambda: 0.0
+    while not app.run_shown.is_over:
+        for _ in range(round(STILL_EVERY_S / FRAME_S)):
+            app.play_replay(FRAME_S)
+        frames += [await read_still(app, pilot)] * STILL_FRAMES
+    return frames + frames[-1:] * STILL_FRAMES
+
+
+async def read_still(app: StillApp, pilot: Pilot[None]) -> set[Ink]:
+    """Return the screen with the clock stopped, since panels lag behind a running one."""
+    session = app.run_shown
+    was_playing = session.is_playing
+    session.is_playing = False
+    app.show()
+    await pilot.pause(FRAME_S)
+    frame = read_frame(app)
+    session.is_playing = was_playing
+    return frame
+
+
+async def wait_for(pilot: Pilot[None], is_ready: Callable[[], bool]) -> None:
+    """Let the program work until something is on screen."""
+    while not is_ready():
+        await pilot.pause(FRAME_S)
+    await pilot.pause(FRAME_S)
+
+
 async def record() -> Film:
-    """Take the tour, from the first payment to the offer of a race."""
+    """Take the tour, from the first payment to the end of its replay."""
     app = StillApp(scenario="sandbox", seed=SEED)
     async with app.run_test(size=TERMINAL) as pilot:
         while app.input_queue.is_starting:
@@ -208,7 +259,8 @@ async def record() -> Film:
             frames += [read_frame(app)] * OFFER_FRAMES
             if scene.step is Step.RACE:
                 titles = [title for title in dict.fromkeys(captions) if "confirmations" not in title]
-                return Film(frames, titles, mined[len(mined) // 2])
+                frames += await record_ending(app, pilot)
+                return Film(frames, [*titles, "The race", "The replay"], mined[len(mined) // 2])
             app.tour.take()
             if scene.step is Step.CUT:
                 await pilot.pause()
@@ -220,16 +272,22 @@ def draw_inks(inks: list[Ink]) -> str:
     """Return the elements for inks of one colour and weight."""
     paths = defaultdict[str, str](str)
     letters = []
+    filled = []
     last_dot = (0, 0)
     for ink in inks:
         if not ink.glyph:
             paths["braille"] += f"m{ink.x - last_dot[0]} {ink.y - last_dot[1]}h0"
             last_dot = (ink.x, ink.y)
+        elif ink.glyph == "█":
+            filled.append(ink)
         elif ink.glyph in SHAPES:
             kind, outline = SHAPES[ink.glyph]
             paths[kind] += f"M{ink.x} {ink.y}{outline}"
         else:
             letters.append(ink)
+    for _, run in groupby(enumerate(filled), key=lambda pair: (pair[1].y, pair[1].x - pair[0] * WIDTH)):
+        cells = [ink for _, ink in run]
+        paths["solid"] += f"M{cells[0].x} {cells[0].y}h{len(cells) * WIDTH}.4v{HEIGHT}.4H{cells[0].x}z"
     parts = [f'<path class="{kind.replace("braille", "dots")}" d="{outline}"/>' for kind, outline in paths.items()]
     for y, row in groupby(letters, key=lambda ink: ink.y):
         in_row = list(row)
