@@ -17,6 +17,7 @@ TOOLS: Final = Path(__file__).resolve().parent
 QUICK_SCRIPTS: Final = (
     "make_analytics.py",
     "make_commands.py",
+    "make_figures.py",
     "make_glossary.py",
     "make_keys.py",
     "make_measurements.py",

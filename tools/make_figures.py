@@ -1,0 +1,180 @@
+"""Write docs/figures.md, the gallery of figures: ``python tools/make_figures.py``.
+
+A subject's entry has its docstrings, and the first step of the course that uses it: its lines, and what they draw.
+"""
+
+import ast
+import json
+import re
+import sys
+import tomllib
+from collections.abc import Iterator
+from inspect import getsource
+from itertools import pairwise
+from pathlib import Path
+from typing import Any, Final, NamedTuple
+
+import msgspec
+
+from app.figures.model import Figure
+from app.figures.screens.view import paint_figure
+from app.lessons.catalogue import find_lessons, iter_lessons
+from app.lessons.figures import import_subject, list_subjects, read_subject
+from app.lessons.figures.subject import BaseSubject
+from app.lessons.gestures import build_moment
+from app.lessons.lesson import Lesson
+from app.lessons.solving import copy_run, iter_solution, play_entries
+from app.lessons.validation import FIGURE_KEYS
+from app.widgets.canvas import Canvas
+from app.widgets.pens import PEN_RULES
+
+PAGE: Final = Path(__file__).resolve().parents[1] / "docs" / "figures.md"
+HEAD: Final = """# Figures
+
+A [step of a lesson](lessons.md#figures) is played on one of these figures. Each entry has the lines of a lesson in the
+course, and what they draw in a terminal once its solution is entered. The page and the projector draw the same data.
+This page is made by `tools/make_figures.py`."""
+SIZE: Final = (76, 16)
+FILLED: Final = [bool(pen.background) for pen in PEN_RULES.values()]
+"""By pen number: whether it has a background, which plain text has to show in another way."""
+
+
+class Example(NamedTuple):
+    """A step that uses a subject."""
+
+    lesson: Lesson
+    index: int
+    key: str
+    """``figure``, ``beside`` or ``afterwards``."""
+
+
+def find_example(kind: str, name: str) -> Example:
+    """Return the first step of the course with a subject; as its main figure, if there is one."""
+    lessons = [lesson for lesson in iter_lessons() if lesson.part]
+    for key in FIGURE_KEYS:
+        for lesson in lessons:
+            for index, step in enumerate(lesson.step):
+                table = getattr(step, key)
+                if (table.get("is"), table.get("of")) == (kind, name):
+                    return Example(lesson, index, key)
+    raise SystemExit(f"No lesson of the course shows {kind} of {name}.")
+
+
+def build_figure(example: Example) -> Figure:
+    """Return an example's figure with the solution entered, and played if only that shows something."""
+    solved = next(run for run in iter_solution(example.lesson) if len(run.progress.reached) == example.index)
+    run = copy_run(example.lesson, solved)
+    step = run.progress.step
+    run.leave_moment()
+    run.enter(run.progress.fill_values(step.solution, run.world, run.session.now_us))
+    if example.key == "afterwards" or not step.input or not build_moment(run).shows_outcome:
+        play_entries(run)
+    return read_subject(getattr(step, example.key)).build(build_moment(run))
+
+
+def draw(figure: Figure) -> str:
+    """Return a figure as plain text, above its sentence."""
+    canvas = Canvas(*SIZE)
+    paint_figure(canvas, figure)
+    lines = []
+    for cells, pens in zip(canvas.rows, canvas.pens, strict=True):
+        line = "".join("░" if cell == " " and FILLED[pen] else cell for cell, pen in zip(cells, pens, strict=True))
+        lines.append(re.sub(r"(?<=[^░ ])░(?=[^░ ])", " ", line).rstrip())
+    picture = "\n".join(lines).strip("\n")
+    return f"{picture}\n\n{figure.sentence}"
+
+
+def write_value(value: Any) -> str:
+    """Return a value as TOML, on one line."""
+    if isinstance(value, dict):
+        return f"{{ {', '.join(f'{key} = {write_value(entry)}' for key, entry in value.items())} }}"
+    if isinstance(value, list):
+        return f"[{', '.join(map(write_value, value))}]"
+    return json.dumps(value, ensure_ascii=False)
+
+
+def write_lines(example: Example) -> str:
+    """Return the lines that name an example's figure, with the inputs that it fills."""
+    step = tomllib.loads(find_lessons()[example.lesson.name].read_text(encoding="utf-8"))["step"][example.index]
+    table = step[example.key]
+    filled = set(read_subject(table).iter_inputs())
+    sections = [(f"[step.{example.key}]", table)]
+    sections += [("[[step.input]]", field) for field in step.get("input", ()) if field["key"] in filled]
+    return "\n\n".join("\n".join([header, *iter_statements(values)]) for header, values in sections)
+
+
+def iter_statements(table: dict[str, Any]) -> Iterator[str]:
+    """Yield the lines of a table. Tables within tables, and in lists, get a line each."""
+    for key, value in table.items():
+        if isinstance(value, dict) and any(isinstance(entry, dict) for entry in value.values()):
+            yield from (f"{key}.{name} = {write_value(entry)}" for name, entry in value.items())
+        elif isinstance(value, list) and any(isinstance(entry, dict) for entry in value):
+            yield from (f"{key} = [", *(f"  {write_value(entry)}," for entry in value), "]")
+        else:
+            yield f"{key} = {write_value(value)}"
+
+
+def to_markdown(docstring: str | None) -> str:
+    """Return a docstring as one line of Markdown."""
+    return " ".join((docstring or "").replace("``", "`").replace("|", "\\|").split())
+
+
+def read_field_docstrings(struct: type) -> dict[str, str]:
+    """Return the texts below the fields of a class, and of those that it extends."""
+    docstrings = {}
+    for own in (base for base in reversed(struct.__mro__) if base.__module__.startswith("app.")):
+        [definition] = ast.parse(getsource(own)).body
+        assert isinstance(definition, ast.ClassDef)
+        for statement, following in pairwise(definition.body):
+            match statement, following:
+                case ast.AnnAssign(target=ast.Name(id=name)), ast.Expr(value=ast.Constant(value=str() as text)):
+                    docstrings[name] = text
+    return docstrings
+
+
+def iter_rows(struct: type, prefix: str = "") -> Iterator[str]:
+    """Yield a table row for each key of a subject, and of the tables in it."""
+    docstrings = read_field_docstrings(struct)
+    for field in msgspec.structs.fields(struct):
+        has_default = not field.required and isinstance(field.default, str | int | float) and field.default != ""
+        default = f" = {write_value(field.default)}" if has_default else ""
+        meaning = to_markdown(docstrings.get(field.name))
+        needed = " Required." if field.required else ""
+        yield f"| `{prefix}{field.encode_name}`{default} | {f'{meaning}{needed}'.strip()} |"
+        for inner in iter_structs(field.type):
+            yield from iter_rows(inner, f"{prefix}{field.encode_name}.")
+
+
+def iter_structs(annotation: Any) -> Iterator[type]:
+    """Yield the kinds of tables that a field can hold."""
+    if isinstance(annotation, type) and issubclass(annotation, msgspec.Struct):
+        yield annotation
+    for argument in getattr(annotation, "__args__", ()):
+        yield from iter_structs(argument)
+
+
+def iter_entry(kind: str, name: str, subject: type[BaseSubject]) -> Iterator[str]:
+    """Yield the paragraphs about a subject."""
+    example = find_example(kind, name)
+    yield f"### {kind} of {name}"
+    yield f"{to_markdown(subject.__doc__)} From step {example.index + 1} of `{example.lesson.name}`:"
+    yield f"```text\n{draw(build_figure(example))}\n```"
+    yield f"```toml\n{write_lines(example)}\n```"
+    if rows := list(iter_rows(subject)):
+        yield "\n".join(["| key | meaning |", "| --- | --- |", *rows])
+
+
+def build_page() -> str:
+    """Return the page, with a section for each kind of figure."""
+    parts = [HEAD]
+    for kind, names in list_subjects().items():
+        subjects = {name: import_subject({"is": kind, "of": name}) for name in names}
+        parts += [f"## {kind.capitalize()}", to_markdown(sys.modules[f"app.lessons.figures.{kind}"].__doc__)]
+        for name, subject in subjects.items():
+            parts += iter_entry(kind, name, subject)
+    return "\n\n".join(parts) + "\n"
+
+
+if __name__ == "__main__":
+    PAGE.write_text(build_page(), encoding="utf-8")
+    print("docs/figures.md")
