@@ -17,7 +17,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from app.figures.model import Figure
-from app.figures.screens.view import paint_figure
+from app.figures.screens.layout import paint_figure
 from app.lessons.catalogue import find_lessons, iter_lessons
 from app.lessons.figures import import_subject, list_subjects, read_subject
 from app.lessons.figures.subject import BaseSubject

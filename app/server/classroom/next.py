@@ -39,6 +39,8 @@ class NextMove(NamedTuple):
     perform: Callable[[], Awaitable[None]] | None = None
     """None while the class has to wait."""
     inputs: tuple[InputModel, ...] = ()
+    name: str = ""
+    """What identifies it, if its label changes with each gesture on a figure."""
 
 
 class NextModel(BaseModel):
@@ -71,7 +73,7 @@ async def press_next(room: Classroom, key: str, values: Values) -> None:
 def _identify(room: Classroom, move: NextMove) -> str:
     progress = room.get_progress()
     step = len(progress.reached) if progress else 0
-    return f"{get_stage(room).position} {step} {len(room.questions.list_all())} {move.label}"
+    return f"{get_stage(room).position} {step} {len(room.questions.list_all())} {move.name or move.label}"
 
 
 def _find_move(room: Classroom, values: Values) -> NextMove | None:
@@ -167,7 +169,7 @@ def _find_step_move(room: Classroom, progress: ClassProgress, values: Values) ->
     if progress.setback and progress.attempt is not None:
         return NextMove("Go back in time", partial(retry_step, room))
     if (form := find_teacher_form(room)) is not None:
-        return NextMove(form.label, partial(press_for_class, room, values), tuple(form.inputs))
+        return NextMove(form.label, partial(press_for_class, room, values), tuple(form.inputs), progress.step.button)
     if not room.host.session.is_playing:
         return NextMove("Let the clock run", partial(_resume, room))
     if progress.is_personal:

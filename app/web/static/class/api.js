@@ -35,6 +35,11 @@ let latestLoad = 0;
 /** @type {number | null} The number of commands in the run, unless an order has just changed it. */
 let commands = null;
 
+/** Ignore the answers that are under way, since the page has learnt something newer. */
+export function discardLoads() {
+  latestLoad += 1;
+}
+
 async function load() {
   const role = getRole();
   latestLoad += 1;

@@ -15,6 +15,8 @@ import { TeacherPage } from "./teacher.js";
 const PAGES = { participant: PupilPage, teacher: TeacherPage, reader: ProjectorPage };
 const PROJECTOR_POLL_MS = 1000;
 const POLL_MS = 2000;
+/** A figure moves with the teacher's finger. Students' pages have none. */
+const FIGURE_POLL_MS = 400;
 
 /** @param {State} state */
 function Page(state) {
@@ -84,7 +86,8 @@ function onInvalid(event) {
 async function follow() {
   await refresh();
   findPassed();
-  setTimeout(follow, getRole() === "reader" ? PROJECTOR_POLL_MS : POLL_MS);
+  const usualMs = getRole() === "reader" ? PROJECTOR_POLL_MS : POLL_MS;
+  setTimeout(follow, store.state.seen?.board ? FIGURE_POLL_MS : usualMs);
 }
 
 watchPresses();

@@ -3,6 +3,7 @@ import { h, plural } from "../components/dom.js";
 import { Form, Notice } from "../components/form.js";
 import { toFields } from "../components/lesson.js";
 import { act, request } from "./api.js";
+import { flushGestures, TeacherBoard } from "./board.js";
 import { download, ReportButtons } from "./report.js";
 import { Action } from "./sections.js";
 import { confirmFirst, store } from "./state.js";
@@ -30,6 +31,7 @@ export function Conductor(state) {
     "section",
     { id: "conductor" },
     plan && Position(plan),
+    state.seen.scene === "lesson" && state.seen.board && TeacherBoard(state),
     next && NextButton(state),
     isOver && [h("p", null, "This is the end of the plan."), ReportButtons("end", "main")],
     plan ? Outline(state) : !next && PlanChoice(state),
@@ -47,14 +49,21 @@ function Position({ parts, position, notes }) {
 
 /** @param {State} state */
 function NextButton(state) {
-  const { key, label, inputs, is_waiting: isWaiting } = state.seen.next;
-  if (isWaiting) return h("p", { id: "waiting", role: "status" }, label);
+  const { next, board, guide, scene } = state.seen;
+  const { key } = next;
+  if (next.is_waiting) return h("p", { id: "waiting", role: "status" }, next.label);
+  const isCommit = scene === "lesson" && board && !board.happened && guide.step_form;
+  if (isCommit && !board.button?.is_ready) return h("p", { id: "waiting", role: "status" }, "Choose on the figure.");
+  const press = async (values) => {
+    await flushGestures();
+    await request("POST", "/class/next", { key, values });
+  };
   return Form({
     id: "next",
     feedback: state,
-    button: `Next: ${label}`,
-    fields: toFields(inputs).map((field) => ({ ...field, key: `${key} ${field.name}` })),
-    onSubmit: (values) => act("next", () => request("POST", "/class/next", { key, values })),
+    button: `Next: ${isCommit ? board.button.label : next.label}`,
+    fields: isCommit ? [] : toFields(next.inputs).map((field) => ({ ...field, key: `${key} ${field.name}` })),
+    onSubmit: (values) => act("next", () => press(values)),
   });
 }
 

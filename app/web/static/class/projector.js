@@ -1,6 +1,7 @@
 // The projector's page: a bar with the title and the way to join, and one scene. scenes/ has a file for each.
 import { h } from "../components/dom.js";
 import { ShownBait } from "./bait.js";
+import { BoardScene } from "./board.js";
 import { ShownPage } from "./pupil.js";
 import { ChainScene, LessonScene } from "./scenes/chain.js";
 import { LobbyScene } from "./scenes/lobby.js";
@@ -18,6 +19,7 @@ const SCENES = {
   chain: ChainScene,
   mining: RaceScene,
   lesson: LessonScene,
+  figure: BoardScene,
   thief: ThiefScene,
   "war-game": TeamsScene,
   podium: PodiumScene,
@@ -41,6 +43,7 @@ export function ProjectorPage(state) {
 /** @param {State} state */
 function chooseScene({ seen, shown }) {
   if (shown) return "student";
+  if (seen.stage.scene === "lesson" && seen.board) return "figure";
   return seen.stage.scene === "mining" && !seen.race ? "chain" : seen.stage.scene; // not all protocols have miners
 }
 

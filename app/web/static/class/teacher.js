@@ -51,7 +51,9 @@ async function run(text) {
 export function TeacherPage(state) {
   const room = state.seen;
   const isRepeated = state.message?.text === room.setback; // the form shows why a decision was refused
-  const lesson = Lesson({ ...room, setback: isRepeated ? "" : room.setback }, LessonControls(room));
+  const words = room.board ? { title: room.lesson_words.title } : room.lesson_words; // the board has the rest
+  const setback = isRepeated || room.board ? "" : room.setback;
+  const lesson = Lesson({ lesson_words: words, setback }, LessonControls(room));
   return h(
     "main",
     { id: "teacher" },
@@ -238,7 +240,7 @@ function LessonControls({ guide, setback }) {
     h(
       "div",
       { class: "row" },
-      guide?.can_retry && !setback && Action("retry", "Try the step again", retry),
+      guide?.can_retry && !setback && Action("retry", "Go back in time", retry),
       Action("end", "End the lesson", () => requestIfSure("End the lesson", "DELETE", "/class/lesson")),
     ),
   ];
