@@ -71,8 +71,17 @@ class Class:
     async def press(self, values: dict[str, str]) -> httpx2.Response:
         return await self.send("POST", "/class/lesson/action", values=values)
 
+    def read_entries(self) -> dict[str, str]:
+        return self.progress.get_driver(self.host.session).list_entries()
+
+    async def press_next(self) -> str:
+        """Return what the button said."""
+        button = (await self.do("GET", "/class"))["next"]
+        await self.do("POST", "/class/next", key=button["key"])
+        return button["label"]
+
     def build_entries(self, values: dict[str, str]) -> dict[str, str]:
-        filled = self.progress.fill_templates(values, self.host.world, self.host.now_us)
+        filled = self.progress.fill_values(values, self.host.world, self.host.now_us)
         return {field.key: field.parse(filled[field.key]) for field in self.progress.step.input}
 
     async def solve_step(self) -> None:
@@ -80,7 +89,7 @@ class Class:
         step = progress.step
         count = len(progress.reached)
         guide = (await self.do("GET", "/class"))["guide"]
-        assert (guide["step_form"]["label"], guide["actions"]) == (step.button, [])
+        assert (guide["step_form"]["label"], guide["actions"]) == (step.fill_button(self.read_entries()), [])
         phone = await self.read_phone()
         assert (phone["lesson"][3], phone["step_form"], len(phone["decision"])) == (step.task, None, len(step.input))
         response = await self.press(self.build_entries(step.solution))
@@ -88,6 +97,7 @@ class Class:
         self.run()
         assert len(progress.reached) > count, (count, progress.setback, progress.objection)
         assert "{" not in (await self.read_phone())["lesson"][1]
+        progress.go_on(self.host.session)
 
     async def fail_step(self, values: dict[str, str]) -> None:
         progress = self.progress

@@ -7,6 +7,8 @@ import { store } from "./state.js";
 
 /** @import {State} from "./state.js" */
 
+/** The server takes 20 requests a second from one client, and the page needs some for itself. */
+const GAP_MS = 90;
 let sending = Promise.resolve();
 
 /** Wait until the class has all gestures so far. */
@@ -22,9 +24,12 @@ async function sendGestures(/** @type {number} */ number) {
   try {
     while (store.state.gestures.length > 0) {
       const [{ id, value }] = store.state.gestures;
+      const gap = new Promise((resolve) => setTimeout(resolve, GAP_MS));
       const board = await request("POST", "/class/lesson/gesture", { number, control: id, value });
       discardLoads();
-      store.update({ seen: { ...store.state.seen, board }, gestures: store.state.gestures.slice(1) });
+      store.update({ seen: { ...store.state.seen, board } });
+      await gap;
+      store.update({ gestures: store.state.gestures.slice(1) });
     }
   } catch (error) {
     store.update({ gestures: [] });
