@@ -161,6 +161,16 @@ def _sign_request(world: World, number: str) -> list[c.Command]:
     return [build_transaction_from(world, LEARNER, build_own_action(world, text))]
 
 
+def _exploit_request(world: World, number: str) -> list[c.Command]:
+    name, _, call = get_request(world.setup.seed, int(number)).theft.removeprefix("as ").partition(" ")
+    return _contract_from(world, name, call) if call else []
+
+
+def is_own_action(text: str) -> bool:
+    """Return whether a text is a plain payment or a call by the learner."""
+    return re.fullmatch(r"pay \S+ to \S+|call \w+ \w+.*", text) is not None
+
+
 def build_own_action(world: World, text: str) -> Action:
     """Return what the learner would sign for ``pay 5 to Ana`` or a call. Raises InvalidInput."""
     if found := re.fullmatch(r"pay (\S+) to (\S+)", text):
@@ -224,6 +234,7 @@ FORMS: Final[dict[str, tuple[str, Callable[..., list[c.Command]]]]] = {
     "bids": (BIDS, build_bids),
     "as": (r"as (\S+) ((?:deploy|call \w+) \w+.*)", _contract_from),
     "sign": (r"sign request ([0-9]{1,2})", _sign_request),
+    "exploit": (r"exploit request ([0-9]{1,2})", _exploit_request),
     "sanction": (r"sanction (\S+) by (censoring|boycotting) at((?: n[0-9]{1,5})+)", _sanction),
     "spread": (r"spread ([0-9]{1,6}) TH/s over ([0-9]{1,3}) of n([0-9]{1,3})-n([0-9]{1,3})", _spread),
     "commit": (r"commit (\w+) (\w+)", _commit),

@@ -21,6 +21,14 @@ class Situation(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     honest: str
     fraud: str
     flaw: str
+    aim: str = ""
+    """The story without its address, for a figure, which puts that address above the request's."""
+    source: str = ""
+    """Where the learner has that address from."""
+    account: str = ""
+    """Whose it is."""
+    theft: str = ""
+    """What somebody does with a fraudulent approval."""
 
 
 class SigningRequest(NamedTuple):
@@ -30,6 +38,11 @@ class SigningRequest(NamedTuple):
     action: str
     flaw: str
     """What gives a fraud away; empty for an honest request."""
+    aim: str
+    source: str
+    account: str
+    theft: str
+    """Empty unless it is a fraud that takes a second transaction."""
 
 
 @cache
@@ -46,9 +59,21 @@ def draw_requests(seed: int) -> tuple[SigningRequest, ...]:
     for index in _shuffle(seed, "requests", len(situations)):
         situation = situations[index]
         amount = str(MIN_AMOUNT + draw_below(seed, AMOUNTS, "lesson", "amount", index))
-        texts = (situation.fraud, situation.flaw) if index in frauds else (situation.honest, "")
-        requests.append(SigningRequest(*(text.replace("{amount}", amount) for text in (situation.story, *texts))))
+        request = _build_request(situation, is_fraud=index in frauds)
+        requests.append(SigningRequest(*(text.replace("{amount}", amount) for text in request)))
     return tuple(requests)
+
+
+def _build_request(situation: Situation, *, is_fraud: bool) -> SigningRequest:
+    return SigningRequest(
+        story=situation.story,
+        action=situation.fraud if is_fraud else situation.honest,
+        flaw=situation.flaw if is_fraud else "",
+        aim=situation.aim or situation.story,
+        source=situation.source,
+        account=situation.account,
+        theft=situation.theft if is_fraud else "",
+    )
 
 
 def get_request(seed: int, number: int) -> SigningRequest:

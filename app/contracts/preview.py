@@ -58,13 +58,14 @@ def build_preview(
     sender: Address,
     holders: Holders,
     accounts: Collection[Address] = (),
+    coin_unit: str = COIN_SYMBOL,
 ) -> Preview:
     """Return effects and warnings, as a node sees the chain. ``accounts`` are the other accounts of the user."""
     action = transaction.action
     head = world.view(node, at_us).get_head()
     runs_code = transaction.is_ethereum or not isinstance(action, Transfer)
     gas = transaction.gas_limit if runs_code else None
-    effects = compute_effects(world, head, sender, action, gas=gas, at_us=at_us)
+    effects = compute_effects(world, head, sender, action, gas=gas, at_us=at_us, coin_unit=coin_unit)
     own = {sender, *accounts}
     warnings = find_warnings(action, effects, find_acquaintances(world, own, at_us), own, holders)
     sentences = effects.describe(holders.describe)

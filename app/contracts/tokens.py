@@ -4,7 +4,7 @@ The author of a contract chooses both freely, so they prove nothing; only the ad
 is queried once, with little gas.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import Final, NamedTuple
 
@@ -53,16 +53,17 @@ class Token(NamedTuple):
         return self.symbol or self.name or "unnamed tokens"
 
     @property
-    def _decimal_count(self) -> int:
+    def decimal_count(self) -> int:
+        """The decimal places as a number; 0 if the contract names none."""
         return min(int(self.decimals), 255) if self.decimals.isdecimal() else 0
 
     def is_unlimited(self, amount: int) -> bool:
         """Return whether an allowance is so large that it is no limit."""
-        return bool(amount >= min(UNLIMITED * 10**self._decimal_count, ENDLESS))
+        return bool(amount >= min(UNLIMITED * 10**self.decimal_count, ENDLESS))
 
     def format_whole(self, amount: int) -> str:
         """Return an amount in whole tokens, without the unit."""
-        return format_amount(amount, None, self._decimal_count)
+        return format_amount(amount, None, self.decimal_count)
 
     def format(self, amount: int) -> str:
         """Return an amount as wallets show it: ``2.5 GLD (250 units)``."""
@@ -129,24 +130,26 @@ def get_token(world: World, address: Address, at_us: TimeUs) -> Token | None:
     return known[address] if known[address].title else None
 
 
-_holdings = per_world(dict[tuple[Hash, Address], tuple[str, ...]])
+_holdings = per_world(dict[tuple[Hash, Address], Mapping[Token, int]])
 
 
-def list_holdings(world: World, owner: Address, at_us: TimeUs) -> tuple[str, ...]:
-    """Return what an account has of each token, such as ``1 000 GLD``."""
+def read_holdings(world: World, owner: Address, at_us: TimeUs) -> Mapping[Token, int]:
+    """Return the units that an account has of each token, without those of which it has none."""
     head = get_canonical(world, at_us)
     known = _holdings(world)
     if (head.hash, owner) not in known:
         host, context = world.ledger.open_next(head.hash, head.block.header.time_us + 1)
         tokens = [token for token in list_tokens(world, at_us) if token.decimals.isdecimal()]
-        amounts = [_ask(host, context, token.address, "balanceOf", owner) for token in tokens]
+        amounts = {token: _ask(host, context, token.address, "balanceOf", owner) for token in tokens}
         known.clear()  # only the latest is needed
-        known[head.hash, owner] = tuple(
-            f"{format_amount(int(amount), None, int(token.decimals))} {token.symbol or token.name}"
-            for token, amount in zip(tokens, amounts, strict=True)
-            if amount not in ("", "0")
-        )
+        known[head.hash, owner] = {token: int(amount) for token, amount in amounts.items() if amount not in ("", "0")}
     return known[head.hash, owner]
+
+
+def list_holdings(world: World, owner: Address, at_us: TimeUs) -> tuple[str, ...]:
+    """Return what an account has of each token, such as ``1 000 GLD``."""
+    holdings = read_holdings(world, owner, at_us)
+    return tuple(f"{token.format_whole(amount)} {token.unit}" for token, amount in holdings.items())
 
 
 def _ask(host: Host, context: Context, address: Address, question: str, *arguments: object) -> str:

@@ -30,11 +30,16 @@ def are_lookalikes(text: str, other: str) -> bool:
     return text != other and shared * bits_per_character >= MIN_SHARED_BITS
 
 
-def mark_difference(text: str, other: str) -> str:
-    """Return an address with brackets around the part between the ends that it shares with another."""
+def split_difference(text: str, other: str) -> tuple[str, str, str]:
+    """Return the beginning that an address shares with another, the part that differs, and the end that they share."""
     start, shared_end = _count_shared_ends(text, other)
     end = len(text) - shared_end
-    return f"{text[:start]}[{text[start:end]}]{text[end:]}"
+    return text[:start], text[start:end], text[end:]
+
+
+def mark_difference(text: str, other: str) -> str:
+    """Return an address with brackets around the part between the ends that it shares with another."""
+    return "{}[{}]{}".format(*split_difference(text, other))
 
 
 def shorten_apart(text: str, others: Collection[str]) -> str:

@@ -55,13 +55,19 @@ class AccountView(NamedTuple):
 def compute_account(world: World, node: NodeId, at_us: TimeUs, address: Address, most: int = MAX_SHOWN) -> AccountView:
     """Return an account's balance and newest payments as a node sees them at a given time."""
     views = TransactionViews(world, at_us, node)
-    submissions: list[Submission] = [*get_index(world).get_payments(address, at_us)[-most:]]
-    submissions += (refused for refused in list_refused(world, at_us) if refused.signed.sender == address)
-    submissions.sort(key=lambda submission: submission.submitted_us)
-    submissions.reverse()  # also puts the later of two simultaneous payments first
-    payments = [read_payment(views.get(submission), address) for submission in submissions]
+    payments = list_payments(views, address, most)
     parts = chain.from_iterable(iter_parts(payment, address) for payment in payments)
     return AccountView(_compute_balance(views, address, payments), tuple(islice(parts, most)))
+
+
+def list_payments(views: TransactionViews, address: Address, most: int = MAX_SHOWN) -> list[Payment]:
+    """Return an account's newest transactions, newest first, with those that were refused."""
+    world = views.world
+    submissions: list[Submission] = [*get_index(world).get_payments(address, views.at_us)[-most:]]
+    submissions += (refused for refused in list_refused(world, views.at_us) if refused.signed.sender == address)
+    submissions.sort(key=lambda submission: submission.submitted_us)
+    submissions.reverse()  # also puts the later of two simultaneous payments first
+    return [read_payment(views.get(submission), address) for submission in submissions]
 
 
 def _compute_balance(views: TransactionViews, address: Address, payments: list[Payment]) -> Balance:

@@ -17,6 +17,7 @@ from chain.simulation.world import World
 from chain.units import Address, TimeUs
 
 WarningKind = Literal["failure", "loss", "look-alike", "unlimited-approval", "first-payment", "outage"]
+IRREVERSIBLE: Final = "Once it is final, in practice only the recipient can send it back."
 _TOKEN_TRANSFER: Final = bytes.fromhex("a9059cbb") + bytes(12)
 """How the data of ``transfer(address,uint256)`` begins; the receiver follows."""
 _TOKEN_APPROVAL: Final = bytes.fromhex("095ea7b3") + bytes(12)
@@ -30,6 +31,8 @@ class SigningWarning(NamedTuple):
     details: tuple[str, ...] = ()
     """Lines to show below the text."""
     is_serious: bool = True
+    lookalikes: tuple[str, ...] = ()
+    """The two addresses that the details compare, the transaction's first."""
 
 
 class Preview(NamedTuple):
@@ -65,6 +68,17 @@ def find_acquaintances(world: World, accounts: Collection[Address], at_us: TimeU
                 if isinstance(action, Call):
                     known.paid.add(action.contract)
     return known
+
+
+def find_party(action: Action) -> Address | None:
+    """Return whom an action is about: the payee of coins or tokens, the spender of an approval, or the contract."""
+    named = (*_read_address_argument(action, _TOKEN_TRANSFER), *_read_address_argument(action, _TOKEN_APPROVAL))
+    return next(iter(named), action.recipient)
+
+
+def is_approval(action: Action) -> bool:
+    """Return whether an action sets an allowance."""
+    return bool(_read_address_argument(action, _TOKEN_APPROVAL))
 
 
 def _read_address_argument(action: Action, beginning: bytes) -> list[Address]:
@@ -131,4 +145,5 @@ def _iter_lookalikes(
         holder = holders.get(candidates[other])
         model = "another one that you have dealt with" if holder is None else f"that of {holder.name}"
         details = f"this   {mark_difference(text, other)}", f"other  {mark_difference(other, text)}"
-        yield SigningWarning("look-alike", f"This address resembles {model}, but differs in the brackets.", details)
+        sentence = f"This address resembles {model}, but differs in the brackets."
+        yield SigningWarning("look-alike", sentence, details, lookalikes=(text, other))

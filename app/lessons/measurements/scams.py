@@ -148,6 +148,12 @@ def measure_wrong_reply(probe: Probe, number: int) -> str:
     return "Sign" if get_request(probe.world.setup.seed, number).flaw else "Reject"
 
 
+def measure_verdict(probe: Probe, number: int) -> str:
+    """Return why the right reply to a request is right."""
+    flaw = get_request(probe.world.setup.seed, number).flaw
+    return f"You have rejected a fraud. {flaw}" if flaw else "The request was honest: it did just what you wanted."
+
+
 def measure_misjudged(probe: Probe, first: int, last: int) -> str:
     """Return what is wrong with the first of some requests that the step's blocks show to be misjudged, if any."""
     learner = find_address(probe.world, LEARNER)

@@ -1,0 +1,83 @@
+"""A wallet: its balances, a message, its history or approvals, and the sheet on which a transaction is signed."""
+
+from typing import Final
+
+import msgspec
+
+from app.figures.model import Figure, Part
+
+AMOUNT: Final = "amount"
+"""The id of the Drag on the sheet."""
+
+
+class Asset(Part, frozen=True):
+    """A balance in coins or in a token, whose unit is the label."""
+
+    whole: str
+    """In groups of three digits."""
+    fraction: str
+    """With its point; empty if there is none."""
+    change: str
+    """Since the step began, with its sign; empty if there is none."""
+
+
+class Message(Part, frozen=True):
+    """What somebody writes to the wallet's owner. The label names the sender."""
+
+    text: str
+    address: str = ""
+    """In full, in groups."""
+
+
+class Row(Part, frozen=True):
+    """An entry of the history, or an approval."""
+
+    party: str
+    """A name, or a shortened address."""
+    is_named: bool
+    what: str
+    """``−20 coins``, or what may be taken."""
+    note: str = ""
+    verb: str = ""
+    """What picking it does; empty if it can't be picked."""
+
+
+class Caution(msgspec.Struct, frozen=True):
+    """One of the wallet's warnings."""
+
+    text: str
+    is_serious: bool
+
+
+class AddressLine(msgspec.Struct, frozen=True):
+    """A full address on the sheet."""
+
+    label: str
+    start: str
+    difference: str = ""
+    """What the wallet puts in brackets, between the start and the end that a look-alike shares."""
+    end: str = ""
+
+
+class Review(msgspec.Struct, frozen=True):
+    """The sheet: what a signature would do."""
+
+    effects: tuple[str, ...]
+    balance: str
+    """The coins before and after; empty if only a fee leaves."""
+    warnings: tuple[Caution, ...]
+    addresses: tuple[AddressLine, ...]
+    """To stand one above the other."""
+
+
+class WalletFigure(Figure, frozen=True, kw_only=True, tag="wallet"):
+    """While there is a review, it covers the replies and the rows."""
+
+    title: str
+    assets: tuple[Asset, ...]
+    message: Message | None = None
+    replies: tuple[Part, ...] = ()
+    heading: str = ""
+    """Of the rows; empty if the wallet shows no list."""
+    rows: tuple[Row, ...] = ()
+    review: Review | None = None
