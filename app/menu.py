@@ -189,7 +189,7 @@ def _iter_wallet_entries(app: RunApp) -> Iterator[MenuEntry]:
     if app.get_view("wallet") is None:
         return
     needing_account = wallet.MENU[: wallet.MENU.index(wallet.FIRST_WITHOUT_ACCOUNT)]
-    blocked = needing_account if app.wallets.account is None else ()
+    blocked = needing_account if app.account is None else ()
     for choice in sorted(wallet.MENU, key=lambda choice: choice in blocked):
         yield MenuEntry(
             choice.title,

@@ -33,6 +33,7 @@ if TYPE_CHECKING:
     from app.run.session import Session
     from app.run.starting import Source
     from app.shell.view import View
+    from app.storage.accounts import WalletAccount
     from app.storage.saves import Saves
     from app.timeline.director import Director
     from app.tour.screens.guide import TourGuide
@@ -175,6 +176,16 @@ class RunApp(WalletProgram):
             follow_lesson(self)
         if self.tour is not None:
             self.tour.follow_run()
+
+    @property
+    def lesson_account(self) -> "WalletAccount | None":
+        """The learner's account while they play a lesson on figures. It is in no wallet file."""
+        if self.session is None or not self.session.is_lesson:
+            return None
+        from app.lessons.screens.attempt import get_attempt
+
+        attempt = get_attempt(self.session)
+        return None if attempt is None else attempt.find_account()
 
     def arrange_lesson(self) -> None:
         """Open or close the screen that a lesson with figures has to itself. A link may name a view instead."""

@@ -126,7 +126,7 @@ class PortfolioPage(Panels, RunScreen):
             if perf_counter() > end_s:
                 self.set_timer(0.02, self.app.show)  # frames are rare while paused
                 return
-        if self.pace.is_due(session, self.app.wallets.account):
+        if self.pace.is_due(session, self.app.account):
             view = self._analysis.open_view()
             self._allocation = read_allocation(view)
             self._tokens.show_table(build_token_table(rate_tokens(view)))

@@ -301,7 +301,7 @@ def follow_selected(app: WalletProgram) -> None:
     if entity is not None and entity.kind == "transaction":
         follow_transaction(app, Hash(entity.key))
         return
-    account = app.wallets.account
+    account = app.account
     own = app.payments.compute_account(account.address, 1).payments if account is not None else ()
     records = session.simulation.world.transactions.records
     count = records.count_submitted(session.cursor_us)

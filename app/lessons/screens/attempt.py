@@ -13,10 +13,13 @@ from app.lessons.lesson import Lesson, get_lesson_name, get_student
 from app.lessons.progress import Progress
 from app.lessons.saving import save_lesson
 from app.lessons.wording import Reader
+from app.run.address_holders import get_person_name
 from app.run.cache import per_world
 from app.run.session import SPEEDS, Session
 from app.shell.program import Program
+from app.storage.accounts import WalletAccount
 from chain.errors import ChainroomError
+from chain.simulation.double_spend_attack import get_people
 
 HURRY: Final = 10
 """How many times faster the clock runs after each press of enter."""
@@ -61,6 +64,14 @@ class Attempt(LessonRun):
         if not self.is_on_figures:
             return False
         return self.stage not in ("step", "reached") or bool(self.lesson.step[self.seen].figure)
+
+    def find_account(self) -> WalletAccount | None:
+        """Return the account that the figures call “you”, as long as they are played. Only they can sign for it."""
+        people = get_people(self.world)
+        if not people or self.progress.is_done or not self.has_screen:
+            return None
+        label = f"{get_person_name(len(people) - 1)}, in this lesson"
+        return WalletAccount(number=0, label=label, address=people[-1].address, path=None, public_key=None)
 
     def hurry(self) -> None:
         """Let the rest of an attempt pass faster."""

@@ -16,7 +16,7 @@ from app.shell.forms import Dialog, Field, Form, FormButton, Values
 from app.storage.accounts import WalletAccount
 from app.wallet.screens.dialogs import AccountDialog
 from app.wallet.screens.holders import get_holders, write_account
-from app.wallet.screens.manage import need_account, need_wallet, unlock
+from app.wallet.screens.manage import OF_LESSON, need_account, need_wallet, unlock
 from app.wallet.screens.program import WalletProgram
 from app.wallet.wallet import Wallets
 from app.widgets.models import Choice
@@ -38,7 +38,9 @@ async def add_account(app: WalletProgram) -> None:
 
 def get_coins(app: WalletProgram) -> None:
     """Request coins from the faucet, without a wallet for a throwaway account. A double press counts once."""
-    if not app.input_queue.is_double:
+    if app.lesson_account is not None:
+        app.show_notice(OF_LESSON)
+    elif not app.input_queue.is_double:
         app.attempt(lambda: app.payments.request_coins(app.wallets.take_account().address))
 
 

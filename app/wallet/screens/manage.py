@@ -32,18 +32,21 @@ from chain.wallet.mnemonic import check_phrase
 from chain.wallet.secret import Secret
 
 DELETE_WORD: Final = "delete"
+OF_LESSON: Final = "This is the lesson's account. You sign for it in the lesson."
 
 
 def need_account(app: WalletProgram) -> WalletAccount:
-    """Return the selected account. Raises MissingFile if there is none."""
-    account = app.wallets.account
+    """Return the account that the Wallet screen shows. Raises MissingFile if there is none."""
+    account = app.account
     if account is None:
         raise MissingFile("You have no account yet. Make or restore a wallet on the Wallet page (3).")
     return account
 
 
 def need_wallet(app: WalletProgram) -> WalletAccount:
-    """Return the selected account. Raises MissingFile if there is none, or if it is a throwaway account."""
+    """Return the selected account. Raises MissingFile if there is none, or if no wallet file has it."""
+    if app.lesson_account is not None:
+        raise MissingFile(OF_LESSON)
     account = need_account(app)
     if app.wallets.throwaway is not None:
         raise MissingFile(f"Your throwaway account isn't stored. Press {name_key('wallet.make')} to keep it first.")
@@ -60,7 +63,7 @@ async def make_wallet(app: WalletProgram) -> None:
     account = await app.push_screen_wait(CreateWallet(app.wallets))
     if isinstance(account, WalletAccount):
         app.action_go("wallet")
-        if is_new:
+        if is_new and app.lesson_account is None:
             app.payments.request_coins(account.address)
     elif account == "restore":
         await restore_wallet(app)

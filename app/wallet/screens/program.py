@@ -15,6 +15,7 @@ from app.storage.errors import StorageError
 from app.storage.paths import get_home
 
 if TYPE_CHECKING:
+    from app.storage.accounts import WalletAccount
     from app.storage.keystore import Keystore
     from app.wallet.payments import Payments
     from app.wallet.signing_warnings import Preview
@@ -70,6 +71,16 @@ class WalletProgram(Program):
         from app.wallet.wallet import Wallets
 
         return Wallets(self.keystore, lambda text: self.show_notice(text, "error"), settings=self.settings)
+
+    @property
+    def lesson_account(self) -> "WalletAccount | None":
+        """The learner's account while they play a lesson on figures. It is in no wallet file."""
+        return None
+
+    @property
+    def account(self) -> "WalletAccount | None":
+        """The account that the Wallet screen shows."""
+        return self.lesson_account or self.wallets.account
 
     @property
     def unfinished(self) -> str:

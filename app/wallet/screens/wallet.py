@@ -55,11 +55,12 @@ from app.wallet.payment_history import (
 from app.wallet.screens.accounts import get_coins
 from app.wallet.screens.dialogs import ContactDialog, Recipient
 from app.wallet.screens.holders import get_holders, get_kind, write_account
-from app.wallet.screens.manage import need_account
+from app.wallet.screens.manage import OF_LESSON, need_account
 from app.wallet.screens.pay import explain_no_replacement, pay_later, pay_many, replace_payment, review_and_send
 from app.wallet.screens.program import WalletProgram
 from app.wallet.screens.send import PaymentRequest, SendForm
 from app.wallet.screens.widgets import HEAL_KEY, Line, Lines, Span
+from app.wallet.signing_warnings import IRREVERSIBLE
 from app.widgets.keys import Offer, bind, build_key_link
 from app.widgets.models import Cell, Explanation, Tone
 from app.widgets.text import clean, wrap
@@ -196,8 +197,9 @@ class WalletView(Panels, View):
         wallets = self.app.wallets
         payments = self.app.payments
         wallets.poll()
-        accounts = wallets.accounts
-        account = wallets.account
+        lent = self.app.lesson_account
+        accounts = (lent,) if lent else wallets.accounts
+        account = lent or wallets.account
         if account is not None and account not in accounts:
             return  # a thread is replacing the wallet
         if account is not None and self.has_class("-none"):  # there is a wallet now, and its keys work at once
@@ -231,7 +233,7 @@ class WalletView(Panels, View):
             for account, view in zip(accounts, views, strict=True)
         ]
         if self.is_new("accounts", rows):
-            self.accounts.cursor = wallets.chosen
+            self.accounts.cursor = accounts.index(chosen)
             self.accounts.show(len(rows), rows.__getitem__)
         contacts = [
             (Cell(contact.label), Cell(holders.shorten(contact.address), "muted")) for contact in wallets.contacts
@@ -263,7 +265,8 @@ class WalletView(Panels, View):
         names = holders.labels, holders.participants
         if self.is_new("known", (names, self.app.wallets.accounts, account, id(session.simulation))):
             self.form.offer(self._list_recipients(holders, account))
-        self.form.show(account, view.balance, self._fees, self.app.payments.find_hindrance(account))
+        hindrance = OF_LESSON if self.app.lesson_account else self.app.payments.find_hindrance(account)
+        self.form.show(account, view.balance, self._fees, hindrance)
 
     def _build_card(self, account: WalletAccount, view: AccountView, is_live: bool) -> list[Line]:
         address = write_account(account, self.app.ledger)
@@ -279,7 +282,7 @@ class WalletView(Panels, View):
         pending = [(f"{format_signed(amount, self.app.ledger, 4)} ", tone) for amount, tone in amounts if amount]
         tokens = " · ".join(self.app.contract_lookup.list_tokens(account.address))
         more: list[Line] = [[("tokens    ", "muted"), (tokens, "strong")]] if tokens else []
-        if self.app.wallets.throwaway is not None:
+        if self.app.wallets.throwaway is not None and self.app.lesson_account is None:
             when = "you quit" if IS_POSSIBLE else "this tab closes"
             more.append([(f"This account is lost when {when}.  ", "pending"), (Offer("w keep it"), "tab")])
         elif PERSISTENCE.problem:
@@ -373,7 +376,8 @@ class WalletView(Panels, View):
         self._choose(event.row)
 
     def _choose(self, index: int) -> None:
-        self.app.wallets.chosen = index
+        if self.app.lesson_account is None:
+            self.app.wallets.chosen = index
         self.app.show()
 
     def action_note_contact(self, is_new: bool = False) -> None:
@@ -404,7 +408,7 @@ class WalletView(Panels, View):
 
     def start_payment(self) -> None:
         """Focus the send form. Without a wallet, get coins first, and suggest a payment."""
-        if self.app.wallets.account is None:
+        if self.app.account is None:
             get_coins(self.app)
             if self.app.wallets.account is not None:
                 self.form.fill(next((recipient.name for recipient in self.form.recipients), ""), "5")
@@ -422,8 +426,7 @@ class WalletView(Panels, View):
     async def _pay(self, request: PaymentRequest) -> bool:
         draft = self.app.payments.prepare(need_account(self.app), request.action, request.choice)
         draft = draft._replace(is_max=request.is_max)
-        note = "Once it is final, in practice only the recipient can send it back."
-        if is_sent := await review_and_send(self.app, draft, note):
+        if is_sent := await review_and_send(self.app, draft, IRREVERSIBLE):
             self.form.fill()
             self.history.cursor = 0
             self.history.focus()
@@ -496,7 +499,7 @@ class WalletView(Panels, View):
         """Return the selected payment, contact or account, and an explanation: mostly of the payment."""
         payment = self.get_payment()
         contacts = self.app.wallets.contacts
-        account = self.app.wallets.account
+        account = self.app.account
         if self.contacts.has_focus and self.contacts.cursor < len(contacts):
             return Entity("address", contacts[self.contacts.cursor].address), None
         entity = Entity("address", account.address) if account is not None else None
