@@ -39,6 +39,7 @@ class Member(Part, frozen=True):
     """Someone who can be picked."""
 
     amount: int
+    unit: str
     note: str
     """Its state in a word: “bribed”."""
 

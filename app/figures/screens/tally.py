@@ -11,7 +11,7 @@ MEMBER_ROWS: Final = 4
 MEMBER_COLUMNS: Final = 14
 NOTE_COLUMNS: Final = 19
 GAUGE_TEXT_COLUMNS: Final = 16
-MAX_BAR_ROWS: Final = 5
+MAX_BAR_ROWS: Final = 4
 SIDE_PENS: Final = {"": ("solid-plain", "strong"), "first": ("chip-1", "head-1"), "second": ("chip-5", "head-5")}
 """For the plain segments of a column, and for its title."""
 
@@ -32,6 +32,7 @@ def paint(sheet: Sheet, figure: TallyFigure) -> None:
     gaps = count + len(figure.gauges) - bool(figure.members)
     gap = 1 if spare >= gaps + count else 0
     bar_rows = min(MAX_BAR_ROWS, 1 + (spare - gap * gaps) // count)
+    bar_rows = max(1, bar_rows - bar_rows % 2)  # a segment's two lines are centred
     row = (spare - gap * gaps - count * (bar_rows - 1)) // 2
     if figure.members:
         _draw_members(sheet, figure.members, row)
@@ -52,13 +53,15 @@ def _draw_members(sheet: Sheet, members: tuple[Member, ...], top: int) -> None:
     width = max(3, min(MEMBER_COLUMNS, sheet.width // len(members)))
     for index, member in enumerate(members):
         left = index * width
-        sheet.frame((left, top, width, MEMBER_ROWS), member.state, part_id=member.id)
-        sheet.put(left + 1, top, cut(f" {member.label} " if width > 6 else member.label, width - 2), "muted", member.id)
         is_faded = member.state == "faded"
+        sheet.frame((left, top, width, MEMBER_ROWS), "plain" if is_faded else member.state, part_id=member.id)
+        sheet.put(left + 1, top, cut(f" {member.label} " if width > 6 else member.label, width - 2), "muted", member.id)
+        amount = f"{member.amount} {member.unit}"
+        amount = amount if len(amount) <= width - 2 else str(member.amount)
         sheet.put(
             left + 1,
             top + 1,
-            fit(str(member.amount), width - 2, "center"),
+            fit(amount, width - 2, "center"),
             "muted" if is_faded else "strong",
             member.id,
         )

@@ -1,9 +1,11 @@
 import pytest
 
+from app.figures.model import COMMIT
 from app.figures.screens import tally
+from app.lessons.catalogue import find_lesson
 from app.lessons.conditions import evaluate
 from app.lessons.gestures import build_moment, touch
-from app.lessons.solving import play_entries
+from app.lessons.solving import iter_solution, iter_surveys, play_entries
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
 
@@ -54,3 +56,66 @@ def test_refuses_more_names_than_nodes():
     touch(run, "names", "6")
     with pytest.raises(InvalidInput, match="1 to 5"):
         get_figure(run)
+
+
+BRIBES = """
+figure = { is = "tally", of = "validators", pick = "liars", budget = 2 }
+input = [{ key = "liars", label = "Liars", least = 2, most = 2, choices = { a = "n00", b = "n01", c = "n02" } }]
+do = ["0s collude {liars}"]
+solution = { liars = "a b" }
+goal = { is = "condition", holds = "conflict_height > 0", says = "Done." }
+"""
+FOUR_EQUALS = """
+settings = ["consensus={protocol='tendermint'}", "network={nodes=4, degree=3}", "nodes.stakes_coins=[1, 1, 1, 1]"]
+"""
+
+
+def bribe(*names):
+    run = next(iter_solution(find_lesson("buy-a-fork")))
+    run.guess(0)
+    for name in names:
+        touch(run, f"bribed-{name}")
+    return run
+
+
+def test_shows_only_the_bribed_before_the_commit_and_keeps_to_the_budget():
+    figure = get_figure(bribe("n03", "n01", "n06"))
+    for column in figure.columns:
+        assert [(segment.label, segment.state) for segment in column.segments] == [("n01", "broken"), ("n03", "broken")]
+    assert [control.is_on for control in figure.controls] == [True, True]
+    assert figure.focus == COMMIT
+    assert "35 of 36 coins" in read(draw(tally, figure))
+
+
+@pytest.mark.parametrize(("names", "finals"), [("n01 n03", 2), ("n00 n05", 1), ("n05 n06", 0)])
+def test_a_column_reaches_the_line_if_its_block_is_final(names, finals):
+    run = bribe(*names.split())
+    assert play_entries(run) == (finals == 2)
+    figure = get_figure(run)
+    assert [column.state for column in figure.columns].count("holds") == finals
+    for column in figure.columns:
+        votes = sum(int(segment.amount) for segment in column.segments)
+        assert column.note.startswith(f"{votes} votes")
+        assert (votes >= 67) == (column.state == "holds")
+    voters = sorted(segment.label for column in figure.columns for segment in column.segments)
+    assert voters == sorted([*names.split(), *(member.label for member in figure.members)])
+    draw(tally, figure)
+
+
+def test_the_teachers_notes_name_all_bribes_that_work():
+    [survey] = iter_surveys(find_lesson("buy-a-fork"))
+    assert survey.is_whole
+    assert [outcome.entries["bribed"] for outcome in survey.outcomes if outcome.is_right] == ["n01 n03", "n02 n03 n05"]
+
+
+def test_counts_the_votes_of_other_validators():
+    run = begin(BRIBES, FOUR_EQUALS)
+    touch(run, "liars-a")
+    touch(run, "liars-b")
+    assert play_entries(run)
+    assert [column.note for column in get_figure(run).columns] == ["3 votes: final"] * 2
+
+
+def test_refuses_a_run_without_votes():
+    with pytest.raises(InvalidInput, match="Tendermint"):
+        get_figure(begin(BRIBES, MINERS))

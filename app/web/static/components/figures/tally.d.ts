@@ -14,6 +14,7 @@ export interface Column extends Part {
 
 export interface Member extends Part {
   amount: number;
+  unit: string;
   note: string;
 }
 

@@ -1,0 +1,24 @@
+// app/figures/queue.py
+import type { Figure, Part, State } from "./model.js";
+
+export interface Row extends Part {
+  size: number;
+  amount: string;
+  note: string;
+  extra: number;
+  seats: State[];
+}
+
+export interface QueueFigure extends Figure {
+  box: Part;
+  room: number;
+  inside: Row[];
+  outside: Row[];
+  outside_label: string;
+  legend: string;
+  track: { row: string; control: string; least: number; most: number };
+  limit: number | null;
+  slots: (Part & { note: string })[];
+}
+
+export function Queue(figure: QueueFigure, hands: import("./model.js").Hands): import("../dom.js").Child;
