@@ -5,6 +5,7 @@ same speed, never past the end of the journal. If the other one is paused, it sh
 """
 
 import os
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -38,6 +39,7 @@ class Audience(ChainroomApp):
         self._offset = 0
         self._commands: list[CommandEntry] = []
         self._page = ""
+        self._lesson: Any = None  # the position on the lesson's own screen
         self._moment: tuple[TimeUs, int] | None = None  # time and event count at which the other program is paused
 
     def _build_session(self) -> Session:
@@ -95,6 +97,7 @@ class Audience(ChainroomApp):
         if session.due_us - session.now_us > LATE_S * session.speed * SECOND:
             session.catch_up_us = session.due_us
         self._page = view["page"] if self.is_for_projector else ""
+        self._lesson = view.get("lesson") if self.is_for_projector else None
 
     def start_clock(self) -> None:
         """Start following the journal."""
@@ -127,8 +130,18 @@ class Audience(ChainroomApp):
             session.simulation.run_until(end_us, steps - session.simulation.world.kernel.steps)
             session.go_live()
             session.is_playing = False  # more events may follow in the same microsecond
-        if self._page and self.home.get_view() is not self.home.get_view(self._page):
+        self._mirror_lesson()
+        if self._page and self._lesson is None and self.home.get_view() is not self.home.get_view(self._page):
             self.action_go(self._page)
+
+    def _mirror_lesson(self) -> None:
+        if (attempt := self.find_attempt()) is None:
+            return
+        from app.lessons.screens.attempt import Position
+
+        with suppress(msgspec.ValidationError):  # the other program may be of another release
+            attempt.mirror(msgspec.convert(self._lesson, Position | None))
+        self.arrange_lesson()
 
     def submit(self, command: Command) -> bool:
         """Reject the command: the run belongs to another program."""

@@ -57,7 +57,8 @@ class Autosave:
 
     async def _write_line(self, session: Session) -> None:
         """Append a line if anything has changed. Raises OSError, StorageError."""
-        line = self._journal.build_line(session, self._app.get_view_name(), session.get_notes())
+        app = self._app
+        line = self._journal.build_line(session, app.get_view_name(), session.get_notes(), app.describe_lesson())
         if line or self._journal.is_behind:
             await run_beside(self._journal.write, line)
 

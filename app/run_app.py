@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from textual.notifications import Notification
 
     from app.autosave import Autosave
+    from app.lessons.screens.attempt import Attempt
     from app.run.session import Session
     from app.run.starting import Source
     from app.shell.view import View
@@ -103,6 +104,7 @@ class RunApp(WalletProgram):
         """The payment that the replay follows."""
         self.tour: TourGuide | None = None
         """None unless the tour has been on since the program started."""
+        self.input_queue.intercept = self._intercept
 
     @property
     def home(self) -> MainScreen:
@@ -180,20 +182,43 @@ class RunApp(WalletProgram):
     @property
     def lesson_account(self) -> "WalletAccount | None":
         """The learner's account while they play a lesson on figures. It is in no wallet file."""
+        attempt = self.find_attempt()
+        return None if attempt is None else attempt.find_account()
+
+    def find_attempt(self) -> "Attempt | None":
+        """Return the lesson that is being taken. Without one, its modules aren't imported."""
         if self.session is None or not self.session.is_lesson:
             return None
         from app.lessons.screens.attempt import get_attempt
 
-        attempt = get_attempt(self.session)
-        return None if attempt is None else attempt.find_account()
+        return get_attempt(self.session)
+
+    def describe_lesson(self) -> object:
+        """Return what a second screen needs to show the lesson's own screen; None if that isn't open."""
+        attempt = self.find_attempt()
+        return attempt.describe_position() if attempt is not None and self.is_in_lesson else None
+
+    def is_enter_for_lesson(self) -> bool:
+        """Return whether enter presses the button of a lesson's column."""
+        if (attempt := self.find_attempt()) is None:
+            return False
+        from app.lessons.screens.column import takes_enter
+
+        return takes_enter(self, attempt)
+
+    def _intercept(self, key: str) -> bool:
+        """Offer a key to the tour and to a lesson before the screen gets it. Return whether it is used up."""
+        if self.tour is not None and self.tour.handle_key(key):
+            return True
+        if self.find_attempt() is None:
+            return False
+        from app.lessons.screens.enter_key import handle_key
+
+        return handle_key(self, key)
 
     def arrange_lesson(self) -> None:
         """Open or close the screen that a lesson with figures has to itself. A link may name a view instead."""
-        if self.session is None or not self.session.is_lesson:
-            return
-        from app.lessons.screens.attempt import get_attempt
-
-        attempt = get_attempt(self.session)
+        attempt = self.find_attempt()
         if attempt is not None and self.entry:
             attempt.is_screen_due = False
         elif attempt is not None and any(step.figure for step in attempt.lesson.step):
@@ -207,7 +232,6 @@ class RunApp(WalletProgram):
 
         if self.tour is None:
             self.tour = TourGuide(self)
-            self.input_queue.intercept = self.tour.handle_key
         getattr(self.tour, what)()
 
     def action_go(self, name: str) -> None:

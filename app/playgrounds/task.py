@@ -26,4 +26,6 @@ class Task(NamedTuple):
     """Whether the playground's own fields are the answer. Otherwise it is typed into one more."""
     boxes: Mapping[str, str] = MappingProxyType({})
     """What those fields contain at first."""
+    given: frozenset[str] = frozenset()
+    """The fields that can't be changed."""
     hint: str = ""

@@ -79,19 +79,24 @@ class Journal:
         """Whether a write failed. The next ``write`` retries, even with an empty line."""
         return bool(self._rest)
 
-    def build_line(self, session: Session, page: str = "", notes: str = "") -> dict[str, Any]:
-        """Return the changes since the last line, or an empty dictionary. ``notes`` are those of a class."""
+    def build_line(self, session: Session, page: str = "", notes: str = "", lesson: object = None) -> dict[str, Any]:
+        """Return the changes since the last line, or an empty dictionary.
+
+        ``notes`` are those of a class. ``lesson`` is the position on a lesson's own screen, if that is shown.
+        """
         if self._file is not None and not os.path.exists(self._path):
             self._begin()  # deleted by another program, such as a sync client
         run = session.simulation
         history = session.simulation.history
-        view = {
+        view: dict[str, Any] = {
             "cursor_us": None if session.is_live else session.cursor_us,
             "speed": session.speed,
             "is_playing": session.is_playing,
             "page": page,
             "is_recording": session.replay is not None,
         }
+        if lesson is not None:
+            view["lesson"] = lesson
         state = (run, run.now_us, run.world.kernel.steps, len(run.log), tuple(session.bookmarks), view, notes)
         if state == self._state or session.is_busy or session.catch_up_us is not None:
             return {}

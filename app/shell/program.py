@@ -183,6 +183,14 @@ class Program(BaseApp):
     def arrange_lesson(self) -> None:
         """Open or close the screen that a lesson with figures has to itself."""
 
+    def describe_lesson(self) -> object:
+        """Return what a second screen needs to show that screen, too; None if it isn't open."""
+        return None
+
+    def is_enter_for_lesson(self) -> bool:
+        """Return whether enter presses the button of a lesson's column."""
+        return False
+
     @property
     def is_in_lesson(self) -> bool:
         """Whether that screen is open."""

@@ -13,7 +13,7 @@ from textual.content import Content
 from textual.widget import Widget
 from textual.widgets import Button, Select, Static
 
-from app.commands import RUN, name_key
+from app.commands import RUN, get_command, name_key
 from app.entities import Entity
 from app.shell.accessibility import is_field
 from app.shell.bindings import get_bindings
@@ -24,7 +24,7 @@ from app.widgets.canvas import LinesWidget
 from app.widgets.header import HeaderBar
 from app.widgets.internals import BaseScreen, ToggleButton, get_key_bindings
 from app.widgets.invitation_bar import InvitationBar
-from app.widgets.key_hints import KeyHints
+from app.widgets.key_hints import Hint, KeyHints
 from app.widgets.models import Bars, Explanation, Invitation
 from app.widgets.text import clean
 from app.widgets.transport_bar import TransportBar
@@ -35,6 +35,7 @@ if TYPE_CHECKING:
 
 SMALLEST: Final = (60, 18)
 """Minimum terminal size: columns, rows."""
+GO_ON: Final = Hint("go.answer", "enter", "go on", get_command("go.answer").key)
 
 
 class RunScreen(BaseScreen):
@@ -55,7 +56,7 @@ class RunScreen(BaseScreen):
     RunScreen.-taught > #lesson { display: block; }
     RunScreen.-narrow.-tall > #lesson { dock: none; width: 1fr; height: auto; max-height: 50%; }
     RunScreen.-reminded > #lesson, RunScreen.-narrow.-tall.-reminded > #lesson {
-        display: block; dock: none; width: 1fr; height: 1; padding: 0; link-style: none;
+        display: block; dock: none; width: 1fr; height: 1; link-style: none;
     }
     RunScreen > #too-small { display: none; width: 1fr; height: 1fr; content-align: center middle; text-align: center; }
     RunScreen .panel {
@@ -149,6 +150,8 @@ class RunScreen(BaseScreen):
             hints = build_hints(self.app.screen)
             if self.has_invitation and self.app.screen is self:  # the line says what these keys do
                 hints = [hint for hint in hints if hint.press not in ("enter", "escape")]
+            if self.app.is_enter_for_lesson():
+                hints = [GO_ON, *(hint for hint in hints if hint.press != "enter")]
             self.query_one(KeyHints).show(hints)
 
     def on_screen_resume(self) -> None:

@@ -19,6 +19,7 @@ from app.run.last_run import choose_own, keep_run, save_killed
 from app.run.session import Session
 from app.run.sharing import is_line, is_reproduced, write_line
 from app.run_app import PAY
+from app.shell.accessibility import takes_letters
 from app.storage.atomic import write_whole
 from app.storage.import_export import get_exports
 from app.storage.paths import get_home, get_site, get_wallet_file
@@ -197,7 +198,9 @@ def _describe_screen(app: ChainroomApp) -> dict[str, Any]:
         "isTyping": any(isinstance(widget, Input | TextArea) for widget in app.screen.focus_chain),
     }
     columns = list(app.screen.query("#lesson").results(Static))
-    if columns:  # a dialog has none, and mustn't move
+    if app.is_in_lesson:
+        state["isTyping"] |= takes_letters(app.focused)
+    if columns or app.is_in_lesson:  # a dialog has none, and mustn't move
         text = "\n".join(str(column.content) for column in columns if column.display)
         state |= {"lesson": text, "keys": list_keys(text)}
     return state

@@ -11,8 +11,11 @@ import pytest
 from textual.pilot import Pilot
 from textual.widgets import Button, Input, OptionList, Static
 
+from app.figures.model import COMMIT, Drag, Type
+from app.figures.screens.view import FigureView
+from app.lessons.exploring import Gesture, find_route
 from app.lessons.hints import iter_entries
-from app.lessons.lesson import Lesson, build_start
+from app.lessons.lesson import Lesson, Values, build_start
 from app.lessons.screens.attempt import Attempt, get_attempt
 from app.run.sharing import write_line
 
@@ -22,6 +25,9 @@ FRAME_S = 0.25
 PATIENCE_S = 90
 """How long a learner waits for a step."""
 SENTENCE = re.compile(r"(Press|Type|Choose|Set|Wait) ?((?:“[^”]*”|[^“.])*)\.")
+ARROWS = ("left", "right", "up", "down")
+MAX_ARROWS = 60
+"""How often a learner presses an arrow for one number, rather than type it."""
 KEYS = {"Enter": "enter", "Tab": "tab", "Esc": "escape", "←": "left", "→": "right", "↑": "up", "↓": "down"}
 
 
@@ -143,6 +149,68 @@ class Learner:
         self.app.show()
         await self.pilot.pause()
 
+    # On the lesson's own screen
+
+    @property
+    def figure(self) -> FigureView:
+        return self.app.screen.query_one(FigureView)
+
+    def read_screen(self) -> str:
+        """Return the screen as one line."""
+        return " ".join(self.app.get_text().split())
+
+    def find_ways(self) -> dict[str, list[str]]:
+        """Return the arrows that lead from the cursor to each control that they can reach."""
+        ways = {self.figure.cursor: []}
+        reached = [self.figure.cursor]
+        for control in reached:
+            for arrow in ARROWS:
+                if (neighbour := self.figure.find_neighbour(control, arrow)) not in ways:
+                    ways[neighbour] = [*ways[control], arrow]
+                    reached.append(neighbour)
+        return ways
+
+    async def go_to(self, control: str) -> None:
+        """Move the cursor with arrows. The figure may change on the way, as a list does that scrolls."""
+        for _ in self.figure.list_stops():
+            ways = self.find_ways()
+            assert ways.keys() == set(self.figure.list_stops())
+            assert control in ways, f"there is no {control}:\n{self.app.get_text()}"
+            if not ways[control]:
+                return
+            await self.pilot.press(ways[control][0])
+        pytest.fail(f"the arrows never lead to {control}")
+
+    async def drag(self, value: int) -> None:
+        less, more = ("up", "down") if self.figure.control.is_vertical else ("left", "right")
+        for _ in range(MAX_ARROWS):
+            scale = self.figure.control
+            if not isinstance(scale, Drag) or scale.value == value:
+                return
+            is_far = abs(value - scale.value) > (scale.most - scale.least) / 20 + 1
+            await self.pilot.press(("shift+" if is_far else "") + (more if value > scale.value else less))
+        await self.pilot.press(*str(value))
+
+    async def perform(self, gesture: Gesture) -> None:
+        if gesture.control != COMMIT or not isinstance(self.figure.control, Drag | Type):
+            await self.go_to(gesture.control)
+        control = self.figure.control
+        if gesture.control == COMMIT or not isinstance(control, Drag | Type):
+            await self.press("enter")
+        elif isinstance(control, Drag):
+            await self.drag(int(gesture.value))
+        else:
+            await self.pilot.press(*["backspace"] * len(control.value), *gesture.value)
+
+    async def commit(self, values: Values) -> None:
+        """Enter values on the figure, commit them, and wait for the outcome."""
+        progress = self.attempt.progress
+        solved = len(progress.reached)
+        for gesture in find_route(self.attempt, values):
+            await self.perform(gesture)
+        if not progress.objection:
+            await self.wait_for_outcome(solved)
+
 
 @asynccontextmanager
 async def begin_lesson(
@@ -156,6 +224,12 @@ async def begin_lesson(
         while app.run_shown.catch_up_us is not None:
             app.run_shown.tick(0.1)
         learner = Learner(app, pilot, monkeypatch)
-        assert lesson.idea in learner.read_column()
-        await learner.press("E", "enter")
+        if learner.attempt.has_screen:
+            app.show()
+            await pilot.pause()
+            assert lesson.idea in learner.read_screen()
+            await learner.press("enter")
+        else:
+            assert lesson.idea in learner.read_column()
+            await learner.press("enter", "enter")
         yield learner

@@ -3,7 +3,8 @@
 from functools import partial
 
 from app.lessons.dice import roll
-from app.lessons.lesson import Values
+from app.lessons.lesson import Step, Values
+from app.lessons.progress import PRESS
 from app.lessons.screens.attempt import driving, get_attempt
 from app.playgrounds.screens.playground import PlaygroundScreen
 from app.playgrounds.task import Task
@@ -37,8 +38,17 @@ def _build_task(app: Program) -> Task:
         thrown=dice(16).hex() if has_thrown else "",
         is_puzzle=step.is_puzzle,
         boxes=progress.build_boxes(run.world, run.now_us),
+        given=_find_given(attempt.written.step[len(progress.reached)]),
         hint="".join(attempt.hints[-1:]),
     )
+
+
+def _find_given(step: Step) -> frozenset[str]:
+    """Return the fields that the lesson fills for this learner, who couldn't restore them and needn't change them."""
+    boxes = step.goal.get("boxes")
+    if not isinstance(boxes, dict) or PRESS in step.solution:
+        return frozenset()
+    return frozenset(key for key, template in boxes.items() if "{" in template and key not in step.solution)
 
 
 def commit(app: Program, number: int, entries: Values) -> None:

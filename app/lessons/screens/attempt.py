@@ -4,12 +4,12 @@ import math
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from typing import Final
+from typing import Final, NamedTuple
 
 from app.background import IS_POSSIBLE
 from app.lessons.catalogue import find_lesson_of
 from app.lessons.driver import LessonRun
-from app.lessons.lesson import Lesson, get_lesson_name, get_student
+from app.lessons.lesson import Lesson, Values, get_lesson_name, get_student
 from app.lessons.progress import Progress
 from app.lessons.saving import save_lesson
 from app.lessons.wording import Reader
@@ -29,12 +29,23 @@ _get_missing: Final = per_world(set[str])
 """The lessons of a run that could not be read."""
 
 
+class Position(NamedTuple):
+    """Where a learner is on the lesson's own screen."""
+
+    seen: int
+    entries: Values
+    objection: str
+    hints: list[str]
+
+
 class Attempt(LessonRun):
     """An attempt at a lesson; one per session."""
 
     def __init__(self, lesson: Lesson, session: Session) -> None:
         reader = Reader.TERMINAL if session.send is None else Reader.CLASS_TERMINAL
         super().__init__(session, Progress(lesson, session.simulation, reader))
+        self.written = lesson
+        """With the placeholders that its file has."""
         self.is_closed = False
         """Whether the column is hidden while the run continues."""
         self.name = ""
@@ -48,14 +59,20 @@ class Attempt(LessonRun):
         self.noticed = self.count_results()
         self.is_screen_due = True
         """Whether the lesson's own screen opens as soon as there is something for it to show."""
+        self.is_browsing = False
+        """Whether the learner has used the program's keys since the lesson's button, so that enter is theirs."""
+        self.opened_step = 0
+        """The number of the step whose page the button has opened."""
+        self.is_mirrored = False
+        """Whether this is a second screen, and the first one shows the lesson's own screen."""
         self.unhurried_speed = 0.0
         """The speed to return to after an attempt that the learner has hurried."""
 
     @property
     def is_on_figures(self) -> bool:
-        """Whether the learner plays this lesson on figures. Replays, second screens and classes have the column."""
+        """Whether this lesson is shown on figures. Replays and classes have the column."""
         session = self.session
-        is_own = session.replay is None and not session.is_copy and not self.progress.reader.is_in_class
+        is_own = self.is_mirrored if session.is_copy else session.replay is None and session.send is None
         return is_own and not self.is_closed and any(step.figure for step in self.lesson.step)
 
     @property
@@ -72,6 +89,19 @@ class Attempt(LessonRun):
             return None
         label = f"{get_person_name(len(people) - 1)}, in this lesson"
         return WalletAccount(number=0, label=label, address=people[-1].address, path=None, public_key=None)
+
+    def describe_position(self) -> Position:
+        """Return what a second screen needs besides the run."""
+        return Position(self.seen, dict(self.entries), self.progress.objection, list(self.hints))
+
+    def mirror(self, position: Position | None) -> None:
+        """Show what the first screen shows, as far as this copy of the run has got. None is one of its views."""
+        self.is_mirrored = position is not None
+        if position is None or position.seen > len(self.progress.reached):
+            return
+        if position.seen != self.seen:
+            self.memo = {}
+        self.seen, self.entries, self.progress.objection, self.hints = position
 
     def hurry(self) -> None:
         """Let the rest of an attempt pass faster."""
@@ -150,7 +180,8 @@ def _keep_results(app: Program, attempt: Attempt) -> None:
     if attempt.unhurried_speed and not session.is_playing:
         session.speed = attempt.unhurried_speed
         attempt.unhurried_speed = 0.0
-    if not attempt.has_screen and (attempt.progress.is_done or session.replay is not None or session.is_copy):
+    is_watched = session.replay is not None or session.is_copy
+    if (attempt.progress.is_done or is_watched) and not (attempt.has_screen or attempt.is_mirrored):
         attempt.go_on()  # the column shows the last outcome above what follows
     results = attempt.count_results()
     is_new = results > attempt.noticed

@@ -7,6 +7,7 @@ from typing import Final
 
 from textual.content import Content
 from textual.style import Style
+from textual.widgets import Button
 
 from app.background import IS_POSSIBLE
 from app.commands import get_command, get_key
@@ -17,6 +18,7 @@ from app.lessons.lesson import Lesson, Step, get_save_name, get_student
 from app.lessons.screens.attempt import Attempt, get_attempt
 from app.lessons.view import ResultView, StepView, describe_step, describe_summary
 from app.run.session import Asked, Session
+from app.shell.accessibility import takes_letters
 from app.shell.program import Program
 from app.widgets.keys import build_key_link
 
@@ -66,7 +68,29 @@ def build_column(app: Program) -> Content | None:
         needed = [(lesson.idea, PROSE), (lesson.question.ask, "bold"), _build_button("Make a guess")]
     else:
         needed = [(lesson.idea, PROSE), (lesson.question.ask, PROSE), (f"{LESSON}  make a guess", OFFER)]
+    if takes_enter(app, attempt):
+        needed = [*map(_mark_enter, needed)]
     return _fit(optional, needed, app.size.height)
+
+
+def takes_enter(app: Program, attempt: Attempt) -> bool:
+    """Return whether enter presses the column's button, because nothing else can be meant."""
+    session = attempt.session
+    progress = attempt.progress
+    if attempt.is_browsing or attempt.is_closed or attempt.has_screen or session.is_copy or not session.is_live:
+        return False
+    if app.screen is not app.screen_stack[0] or takes_letters(app.focused) or isinstance(app.focused, Button):
+        return False
+    if progress.is_done or attempt.stage == "guess":
+        return bool(attempt.lesson.step[0].button)
+    is_at_work = progress.step.is_manual and attempt.opened_step == progress.number and not progress.setback
+    return bool(progress.step.button) and not is_at_work
+
+
+def _mark_enter(part: Part) -> Part:
+    text, style = part
+    has_room = style == BUTTON and text.endswith("   ")
+    return (f"{text[:-2]}↵ ", style) if has_room else part
 
 
 def build_reminder(session: Session) -> Content | None:
@@ -74,8 +98,8 @@ def build_reminder(session: Session) -> Content | None:
     attempt = get_attempt(session)
     if attempt is None or not attempt.has_screen:
         return None
-    line = Content.assemble((f" {LESSON}  back to the lesson ", BUTTON), "  ", (attempt.lesson.title, "bold"))
-    return line.stylize(Style.from_meta({"@click": f"app.press({LESSON!r})"}))
+    line = Content.assemble((f"{LESSON}  Back to the lesson ", BUTTON), " · ", (attempt.lesson.title, "bold"))
+    return line.stylize(Style.from_meta({"@click": "app.page('lessons.lesson:ask_lesson')"}))
 
 
 def waits_on_outcome(app: Program, attempt: Attempt) -> bool:

@@ -29,6 +29,7 @@ from chain.units import SECOND
 
 JUST_BEGUN_US: Final = 5 * SECOND
 """Within this time after a step began, "Undo" returns to the previous one."""
+ONLY_WATCHING: Final = "This terminal only watches. Use the other one to go on."
 OTHERS: Final = (
     Choice("close", "Close the lesson", "The network stays as it is."),
     Choice("notes", "Notes for the teacher", "They give the answers away."),
@@ -95,7 +96,7 @@ async def press_button(app: Program) -> None:
     elif session.replay is not None:
         app.show_notice("This is a replay. Branch off it to take over the lesson.")
     elif session.is_copy and session.send is None:
-        app.show_notice("This terminal only watches. Use the other one to go on.")
+        app.show_notice(ONLY_WATCHING)
     elif describe_step(attempt, len(attempt.progress.reached)).lead == "teacher":
         app.show_notice("Your teacher does this step.")
     else:
@@ -109,7 +110,7 @@ async def _open_step(app: Program, attempt: Attempt) -> None:
         with driving(app, attempt):
             attempt.go_back()
     step = progress.step
-    number = progress.number
+    number = attempt.opened_step = progress.number
     is_started = progress.attempt is not None
     if step.opens and not (is_started and step.is_manual and not attempt.session.is_playing):
         await app.run_command(step.opens)

@@ -14,7 +14,7 @@ from textual.widgets import Static
 from app.commands import get_command
 from app.figures.screens.view import FigureView
 from app.lessons.screens.attempt import Attempt, driving, get_attempt
-from app.lessons.screens.lesson import ask_lesson
+from app.lessons.screens.lesson import ONLY_WATCHING, ask_lesson
 from app.lessons.screens.page import Page, build_page
 from app.run.session import Session
 from app.shell.program import Program
@@ -147,13 +147,14 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         key = TYPING_HELP_KEY if self.figure_view.has_class("typed") else HELP_KEY
         hints.append(Hint("lesson.help", key, self.page.help, key, is_pinned=True))
         hints.append(Hint("lesson.program", "esc", "network", "escape", is_pinned=True))
-        self.query_one(KeyHints).show(hints)
+        self.query_one(KeyHints).show([] if self.app.is_following else hints)
 
     # What the learner does --------------------------------------------------------------------------------------------
 
     def _drive(self, act: Callable[[], object]) -> None:
         attempt = get_attempt(self.app.run_shown)
-        if attempt is None:
+        if attempt is None or attempt.session.is_copy:
+            self.app.show_notice(ONLY_WATCHING)
             return
         try:
             with driving(self.app, attempt):

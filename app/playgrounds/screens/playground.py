@@ -48,6 +48,7 @@ class PlaygroundScreen(Screen[None]):
     PlaygroundScreen .play-row Label { width: 12; color: $muted; }
     PlaygroundScreen .play-row Input { width: 1fr; height: 1; border: none; padding: 0 1; background: $panel; }
     PlaygroundScreen .play-row Input:focus { background: $boost; }
+    PlaygroundScreen .play-row Input.-given { background: transparent; }
     PlaygroundScreen #play-boxes { height: auto; padding: 1 0; }
     PlaygroundScreen #play-buttons { height: auto; padding: 0 1; }
     PlaygroundScreen #play-buttons Button { margin-right: 1; min-width: 8; width: auto; }
@@ -135,6 +136,8 @@ class PlaygroundScreen(Screen[None]):
         for box in playground.boxes:
             value = typed.get(f"{playground.key}-{box.key}", box.value)
             field = PlainInput(value, id=f"play-box-{box.key}", max_length=400, compact=True)
+            field.can_focus = not (self._is_puzzle and box.key in self._wanted.given)
+            field.set_class(not field.can_focus, "-given")
             await boxes.mount(Horizontal(Label(box.label, markup=False), field, classes="play-row"))
         await buttons.mount(*(Button(words, id=f"play-do-{key}", compact=True) for key, words in playground.buttons))
         self.query_one(MerkleTree).display = playground.key == "merkle"
@@ -155,7 +158,10 @@ class PlaygroundScreen(Screen[None]):
         if self._wanted.hint and playground.key == self._wanted.page:
             content += Content.styled(f"\nHint: {self._wanted.hint}", "$warning")
         self.query_one("#play-lead", Static).update(content)
-        self.query_one(f"#play-box-{playground.boxes[0].key}").focus()
+        self._focus_first_field()
+
+    def _focus_first_field(self) -> None:
+        self.query(Input).exclude(".-given").focus()
 
     def _get_values(self) -> dict[str, str]:
         boxes = self._playground.boxes
@@ -233,7 +239,7 @@ class PlaygroundScreen(Screen[None]):
             self._check()
             return
         if self._is_puzzle:  # so that enter checks, instead of pressing the button again
-            self.query(Input).first().focus()
+            self._focus_first_field()
         values = self._get_values()
         changes = act(self._playground.key, key, values, self._wanted.roll)
         if changes.get("entropy") == values.get("entropy", ""):

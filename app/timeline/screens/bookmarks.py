@@ -116,6 +116,8 @@ def ask_caption(app: WalletProgram, mark: Bookmark) -> None:
 
 def name_open_page(app: WalletProgram) -> str:
     """Return the open transaction's hash, or else the name of the view, as links have it (app/run/sharing.py)."""
+    if app.is_in_lesson:  # a lesson opens on its own screen unless a view is named
+        return ""
     pages = [screen.get_subject() for screen in app.screen_stack if isinstance(screen, EntityPage)]
     subject = pages[-1] if pages else None
     return subject.key.hex() if subject and subject.kind == "transaction" else app.get_view_name()

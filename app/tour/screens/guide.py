@@ -9,7 +9,7 @@ from app.follow.screens.follow import FollowPage, follow_transaction
 from app.run.healing import heal
 from app.run.session import Session
 from app.run.starting import Source, save_session
-from app.shell.accessibility import is_field
+from app.shell.accessibility import takes_letters
 from app.timeline.screens.bookmarks import share
 from app.timeline.screens.switching import replay_under
 from app.tour.tour import SUGGESTED_COINS, Scene, Step, choose_cut, choose_rival, find_scene
@@ -97,8 +97,7 @@ class TourGuide:
 
     def _is_enter_taken(self) -> bool:
         focused = self._app.focused
-        is_in_form = is_field(focused) or (focused is not None and focused.has_class("typed"))
-        return self._app.screen.is_modal or is_in_form or isinstance(focused, Button)
+        return self._app.screen.is_modal or takes_letters(focused) or isinstance(focused, Button)
 
     def handle_key(self, key: str) -> bool:
         """Act on enter and escape while the line is shown. Return whether the key is used up."""

@@ -7,7 +7,7 @@ from learner import begin_lesson
 
 from app.homework.assignment import choose_seed
 from app.homework.grading import grade
-from app.lessons.catalogue import adopt_lesson, read_units
+from app.lessons.catalogue import adopt_lesson, find_lesson, read_units
 from app.lessons.lesson import Lesson
 
 RIGHT = "Press E. Type “5”. Press Enter. Choose “For good”."
@@ -96,3 +96,23 @@ async def test_the_map_leads_through_a_unit_to_a_lesson(sample: Lesson, still_ap
         assert "Further reading" in learner.app.get_text()
         await learner.follow("Press Esc. Choose “○”.")
         await learner.app.wait_until(lambda: learner.attempt.lesson.name == unit.lessons[0])
+
+
+async def test_enter_presses_the_button_of_the_column_until_something_is_selected(still_app, monkeypatch) -> None:
+    async with begin_lesson(still_app, monkeypatch, find_lesson("empty-wallet")) as learner:
+        app = learner.app
+        assert "enter go on" in app.get_text()
+        await learner.press("right", "enter")
+        assert type(app.screen).__name__ == "NodePage"
+        await learner.press("escape", "E", "escape", "enter")
+        assert type(app.screen).__name__ == "PlaygroundScreen"
+
+
+async def test_given_words_cannot_be_typed_over(still_app, monkeypatch) -> None:
+    async with begin_lesson(still_app, monkeypatch, find_lesson("empty-wallet")) as learner:
+        await learner.press("E")
+        words = learner.app.screen.query_one("#play-box-first").value
+        for _ in range(6):
+            await learner.pilot.press("end", "ctrl+u", "tab")
+        assert words
+        assert words in learner.app.get_text()

@@ -1,4 +1,4 @@
-"""Lessons can be finished at 80×24 by following its printed hints, with the guard against double presses on."""
+"""Lessons can be finished at 80×24 by their hints or on their figures, with the guard against double presses on."""
 
 import pytest
 from learner import begin_lesson
@@ -7,7 +7,9 @@ from app.lessons.catalogue import iter_lessons
 from app.lessons.lesson import Lesson
 from tests.app.lesson_files import choose_sample
 
-LESSONS = choose_sample([lesson for lesson in iter_lessons() if lesson.part])
+COURSE = [lesson for lesson in iter_lessons() if lesson.part]
+ON_FIGURES = [lesson for lesson in COURSE if any(step.figure for step in lesson.step)]
+LESSONS = choose_sample([lesson for lesson in COURSE if lesson not in ON_FIGURES])
 
 
 @pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.name)
@@ -23,3 +25,36 @@ async def test_a_learner_finishes_the_lesson_by_its_hints(lesson: Lesson, still_
         assert "You said" not in learner.app.get_text().partition(review.reveal[:20])[0]
         await learner.press("escape")
         assert "Complete: with hints" in learner.read_column()
+
+
+@pytest.mark.parametrize("lesson", ON_FIGURES, ids=lambda lesson: lesson.name)
+async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still_app, monkeypatch) -> None:
+    async with begin_lesson(still_app, monkeypatch, lesson) as learner:
+        attempt = learner.attempt
+        progress = attempt.progress
+        mistake = next((wrong for wrong in attempt.lesson.wrong if wrong.values), None)
+        for number, step in enumerate(attempt.lesson.step, 1):
+            assert (
+                f"step {number} of {len(lesson.step)} {step.text} {step.task}".replace("  ", " ")
+                in learner.read_screen()
+            )
+            if mistake and mistake.step == number:
+                await learner.commit(mistake.values)
+                entered = dict(attempt.entries)
+                assert f"✗ {progress.setback or progress.objection}" in learner.read_screen()
+                await learner.press("enter")
+                assert step.task in learner.read_screen()
+                assert attempt.entries.items() >= entered.items()
+            await learner.commit(step.solution)
+            assert len(progress.reached) == number, learner.app.get_text()
+            assert f"✓ {progress.reached[-1].text}" in learner.read_screen()
+            await learner.press("enter")
+        review = attempt.lesson.review
+        assert review.ask in learner.read_screen()
+        await learner.go_to(str(review.right - 1))
+        await learner.press("enter")
+        assert "✓ Complete" in learner.read_screen()
+        assert "You said" not in learner.read_screen().partition(review.reveal[:20])[0]
+        await learner.press("enter")
+        assert "Next: " in learner.read_screen()
+        assert not [notice for notice in learner.app.notices if "too fast" in notice]
