@@ -40,5 +40,8 @@ CONTRACT_BRIEFS: Final = {
     "token_shop": "sells a token, and buys it back",
     "vault": "no single key can move its money",
     "vault_auditor": "tries three thefts on a repairable vault",
+    "vault_zero_first": "the bank, mended so that nobody is paid",
+    "vault_zero_second": "the bank: read, zero, check, pay",
+    "vault_zero_third": "the bank: read, check, zero, pay",
     "wrapped_coin": "the chain's coins as an ERC-20 token",
 }

@@ -5,6 +5,7 @@ from string import Formatter
 from typing import Any, Final, NamedTuple, TypeVar
 
 from app.contracts.contracts import Interaction, get_interactions
+from app.figures.model import Figure
 from app.formatting import format_amount, format_coins, format_span
 from app.run.address_holders import Holders
 from app.run.cache import per_world
@@ -47,6 +48,8 @@ class Story(NamedTuple):
     """At most two."""
     drawing: tuple[Line, ...] = ()
     """A text drawing below everything else, at most 74 cells wide to fit the smallest terminal."""
+    figures: tuple[Figure, ...] = ()
+    """A figure with its sentence, instead of a drawing. One that can be dragged comes once for each value."""
 
 
 class EmittedEvent(NamedTuple):

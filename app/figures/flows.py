@@ -14,6 +14,7 @@ from app.figures.model import Figure, Part, State
 
 MAX_HOLDERS: Final = 6
 MAX_RANKS: Final = 4
+MAX_PILES: Final = 64
 GUTTER: Final = 0.5
 """The lane of arrows that pass between the two lanes of holders."""
 AMOUNT: Final = "flows-amount"
@@ -57,7 +58,7 @@ class Flow(Part, frozen=True):
 
     source: str
     target: str
-    shape: Shape
+    shape: Shape = "paid"
     note: str = ""
     """The word before the amount: “refused”."""
     payments: int = 0

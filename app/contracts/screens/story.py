@@ -1,6 +1,6 @@
-"""The panel for an application's story: a headline, figures, and charts or a drawing.
+"""The panel for an application's story: a headline, numbers, charts, and a drawing or a figure.
 
-The drawing spans the full width below the figures. Charts appear only if there is room for them.
+The drawing or figure spans the full width below the numbers. Charts appear only if there is room for them.
 """
 
 from typing import Final
@@ -12,6 +12,8 @@ from textual.reactive import reactive
 from textual.widgets import Static
 
 from app.contracts.reader import Chart, Story
+from app.figures.screens.layout import import_painter
+from app.figures.screens.view import FigureView
 from app.widgets.canvas import Canvas, CanvasWidget
 from app.widgets.charts import LineChart
 from app.widgets.field_list import FieldList
@@ -63,15 +65,15 @@ class Drawing(CanvasWidget, can_focus=True):
 
 MAX_CHARTS: Final = 2
 LEAST_NUMBERS: Final = 2
-"""Minimum rows of figures beside a drawing."""
+"""Minimum rows of numbers beside a drawing."""
 ROWS_A_CHART: Final = 6
 """Minimum height of a chart; shorter ones are hidden."""
 LEAST_CELLS: Final = 70
-"""Minimum panel width for charts beside the figures."""
+"""Minimum panel width for charts beside the numbers."""
 
 
 class StoryPanel(Vertical):
-    """The application's story: a headline, figures, charts and a drawing."""
+    """The application's story: a headline, numbers, charts, and a drawing or a figure."""
 
     DEFAULT_CSS = """
     StoryPanel #story-headline { height: auto; max-height: 3; padding: 0 1; text-style: bold; color: $accent; }
@@ -81,9 +83,12 @@ class StoryPanel(Vertical):
     StoryPanel LineChart { height: 1fr; border-top: solid $line; border-title-color: $muted; }
     StoryPanel Drawing { height: 1; border-top: solid $line; }
     StoryPanel Drawing:focus { border-top: solid $primary; }
+    StoryPanel #story-caption { height: 1; padding: 0 1; color: $muted; }
     StoryPanel.-plain #story-right { display: none; }
     """
     _story: Story | None = None
+    _value = 0
+    """Where the figure has been dragged to."""
 
     def compose(self) -> ComposeResult:
         yield Static(id="story-headline", markup=False)
@@ -93,6 +98,8 @@ class StoryPanel(Vertical):
                 for index in range(MAX_CHARTS):
                     yield LineChart(id=f"story-chart-{index}")
         yield Drawing(id="story-drawing")
+        yield FigureView(has_foot=False)
+        yield Static(id="story-caption", markup=False)
 
     def show(self, story: Story) -> None:
         if story == self._story:
@@ -105,16 +112,32 @@ class StoryPanel(Vertical):
             if index < len(story.charts):
                 _show_chart(chart, story.charts[index])
         self.query_one(Drawing).show(story.drawing)
+        self._show_figure()
         self._divide()
+
+    def _show_figure(self) -> None:
+        figures = self._story.figures if self._story else ()
+        self._value = max(0, min(self._value, len(figures) - 1))
+        shown = figures[self._value : self._value + 1]
+        self.query_one(FigureView).show(shown)
+        self.query_one("#story-caption", Static).update(shown[0].sentence if shown else "")
+
+    def on_figure_view_touched(self, event: FigureView.Touched) -> None:
+        """Drag through the figures."""
+        event.stop()
+        self._value = int(event.value)
+        self._show_figure()
 
     def on_resize(self, event: events.Resize) -> None:
         self._divide()
 
     def _divide(self) -> None:
-        """Divide the height between drawing, figures and charts."""
+        """Divide the height between drawing or figure, numbers and charts."""
         story = self._story
         drawing = self.query_one(Drawing)
         drawing.display = story is not None and bool(story.drawing)
+        figure = self.query_one(FigureView)
+        figure.display = self.query_one("#story-caption").display = story is not None and bool(story.figures)
         if story is None:
             return
         rows = self.size.height - 1 - len(story.headline) // max(1, self.size.width - 2)
@@ -124,6 +147,11 @@ class StoryPanel(Vertical):
             height = max(2, min(len(story.drawing) + 1, rows - max(others, LEAST_NUMBERS)))
             drawing.styles.height = height
             rows -= height
+        for first in story.figures[:1]:
+            needed = import_painter(first).count_rows(first, self.size.width)
+            height = max(1, min(needed, rows - 1 - LEAST_NUMBERS))
+            figure.styles.height = height
+            rows -= height + 1
         charts = min(len(story.charts), rows // ROWS_A_CHART) if self.size.width >= LEAST_CELLS else 0
         self.set_class(charts == 0, "-plain")
         for index, chart in enumerate(self.query(LineChart)):

@@ -2,11 +2,18 @@
 
 from typing import Final
 
+from app.contracts.call_figures import Replay
+from app.contracts.contracts import ContractLibrary, Interaction
+from app.contracts.debugger import open_debugger
 from app.contracts.exploits import Breakpoint, Exploit, build_attack_story
+from app.contracts.function_calls import list_statements, list_stops
 from app.contracts.reader import Chart, ContractReader, EmittedEvent, Story, build_series
+from app.figures.code import CodeFigure
 from app.formatting import format_count, plural
+from app.run.cache import per_world
 from app.widgets.models import NamedValue
 from chain.economy.applications.attack_reentrancy import ROBBED_US, THIEF, TRIED_US
+from chain.units import Hash
 
 OPENING: Final = "Two banks open, and a thief deploys a contract to attack each of them."
 ATTACKS: Final = (
@@ -40,7 +47,8 @@ HEADLINES: Final = (
     "The repaired bank updates the balance first and then pays: the same exploit reverted.",
 )
 BANKS: Final = {"naive": "naive bank", "fixed": "repaired bank"}
-MAX_STAIRS: Final = 13
+SHOWN_LINES: Final = 4
+_replays = per_world(dict[Hash, tuple[CodeFigure, ...]])
 
 
 def build_story(reader: ContractReader) -> Story:
@@ -64,9 +72,8 @@ def build_story(reader: ContractReader) -> Story:
         NamedValue("failed", "refused", format_count(len(reader.list_failures("naive_vault")))),
     ]
     chart = Chart("Coins in the banks", tuple(lines), "CR")
-    return build_attack_story(
-        reader, HEADLINES, fields, charts=(chart,), drawing=_draw_stairs(reader, robbed[0]) if robbed else ()
-    )
+    story = build_attack_story(reader, HEADLINES, fields, charts=(chart,))
+    return story._replace(figures=_replay(reader, robbed[0].interaction)) if robbed else story
 
 
 def _compute_owed(events: list[EmittedEvent]) -> int:
@@ -78,16 +85,13 @@ def _compute_owed(events: list[EmittedEvent]) -> int:
     return sum(owed.values())
 
 
-def _draw_stairs(reader: ContractReader, robbed: EmittedEvent) -> list[str]:
-    """Draw the nested calls of the exploit."""
-    paid = [
-        event
-        for event in reader.list_events("naive_vault", "Withdrawn")
-        if event.interaction.signed is robbed.interaction.signed
-    ]
-    stairs = [
-        f"{'  ' * depth}└ withdraw pays {reader.coins(payment.values['amount'], 2)}"
-        for depth, payment in enumerate(paid)
-    ]
-    rest = [f"  … {len(paid) - MAX_STAIRS} more"] if len(paid) > MAX_STAIRS else []
-    return ["the exploit, each call inside the previous one:", *stairs[:MAX_STAIRS], *rest]
+def _replay(reader: ContractReader, robbery: Interaction) -> tuple[CodeFigure, ...]:
+    """Return the bank's source at each of the robbery's nested calls."""
+    known = _replays(reader.world)
+    if robbery.block.hash not in known:
+        debugger = open_debugger(reader.world, robbery.block.hash, robbery.position, ContractLibrary())
+        stops = list_stops(debugger, "naive_vault", "withdraw", reader.ledger)
+        statements = list_statements("naive_vault", "withdraw")[: SHOWN_LINES + 1]
+        replay = Replay("withdraw", statements, stops, reader.holders, thief="reentrancy_thief")
+        known[robbery.block.hash] = tuple(replay.build_code(index, "stop") for index in range(len(stops)))
+    return known[robbery.block.hash]

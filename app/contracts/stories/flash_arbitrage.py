@@ -1,16 +1,17 @@
-"""Flash arbitrage between two pools: the price gap, and a drawing of the latest loop."""
+"""Flash arbitrage between two pools: the price gap, and a figure of the latest loop."""
 
 from typing import Final, NamedTuple
 
-from app.contracts.picture import Picture
 from app.contracts.reader import Chart, ContractReader, Story, build_series, find_range
+from app.figures.flows import Flow, FlowsFigure, Holder, Slot, route_flows
 from app.formatting import format_count, plural
-from app.widgets.models import Line, NamedValue
+from app.widgets.models import NamedValue
 from chain.economy.applications.flash_arbitrage import PENNILESS, POOLS
 from chain.theory.amm import compute_arbitrage_bounds
 from chain.units import COIN, format_amount
 
 LATEST: Final = 5
+REMARK: Final = "The loop pays after the sale. If 3 were less than 4, everything would revert."
 NAMES: Final = tuple(label.replace("_", " ") for label in POOLS)
 
 
@@ -78,7 +79,7 @@ def build_story(reader: ContractReader) -> Story:
     )
     is_last = bool(loops) and loops[-1].time_us == max(events[-1].time_us for events in synced)
     headline = _build_headline(reader, loops[-1] if is_last else None, is_apart)
-    return Story(headline, fields, charts, _draw(loops[-1]) if loops else ())
+    return Story(headline, fields, charts, figures=(_build_figure(loops[-1]),) if loops else ())
 
 
 def _list_loops(reader: ContractReader) -> list[ArbitrageTrade]:
@@ -111,16 +112,21 @@ def _build_headline(reader: ContractReader, loop: ArbitrageTrade | None, is_apar
     return "The prices are nearly the same: two fees would cost more than a loop could gain."
 
 
-def _draw(loop: ArbitrageTrade) -> tuple[Line, ...]:
-    """Draw the flow of coins and dollars in a loop."""
-    picture = Picture()
-    coins, owed, got = (format_amount(amount, 2) for amount in (loop.coins, loop.owed, loop.got))
-    gain = f"+{format_amount(loop.gain, 2)}"
-    picture.draw_box(0, 0, width=14, title=loop.source, rows=["cheap coins"], tone="good")
-    picture.draw_box(31, 0, width=12, title="the loop", rows=[gain], tone="accent")
-    picture.draw_box(60, 0, width=14, title=loop.target, rows=["dear coins"], tone="warning")
-    for x, first, second in ((14, f"1 {coins} CR", f"4 {owed} USD"), (43, f"2 {coins} CR", f"3 {got} USD")):
-        picture.put(x, 0, f"{f' {first} ':─^16}▸"[:17], "muted")
-        picture.put(x, 2, f"◂{f' {second} ':─^16}"[:17], "muted")
-    picture.put(0, 3, "paid after the sale: if 3 were less than 4, everything would revert", "muted")
-    return picture.get_lines()
+def _build_figure(loop: ArbitrageTrade) -> FlowsFigure:
+    """Return the flow of coins and dollars in a loop, numbered in its order."""
+    holders = (
+        Holder("source", loop.source, "plain", Slot(0), note="cheap coins"),
+        Holder("loop", "the loop", "yours", Slot(1), note=f"+{format_amount(loop.gain, 2)} USD"),
+        Holder("target", loop.target, "plain", Slot(2), note="dear coins"),
+    )
+    payments = (
+        ("source", "loop", loop.coins, "CR"),
+        ("loop", "target", loop.coins, "CR"),
+        ("target", "loop", loop.got, "USD"),
+        ("loop", "source", loop.owed, "USD"),
+    )
+    flows = (
+        Flow(str(number), f"{number}: {format_amount(amount, 2)} {unit}", "holds", source, target)
+        for number, (source, target, amount, unit) in enumerate(payments, 1)
+    )
+    return FlowsFigure(sentence=REMARK, holders=holders, flows=route_flows(flows, holders))

@@ -1,11 +1,12 @@
 """Paints flows: holders as boxes from left to right, with arrows between them."""
 
+from collections.abc import Iterable
 from itertools import pairwise, permutations
 from typing import Final, NamedTuple
 
 from rich.cells import cell_len
 
-from app.figures.flows import AMOUNT, GUTTER, Flow, FlowsFigure, Holder, Slot
+from app.figures.flows import AMOUNT, GUTTER, Flow, FlowsFigure, Holder, Pile, Slot
 from app.figures.model import Drag
 from app.figures.screens.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
 from app.widgets.text import cut, wrap
@@ -20,6 +21,9 @@ WIDEST_BOX: Final = 36
 FLAT_ROWS: Final = 3
 """The height of a box that has its label in its edge, and one row inside."""
 USUAL_ROWS: Final = 6
+PILE_ROWS: Final = 3
+PILED_ROWS: Final = 8
+"""The height of boxes with piles. It doesn't depend on their number, which changes during a drag."""
 GUTTER_ROWS: Final = 3
 SCALE_ROWS: Final = 3
 _LINES: Final = {"paid": "━┃", "unpaid": "╌╎", "allowance": "═║"}
@@ -29,21 +33,23 @@ _CORNERS: Final = {(1, 1): "╭", (-1, 1): "╮", (1, -1): "╰", (-1, -1): "╯
 
 
 class Layout(NamedTuple):
-    """The size of every box, and the room around them."""
+    """The sizes of the boxes, and the room around them."""
 
     left: int
     top: int
-    width: int
+    widths: tuple[int, ...]
+    """By rank."""
     height: int
     gap: int
     gutter: int
 
     def get_area(self, slot: Slot) -> tuple[int, int, int, int]:
         """Return x, y, width and height of a box, or of the gutter below one."""
-        x = self.left + slot.rank * (self.width + self.gap)
+        x = self.left + sum(self.widths[: slot.rank]) + slot.rank * self.gap
+        width = self.widths[slot.rank]
         if slot.lane == GUTTER:
-            return x, self.top + self.height, self.width, self.gutter
-        return x, self.top + int(slot.lane) * (self.height + self.gutter), self.width, self.height
+            return x, self.top + self.height, width, self.gutter
+        return x, self.top + int(slot.lane) * (self.height + self.gutter), width, self.height
 
     def find_cell(self, slot: Slot, shift: float) -> Cell:
         """Return the cell at which an arrow crosses a slot."""
@@ -71,7 +77,7 @@ def paint(sheet: Sheet, figure: FlowsFigure) -> None:
     for flow, path in paths.items():
         _draw_line(sheet, flow, path)
     for holder in figure.holders:
-        _draw_holder(sheet, holder, layout)
+        _draw_holder(sheet, figure, holder, layout)
     for flow, path in paths.items():
         _draw_label(sheet, flow, path[1:-1], is_roomy=layout.height > FLAT_ROWS and not flow.shift)
     _draw_travelling_coins(sheet, figure, paths)
@@ -90,15 +96,18 @@ def _has_gutter(figure: FlowsFigure) -> bool:
 def _lay_out(figure: FlowsFigure, width: int, height: int) -> Layout:
     ranks = 1 + max(holder.slot.rank for holder in figure.holders)
     lanes = _count_lanes(figure)
+    piled = {holder.slot.rank for holder in figure.holders if holder.piles}
+    shares = [2 if rank in piled and ranks > 2 else 1 for rank in range(ranks)]
     words = [cell_len(word) + 1 for flow in figure.flows if not flow.bends for word in (flow.note, flow.label)]
-    gap = min(WIDEST_GAP, max(LEAST_GAP, width // ranks**2 + 2, *words))
-    box_width = max(2, min(WIDEST_BOX, (width - gap * (ranks - 1)) // ranks))
+    gap = min(WIDEST_GAP, max(LEAST_GAP + 3 if piled else width // ranks**2 + 2, LEAST_GAP, *words))
+    box_width = max(2, min(WIDEST_BOX, (width - gap * (ranks - 1)) // sum(shares)))
+    widths = tuple(share * box_width for share in shares)
     gutter = max(0, min(GUTTER_ROWS + height // 12 - 1, height - lanes * FLAT_ROWS)) if _has_gutter(figure) else 0
-    wanted = max(USUAL_ROWS, *(2 + len(_list_rows(holder, box_width)) for holder in figure.holders))
-    box_height = max(FLAT_ROWS, min(wanted, (height - gutter) // lanes))
-    left = (width - ranks * box_width - (ranks - 1) * gap) // 2
+    wanted = PILED_ROWS if piled else max(2 + len(_list_rows(holder, box_width)) for holder in figure.holders)
+    box_height = max(FLAT_ROWS, min(max(USUAL_ROWS, wanted), (height - gutter) // lanes))
+    left = (width - sum(widths) - (ranks - 1) * gap) // 2
     top = (height - lanes * box_height - gutter) // 2
-    return Layout(left=max(0, left), top=max(0, top), width=box_width, height=box_height, gap=gap, gutter=gutter)
+    return Layout(left=max(0, left), top=max(0, top), widths=widths, height=box_height, gap=gap, gutter=gutter)
 
 
 # Holders ---------------------------------------------------------------------------------------------------------
@@ -117,7 +126,7 @@ def _list_rows(holder: Holder, box_width: int) -> list[Row]:
     if holder.balance:
         rows.append(_build_balance(holder, width))
     rows += [[(line, "yours" if holder.is_chosen else "text")] for line in wrap(holder.note, width) if line]
-    rows += _list_piles(holder, width)
+    rows += _list_piles(holder, width) if holder.piles else []
     rows += [[(line, "muted")] for line in wrap(holder.history, width) if line]
     if holder.address and len(holder.address) <= width:
         rows.append([(holder.address, "muted")])
@@ -132,28 +141,30 @@ def _build_balance(holder: Holder, width: int) -> Row:
     return [(holder.balance, "strong"), (named, "muted"), (change.rjust(room - cell_len(named)), pen)]
 
 
-def _list_piles(holder: Holder, width: int, most_rows: int = 4) -> list[Row]:
-    """Return a holder's piles with their amounts, or as dots if there are too many for that."""
-    if not holder.piles:
-        return []
+def _list_piles(holder: Holder, width: int) -> list[Row]:
+    """Return a holder's piles with their amounts in up to two rows, or else as dots."""
     size = max(len(pile.label) for pile in holder.piles) + 2
-    if len(holder.piles) <= most_rows * ((width + 1) // (size + 1)):
-        drawn = [
-            [
-                ("◌".center(size), "muted") if state == "faded" else (label.center(size), SOLID_PENS[state]),
-                (" ", "text"),
-            ]
-            for label, state in holder.piles
-        ]
-        per_row = (width + 1) // (size + 1)
-    else:
-        drawn = [[("◌" if state == "faded" else "●", STATE_PENS[state])] for _, state in holder.piles]
-        per_row = width
-    starts = range(0, len(drawn), per_row)
-    return [[span for pile in drawn[start : start + per_row] for span in pile] for start in starts]
+    per_row = (width + 1) // (size + 1)
+    if len(holder.piles) <= 2 * per_row:
+        return [_build_chips(holder.piles[:per_row], size), [], _build_chips(holder.piles[per_row:], size)]
+    spacing = 2 if len(holder.piles) <= PILE_ROWS * (width // 2) else 1
+    per_row = width // spacing
+    return [_build_dots(holder.piles[row * per_row :][:per_row], spacing) for row in range(PILE_ROWS)]
 
 
-def _draw_holder(sheet: Sheet, holder: Holder, layout: Layout) -> None:
+def _build_chips(piles: Iterable[Pile], size: int) -> Row:
+    row = []
+    for label, state in piles:
+        row.append(("◌".center(size), "muted") if state == "faded" else (label.center(size), SOLID_PENS[state]))
+        row.append((" ", "text"))
+    return row
+
+
+def _build_dots(piles: Iterable[Pile], spacing: int) -> Row:
+    return [(("◌" if state == "faded" else "●").ljust(spacing), STATE_PENS[state]) for _, state in piles]
+
+
+def _draw_holder(sheet: Sheet, figure: FlowsFigure, holder: Holder, layout: Layout) -> None:
     x, y, width, height = area = layout.get_area(holder.slot)
     margin = _count_margin(width)
     inner = max(1, width - 2 * margin)
@@ -161,7 +172,7 @@ def _draw_holder(sheet: Sheet, holder: Holder, layout: Layout) -> None:
     rows = _list_rows(holder, width)
     if height == FLAT_ROWS:
         title = cut(holder.label, max(1, width - 6))
-        rows = [_build_flat_row(holder, inner)]
+        rows = [_build_flat_row(holder, inner, max(len(other.piles) for other in figure.holders))]
     sheet.frame(area, holder.state, title=title, part_id=holder.id)
     if holder.state in MARKS:
         sheet.put(x + width - 2, y, MARKS[holder.state], STATE_PENS[holder.state], holder.id)
@@ -173,11 +184,12 @@ def _draw_holder(sheet: Sheet, holder: Holder, layout: Layout) -> None:
             column = sheet.put(column, row_y, cut(text, max(0, x + margin + inner - column)), pen, holder.id)
 
 
-def _build_flat_row(holder: Holder, width: int) -> Row:
+def _build_flat_row(holder: Holder, width: int, most_piles: int) -> Row:
     if not holder.piles:
         return _build_balance(holder, width) if holder.balance else [(holder.note, "text")]
-    balance = f"{holder.balance:>3}  "
-    return [(balance, "strong"), *_list_piles(holder, max(1, width - len(balance)), most_rows=1)[0]]
+    balance = f"{holder.balance:>4} "
+    spacing = 2 if 2 * most_piles <= width - len(balance) else 1
+    return [(balance, "strong"), *_build_dots(holder.piles, spacing)]
 
 
 # Arrows ----------------------------------------------------------------------------------------------------------

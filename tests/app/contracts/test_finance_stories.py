@@ -180,7 +180,5 @@ def test_describes_an_arbitrage_as_it_happened(loops):
         assert line.points[-1][1] == pytest.approx(float(fields[name].value.split()[0]), abs=1e-4)
     assert int(fields["loops"].value) == len(gained.series[0].points) - 1 > 3
     assert fields["gain"].value == fields["own"].value == f"{gained.series[0].points[-1][1]:.2f} USD"
-    text = [get_text(line) for line in story.drawing]
-    owed, got = (float(text[2].split(f" {step} ")[1].split()[0]) for step in (4, 3))
-    assert got - owed == pytest.approx(float(fields["loop-0"].note.split()[0]), abs=0.02)
-    assert max(map(len, text)) <= 74
+    amounts = {flow.id: float(flow.label.split()[1]) for flow in story.figures[0].flows}
+    assert amounts["3"] - amounts["4"] == pytest.approx(float(fields["loop-0"].note.split()[0]), abs=0.02)

@@ -7,9 +7,21 @@ from typing import Annotated, Final, Literal
 import msgspec
 from msgspec import Meta, field
 
-from app.figures.flows import AMOUNT, MAX_HOLDERS, MAX_RANKS, Flow, FlowsFigure, Holder, Shape, Slot, route_flows
+from app.figures.flows import (
+    AMOUNT,
+    MAX_HOLDERS,
+    MAX_PILES,
+    MAX_RANKS,
+    Flow,
+    FlowsFigure,
+    Holder,
+    Pile,
+    Shape,
+    Slot,
+    route_flows,
+)
 from app.figures.model import COMMIT, Control, Drag, Pick, State
-from app.formatting import to_sentence
+from app.formatting import plural, to_sentence
 from app.lessons.figures.flows._books import Attempt, Books, Pair, find_asset, find_holder, read_books
 from app.lessons.figures.subject import BaseSubject, Moment
 from chain.errors import InvalidInput
@@ -69,6 +81,7 @@ class Dragged(Arrow, frozen=True):
 
     input: str
     allowance: bool = False
+    piles: bool = False
 
 
 class Subject(BaseSubject, frozen=True):
@@ -87,7 +100,8 @@ class Subject(BaseSubject, frozen=True):
     choice: str = ""
     """The input that picking a holder fills. Its choices without a holder become buttons."""
     drag: Dragged | None = None
-    """An amount to drag, with `input`, `from` and `to`. With `allowance = true`, it is drawn as one."""
+    """An amount to drag, with `input`, `from` and `to`. With `allowance = true`, it is drawn as one. With
+    `piles = true`, the balance of `to` is cut into piles of that size."""
 
     def iter_inputs(self) -> Iterator[str]:
         yield from filter(None, (self.choice, self.drag and self.drag.input))
@@ -199,7 +213,29 @@ class Scene:
             change=self._format_change(now - before),
             history=", ".join((*earlier, *self._list_extras(address))),
             address=shorten_address(address),
+            piles=self._list_piles(address),
         )
+
+    def _cut(self, address: Address | None) -> tuple[int, int, int] | None:
+        """Return the size and number of an account's piles, and the rest; None if it isn't cut into any."""
+        drag = self.subject.drag
+        if drag is None or not drag.piles or address is None or self.accounts[address] != self._find_ends(drag)[1]:
+            return None
+        size = self._build_drag(drag).value * 10**self.books.asset.decimals
+        return (size, *divmod(self.books.before[address], size)) if size > 0 else None
+
+    def _list_piles(self, address: Address) -> tuple[Pile, ...]:
+        """Return the earlier balance in piles of the dragged amount. Those that have gone are faded."""
+        size, count, rest = self._cut(address) or (0, 0, 0)
+        if not size or count > MAX_PILES:
+            return ()
+        asset = self.books.asset
+        now = self.books.now[address]
+        kept = max(0, min(count, (now - rest) // size))
+        piles = [Pile(asset.format(size), "faded")] * (count - kept) + [Pile(asset.format(size), "yours")] * kept
+        if rest:
+            piles.append(Pile(asset.format(rest), "broken" if now >= rest else "faded"))
+        return tuple(piles)
 
     def _format_change(self, change: int) -> str:
         sign = "+" if change > 0 else "−"
@@ -208,9 +244,12 @@ class Scene:
     def _list_extras(self, address: Address) -> list[str]:
         """Return what has changed a balance besides the arrows."""
         asset = self.books.asset
-        fees = asset.round(self.books.fees[address])
-        rest = asset.round(self.books.compute_rest(address))
-        extras = [f"fees {asset.format(fees)}"] if fees else []
+        books = self.books
+        rest = asset.round(books.compute_rest(address))
+        passed = asset.round(books.add_received(address) - books.add_paid(address))
+        # The fees take the errors of rounding, so that the numbers shown add up.
+        fees = asset.round(books.before[address]) + passed + rest - asset.round(books.now[address])
+        extras = [f"fees {asset.format(fees)}"] if fees > 0 and books.fees[address] else []
         return [*extras, f"others {self._format_change(rest)}"] if rest else extras
 
     # Arrows ------------------------------------------------------------------------------------------------------
@@ -235,8 +274,9 @@ class Scene:
         for pair, amounts in books.payments.items():
             ends = self._get_ends(pair)
             state = "broken" if ends[1].role == "hostile" else "holds"
-            note = f"{len(amounts)} times" if len(amounts) > 1 else ""
-            yield _connect("paid", ends, asset.format(sum(amounts)), state, note=note, payments=len(amounts))
+            is_repeated = len(amounts) > 1 and len(set(amounts)) == 1
+            label = f"{len(amounts)}×{asset.format(amounts[0])}" if is_repeated else asset.format(sum(amounts))
+            yield _connect("paid", ends, label, state, payments=len(amounts))
         for pair, (_, asked, ending) in books.attempts.items():
             state = "pending" if ending in _WAITING else "broken"
             note = "waiting" if ending in _WAITING else ending
@@ -328,21 +368,33 @@ class Scene:
             f", having {deeds}" if deeds else ""
         )
 
+    def _describe_drag(self, drag: Dragged) -> str:
+        asset = self.books.asset
+        source, target = self._find_ends(drag)
+        amount = self._build_drag(drag).text
+        if cut := self._cut(self._find_address(target)):
+            size, count, rest = cut
+            piles = f"{plural(count, 'pile')} of {asset.format(size)}"
+            return f"{target.inflect('hold', 'holds')} {piles}, and {asset.describe(rest) if rest else 'nothing'} over"
+        if drag.allowance:
+            return f"{target.label} could take up to {amount} from {source.phrase}"
+        return f"{source.label} would pay {target.phrase} {amount}"
+
     def _iter_summary(self) -> Iterator[str]:
-        books = self.books
-        asset = books.asset
         drag = self.subject.drag
         if self.moment.is_open and drag is not None:
-            source, target = self._find_ends(drag)
-            amount = self._build_drag(drag).text
-            if drag.allowance:
-                yield f"{target.label} could take up to {amount} from {source.phrase}"
-            else:
-                yield f"{source.label} would pay {target.phrase} {amount}"
-            return
-        if self.moment.is_open and self._chosen in self._choices:
+            yield self._describe_drag(drag)
+        elif self.moment.is_open and self._chosen in self._choices:
             yield f"Your choice: {self._choices[self._chosen]}"
-            return
+        elif drag is not None and drag.piles and self.books.payments:
+            yield from self._iter_account(self._find_ends(drag)[1])
+        else:
+            yield from self._iter_events()
+
+    def _iter_events(self) -> Iterator[str]:
+        """Yield what has happened, the most important first."""
+        books = self.books
+        asset = books.asset
         yield from map(self._describe_attempt, list(books.attempts.values())[-1:])
         payments = [(*self._get_ends(pair), sum(amounts)) for pair, amounts in books.payments.items()]
         for source, target, paid in payments[:1]:

@@ -11,9 +11,9 @@ import { Knob, locate, Mark, Part, Slider, Verbatim, vars } from "./parts.js";
 const AMOUNT = "flows-amount";
 const GUTTER = 0.5;
 const GUTTER_BREADTH = 0.14;
-/** The room for an arrow, in lengths of a card. Cards with piles need more for themselves. */
+/** The room for an arrow, and for a card with piles, in lengths of a plain card. */
 const GAP = 0.66;
-const GAP_BESIDE_PILES = 0.3;
+const PILED = 2;
 const FEW_PILES = 14;
 
 /**
@@ -42,12 +42,15 @@ export function Flows(figure, hands) {
 
 /** @returns {(slot: Slot) => Area} */
 function layOut(/** @type {FlowsFigure} */ { holders, flows }, ranks, lanes) {
-  const gap = holders.some(({ piles }) => piles.length) ? GAP_BESIDE_PILES : GAP;
-  const length = 1 / (ranks + gap * (ranks - 1));
+  const isPiled = (rank) => holders.some(({ slot, piles }) => piles.length > 0 && (slot[0] === rank || ranks === 2));
+  const sizes = Array.from({ length: ranks }, (_, rank) => (isPiled(rank) ? PILED : 1));
+  const addUp = (rank) => sizes.slice(0, rank).reduce((sum, size) => sum + size + GAP, 0);
+  const total = addUp(ranks) - GAP;
   const gutter = lanes > 1 || flows.some(({ bends }) => bends.length) ? GUTTER_BREADTH : 0;
   const breadth = (1 - gutter) / lanes;
   return ([rank, lane]) => {
-    const along = rank * length * (1 + gap);
+    const along = addUp(rank) / total;
+    const length = sizes[rank] / total;
     if (lane === GUTTER) return { along, length, across: breadth, breadth: gutter };
     return { along, length, across: lane * (breadth + gutter), breadth };
   };
@@ -66,10 +69,10 @@ function Card(hands, holder, area) {
     hands,
     holder,
     { class: classes("flows-area flows-card", isChosen && "flows-chosen"), style: vars(area), "aria-label": spoken },
-    h("span", { class: "flows-badge" }, Mark(holder.state)),
+    h("span", { class: "flows-badge" }, holder.state !== "pending" && Mark(holder.state)),
     h(
       "span",
-      { class: "flows-face" },
+      { class: classes("flows-face", piles.length > 0 && "flows-piled") },
       h(
         "span",
         { class: "flows-heading" },

@@ -1,0 +1,34 @@
+# pragma version ^0.4.0
+"""
+naive_vault.vy, with the balance set to zero after it is checked, and before it is paid.
+
+This is the usual order: checks, effects, interactions. A receiver that calls again finds a balance of zero.
+"""
+
+event Deposited:
+    who: indexed(address)
+    amount: uint256
+
+event Withdrawn:
+    who: indexed(address)
+    amount: uint256
+
+balances: public(HashMap[address, uint256])
+
+
+@external
+@payable
+def deposit():
+    """Deposit coins."""
+    self.balances[msg.sender] += msg.value
+    log Deposited(who=msg.sender, amount=msg.value)
+
+
+@external
+def withdraw():
+    """Withdraw your whole balance."""
+    amount: uint256 = self.balances[msg.sender]
+    assert amount > 0, "no money here"
+    self.balances[msg.sender] = 0
+    raw_call(msg.sender, b"", value=amount)
+    log Withdrawn(who=msg.sender, amount=amount)
