@@ -77,7 +77,7 @@ class ChainroomApp(RunApp):
     CSS = """
     ToastRack { layer: default; max-height: 6; margin: 0 0 1 0; scrollbar-size-vertical: 0; }
     RunScreen > ToastRack { dock: none; margin: 0; }
-    LessonScreen > ToastRack { position: absolute; offset: 0 0; }
+    LessonScreen > ToastRack { layer: _toastrack; dock: bottom; }
     Toast { width: 1fr; max-width: 100%; margin: 0; padding: 0 1; background: $panel; }
     .-touched.-taught Dialog.-tall { align: center top; }
     .-touched.-taught Dialog.-tall Form { max-height: 65%; }

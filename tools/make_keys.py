@@ -16,6 +16,18 @@ without a key (–). An entry that can't be chosen says why. In dialogs, the arr
 
 The bottom line shows keys that work at the moment. `h` lists all of them, and `ctrl+p` searches all commands. `ctrl+z`
 suspends the program. An `enter` that comes before you can have read a question is dropped, and the program says so.
+
+## On a figure
+
+| key | what it does |
+| --- | --- |
+| arrows, `tab` | Move between the parts and the buttons. |
+| arrows along a scale | Change its number: faster while held, and in ten steps with `shift`. Digits type it. |
+| `enter` | Pick the part, or else press the button marked ↵. Some parts repeat while it is held. |
+| `i` | Hints, the solution, undo. While you type a text, `f2` does this. |
+| `esc` | Show the rest of the program, from which `i` leads back. |
+
+The mouse picks, drags and holds, too. The keys that change a run do nothing on a lesson's own screen.
 """
 
 

@@ -189,7 +189,7 @@ class Learner:
                 return
             is_far = abs(value - scale.value) > (scale.most - scale.least) / 20 + 1
             await self.pilot.press(("shift+" if is_far else "") + (more if value > scale.value else less))
-        await self.pilot.press(*str(value))
+        await self.pilot.press(*(scale.stops[value] if scale.stops else str(value)))
 
     async def perform(self, gesture: Gesture) -> None:
         if gesture.control != COMMIT or not isinstance(self.figure.control, Drag | Type):

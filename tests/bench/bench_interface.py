@@ -2,13 +2,14 @@
 
 ::
 
-    python tests/bench/bench_interface.py [first-paint|map|large-map] [--runs 5] [--seconds 10] [--speed 1000]
+    python tests/bench/bench_interface.py [first-paint|map|large-map|figure] [--runs 5] [--seconds 10] [--speed 1000]
 
 Everything is measured in a pseudo-terminal of 120×36. *First paint* is the time from the start of
 the process until the first line of text has been written. *map* plays the classroom at 1000× with the map on: bytes
 written between two lulls are a frame; a key is pressed at odd moments and the time until its effect is on the screen is
 taken. *large-map* compares the processor time of a resize and of each layout, with 6000 nodes, to that of opening
-the default run; it needs Linux. It only prints figures, and pytest does not collect it.
+the default run; it needs Linux. *figure* compares the time from an arrow key to its frame on a lesson's scale with that
+on the paused Network screen. It only prints figures, and pytest does not collect it.
 """
 
 import argparse
@@ -24,6 +25,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable
+from contextlib import closing
 from fcntl import ioctl
 from functools import partial
 from pathlib import Path
@@ -43,6 +45,10 @@ Minimal().run()
 CHAINROOM = [sys.executable, "-m", "app"]
 NODES = 12
 """Nodes of the classroom."""
+RIGHT = b"\x1b[C"
+LEFT = b"\x1b[D"
+REST_S = 0.4
+"""Longer than a figure moves."""
 SYNC_END = b"\x1b[?2026l"
 """Written by Textual after every frame, on terminals that support synchronized output."""
 
@@ -211,10 +217,37 @@ def bench_large_map(runs: int, home: str) -> None:
         terminal.close()
 
 
+def measure_key(terminal: Terminal, key: bytes) -> float:
+    """Return the seconds from a key until the end of the next frame, once everything has come to rest."""
+    while terminal.read(REST_S):
+        pass
+    pressed_s = time.perf_counter() - terminal.started_s
+    os.write(terminal.master, key)
+    return terminal.wait_for(lambda seen: SYNC_END in seen) - pressed_s
+
+
+def bench_figure(runs: int, home: str) -> None:
+    """Print what a step on the scale of the lesson on fees takes, relative to selecting a node, measured in turns."""
+    with (
+        closing(Terminal([*CHAINROOM, "lesson", "start", "fees"], f"{home}/lesson")) as lesson,
+        closing(Terminal([*CHAINROOM, "play", "classroom", "--seed", "7"], f"{home}/network")) as network,
+    ):
+        network.wait_for(lambda seen: b"up to date" in seen)
+        os.write(network.master, b" ")
+        lesson.wait_for(lambda seen: b"your guess" in seen)
+        lesson.settle()
+        os.write(lesson.master, b"\r")
+        lesson.wait_for(lambda seen: b"change" in seen)
+        turns = [(measure_key(lesson, key), measure_key(network, key)) for key in (RIGHT, LEFT) * 2 * runs]
+    drag_s, select_s = map(statistics.median, zip(*turns, strict=True))
+    ratio = drag_s / select_s
+    print(f"to a frame: figure {drag_s * 1000:.1f} ms, network {select_s * 1000:.1f} ms, ratio {ratio:.2f} (at most 1)")
+
+
 def main() -> None:
     """Command line."""
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
-    parser.add_argument("what", nargs="?", choices=("first-paint", "map", "large-map"))
+    parser.add_argument("what", nargs="?", choices=("first-paint", "map", "large-map", "figure"))
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--seconds", type=float, default=10.0)
     parser.add_argument("--speed", type=int, default=1000)
@@ -226,6 +259,8 @@ def main() -> None:
             bench_map(options.seconds, options.speed, home)
         if options.what == "large-map":
             bench_large_map(options.runs, home)
+        if options.what == "figure":
+            bench_figure(options.runs, home)
 
 
 if __name__ == "__main__":

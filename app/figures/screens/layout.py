@@ -84,7 +84,7 @@ def paint_foot(canvas: Canvas, caption: str, bar: Sequence[Button], main: Button
     kept = FOOT_ROWS - (canvas.height < LOW_ROWS) + gap
     top = canvas.height - max(needed, kept)
     main_y = max(top, canvas.height - 2)
-    y = max(top, main_y + 1 - len(lines)) if is_beside else top
+    y = min(main_y, canvas.height - len(lines)) if is_beside else top
     for row in bar_rows:
         x = 0
         for button in row:

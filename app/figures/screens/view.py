@@ -33,6 +33,8 @@ SHIFTED_STEPS: Final = 10
 HOLD_AFTER_S = 0.35
 REPEAT_S = 0.05
 """When a part that the mouse holds is picked again, at first and then."""
+HINT_LETTERS: Final = 15
+"""The longest label of a button that the key line repeats."""
 ARROWS: Final = {"left": -1, "right": 1, "up": -1, "down": 1}
 
 
@@ -150,7 +152,7 @@ class FigureView(CanvasWidget):
         keys = []
         if isinstance(control, Drag):
             keys.append(("↑↓", "change", "down") if control.is_vertical else ("←→", "change", "right"))
-            keys += [] if control.stops else [("0-9", "type it", "")]
+            keys += [("0-9", "type it", "")] if _has_numbers(control) else []
         elif isinstance(control, Type):
             keys.append(("a-z", "type", ""))
         if len(self.list_stops()) > (1 if control is None or isinstance(control, Pick) or not self.button else 2):
@@ -159,7 +161,8 @@ class FigureView(CanvasWidget):
             keys.append(("enter", "pick; hold to repeat" if control.repeats else "pick", "enter"))
         elif self.button and self.button.is_ready:
             label = clean(self.button.label)
-            keys.append(("enter", label[:1].lower() + label[1:], "enter"))
+            title = label[:1].lower() + label[1:] if len(label) <= HINT_LETTERS else "go on"
+            keys.append(("enter", title, "enter"))
         return [Hint(title, key, title, press) for key, title, press in keys]
 
     def _name_free_arrows(self) -> str:
@@ -242,19 +245,19 @@ class FigureView(CanvasWidget):
 
     def _type_number(self, event: events.Key) -> bool:
         """Take a digit for the scale under the cursor, or else for the only one. Return whether the key was for it."""
-        scales = [control for control in self._controls.values() if isinstance(control, Drag) and not control.stops]
+        scales = [control for control in self._controls.values() if isinstance(control, Drag) and _has_numbers(control)]
         scale = next((drag for drag in scales if drag.id == self.cursor or len(scales) == 1), None)
         is_digit = event.key.isascii() and event.key.isdigit()
         if scale is None or not (is_digit or event.key == "backspace"):
             return False
         self._go(scale.id)
         if not is_digit:
-            self._digits = (self._digits or str(scale.value))[:-1]
-        elif int(self._digits.lstrip("-") + event.key) > scale.most:  # it must be the first of another number
+            self._digits = (self._digits or str(abs(_get_number(scale, scale.value))))[:-1]
+        elif int(self._digits + event.key) > _get_number(scale, scale.most):  # it must be the first of another number
             self._digits = event.key
         else:
             self._digits += event.key
-        self.post_message(self.Touched(scale.id, self._digits if self._digits.strip("-") else "0"))
+        self.post_message(self.Touched(scale.id, str(_find_value(scale, int(self._digits or 0)))))
         return True
 
     # The mouse --------------------------------------------------------------------------------------------------------
@@ -314,3 +317,19 @@ def _edit(text: str, event: events.Key) -> str | None:
     if event.is_printable:
         return text + str(event.character)
     return {"backspace": text[:-1], "ctrl+u": ""}.get(event.key)
+
+
+def _has_numbers(scale: Drag) -> bool:
+    """Return whether the entries of a scale can be typed."""
+    return all(stop.isdecimal() for stop in scale.stops)
+
+
+def _get_number(scale: Drag, value: int) -> int:
+    return int(scale.stops[value]) if scale.stops else value
+
+
+def _find_value(scale: Drag, number: int) -> int:
+    """Return the value of a scale whose entry is nearest to a number."""
+    if not scale.stops:
+        return number
+    return min(range(scale.least, scale.most + 1), key=lambda value: abs(_get_number(scale, value) - number))

@@ -33,8 +33,8 @@ class Page:
     button: Button | None = None
     phase: str = ""
     """Changes within a position when the button does something else."""
-    help: str = "lessons"
-    """What the lesson's key offers."""
+    is_step: bool = False
+    has_hints: bool = False
     press: Callable[[], object] = field(default=lambda: None, compare=False)
     touch: Callable[[str, str], object] = field(default=lambda *_: None, compare=False)
     """Takes the id of a control, and its value."""
@@ -80,9 +80,8 @@ def _build_summary(app: Program, attempt: Attempt) -> Page:
 def _build_step(attempt: Attempt) -> Page:
     step = describe_step(attempt, attempt.seen)
     position = f"step {attempt.seen + 1} of {len(attempt.lesson.step)}"
-    page = Page(position, _build_lead(step), step.figures, help="hint", touch=partial(touch, attempt))
-    if attempt.progress.is_done:
-        page.help = "lessons"
+    page = Page(position, _build_lead(step), step.figures, is_step=True, touch=partial(touch, attempt))
+    page.has_hints = not attempt.progress.is_done
     if step.lead == "commit" and not step.objection:
         page.button = step.button and Button(step.button.label, step.button.is_ready)
         page.press = partial(commit, attempt)

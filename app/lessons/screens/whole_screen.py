@@ -29,8 +29,8 @@ from chain.errors import ChainroomError
 HELP_KEY: Final = get_command("go.lesson").key
 TYPING_HELP_KEY: Final = "f2"
 """For help while letters go into a text."""
-LEAD_ROWS: Final = 3
-"""Rows between the header and the figure. The first is empty, unless the text needs just this one more."""
+CROWDED_ROWS: Final = (2, 3)
+"""In a short window, a text of so many rows follows the header without a gap, so that the figure keeps its height."""
 TALL: Final = 30
 SCROLLED_ROWS: Final = 3
 
@@ -131,10 +131,16 @@ class LessonScreen(RunScreen, inherit_bindings=False):
 
     def _show_texts(self, page: Page) -> None:
         lead = Content("\n").join(page.lead)
-        is_crowded = self.app.size.height < TALL and lead.get_height({}, max(1, self.app.size.width - 2)) == LEAD_ROWS
+        columns, rows = self.app.size
+        is_crowded = rows < TALL and lead.get_height({}, max(1, columns - 2)) in CROWDED_ROWS and page.is_step
         self._lead.update(lead if is_crowded else Content("\n") + lead)
         self.set_class(page.reading is not None, "-reading")
         self.query_one("#reading Static", Static).update(page.reading or "")
+
+    def on_resize(self, event: events.Resize) -> None:  # as in the base class
+        """Fit the text to the new size. The base class handles the event, too."""
+        if self.is_ready:
+            self._show_texts(self.page)
 
     def show_hints(self) -> None:
         """Show the keys of the figure, or those of a dialog above it."""
@@ -145,7 +151,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         if self.page.reading is not None:
             hints.insert(0, Hint("lesson.down", "↑↓", "scroll", "down"))
         key = TYPING_HELP_KEY if self.figure_view.has_class("typed") else HELP_KEY
-        hints.append(Hint("lesson.help", key, self.page.help, key, is_pinned=True))
+        hints.append(Hint("lesson.help", key, "hint" if self.page.has_hints else "lessons", key, is_pinned=True))
         hints.append(Hint("lesson.program", "esc", "network", "escape", is_pinned=True))
         self.query_one(KeyHints).show([] if self.app.is_following else hints)
 

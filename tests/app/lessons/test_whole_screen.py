@@ -1,0 +1,129 @@
+"""The screen that a lesson with figures has to itself, and the ways between it and the rest of the program."""
+
+import pytest
+from learner import begin_lesson
+from quiet_pilot import get_text, wait_until
+
+from app.audience import Audience
+from app.figures.model import COMMIT
+from app.homework.assignment import choose_seed
+from app.lessons.catalogue import find_lesson
+from app.lessons.exploring import find_route
+from app.lessons.lesson import build_start
+from app.lessons.screens.attempt import get_attempt
+from app.run.sharing import write_line
+from app.run.starting import LIVE, Source
+
+
+@pytest.fixture
+def fees(still_app):
+    return find_lesson("fees")
+
+
+async def show(learner):
+    learner.app.show()
+    await learner.pilot.pause()
+    return learner.read_screen()
+
+
+async def test_stray_keys_change_nothing_and_the_program_is_one_key_away(fees, still_app, monkeypatch):
+    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+        session = learner.app.run_shown
+        before = session.changes, session.now_us
+        await learner.press("z", "space", "full_stop", "s", "f", "B", "home", *"77")
+        assert (session.changes, session.now_us) == before
+        assert "step 1 of" in learner.read_screen()
+        await learner.press("escape", "4")
+        assert "i Back to the lesson" in await show(learner)
+        assert fees.step[0].task not in learner.read_screen()
+        await learner.press("i")
+        assert (learner.attempt.entries["tip"], len(learner.app.screen_stack)) == ("77", 2)
+
+
+async def test_a_double_press_skips_no_outcome_and_enter_hurries_the_clock(fees, still_app, monkeypatch):
+    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+        attempt = learner.attempt
+        await learner.press("enter")
+        speed = attempt.session.speed
+        await learner.pilot.press("enter")
+        assert attempt.session.speed == speed
+        await learner.press("enter")
+        assert attempt.session.speed > speed
+        await learner.wait_for_outcome(0)
+        await learner.pilot.press("enter")
+        assert "Go back in time" in learner.read_screen()
+        assert attempt.session.speed == speed
+
+
+async def test_the_mouse_alone_completes_a_step(fees, still_app, monkeypatch):
+    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+        figure = learner.figure
+        drag, _ = find_route(learner.attempt, fees.step[0].solution)
+
+        def find_cell(control, fits=lambda _: True):
+            return next(cell for cell, spot in figure.canvas.entities.items() if spot.control == control and fits(spot))
+
+        await learner.pilot.mouse_down(figure, find_cell(drag.control))
+        await learner.pilot.hover(figure, (70, 0))
+        await learner.pilot.mouse_up(figure, (70, 0))
+        assert figure.control.value > int(drag.value)
+        learner.spend(1)
+        await learner.pilot.click(figure, find_cell(COMMIT))
+        await learner.wait_for_outcome(0)
+        assert learner.attempt.progress.setback
+        for text in ("Go back in time", "hint", "Show me"):
+            learner.spend(1)
+            await learner.pilot.click(offset=learner.app.find_text(text))
+        await learner.wait_for_outcome(0)
+        assert "Next" in learner.read_screen()
+
+
+async def test_hints_appear_on_it_and_homework_names_its_file(fees, still_app, monkeypatch):
+    async with begin_lesson(still_app, monkeypatch, fees, choose_seed(fees, "Ana"), student="Ana") as learner:
+        await learner.press("i", "enter")
+        assert f"Hint: {learner.attempt.hints[0]}" in learner.read_screen()
+        for step in learner.attempt.lesson.step:
+            await learner.commit(step.solution)
+            await learner.press("enter")
+        await learner.press("enter")
+        learner.app.clear_notifications()
+        assert "Complete: with hints Hand in this file:" in await show(learner)
+        assert "Ana.json" in learner.read_screen().replace(" ", "")
+
+
+async def test_a_saved_lesson_goes_on_at_its_figure_and_a_replay_has_the_column(fees, still_app, monkeypatch):
+    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+        app = learner.app
+        await learner.commit(fees.step[0].solution)
+        for kind, text in (("save", "help · step 1 of"), (LIVE, "step 2 of")):
+            left = app.run_shown
+            app.open_run(Source(kind, "fees"))
+            await app.wait_until(lambda left=left: app.run_shown is not left)
+            learner.spend(1)
+            assert text in await show(learner)
+            assert app.is_in_lesson == (kind == LIVE)
+
+
+async def test_a_link_to_a_view_opens_that_view(fees, still_app):
+    start = build_start(fees)
+    app = still_app(scenario=write_line(start, start.now_us))
+    app.entry = "network"
+    async with app.run_test(size=(80, 24)) as pilot:
+        await app.wait_for_run()
+        await app.wait_until(lambda: app.run_shown.tick(0) or not app.entry)
+        app.arrange_lesson()
+        assert not app.is_in_lesson
+        await pilot.press("i")
+        assert "your guess" in app.get_text()
+
+
+async def test_a_second_screen_shows_the_same_figure(fees, still_app, monkeypatch):
+    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+        await learner.press(*"77")
+        await learner.app.autosave.write_changes()
+        second = Audience(learner.app.saves.directory)
+        async with second.run_test(size=(80, 24)) as pilot:
+            await wait_until(lambda: second.is_in_lesson and learner.figure.button.label in get_text(second))
+            await pilot.press("right", "enter")
+            attempt = get_attempt(second.run_shown)
+            assert (attempt.entries, attempt.progress.attempt) == (learner.attempt.entries, None)
