@@ -136,7 +136,7 @@ def test_plays_copies_computes_the_same_digest_and_compiles_solidity(open_browse
         browser.click("Close")
         browser.click("First lesson")
         browser.click(browser.wait_for("document.querySelector('#lesson .answer')?.textContent"))
-        browser.see("#lesson h1", "Step 1 of")
+        browser.wait_for("document.querySelector('.figure-caption')?.textContent")
         browser.open(f"{host.url}#{line}")
         browser.see("#caption", "Recomputed on your device")
         assert browser.evaluate("document.documentElement.dataset.digest") == read_line(line).digest.hex()

@@ -1,6 +1,5 @@
 """The site's web pages behind a strict static host: the opening, lessons, the manual, and the ways between them."""
 
-import json
 import os
 import re
 import subprocess
@@ -18,26 +17,18 @@ from app.lessons.forms import is_offered, is_plain_payment
 from app.lessons.lesson import Lesson, Step
 from app.lessons.progress import PRESS
 from tests.test_browser import see
-from tests.test_browser_storage import run_python
 from tests.web_host import Host, serve_folder
+from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist, reach, swipe
+from tests.web_tab import Tab
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
-UPRIGHT = {"viewport": {"width": 390, "height": 664}, "is_mobile": True, "has_touch": True}
-SIDEWAYS = {"width": 844, "height": 390}
 MAX_DOWNLOAD_BYTES = 15_000_000
-MAX_TABS = 200
 AXE = "axe-core@4.14.1"
 FIND_VIOLATIONS = """async () => (await axe.run({ exclude: "#terminal" })).violations
   .filter(({ impact }) => ["serious", "critical"].includes(impact))
   .map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`)"""
-READ_SOLUTION = """
-import json
-from app.tab.main import visit
-lesson = visit.page.run
-json.dumps(lesson.progress.fill_templates(lesson.progress.step.solution, lesson.world, lesson.session.now_us))
-"""
+READ_SOLUTION = "lesson.progress.fill_templates(lesson.progress.step.solution, lesson.world, lesson.session.now_us)"
 """The lesson's own solution. Some depend on the seed, which the tab has drawn."""
-HURRY = "from app.tab.main import visit; visit.page.run.session.speed = 1000"
 RECORD_SPARKS = """new MutationObserver((changes) => {
   const sparks = changes.find(({ target }) => target.matches(".wave[d^=M]"));
   if (sparks) document.documentElement.dataset.sparks = sparks.target.getAttribute("d");
@@ -67,30 +58,37 @@ class Learner:
         self.axe = axe
         self.has_finger = has_finger
         self.checked: set[str] = set()
-
-    async def reach(self, control: Locator) -> None:
-        await expect(control).to_be_visible()
-        for _ in range(MAX_TABS):
-            if await control.evaluate("control => control === document.activeElement"):
-                return
-            await self.page.keyboard.press("Tab")
-        pytest.fail(f"Tab doesn't reach {control}")
+        self.tab = Tab(page)
+        self.player = (Player if has_finger else Typist)(page, self.tab)
 
     async def press(self, name: str | re.Pattern[str], role: str = "button") -> None:
         control = self.page.get_by_role(role, name=name, exact=True).first
         if self.has_finger:
             await control.tap()
         else:
-            await self.reach(control)
+            await reach(control)
             await self.page.keyboard.press("Enter")
 
+    async def choose(self, choices: Locator, label: str) -> None:
+        choice = choices.get_by_label(label, exact=True)
+        if self.has_finger:
+            await choice.tap()
+            return
+        await reach(choices.get_by_role("radio").first)
+        await self.page.keyboard.press("Space")
+        while not await choice.is_checked():
+            await self.page.keyboard.press("ArrowDown")
+
     async def enter(self, name: str, value: str) -> None:
-        field = self.page.locator(f"[name={name}]")
+        field = self.page.locator(f"[name={name}]").first
+        if await field.get_attribute("type") == "radio":
+            await self.choose(field.locator("xpath=ancestor::fieldset"), value)
+            return
         is_menu = await field.evaluate("field => field.tagName") == "SELECT"
         if self.has_finger:
             await (field.select_option(value) if is_menu else field.fill(value))
             return
-        await self.reach(field)
+        await reach(field)
         if is_menu:
             await self.page.keyboard.press("Home")
             for _ in range((await field.locator("option").all_inner_texts()).index(value)):
@@ -118,7 +116,7 @@ class Learner:
     async def solve_step(self, step: Step) -> None:
         page = self.page
         await self.see_in_both_positions("#task")
-        solution = json.loads(await run_python(page, READ_SOLUTION))
+        solution = await self.tab.ask(READ_SOLUTION)
         has_playground = await page.locator("#playground").count()
         await self.check_access("playground" if has_playground else f"form {bool(step.input)}")
         button = solution.pop(PRESS, "")
@@ -133,10 +131,15 @@ class Learner:
             await expect(page.locator("#playground")).to_have_attribute("aria-busy", "false")
         await self.press("Check" if has_playground else step.button)
         await expect(page.locator("#faster, #continue")).to_be_visible()
-        await run_python(page, HURRY)
+        await self.tab.finish_attempt()
         await expect(page.locator("#task .happened")).to_contain_text("✓")
         await self.see_in_both_positions("#task")
         await self.press(re.compile("Next step|Go on"))
+
+    async def play_step(self, lesson: Lesson, number: int) -> None:
+        async for _ in self.player.play_step(lesson, number, errs=False):
+            await self.check_access(lesson.step[number - 1].figure["is"])
+        await self.player.tap(self.page.locator("#continue"))
 
     async def take_lesson(self, lesson: Lesson) -> None:
         page = self.page
@@ -147,7 +150,7 @@ class Learner:
         for number, step in enumerate(lesson.step, 1):
             assert is_offered(step), f"step {number} of {lesson.name} needs the program"
             await expect(page.locator(f"#lesson[data-stage=step][data-step='{number}']")).to_be_visible()
-            await self.solve_step(step)
+            await (self.play_step(lesson, number) if step.figure else self.solve_step(step))
         if lesson.review:
             await expect(page.locator("#lesson")).to_have_attribute("data-stage", "review")
             await self.press(await page.locator("#answers button").first.inner_text())
@@ -177,14 +180,6 @@ class Learner:
         await self.press("Now break it yourself")
         await expect(self.page.locator("#sentence")).to_contain_text("All 24 computers are connected")
         await self.check_access("live network")
-
-
-async def swipe(page: Page, *points: tuple[float, float]) -> None:
-    finger = await page.context.new_cdp_session(page)
-    for index, (x, y) in enumerate(points):
-        kind = "touchMove" if index else "touchStart"
-        await finger.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": [{"x": x, "y": y}]})
-    await finger.send("Input.dispatchTouchEvent", {"type": "touchEnd", "touchPoints": []})
 
 
 async def test_a_finger_plays_the_opening_and_finishes_the_first_unit(host: Host, open_page, axe: str) -> None:
@@ -243,7 +238,7 @@ async def test_a_keyboard_plays_the_opening_and_finishes_the_first_unit(host: Ho
     host.breaks["chainroom.pack"] = 1  # the page tries again by itself
     await desktop.goto(host.url)
     await learner.read_opening()
-    await learner.reach(desktop.get_by_text("All computers"))
+    await reach(desktop.get_by_text("All computers"))
     await desktop.keyboard.press("Enter")
     await learner.press(re.compile(r"\(n00\)$"), "switch")
     await expect(desktop.locator("#sentence")).to_contain_text("With 1 computer off")
@@ -277,8 +272,10 @@ async def test_recovers_from_a_failed_download_and_walks_all_ways(host: Host, de
     host.breaks.clear()
     await page.get_by_role("button", name="Try again").click()
     await page.locator("#answers button").first.click()
+    await page.wait_for_selector("#lesson[data-stage=step]")
+    await page.get_by_role("button", name="Help").click()
     await page.get_by_role("button", name="Hint").click()
-    await expect(page.locator(".hint")).to_be_visible()
+    await expect(page.locator("#help .hint")).to_be_visible()
 
     async def see_front() -> None:
         await expect(page.locator("#opening h1")).to_have_text("What if Europe goes offline?")
@@ -318,6 +315,7 @@ async def test_recovers_from_a_failed_download_and_walks_all_ways(host: Host, de
 
     # The buttons between a lesson and the program, and the key that leaves the terminal.
     await page.evaluate("target => location.assign(`#lesson=${target}`)", lesson.name)
+    await page.get_by_role("button", name="Help").click()
     await page.locator("#inside").click()
     await see_program("step 1 of")
     await expect(page.locator("#column")).to_contain_text("step 1 of")  # for screen readers
@@ -371,9 +369,7 @@ async def test_the_first_visit_downloads_at_most_15_mb(desktop: Page, tmp_path: 
 async def test_sparks_carry_a_block_unless_the_visitor_prefers_reduced_motion(host: Host, desktop: Page) -> None:
     await desktop.emulate_media(reduced_motion="no-preference")
     await desktop.add_init_script(RECORD_SPARKS)
-    await desktop.goto(f"{host.url}#lesson=forks")
-    await desktop.locator("#answers button").first.click()
-    await desktop.click("#show")
+    await desktop.goto(f"{host.url}#network")
     await expect(desktop.locator("html")).to_have_attribute("data-sparks", re.compile("^M"))
     await desktop.emulate_media(reduced_motion="reduce")
     await expect(desktop.locator(".wave")).to_have_css("animation-name", "none")

@@ -35,12 +35,13 @@ window.Worker = class {
     window.deliver = (messages) => JSON.parse(messages).forEach(receive);
   }
   postMessage({ name, values }) {
-    this.calls = this.calls.then(() => window.isHeld).then(() => answer(name, values)).then(deliver);
+    const wait = () => name === "act" && window.isHeld;
+    this.calls = this.calls.then(wait).then(() => answer(name, values)).then(deliver);
   }
 };
 delete Navigator.prototype.serviceWorker;
 """
-"""While ``isHeld`` is a pending promise, no call is answered."""
+"""While ``isHeld`` is a pending promise, no action is answered."""
 
 
 def read_file(name: str) -> str:

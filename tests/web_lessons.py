@@ -39,3 +39,31 @@ setback = [{ holds = "field('text') != 'otter'", says = "Not that word." }]
 """
 CLASS_LESSON = LESSON.replace("PUZZLE", "")
 LESSON = LESSON.replace("PUZZLE", PUZZLE)
+FIGURE_LESSON = """
+title = "Sample"
+idea = "Steps on figures."
+settings = ["consensus.grind_hashes=16", "traffic.rate_per_s=0"]
+begin = "1s"
+notes = ["0m Begin."]
+question = { ask = "Which?", answers = ["This", "That"], right = 1, reveal = "This one." }
+wrong = [{ name = "another", step = 1, values = { node = "2" } }]
+
+[[step]]
+text = "Nodes can stop."
+task = "Stop the sixth."
+button = "Stop {node}"
+input = [{ key = "node", label = "Node", min = 1, max = 8, start = "1" }]
+do = ["2s stop n06 n0{node}"]
+solution = { node = "6" }
+goal = { is = "condition", holds = "online == nodes - 1", says = "It has stopped." }
+setback = [{ holds = "online == nodes - 2", says = "That was another one." }]
+hints = ["It is in the middle.", "Count."]
+
+[step.figure]
+is = "chart"
+of = "formula"
+x = "node"
+y = "number('node')"
+label = "Off"
+says = "{=number('node')} would stop."
+"""

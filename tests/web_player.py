@@ -11,6 +11,9 @@ from playwright.async_api import Locator, Page
 from app.lessons.exploring import Gesture
 from app.lessons.lesson import Lesson, Values
 
+UPRIGHT = {"viewport": {"width": 390, "height": 664}, "is_mobile": True, "has_touch": True}
+SIDEWAYS = {"width": 844, "height": 390}
+MAX_TABS = 200
 DOUBLE_TAP_S = 0.4
 FINGER_PX = 22
 FIND_FLAWS = """() => {
@@ -86,6 +89,15 @@ async def swipe(page: Page, *points: tuple[float, float]) -> None:
     await finger.detach()
 
 
+async def reach(control: Locator) -> None:
+    """Press Tab until a control has the focus."""
+    for _ in range(MAX_TABS):
+        if await control.evaluate("control => control === document.activeElement"):
+            return
+        await control.page.keyboard.press("Tab")
+    raise AssertionError(f"Tab doesn't reach {control}")
+
+
 class Player:
     def __init__(self, page: Page, engine: Engine) -> None:
         self.page = page
@@ -112,6 +124,14 @@ class Player:
         self._last_tap_s = time.monotonic()
         await self.settle()
 
+    async def drag(self, slider: Locator, value: int) -> None:
+        await swipe(self.page, *await slider.evaluate(FIND_STROKE, value))
+
+    async def type(self, field: Locator, text: str) -> None:
+        await self.tap(field)
+        await field.fill(text)
+        await field.blur()
+
     async def perform(self, gesture: Gesture) -> None:
         control = self.find(gesture.control)
         assert await control.count(), f"the figure draws no control “{gesture.control}”"
@@ -120,11 +140,9 @@ class Player:
             await self.tap(control)
             return
         if kind == "range":
-            await swipe(self.page, *await control.evaluate(FIND_STROKE, int(gesture.value)))
+            await self.drag(control, int(gesture.value))
         else:
-            await self.tap(control)
-            await control.fill(gesture.value)
-            await control.blur()
+            await self.type(control, gesture.value)
         await self.settle()
         if await control.count():
             assert await control.input_value() == gesture.value, f"“{gesture.control}” didn't follow the finger"
@@ -139,12 +157,12 @@ class Player:
         await self.engine.finish_attempt()
         await self.page.wait_for_selector("#task :is(.happened, .setback)")
 
-    async def play_step(self, lesson: Lesson, number: int) -> AsyncIterator[str]:
+    async def play_step(self, lesson: Lesson, number: int, *, errs: bool = True) -> AsyncIterator[str]:
         """Make the first listed mistake, go back, and solve the step. Yield the name of each moment worth a look."""
         page = self.page
         yield "start"
         wrong = next((wrong for wrong in lesson.wrong if wrong.step == number and wrong.values), None)
-        if wrong:
+        if wrong and errs:
             async for _ in self.commit(wrong.values):
                 pass
             yield "wrong"
@@ -183,3 +201,24 @@ class Player:
             await page.locator("#answers button").first.tap()
         await page.wait_for_selector("#lesson[data-stage=summary]")
         yield "summary"
+
+
+class Typist(Player):
+    """Plays with the keyboard alone."""
+
+    async def tap(self, button: Locator) -> None:
+        await reach(button)
+        await self.page.keyboard.press("Enter")
+        await self.settle()
+
+    async def drag(self, slider: Locator, value: int) -> None:
+        await reach(slider)
+        change = value - int(await slider.input_value())
+        back, forth = ("Up", "Down") if await slider.get_attribute("aria-orientation") else ("Left", "Right")
+        for _ in range(abs(change)):
+            await self.page.keyboard.press(f"Arrow{forth if change > 0 else back}")
+
+    async def type(self, field: Locator, text: str) -> None:
+        await reach(field)
+        await self.page.keyboard.press("ControlOrMeta+a")
+        await self.page.keyboard.insert_text(text)

@@ -89,6 +89,7 @@ def watch_lesson(browser: Browser, url: str, lesson: str) -> float:
         page.locator("#answers button").first.click()
         page.wait_for_timeout(WARM_UP_MS)
         while page.query_selector("#show"):
+            page.click("#ask-for-help")
             page.click("#show")
             page.wait_for_selector("#faster, #continue")
             meter.watch(page, until="#continue")

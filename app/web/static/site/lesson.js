@@ -22,9 +22,9 @@ const MAX_BUTTONS = 8;
 const findListed = (name) => LESSONS.find((lesson) => lesson.name === name);
 export const getLessonTitle = (name, view) => view?.title ?? findListed(name)?.title ?? "Lesson";
 
-function Ask(question, action) {
+function Ask(question, action, occasion) {
   const onChoose = (index) => act(action, action, { answer: String(index) });
-  return Question({ ...question, onChoose }, Notice(store.state, action));
+  return [h("p", { class: "occasion" }, occasion), Question({ ...question, onChoose }, Notice(store.state, action))];
 }
 
 function Network({ page: { geography, view } }) {
@@ -131,10 +131,15 @@ function build(state, { name, student }) {
   }
   if (!view?.stage) return { words: [h("p", { class: "idea" }, findListed(name)?.idea), Loading(state.engine)] };
   if (view.stage === "summary") return Summary(state, view, student);
-  if (view.stage === "review") return { words: Ask(view.question, "review"), picture: Network(state) };
+  if (view.stage === "review")
+    return { words: Ask(view.question, "review", "One last question"), picture: Network(state) };
   if (view.stage !== "guess") return Work(state, view);
   const warning = view.needs_program && "A part of this lesson needs the whole program, which is made for a keyboard.";
-  const words = [h("p", { class: "idea" }, view.idea), Ask(view.question, "guess"), h("p", { class: "weak" }, warning)];
+  const words = [
+    h("p", { class: "idea" }, view.idea),
+    Ask(view.question, "guess", "Guess first"),
+    h("p", { class: "weak" }, warning),
+  ];
   return { words, picture: Network(state) };
 }
 

@@ -1,0 +1,149 @@
+"""Figures on the web page, over a native lesson. tests/test_browser_pages.py plays some in the built site."""
+
+import tomllib
+from pathlib import Path
+
+import pytest
+from playwright.async_api import Page, expect
+
+from app.lessons.catalogue import COURSE, find_lesson, get_own
+from app.lessons.exploring import Gesture
+from tests.web_bridge import Bridge
+from tests.web_lessons import FIGURE_LESSON
+from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist
+
+ON_FIGURES = [
+    path.stem
+    for path in sorted(COURSE.glob("*.toml"))
+    if any("figure" in step for step in tomllib.loads(path.read_text(encoding="utf-8"))["step"])
+]
+HOLD = "() => { window.isHeld = new Promise((resolve) => (window.release = resolve)) }"
+ANSWER_ONE = f"() => {{ release(); ({HOLD})() }}"
+TRANSLATE = """(isInPlace) => {
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  const nodes = [];
+  while (walker.nextNode()) nodes.push(walker.currentNode);
+  for (const node of nodes.filter(({ parentElement }) => parentElement.translate && !parentElement.closest("font"))) {
+    const textContent = node.data.toUpperCase();
+    if (isInPlace) node.data = textContent;
+    else node.replaceWith(Object.assign(document.createElement("font"), { textContent }));
+  }
+}"""
+"""Translates into capitals. Firefox rewrites a text in place, and Chrome replaces it with an element."""
+
+
+@pytest.fixture
+async def bridge(open_page, tmp_path: Path) -> Bridge:
+    return Bridge(await open_page(UPRIGHT), tmp_path)
+
+
+@pytest.fixture
+async def player(bridge: Bridge) -> Player:
+    """At the first step of a lesson that drags a number."""
+    get_own().mkdir(parents=True)
+    (get_own() / "sample.toml").write_text(FIGURE_LESSON, encoding="utf-8")
+    await bridge.open("sample")
+    await bridge.page.locator("#answers button").first.tap()
+    await bridge.page.wait_for_selector(".figure-step")
+    bridge.actions.clear()
+    return Player(bridge.page, bridge)
+
+
+@pytest.fixture
+def page(player: Player) -> Page:
+    return player.page
+
+
+def list_touched(bridge: Bridge) -> list[str]:
+    return [values.get("value", action) for action, values in bridge.actions]
+
+
+@pytest.mark.parametrize("name", ON_FIGURES)
+async def test_a_finger_finishes_a_lesson_that_fits_the_phone(bridge: Bridge, name: str) -> None:
+    page = bridge.page
+    player = Player(page, bridge)
+    flaws = []
+    page.on("console", lambda message: message.type == "error" and flaws.append(message.text))
+    await bridge.open(name)
+    async for moment in player.play(find_lesson(name)):
+        flaws += [f"{moment}: {flaw}" for flaw in await player.find_flaws()]
+        assert not await page.locator("#map").count(), moment
+    assert flaws == []
+    assert "shown" not in await page.inner_text("#mark")
+
+
+async def test_a_keyboard_finishes_a_lesson(bridge: Bridge, page: Page) -> None:
+    typist = Typist(page, bridge)
+    async for moment in typist.play_step(find_lesson("sample"), 1):
+        if moment == "wrong":
+            await expect(page.get_by_role("button", name="Go back in time")).to_be_focused()
+    await expect(page.locator("#continue")).to_be_focused()
+
+
+async def test_enter_commits_from_a_slider_after_its_last_value(bridge: Bridge, player: Player, page: Page) -> None:
+    await page.evaluate(HOLD)
+    await page.get_by_role("slider").focus()
+    for _ in range(4):
+        await page.keyboard.press("ArrowRight")
+    await page.evaluate(ANSWER_ONE)
+    await expect(page.locator(".figure-caption")).to_have_text("2 would stop.")
+    await page.keyboard.press("ArrowRight")  # from where the keys have left it, not from the reply
+    await page.keyboard.press("Enter")
+    await page.keyboard.press("Enter")
+    await page.evaluate("release()")
+    await player.settle()
+    assert list_touched(bridge) == ["1", "4", "5", "commit"]
+    await expect(page.get_by_role("button", name="Faster")).to_be_focused()
+    await expect(page.locator(".figure-caption")).to_have_attribute("aria-live", "off")
+    await bridge.finish_attempt()
+    await expect(page.locator("#task")).to_contain_text("✓ It has stopped.")
+    await expect(page.locator(".figure-caption")).to_have_attribute("aria-live", "polite")
+
+
+async def test_a_held_button_repeats_until_the_end_of_the_scale(page: Page) -> None:
+    await page.get_by_role("button", name="Node: more").hover()
+    await page.mouse.down()
+    await expect(page.locator(".figure-caption")).to_have_text("8 would stop.")
+    await page.mouse.up()
+
+
+async def test_the_second_of_a_double_tap_does_not_skip_the_outcome(bridge: Bridge, player: Player, page: Page) -> None:
+    await player.perform(Gesture(await page.get_by_role("slider").get_attribute("data-control"), "5"))
+    await page.evaluate("addEventListener('click', (event) => (window.tap ??= event), true)")
+    await player.tap(player.find("commit"))
+    await bridge.finish_attempt()
+    await page.locator("#continue").evaluate("""(button) => {
+      const second = new MouseEvent("click", { bubbles: true, detail: 1, clientX: tap.x, clientY: tap.y });
+      button.dispatchEvent(Object.defineProperty(second, "timeStamp", { value: tap.timeStamp + 200 }));
+    }""")
+    await player.settle()
+    await expect(page.locator("#lesson")).to_have_attribute("data-stage", "reached", timeout=1)
+
+
+async def test_the_figure_is_beside_the_words_when_there_is_room(player: Player, page: Page) -> None:
+    for size in (SIDEWAYS, {"width": 1366, "height": 768}):
+        await page.set_viewport_size(size)
+        words = await page.locator("#task").bounding_box()
+        figure = await page.locator(".figure").bounding_box()
+        assert figure["x"] > words["x"] + words["width"]
+        assert figure["height"] > 0.75 * size["height"]
+        assert await player.find_flaws() == []
+
+
+async def test_help_has_hints_and_shows_the_step(bridge: Bridge, page: Page) -> None:
+    await page.get_by_role("button", name="Help").tap()
+    await page.get_by_role("button", name="Hint").tap()
+    await expect(page.get_by_role("dialog")).to_contain_text("Hint: It is in the middle.")
+    await page.get_by_role("button", name="Show me").tap()
+    await expect(page.get_by_role("dialog")).to_be_hidden()
+    await expect(page.locator(".figure-caption")).to_have_text("6 would stop.")
+
+
+@pytest.mark.parametrize("is_in_place", [False, True])
+async def test_a_translated_page_neither_repeats_nor_goes_stale(player: Player, page: Page, is_in_place: bool) -> None:
+    for number in (2, 3, 4):
+        await page.evaluate(TRANSLATE, is_in_place)
+        await player.tap(page.get_by_role("button", name="Node: more"))
+        assert await page.inner_text(".figure-caption") == f"{number} would stop."
+        assert await player.find("commit").inner_text() == f"Stop {number}"
+        assert await page.inner_text("#task") == "NODES CAN STOP. STOP THE SIXTH.", "what is the same stays translated"
