@@ -50,6 +50,10 @@ def find_auction(moment: Moment) -> Auction:
         for at_us, command in iter_commands(moment.world, moment.probe.since_us, moment.probe.at_us + 1):
             if isinstance(command, SubmitTransaction) and _is_from_author(moment, command):
                 return _rank(moment.world, at_us, command)
+    return moment.remember(("auction", *rivals, bid), lambda: _foresee(moment, rivals, bid))
+
+
+def _foresee(moment: Moment, rivals: Sequence[str], bid: str) -> Auction:
     rehearsal = moment.remember(("rivals", *rivals), lambda: _rehearse(moment.simulation, rivals))
     [(_, plan)] = parse_actions([bid])
     [command] = plan(rehearsal)
