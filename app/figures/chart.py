@@ -55,7 +55,7 @@ class Count(msgspec.Struct, frozen=True):
     """The indices of those that count."""
     total: int
     number: str
-    """How many they are: “9”, or “under 1”."""
+    """How many they are: “9”, or “< 1”."""
     label: str
     """What follows the number: “of 1000 thieves”."""
 

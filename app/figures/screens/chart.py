@@ -137,5 +137,10 @@ def _draw_count(sheet: Sheet, count: Count, left: int) -> None:
     sheet.put(end, 1, cut(count.label, COUNT_COLUMNS - len(count.number) - 1), "strong")
     dots = BrailleCanvas(COUNT_COLUMNS, rows)
     dots.set_dots(((index % across, index // across) for index in range(count.total)), UNMARKED)
-    dots.set_dots(((index % across, index // across) for index in count.marked), OUTSIDE)
+    marked = [(index % across, index // across) for index in count.marked]
+    dots.set_dots(marked, OUTSIDE)
     _put_dots(sheet, dots, left + 2, 2)
+    cells = {(x // 2, y // 4) for x, y in marked}
+    if len(cells) == len(marked):  # each has a cell of its own, so it can be larger than a dot
+        for column, row in cells:
+            sheet.put(left + 2 + column, 2 + row, "●", "bad")

@@ -52,7 +52,7 @@ def test_count_zone_and_sentence_agree_with_the_formula():
         risk = compute_double_spend(0.2, index + 1, 1)
         assert len(set(figure.count.marked)) == (round(1000 * risk) if risk >= 0.001 else 0)
         assert (figure.point.y <= figure.zone.edge.position) == (figure.sentence == "Few enough.") == (risk <= 0.001)
-    assert "under 1 of 1000 thieves" in read(draw(chart, figure))
+    assert "< 1 of 1000 thieves" in read(draw(chart, figure))
 
 
 def test_a_doubling_axis_stops_at_each_power_of_two():

@@ -16,8 +16,6 @@ from chain.errors import InvalidInput
 
 LIMIT: Final = 1e30
 THINGS: Final = 1000
-SCATTER: Final = 383
-"""Shares no factor with ``THINGS``, so its multiples visit each thing once, in no obvious order."""
 Value = Annotated[float, Meta(ge=-LIMIT, le=LIMIT)]
 
 
@@ -141,8 +139,11 @@ class Subject(BaseSubject, frozen=True):
 
     def _build_count(self, percent: float) -> Count:
         number = max(0, min(THINGS, round(percent * THINGS / 100)))
-        marked = tuple(index * SCATTER % THINGS for index in range(1, number + 1))
+        marked = tuple(map(_scatter, range(1, number + 1)))
         is_rare = 0 < percent * THINGS / 100 < 1
-        return Count(
-            () if is_rare else marked, THINGS, "under 1" if is_rare else str(number), f"of {THINGS} {self.counts}"
-        )
+        return Count(() if is_rare else marked, THINGS, "< 1" if is_rare else str(number), f"of {THINGS} {self.counts}")
+
+
+def _scatter(index: int) -> int:
+    """Visit each of the things once, in no obvious order. This polynomial permutes the remainders of 1000."""
+    return index * (130 * index + 313) % THINGS

@@ -66,7 +66,7 @@ class Subject(BaseSubject, frozen=True):
         names = plural(sum(node in own for node in rates), "name")
         sentence = f"With {names}, you have {_format_share(own_rate, total)} of the hash rate"
         if made:
-            sentence += f", and made {_format_share(own_blocks, made.total())} of the blocks"
+            sentence += f", and made {own_blocks} of {plural(made.total(), 'block')}"
         return TallyFigure(
             sentence=f"{sentence}.",
             controls=tuple(drags),
