@@ -69,9 +69,17 @@ export function Slider(hands, id, props) {
   };
   // Safari moves a range only by its thumb, so the pointer is followed around it.
   const onpointerdown = (event) => followPointer(event, control, move);
+  // Chromium would take a quick drag for a fling, and spend the next tap on stopping it.
+  const ontouchmove = (event) => event.preventDefault();
   return h(
     "div",
-    { key: `slider ${id}`, onpointerdown, ...props, class: classes("slider", isVertical && "vertical", props?.class) },
+    {
+      key: `slider ${id}`,
+      onpointerdown,
+      ontouchmove,
+      ...props,
+      class: classes("slider", isVertical && "vertical", props?.class),
+    },
     h("input", {
       type: "range",
       "data-control": id,
