@@ -94,8 +94,12 @@ def touch(run: LessonRun, control_id: str, value: str = "") -> None:
     if run.stage not in ("step", "reached"):
         return
     control = find_control(list_figures(run), control_id)
-    if control is None:
-        return
+    if control is not None:
+        use(run, control, value)
+
+
+def use(run: LessonRun, control: Control, value: str = "") -> None:
+    """Use a control of the present figures. Raises the errors of ``touch``."""
     run.entries |= control.apply(value)
     run.progress.objection = ""
     if commits(control):

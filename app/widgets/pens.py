@@ -108,7 +108,10 @@ def build_pens(variables: tuple[tuple[str, str], ...], behind: Color, text: Styl
         colour = Color.parse(colours.get(pen.colour, pen.colour))
         own = Color.parse(colours.get(pen.background, pen.background)) if pen.background else TRANSPARENT
         background = behind + own
-        style = Style.from_color((background + colour.multiply_alpha(pen.strength)).rich_color, background.rich_color)
+        ink = background + colour.multiply_alpha(pen.strength)
         plain = Style() if has_colour else _WITHOUT_COLOUR.get(name, Style())
+        if plain.reverse:  # Textual keeps the greys, so a fill would be reversed twice
+            ink, background = background, ink
+        style = Style.from_color(ink.rich_color, background.rich_color)
         styles.append(text + style + Style(bold=pen.is_bold or None) + plain)
     return styles

@@ -8,8 +8,8 @@ Everything is measured in a pseudo-terminal of 120×36. *First paint* is the tim
 the process until the first line of text has been written. *map* plays the classroom at 1000× with the map on: bytes
 written between two lulls are a frame; a key is pressed at odd moments and the time until its effect is on the screen is
 taken. *large-map* compares the processor time of a resize and of each layout, with 6000 nodes, to that of opening
-the default run; it needs Linux. *figure* compares the time from an arrow key to its frame on a lesson's scale with that
-on the paused Network screen. It only prints figures, and pytest does not collect it.
+the default run; it needs Linux. So does *figure*, which compares the processor time from an arrow key to its frame on a
+lesson's scale with that on the paused Network screen. It only prints figures; pytest does not collect it.
 """
 
 import argparse
@@ -218,12 +218,14 @@ def bench_large_map(runs: int, home: str) -> None:
 
 
 def measure_key(terminal: Terminal, key: bytes) -> float:
-    """Return the seconds from a key until the end of the next frame, once everything has come to rest."""
+    """Return the processor seconds from a key until the end of the next frame, once everything has come to rest."""
+    clock = Path(f"/proc/{terminal.process.pid}/schedstat")  # it begins with nanoseconds
     while terminal.read(REST_S):
         pass
-    pressed_s = time.perf_counter() - terminal.started_s
+    before_ns = int(clock.read_text(encoding="ascii").split()[0])
     os.write(terminal.master, key)
-    return terminal.wait_for(lambda seen: SYNC_END in seen) - pressed_s
+    terminal.wait_for(lambda seen: SYNC_END in seen)
+    return (int(clock.read_text(encoding="ascii").split()[0]) - before_ns) / 1e9
 
 
 def bench_figure(runs: int, home: str) -> None:

@@ -8,6 +8,8 @@ from app.figures.screens.sheet import Sheet
 from app.widgets.text import clean, wrap
 
 INDENT: Final = 4
+TALL_ROWS: Final = 20
+"""From this height on, the cards have empty rows inside."""
 
 
 class AnswersFigure(Figure, frozen=True, kw_only=True, tag="answers"):
@@ -34,13 +36,15 @@ def paint(sheet: Sheet, figure: AnswersFigure) -> None:
     spare = sheet.height - count_rows(figure, sheet.width)
     edge = int(spare >= 0)
     y = int(spare > 0)
+    padding = int(spare > 2 * len(figure.controls) and sheet.height >= TALL_ROWS)
     for control, lines in zip(figure.controls, _wrap_answers(figure, sheet.width), strict=True):
         is_cursor = control.id == sheet.cursor
         if edge:
-            sheet.frame((0, y, sheet.width, len(lines) + 2), "plain", part_id=control.id)
-        y += edge
-        sheet.put(2, y, "▸" if is_cursor else " ", "yours", control.id)
+            sheet.frame((0, y, sheet.width, len(lines) + 2 + 2 * padding), "plain", part_id=control.id)
+        y += edge + padding
+        if is_cursor and not edge:
+            sheet.put(2, y, "▸", "yours", control.id)
         for line in lines:
             sheet.put(INDENT, y, line, "strong" if is_cursor else "text", control.id)
             y += 1
-        y += edge
+        y += edge + padding

@@ -43,19 +43,23 @@ def import_painter(figure: Figure) -> ModuleType:
     return import_module(f"app.figures.screens.{figure.kind}")
 
 
-def paint_figure(canvas: Canvas, figure: Figure, cursor: str = "", ease: Ease = stand_still) -> None:
+def paint_figure(canvas: Canvas, figure: Figure, cursor: str = "") -> None:
     """Draw a figure alone on a whole canvas."""
-    if canvas.width and canvas.height:
-        import_painter(figure).paint(Sheet(canvas, figure, cursor, ease), figure)
+    paint_figures(canvas, [figure], canvas.height, cursor)
 
 
-def paint_figures(canvas: Canvas, figures: Sequence[Figure], rows: int, cursor: str, ease: Ease) -> None:
-    """Draw figures in the first rows of a canvas. The small ones get what they need, up to half of the rest."""
+def paint_figures(canvas: Canvas, figures: Sequence[Figure], rows: int, cursor: str, ease: Ease | None = None) -> None:
+    """Draw figures in the first rows of a canvas. The small ones get what they need, up to half of the rest.
+
+    With ``ease``, this is a frame of a motion, whose scales aren't marked for the mouse.
+    """
     gap = int(rows >= TALL_ROWS)
     for index, figure in reversed([*enumerate(figures)]):
         height = min(import_painter(figure).count_rows(figure, canvas.width), rows // 2) if index else rows
         part = Canvas(canvas.width, max(0, height))
-        paint_figure(part, figure, cursor, partial(_ease_within, ease, f"{index}/{figure.kind}"))
+        own_ease = partial(_ease_within, ease or stand_still, f"{index}/{figure.kind}")
+        if part.width and part.height:
+            import_painter(figure).paint(Sheet(part, figure, cursor, own_ease, marks_scales=ease is None), figure)
         top = rows - part.height
         canvas.rows[top:rows] = part.rows
         canvas.pens[top:rows] = part.pens

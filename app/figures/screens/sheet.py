@@ -56,6 +56,8 @@ class Sheet:
     """The id of the control that the arrow keys are on."""
     ease: Callable[[str, float], float] = stand_still
     """Takes a name and a place or size, and returns how far it has got on the way there from the last figure."""
+    marks_scales: bool = True
+    """False for a drawing that is only looked at, since a scale's cells take longer than all the rest."""
 
     @property
     def width(self) -> int:
@@ -91,12 +93,14 @@ class Sheet:
         for row in range(y + 1, y + height - 1):
             self.put(x, row, f"{down}{' ' * inner}{down}", pen, part_id)
         self.put(x, y + height - 1, f"{bottom_left}{across * inner}{bottom_right}", pen, part_id)
+        if is_cursor:  # ASCII has no heavy lines
+            self.put(x + 1, y, "▸", pen, part_id)
         if title:
             self.put(x + 2, y, f" {title[: max(0, width - 6)]} ", "strong" if state == "plain" else pen, part_id)
 
     def mark_scale(self, area: tuple[int, int, int, int], part_id: str, find_value: Callable[[int, int], int]) -> None:
         """Let the mouse drag a part in an area. ``find_value`` takes a column and a row. Call it after drawing."""
-        if self.figure.find_control(part_id) is None:
+        if not self.marks_scales or self.figure.find_control(part_id) is None:
             return
         x, y, width, height = area
         for row in range(y, y + height):

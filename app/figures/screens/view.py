@@ -14,7 +14,7 @@ from textual.timer import Timer
 
 from app.figures.model import COMMIT, Control, Drag, Figure, Pick, Type
 from app.figures.screens.cursor import find_neighbour, measure_areas
-from app.figures.screens.layout import Button, list_bar, paint_figures, paint_foot
+from app.figures.screens.layout import Button, Ease, list_bar, paint_figures, paint_foot
 from app.figures.screens.motion import Motion
 from app.figures.screens.sheet import stand_still
 from app.widgets.canvas import Canvas, CanvasWidget
@@ -71,6 +71,8 @@ class FigureView(CanvasWidget):
         self._controls: dict[str, Control] = {}
         self._motion = Motion()
         self._drawn_size = Size()
+        self._map = Canvas(0, 0)
+        self._mapped: object = None
         self._next_frame: Timer | None = None
         self._digits = ""
         """What has been typed of a number."""
@@ -131,16 +133,27 @@ class FigureView(CanvasWidget):
         if size != self._drawn_size:
             self._drawn_size = size
             self._motion = Motion()
+        self._motion.begin_drawing()
+        self._paint(canvas, stand_still if self.app.animation_level == "none" else self._motion.ease)
+        if self._motion.is_moving and self._next_frame is None:
+            self._next_frame = self.set_timer(FRAME_S, self._draw_frame)
+
+    def _paint(self, canvas: Canvas, ease: Ease | None = None) -> None:
         rows = canvas.height
         if self.has_foot:
             caption = next((figure.sentence for figure in self.figures), "")
             pressed = self.cursor if isinstance(self.control, Pick) else COMMIT
             rows = paint_foot(canvas, caption, list_bar(self.figures), self.button, pressed)
-        is_still = self.app.animation_level == "none"
-        self._motion.begin_drawing()
-        paint_figures(canvas, self.figures, rows, self.cursor, stand_still if is_still else self._motion.ease)
-        if self._motion.is_moving and self._next_frame is None:
-            self._next_frame = self.set_timer(FRAME_S, self._draw_frame)
+        paint_figures(canvas, self.figures, rows, self.cursor, ease)
+
+    def map_spots(self) -> Canvas:
+        """Return a drawing in which everything has arrived, and the cells of scales have their values."""
+        shown = (self.figures, self.button, self.cursor, self._drawn_size)
+        if shown != self._mapped:
+            self._mapped = shown
+            self._map = Canvas(*self._drawn_size)
+            self._paint(self._map)
+        return self._map
 
     def _draw_frame(self) -> None:
         self._next_frame = None
@@ -185,7 +198,7 @@ class FigureView(CanvasWidget):
         if isinstance(control, Drag) and control.is_vertical == (arrow in ("up", "down")):
             return control_id
         scales = [other.id for other in self._controls.values() if isinstance(other, Drag) and not other.is_vertical]
-        return find_neighbour(control_id, arrow, self.list_stops(), measure_areas(self.canvas), scales)
+        return find_neighbour(control_id, arrow, self.list_stops(), measure_areas(self.map_spots()), scales)
 
     def action_tab(self, step: int) -> None:
         """Go to the next or the previous control."""
@@ -264,6 +277,7 @@ class FigureView(CanvasWidget):
 
     def on_mouse_down(self, event: events.MouseDown) -> None:
         """Pick a part, or take hold of it."""
+        self.canvas.entities = self.map_spots().entities
         spot = self.get_entity_at(event)
         if spot is None or spot.control not in self.list_stops():
             return

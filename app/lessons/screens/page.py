@@ -1,16 +1,16 @@
 """What the lesson's own screen shows at each stage, and what its button does."""
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import partial
 
 from msgspec.structs import replace
 from textual.content import Content
 
-from app.figures.model import COMMIT, Figure, Pick
+from app.figures.model import COMMIT, Control, Figure, Pick
 from app.figures.screens.answers import build_answers
 from app.figures.screens.layout import Button
-from app.lessons.gestures import commit, commits, touch
+from app.lessons.gestures import commit, commits, use
 from app.lessons.screens.attempt import Attempt
 from app.lessons.screens.column import describe_hand_in, link_terms
 from app.lessons.screens.lesson import choose_lesson
@@ -35,9 +35,9 @@ class Page:
     """Changes within a position when the button does something else."""
     is_step: bool = False
     has_hints: bool = False
-    press: Callable[[], object] = field(default=lambda: None, compare=False)
-    touch: Callable[[str, str], object] = field(default=lambda *_: None, compare=False)
-    """Takes the id of a control, and its value."""
+    press: Callable[[], object] = lambda: None
+    use: Callable[[Control, str], object] = lambda *_: None
+    """Takes a control of the figures, and its value."""
 
     @property
     def stakes(self) -> tuple[object, ...]:
@@ -55,11 +55,11 @@ def build_page(app: Program, attempt: Attempt) -> Page:
     if stage == "guess":
         lead = [link_terms(lesson.idea), Content(), _style_task(lesson.question.ask)]
         answers = build_answers(lesson.question.answers, GUESS_NOTE)
-        return Page("your guess", lead, [answers], touch=lambda index, _: attempt.guess(int(index)))
+        return Page("your guess", lead, [answers], use=lambda answer, _: attempt.guess(int(answer.id)))
     if stage == "review" and lesson.review is not None:
         answers = build_answers(lesson.review.answers, REVIEW_NOTE)
         lead = [_style_task(lesson.review.ask)]
-        return Page("one last question", lead, [answers], touch=lambda index, _: attempt.review(int(index)))
+        return Page("one last question", lead, [answers], use=lambda answer, _: attempt.review(int(answer.id)))
     if stage == "summary":
         return _build_summary(app, attempt)
     return _build_step(attempt)
@@ -80,7 +80,7 @@ def _build_summary(app: Program, attempt: Attempt) -> Page:
 def _build_step(attempt: Attempt) -> Page:
     step = describe_step(attempt, attempt.seen)
     position = f"step {attempt.seen + 1} of {len(attempt.lesson.step)}"
-    page = Page(position, _build_lead(step), step.figures, is_step=True, touch=partial(touch, attempt))
+    page = Page(position, _build_lead(step), step.figures, is_step=True, use=partial(use, attempt))
     page.has_hints = not attempt.progress.is_done
     if step.lead == "commit" and not step.objection:
         page.button = step.button and Button(step.button.label, step.button.is_ready)

@@ -13,6 +13,7 @@ from textual.widgets import Static
 
 from app.commands import get_command
 from app.figures.screens.view import FigureView
+from app.lessons.gestures import find_control
 from app.lessons.screens.attempt import Attempt, driving, get_attempt
 from app.lessons.screens.lesson import ONLY_WATCHING, ask_lesson
 from app.lessons.screens.page import Page, build_page
@@ -172,8 +173,9 @@ class LessonScreen(RunScreen, inherit_bindings=False):
 
     @on(FigureView.Touched)
     def on_touched(self, message: FigureView.Touched) -> None:
-        """Use a control."""
-        self._drive(partial(self.page.touch, message.control_id, message.value))
+        """Use a control, unless it has gone."""
+        if (control := find_control(self.page.figures, message.control_id)) is not None:
+            self._drive(partial(self.page.use, control, message.value))
 
     @on(FigureView.Committed)
     def action_go_on(self) -> None:

@@ -60,8 +60,8 @@ async def test_the_mouse_alone_completes_a_step(fees, still_app, monkeypatch):
         figure = learner.figure
         drag, _ = find_route(learner.attempt, fees.step[0].solution)
 
-        def find_cell(control, fits=lambda _: True):
-            return next(cell for cell, spot in figure.canvas.entities.items() if spot.control == control and fits(spot))
+        def find_cell(control):
+            return next(cell for cell, spot in figure.map_spots().entities.items() if spot.control == control)
 
         await learner.pilot.mouse_down(figure, find_cell(drag.control))
         await learner.pilot.hover(figure, (70, 0))
