@@ -19,13 +19,13 @@ ON_FIGURES = [
 ]
 HOLD = "() => { window.isHeld = new Promise((resolve) => (window.release = resolve)) }"
 ANSWER_ONE = f"() => {{ release(); ({HOLD})() }}"
-TRANSLATE = """(isInPlace) => {
+TRANSLATE = """(keepsNodes) => {
   const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   const nodes = [];
   while (walker.nextNode()) nodes.push(walker.currentNode);
   for (const node of nodes.filter(({ parentElement }) => parentElement.translate && !parentElement.closest("font"))) {
     const textContent = node.data.toUpperCase();
-    if (isInPlace) node.data = textContent;
+    if (keepsNodes) node.data = textContent;
     else node.replaceWith(Object.assign(document.createElement("font"), { textContent }));
   }
 }"""
@@ -139,10 +139,10 @@ async def test_help_has_hints_and_shows_the_step(bridge: Bridge, page: Page) -> 
     await expect(page.locator(".figure-caption")).to_have_text("6 would stop.")
 
 
-@pytest.mark.parametrize("is_in_place", [False, True])
-async def test_a_translated_page_neither_repeats_nor_goes_stale(player: Player, page: Page, is_in_place: bool) -> None:
+@pytest.mark.parametrize("keeps_nodes", [False, True])
+async def test_a_translated_page_neither_repeats_nor_goes_stale(player: Player, page: Page, keeps_nodes: bool) -> None:
     for number in (2, 3, 4):
-        await page.evaluate(TRANSLATE, is_in_place)
+        await page.evaluate(TRANSLATE, keeps_nodes)
         await player.tap(page.get_by_role("button", name="Node: more"))
         assert await page.inner_text(".figure-caption") == f"{number} would stop."
         assert await player.find("commit").inner_text() == f"Stop {number}"

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
 
+from app.figures.model import Figure
 from app.homework.links import LESSON_KEY, read_assignment
 from app.lessons import gestures
 from app.lessons.catalogue import find_lesson_of
@@ -71,6 +72,8 @@ class WebLesson(PageRun):
         self.progress = Progress(find_lesson_of(session.simulation), session.simulation, Reader.PAGE)
         self.run = LessonRun(session, self.progress)
         self._marks = session.bookmarks
+        self._figures: list[Figure] = []
+        """Those that the page shows, until the next action. A gesture then needs only the next ones to be computed."""
         self.run.follow()
 
     @property
@@ -97,6 +100,7 @@ class WebLesson(PageRun):
             try:
                 super().act(action, values)
             finally:
+                self._figures = []
                 self._keep_marks()
 
     def on_guess(self, values: Values) -> None:
@@ -141,7 +145,9 @@ class WebLesson(PageRun):
 
     def on_touch(self, values: Values) -> None:
         """Use a control of the step's figures. Raises ChainroomError."""
-        gestures.touch(self.run, values["control"], values["value"])
+        control = gestures.find_control(self._figures or gestures.list_figures(self.run), values["control"])
+        if control is not None:  # it may have gone, as for the second of a double tap
+            gestures.use(self.run, control, values["value"])
 
     def on_commit(self, values: Values) -> None:
         """Press the button below the figures. Raises ChainroomError."""
@@ -187,6 +193,7 @@ class WebLesson(PageRun):
         if view.step is None:
             is_on_map = view.stage != "summary" and not any(step.figure for step in steps)
         else:
+            self._figures = view.step.figures
             page["terms"] = _explain_terms(f"{view.step.text} {view.step.task}")
             has_blocks = steps[view.number - 1].opens in EXPLORERS and not (view.is_playing or view.step.figures)
             page["step"]["blocks"] = self._list_contents() if has_blocks else []

@@ -18,7 +18,7 @@ from app.web.web_lesson import WebLesson
 from chain.errors import ChainroomError
 from chain.units import SECOND
 from tests.app.lesson_files import choose_sample
-from tests.web_lessons import LESSON
+from tests.web_lessons import FIGURE_LESSON, LESSON
 
 MAX_TICKS = 100_000
 
@@ -204,3 +204,20 @@ def test_a_later_visit_continues_the_attempt_as_the_learners_own(saves: Saves) -
     assert later.describe()["caption"].startswith("You delayed")
     later.act("clock", {})
     assert wait(later)["step"]["happened"] == "It has stopped."
+
+
+def test_a_lesson_on_figures_computes_no_scene_and_ignores_late_gestures(saves: Saves) -> None:
+    (get_own() / "sample.toml").write_text(FIGURE_LESSON, encoding="utf-8")
+    lesson = WebLesson("sample", saves)
+    assert not lesson.has_map
+    assert "scene" not in lesson.describe()
+    lesson.act("guess", {"answer": "0"})
+    lesson.act("touch", {"control": "node", "value": "1"})
+    assert lesson.describe()["step"]["button"]["label"] == "Stop 2"
+    lesson.act("commit", {})
+    lesson.act("touch", {"control": "node", "value": "5"})
+    assert "scene" not in wait(lesson)
+    lesson.act("commit", {})
+    assert lesson.describe()["step"]["setback"] == "That was another one."
+    lesson.act("retry", {})
+    assert lesson.describe()["step"]["button"]["label"] == "Stop 2", "the choice is kept"
