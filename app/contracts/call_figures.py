@@ -35,14 +35,14 @@ class Replay(NamedTuple):
         return max(failures, default=len(self.stops) - 1)
 
     def build_code(self, index: int, key: str) -> CodeFigure:
-        """Return the source at a stop. Dragging through the run sets the entry ``key``."""
+        """Return the source at a stop. Dragging through the run sets the entry ``key``, which counts from 1."""
         heading = self.statements[0].tokens
         if not self.stops:
             return CodeFigure(sentence=_NOT_RUN, heading=heading, lines=self._build_lines(None))
         stop = self.stops[index]
         call = f"call {stop.call + 1}, from {self._name_caller(stop)}"
         text = f"the end of {call}" if stop.is_return else call
-        stops = tuple(map(str, range(len(self.stops))))  # a typed number would be taken for that of a call
+        stops = tuple(str(position + 1) for position in range(len(self.stops)))
         drag = Drag(id=RUN, label="Call", key=key, value=index, least=0, most=len(stops) - 1, text=text, stops=stops)
         return CodeFigure(
             sentence=self._describe(stop),

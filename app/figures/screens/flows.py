@@ -21,8 +21,8 @@ WIDEST_BOX: Final = 36
 FLAT_ROWS: Final = 3
 """The height of a box that has its label in its edge, and one row inside."""
 USUAL_ROWS: Final = 6
-PILE_ROWS: Final = 3
-PILED_ROWS: Final = 8
+PILE_ROWS: Final = 6
+PILED_ROWS: Final = PILE_ROWS + 5
 """The height of boxes with piles. It doesn't depend on their number, which changes during a drag."""
 GUTTER_ROWS: Final = 3
 SCALE_ROWS: Final = 3
@@ -82,7 +82,8 @@ def paint(sheet: Sheet, figure: FlowsFigure) -> None:
         _draw_label(sheet, flow, path[1:-1], is_roomy=layout.height > FLAT_ROWS and not flow.shift)
     _draw_travelling_coins(sheet, figure, paths)
     if isinstance(drag, Drag):
-        _draw_scale(sheet, drag)
+        bottom = layout.top + _count_lanes(figure) * layout.height + layout.gutter
+        _draw_scale(sheet, drag, min(sheet.height, bottom + SCALE_ROWS + 1) - 1)
 
 
 def _count_lanes(figure: FlowsFigure) -> int:
@@ -142,22 +143,26 @@ def _build_balance(holder: Holder, width: int) -> Row:
 
 
 def _list_piles(holder: Holder, width: int) -> list[Row]:
-    """Return a holder's piles with their amounts in up to two rows, or else as dots."""
+    """Return a holder's piles with their amounts in up to two bands, or else as dots."""
     size = max(len(pile.label) for pile in holder.piles) + 2
-    per_row = (width + 1) // (size + 1)
-    if len(holder.piles) <= 2 * per_row:
-        return [_build_chips(holder.piles[:per_row], size), [], _build_chips(holder.piles[per_row:], size)]
-    spacing = 2 if len(holder.piles) <= PILE_ROWS * (width // 2) else 1
-    per_row = width // spacing
-    return [_build_dots(holder.piles[row * per_row :][:per_row], spacing) for row in range(PILE_ROWS)]
+    per_band = (width + 1) // (size + 1)
+    if len(holder.piles) <= 2 * per_band:
+        return [*_build_band(holder.piles[:per_band], size), *_build_band(holder.piles[per_band:], size)]
+    per_row = max(1, width // 2)
+    return [[], *(_build_dots(holder.piles[row * per_row :][:per_row], 2) for row in range(PILE_ROWS - 1))]
 
 
-def _build_chips(piles: Iterable[Pile], size: int) -> Row:
-    row = []
+def _build_band(piles: Iterable[Pile], size: int) -> list[Row]:
+    """Return three rows of piles side by side. Those that have gone leave an outline."""
+    band: list[Row] = [[], [], []]
     for label, state in piles:
-        row.append(("◌".center(size), "muted") if state == "faded" else (label.center(size), SOLID_PENS[state]))
-        row.append((" ", "text"))
-    return row
+        pen = STATE_PENS[state]
+        spans = [("▄" * size, pen), (label.center(size), SOLID_PENS[state]), ("▀" * size, pen)]
+        if state == "faded":
+            spans = [(f"{left}{fill * (size - 2)}{right}", "border") for left, fill, right in ("╭╌╮", "╎ ╎", "╰╌╯")]
+        for row, span in zip(band, spans, strict=True):
+            row += [span, (" ", "text")]
+    return band
 
 
 def _build_dots(piles: Iterable[Pile], spacing: int) -> Row:
@@ -255,8 +260,7 @@ def _draw_travelling_coins(sheet: Sheet, figure: FlowsFigure, paths: dict[Flow, 
             sheet.put(*paths[flow][int(way * len(paths[flow]))], "●", "yours")
 
 
-def _draw_scale(sheet: Sheet, drag: Drag) -> None:
-    y = sheet.height - 1
+def _draw_scale(sheet: Sheet, drag: Drag, y: int) -> None:
     left = len(str(drag.least)) + 3
     length = max(2, sheet.width - left - len(str(drag.most)) - 3)
     span = max(1, drag.most - drag.least)

@@ -42,11 +42,17 @@ class Account(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A holder in the figure."""
 
     label: Annotated[str, Meta(min_length=1, max_length=24)]
+    """Its name in the figure, which must also suit a sentence: “The shop”."""
     name: str = ""
+    """Its account or contract, as in actions. Without one, it has no balance."""
     role: Literal["plain", "yours", "hostile"] = field(default="plain", name="is")
+    """Or `yours`, or `hostile`."""
     aside: bool = False
+    """Whether it stands beside the one before it, instead of next in line."""
     choice: str = ""
+    """The key of the choice that picking it makes."""
     about: Annotated[str, Meta(max_length=MAX_SENTENCE)] = ""
+    """The sentence when it is picked; by default, what it has, received and paid."""
 
     @property
     def id(self) -> str:
@@ -67,41 +73,44 @@ class Arrow(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A payment or allowance that hasn't happened."""
 
     source: str = field(name="from")
+    """The `name` of the holder who pays."""
     target: str = field(name="to")
+    """The `name` of the one who is paid."""
 
 
 class Expected(Arrow, frozen=True):
     """A payment that is due."""
 
     amount: Annotated[float, Meta(gt=0, le=1e15)]
+    """In coins or tokens."""
 
 
 class Dragged(Arrow, frozen=True):
     """An amount that the learner sets."""
 
     input: str
+    """The input that it fills."""
     allowance: bool = False
+    """Whether it is an allowance instead of a payment."""
     piles: bool = False
+    """Whether the balance of `to` is cut into piles of that size."""
 
 
 class Subject(BaseSubject, frozen=True):
     """What has really passed between some accounts, with their balances. Picking one tells its side of the story."""
 
     holders: Annotated[tuple[Account, ...], Meta(min_length=1, max_length=MAX_HOLDERS)]
-    """Each has a `label` that suits a sentence (“The shop”), and the `name` of its account or contract, as in actions.
-    `is` may be `yours` or `hostile`. Up to four stand in line; one with `aside = true` stands beside the one before it.
-    `about` is the sentence when it is picked, and `choice` the key of the choice that picking it makes."""
+    """Up to six, of which up to four stand in line."""
     token: str = ""
     """The symbol of a token, to show it and its allowances instead of coins."""
     since: Literal["step", "lesson"] = "step"
     """`lesson` also shows what has passed in earlier steps."""
     expected: Annotated[tuple[Expected, ...], Meta(max_length=3)] = ()
-    """Payments that are due, each with `from`, `to` and `amount`. They are dashed until they come."""
+    """Payments that are due. They are dashed until they come."""
     choice: str = ""
     """The input that picking a holder fills. Its choices without a holder become buttons."""
     drag: Dragged | None = None
-    """An amount to drag, with `input`, `from` and `to`. With `allowance = true`, it is drawn as one. With
-    `piles = true`, the balance of `to` is cut into piles of that size."""
+    """An amount that the learner drags."""
 
     def iter_inputs(self) -> Iterator[str]:
         yield from filter(None, (self.choice, self.drag and self.drag.input))

@@ -1,5 +1,6 @@
 // app/figures/code.py
-import type { Figure, Part } from "./model.js";
+import type { Child } from "../dom.js";
+import type { Figure, Hands, Part } from "./model.js";
 
 export type Token = [pen: string, text: string];
 
@@ -16,3 +17,5 @@ export interface CodeFigure extends Figure {
   waiting: string[];
   stops: Part[];
 }
+
+export function Code(figure: CodeFigure, hands: Hands): Child;

@@ -1,5 +1,6 @@
 // app/figures/flows.py
-import type { Figure, Part, State } from "./model.js";
+import type { Child } from "../dom.js";
+import type { Figure, Hands, Part, State } from "./model.js";
 
 export type Slot = [rank: number, lane: number];
 
@@ -29,3 +30,5 @@ export interface FlowsFigure extends Figure {
   holders: Holder[];
   flows: Flow[];
 }
+
+export function Flows(figure: FlowsFigure, hands: Hands): Child;
