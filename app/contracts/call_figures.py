@@ -98,9 +98,9 @@ class Replay(NamedTuple):
             return f"{call} fails, and pays {caller} nothing. The contract holds {self._format(stop.balance)}."
         if stop.has_ended or not stop.payments:
             return f"{call} pays {caller} {paid}."
-        books = "are already updated" if stop.has_written else "still say the same"
+        books = "has already" if stop.has_written else "still hasn't"
         times = "once" if len(stop.payments) == 1 else plural(len(stop.payments), "time")
-        return f"The contract has paid {caller} {times}, and its books {books}."
+        return f"The contract has paid {caller} {times}, and {books} updated its books."
 
     def build_flows(self, index: int, label: str) -> FlowsFigure:
         """Return the contract's coins at a stop, and what its caller has got."""

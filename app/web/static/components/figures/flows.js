@@ -14,7 +14,7 @@ const GUTTER_BREADTH = 0.14;
 /** The room for an arrow, and for a card with piles, in lengths of a plain card. */
 const GAP = 0.66;
 const PILED = 2;
-const FEW_PILES = 14;
+const FEW_PILES = 10;
 
 /**
  * @param {FlowsFigure} figure
@@ -24,6 +24,7 @@ export function Flows(figure, hands) {
   const { holders, flows } = figure;
   const ranks = 1 + Math.max(...holders.map(({ slot }) => slot[0]));
   const lanes = 1 + Math.max(...holders.map(({ slot }) => slot[1]));
+  const hasManyPiles = holders.some(({ piles }) => piles.length > FEW_PILES);
   const findArea = layOut(figure, ranks, lanes);
   const slots = new Map(holders.map(({ id, slot }) => [id, slot]));
   const drawFlow = (flow) => Arrow(flow, [slots.get(flow.source), ...flow.bends, slots.get(flow.target)].map(findArea));
@@ -32,7 +33,7 @@ export function Flows(figure, hands) {
     { class: "flows" },
     h(
       "div",
-      { class: `flows-stage flows-ranks-${ranks}`, style: vars({ ranks, lanes }) },
+      { class: classes("flows-stage", hasManyPiles && "flows-many"), style: vars({ ranks, lanes }) },
       h("div", { key: "arrows", "aria-hidden": true }, flows.map(drawFlow)),
       holders.map((holder) => Card(hands, holder, findArea(holder.slot))),
     ),
@@ -80,12 +81,7 @@ function Card(hands, holder, area) {
         balance && h("span", { class: "flows-balance" }, balance, h("small", null, unit)),
       ),
       note && h("span", { key: "note", class: "flows-note" }, note),
-      piles.length > 0 &&
-        h(
-          "span",
-          { key: "piles", class: classes("flows-piles", piles.length > FEW_PILES && "flows-many") },
-          piles.map(drawPile),
-        ),
+      piles.length > 0 && h("span", { key: "piles", class: "flows-piles" }, piles.map(drawPile)),
       history && h("span", { key: "history", class: "flows-history" }, h("span", null, history), h("b", null, change)),
       address && Verbatim(address, { key: "address", class: "flows-address" }),
     ),
