@@ -367,3 +367,11 @@ def first_edition(monkeypatch: pytest.MonkeyPatch) -> None:
     from app.lessons import catalogue, editions
 
     monkeypatch.setattr(catalogue, "COURSE", editions.FOLDER / "first")
+
+
+@pytest.fixture
+def second_edition(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Offer the frozen lessons with buttons and forms, but without figures."""
+    from app.lessons import catalogue, editions
+
+    monkeypatch.setattr(catalogue, "COURSE", editions.FOLDER / "second")

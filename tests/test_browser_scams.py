@@ -2,7 +2,6 @@
 
 import json
 import os
-import re
 from collections.abc import Callable
 from typing import Any
 
@@ -39,12 +38,11 @@ if os.environ.get("CHAINROOM_FULL"):
 
 async def pay_the_thief(page: Page) -> None:
     await page.locator("#answers button").first.tap()
-    await expect(page.locator("#step .shown")).to_contain_text("Your history, newest first")
-    await page.get_by_label("Copy the address from").select_option("The newest entry")
-    await page.get_by_role("button", name="Copy an address").tap()
-    await expect(page.get_by_role("button", name="Try again")).to_be_focused()
-    await expect(page.locator("#task")).to_contain_text("Follow them in the last three blocks")
-    await expect(page.get_by_text(re.compile(r"Tomas paid \S+ 40 CR"))).to_be_visible()
+    await page.get_by_role("button", name="Received +0.001 coins").tap()
+    await expect(page.locator(".wallet-sheet")).to_contain_text("differs in the brackets")
+    await page.get_by_role("button", name="Sign", exact=True).tap()
+    await expect(page.get_by_role("button", name="Go back in time")).to_be_visible()
+    await expect(page.locator(".figure-caption")).to_contain_text("40 coins went from you to the thief.")
 
 
 async def pay_before_and_after_a_lesson(page: Page) -> None:

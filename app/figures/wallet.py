@@ -30,13 +30,13 @@ class Message(Part, frozen=True):
 
 
 class Row(Part, frozen=True):
-    """An entry of the history, or an approval."""
+    """An entry of the history, or an approval. The label is ``Sent``, ``Received``, or what may be taken."""
 
     party: str
     """A name, or a shortened address."""
     is_named: bool
-    what: str
-    """``−20 coins``, or what may be taken."""
+    what: str = ""
+    """The amount of an entry: ``−20 coins``."""
     note: str = ""
     verb: str = ""
     """What picking it does; empty if it can't be picked."""
@@ -68,6 +68,7 @@ class Review(msgspec.Struct, frozen=True):
     warnings: tuple[Caution, ...]
     addresses: tuple[AddressLine, ...]
     """To stand one above the other."""
+    title: str = "If you sign"
 
 
 class WalletFigure(Figure, frozen=True, kw_only=True, tag="wallet"):

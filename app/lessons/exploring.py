@@ -11,7 +11,7 @@ from app.figures.model import COMMIT, Control, Drag, Entries, Figure, Type
 from app.lessons.driver import LessonRun
 from app.lessons.gestures import build_moment, commits, is_complete, list_figures
 from app.lessons.lesson import Step, StepInput, Values
-from chain.errors import ChainroomError, InvalidInput
+from chain.errors import ChainroomError
 
 MAX_SEARCHED: Final = 3000
 """Figures that are computed in the search for a route."""
@@ -130,9 +130,7 @@ def _has_button(figures: list[Figure]) -> bool:
 
 def _get_inputs(step: Step, entries: Entries) -> Values:
     inputs = {field.key: entries.get(field.key, "") for field in step.input}
-    with suppress(InvalidInput):
-        return step.parse_entries(inputs)
-    return inputs
+    return step.parse_entries(inputs) if is_complete(step, inputs) else inputs
 
 
 def _sign(step: Step, entries: Entries, figures: list[Figure]) -> tuple[tuple[str, ...], tuple[object, ...]]:

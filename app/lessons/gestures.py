@@ -121,4 +121,5 @@ def is_complete(step: Step, entries: Entries) -> bool:
         step.parse_entries(entries)
     except InvalidInput:
         return False
-    return True
+    # An empty entry would pass for a choice that stands for no action.
+    return all(entries.get(field.key) for field in step.input if field.choices and field.least)

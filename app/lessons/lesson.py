@@ -385,6 +385,10 @@ def adapt_lesson(lesson: Lesson, seed: int, rules_version: int, reader: Reader) 
     """Fill in the values of a run, shuffle the answers, and leave out the steps that have no task for a reader."""
     lesson = msgspec.json.decode(fill(msgspec.json.encode(lesson).decode(), seed, rules_version), type=Lesson)
     steps = tuple(step for step in lesson.step if fill_controls(step.task, _get_voice(reader, step)))
+    if reader.is_in_class:  # what each person does happens in their own wallet
+        steps = tuple(
+            replace(step, figure={}, beside={}, afterwards={}) if step.is_personal else step for step in steps
+        )
     if not get_edition(rules_version).shuffles_answers:
         return replace(lesson, step=steps)
     question = lesson.question.shuffle(seed, f"guess {lesson.name}")

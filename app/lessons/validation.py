@@ -157,7 +157,8 @@ def _check_figures(reader: TomlReader, step: Step, key: str) -> None:
     with reader.at(f"{key}.figure"):
         if not step.figure and (step.beside or step.afterwards):
             raise InvalidLesson("'beside' and 'afterwards' need a 'figure'")
-        if step.figure and (step.opens or step.keys or "page" in step.goal or step.goal["is"] == "answer"):
+        is_by_hand = (step.opens or step.keys) and step.goal["is"] != "payment"  # a class pays without the figure
+        if step.figure and (is_by_hand or "page" in step.goal or step.goal["is"] == "answer"):
             raise InvalidLesson("a step on a figure opens no other page, so leave out 'opens', 'keys' and 'page'")
         if step.figure and not step.button:
             raise InvalidLesson("a step on a figure needs a label for its button")

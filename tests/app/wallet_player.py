@@ -125,7 +125,7 @@ class Player:
             if is_manual:
                 self.app.submit(MineBlock(0))
             await self.advance(3)
-        raise AssertionError("never in 300 s of the run")
+        raise AssertionError(f"never in 300 s of the run:\n{self.text}")
 
     async def pay(self, name: str, amount: str, memo: str = "") -> None:
         """Fill in the form, and continue up to the review."""

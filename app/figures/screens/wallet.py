@@ -58,9 +58,9 @@ def paint(sheet: Sheet, figure: WalletFigure) -> None:
     if listed:
         _draw_rows(sheet, figure, (x, y + gaps[0], width, listed))
     lowered = sheet.ease("sheet", 0 if review else 1)
-    if review:
+    if figure.review:
         top = max(0, min(y + gaps[0], sheet.height - len(review) - 2))
-        _draw_review(sheet, (x, top + round(lowered * (sheet.height - top)), width), review)
+        _draw_review(sheet, (x, top + round(lowered * (sheet.height - top)), width), figure.review.title, review)
 
 
 def _put_line(sheet: Sheet, x: int, y: int, line: Line) -> None:
@@ -159,7 +159,7 @@ def _draw_row(sheet: Sheet, row: Row, location: tuple[int, int, int]) -> None:
     end = x + width - (len(row.verb) + 2 if row.verb else 0)
     sheet.put(x, y, " " * width, "text", row.id)
     x = sheet.put(x, y, fit(row.party, PARTY_CELLS) + " ", "strong" if row.is_named else "accent", row.id)
-    x = sheet.put(x, y, fit(row.label.lower(), LABEL_CELLS - 1), "text", row.id)
+    x = sheet.put(x, y, row.label.ljust(LABEL_CELLS - 1), "text", row.id)
     x = sheet.put(x, y, row.what.rjust(AMOUNT_CELLS), "good" if row.what.startswith("+") else "strong", row.id)
     note = f"{MARKS.get(row.state, '')} {row.note}".strip()
     sheet.put(x + GAP, y, cut(note, end - x - GAP), "pending" if row.state == "pending" else "muted", row.id)
@@ -189,9 +189,9 @@ def _write_address(address: AddressLine, *, is_first: bool) -> Line:
     return line
 
 
-def _draw_review(sheet: Sheet, location: tuple[int, int, int], lines: list[Line]) -> None:
+def _draw_review(sheet: Sheet, location: tuple[int, int, int], title: str, lines: list[Line]) -> None:
     x, _, width = location
-    bottom = _draw_box(sheet, location, Part("sheet", "If you sign", "yours"), lines)
+    bottom = _draw_box(sheet, location, Part("sheet", title, "yours"), lines)
     drag = sheet.figure.find_control(AMOUNT)
     if isinstance(drag, Drag):
         _draw_scale(sheet, drag, (x + PADDING, bottom - 2, width - 2 * PADDING))

@@ -31,6 +31,7 @@ def test_a_preview_comes_from_executing_the_call() -> None:
     assert evaluate("allowance('GOLD', 'airdrop')", probe) == 0
 
 
+@pytest.mark.usefixtures("second_edition")
 def test_a_web_page_shows_the_requests(tmp_path: Path) -> None:
     lesson = WebLesson("sign-or-reject", Saves(tmp_path / "saves", tmp_path / "shipped", print))
     lesson.act("guess", {"answer": "0"})
@@ -38,6 +39,7 @@ def test_a_web_page_shows_the_requests(tmp_path: Path) -> None:
     assert ["If you sign: " in label and "{" not in label for label in labels] == [True] * 3
 
 
+@pytest.mark.usefixtures("second_edition")
 async def test_a_learner_who_signs_everything_sees_what_was_wrong(still_app, monkeypatch) -> None:
     seed = next(seed for seed in range(50) if draw_requests(seed)[0].flaw)
     async with begin_lesson(still_app, monkeypatch, find_lesson("sign-or-reject"), seed) as learner:

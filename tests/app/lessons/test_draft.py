@@ -14,6 +14,7 @@ from chain.replay import Bookmark, record
 pytestmark = pytest.mark.usefixtures("first_edition")
 
 
+@pytest.mark.usefixtures("second_edition")
 def test_a_run_with_bookmarks_becomes_a_lesson(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
     played = solve(find_lesson("your-first-payment"))

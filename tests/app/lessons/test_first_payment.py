@@ -1,4 +1,4 @@
-"""A new user's first payment, from the welcome card to a final block. The throwaway account becomes a wallet."""
+"""A new user's first payment, from the welcome card to a final block: on figures, and by hand."""
 
 from pathlib import Path
 
@@ -10,7 +10,37 @@ from app.explorer.screens.tampering import TamperPage
 
 
 @pytest.mark.quick  # the walk through the interface that the README's command includes
-async def test_a_new_user_pays_and_sees_why_it_is_final(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_new_user_pays_with_enter_alone_and_finds_it_in_the_wallet(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    async with play(tmp_path, (80, 24)) as player:
+
+        async def enter_until(text: str) -> None:
+            await player.press("enter")
+            await player.advance_until(lambda: text in player.text)
+
+        await player.press("l")
+        await player.see("Yesterday you paid")
+        for text in (
+            "Welcome!",
+            "to you is in block",
+            "Great pizza",
+            "You pay 5 coins to Omar.",
+            "Your payment is in block",
+        ):
+            await enter_until(text)
+        await player.press("escape", "3")
+        await player.see("in this lesson", "← faucet", "→ Omar")
+        await player.press("f")
+        await player.see("You sign for it in the lesson.")
+        assert len(player.payments) == 2
+        assert player.app.wallets.account is None
+        assert not player.app.keystore.exists()
+
+
+@pytest.mark.usefixtures("second_edition")
+async def test_a_new_user_pays_by_hand_and_keeps_the_throwaway_account(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
     async with play(tmp_path, (80, 24)) as player:
         await player.press("l")

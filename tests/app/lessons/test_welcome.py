@@ -11,6 +11,7 @@ from textual.pilot import Pilot
 from app.app import ChainroomApp
 from app.lessons.lesson import get_lesson_name
 from app.lessons.screens.welcome import FIRST_LESSON, FirstRunScreen
+from app.lessons.screens.whole_screen import LessonScreen
 from app.shell.forms import Form
 from app.storage.encryption import CHEAPEST
 from app.storage.keystore import Keystore
@@ -62,8 +63,7 @@ async def test_the_card_starts_the_first_lesson() -> None:
     app = ChainroomApp()
     async with start(app) as pilot:
         await pilot.press("l")
-        await wait_for_screen(pilot, type(app.home))
-        await wait_until(lambda: app.session is not None and app.home.has_class("-taught"), lambda: "the lesson")
+        await wait_for_screen(pilot, LessonScreen)
         assert get_lesson_name(app.session.simulation) == FIRST_LESSON
 
 

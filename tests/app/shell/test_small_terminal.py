@@ -104,6 +104,7 @@ async def begin_lesson(app: Any) -> None:
         app.run_shown.tick(0.1)
 
 
+@pytest.mark.usefixtures("second_edition")
 async def test_a_lesson_and_a_notice_leave_the_wallet_whole(start_still: Any) -> None:
     async with start_still((80, 24), 1, views=("network", "wallet")) as (app, pilot):
         await begin_lesson(app)

@@ -78,6 +78,7 @@ def test_a_setback_is_explained_and_can_be_tried_again(saves: Saves) -> None:
         ("free-token", {"reply": "Sign, and claim"}, r"“sweep” of .* 500 GOLD went from Tomas to ADDRESS\."),
     ],
 )
+@pytest.mark.usefixtures("second_edition")
 def test_the_page_shows_the_trail_that_a_setback_names(saves: Saves, name: str, values: dict, sentence: str) -> None:
     lesson = WebLesson(name, saves)
     lesson.act("guess", {"answer": "0"})

@@ -21,10 +21,11 @@ from app.commands import COMMANDS, EVERYWHERE, RUN, CommandSpec
 from app.contracts.tokens import list_tokens
 from app.entities import Entity
 from app.explorer.screens.lists import LISTS
+from app.lessons import editions
 from app.shell.program import Program
 from app.storage.encryption import CHEAPEST
 from app.storage.keystore import Keystore
-from app.storage.paths import get_shipped_lessons, get_themes
+from app.storage.paths import get_themes
 from chain.consensus.registry import PROTOCOLS
 from chain.contracts.abi import encode_arguments
 from chain.contracts.library import load_artifact
@@ -85,7 +86,7 @@ def build_scenario(protocol: str) -> Scenario:
 def write_files(home: Path) -> None:
     """A wallet, a lesson and a theme. The theme is refused, and its name shown."""
     Keystore(home / "wallet.json", cost=CHEAPEST).create(Secret(PHRASE), Secret(PASSWORD), label=TEXT)
-    lesson = next(get_shipped_lessons().rglob("*your-first-payment.toml")).read_text(encoding="utf-8")
+    lesson = (editions.FOLDER / "second" / "your-first-payment.toml").read_text(encoding="utf-8")
     for key in ("title", "idea", "text", "task", "ask"):
         lesson = f"\n{lesson}".replace(f'\n{key} = "', f'\n{key} = "{NAME} ')
     (home / "lessons").mkdir()

@@ -6,7 +6,7 @@ from msgspec import Meta
 
 from app.figures.blocks import PAYMENT, Banner, Block, BlocksFigure, Lane
 from app.figures.model import State
-from app.formatting import format_coins, plural
+from app.formatting import format_amount, plural
 from app.lessons.figures.subject import BaseSubject, Moment
 from app.lessons.payment_goal import iter_sent
 from app.run.address_holders import Holders
@@ -80,7 +80,7 @@ class Subject(BaseSubject, frozen=True):
         action = payment.action
         if not isinstance(action, Transfer):
             return "The transaction"
-        coins = format_coins(action.amount, moment.world.setup.ledger)
+        coins = f"{format_amount(action.amount, moment.world.setup.ledger)} coins"
         if self.faucet:
             return f"{coins} from the faucet"
         return f"{coins} to {Holders(moment.world).describe(action.recipient)}"

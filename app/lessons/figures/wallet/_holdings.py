@@ -21,7 +21,7 @@ from chain.ledger.actions import Call
 from chain.units import Address, TimeUs
 
 COINS: Final = "coins"
-DECIMALS: Final = 4
+DECIMALS: Final = 2
 MAX_TOKENS: Final = 3
 MAX_SEARCHED: Final = 200
 """The latest transactions of the run in which a history looks for tokens."""
@@ -75,9 +75,8 @@ class Holdings:
         listed = []
         for approval, permission in list_approvals(probe.world, probe.head, probe.at_us, self.address):
             part_id = f"approval {approval.contract.hex()[:8]} {approval.spender.hex()[:16]}"
-            note = "unlimited" if permission.is_unlimited else ""
             party, is_named = self._name(approval.spender)
-            row = Row(part_id, "May take", "plain", party, is_named=is_named, what=permission.what, note=note)
+            row = Row(part_id, f"May take {permission.what}", "plain", party, is_named=is_named)
             listed.append(Listed(row, approval.spender))
         return listed[::-1]
 
@@ -85,8 +84,8 @@ class Holdings:
         """Return what has happened to the balances during the step, or else what they are."""
         if any(payment.view.is_waiting for payment in self.payments):
             return "A transaction is on its way. It counts only once it is in a block."
-        if changes := [f"{asset.change} {asset.label}" for asset in self.assets if asset.change]:
-            return f"This step has changed the wallet by {join_names(changes)}."
+        if changes := [_describe_change(asset) for asset in self.assets if asset.change]:
+            return f"The wallet holds {join_names(changes)} than before."
         amounts = [f"{asset.whole}{asset.fraction} {asset.label}" for asset in self.assets]
         return f"The wallet holds {join_names(amounts)}."
 
@@ -133,6 +132,10 @@ class Holdings:
             return "several", True
         holder = self.holders.get(address)
         return (holder.name, True) if holder else (write_short_address(address, self.holders.ledger), False)
+
+
+def _describe_change(asset: Asset) -> str:
+    return f"{asset.change[1:]} {asset.label} {'more' if asset.change[0] == '+' else 'less'}"
 
 
 def _write_tokens(token: Token, amount: int) -> str:

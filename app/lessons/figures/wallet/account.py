@@ -152,7 +152,7 @@ class Subject(BaseSubject, frozen=True):
             rows.append(replace(row, verb=verb) if option else row)
             if option is not None:
                 placed.add(option.key)
-                label = f"{verb}: {row.party}, {row.label.lower()} {row.what}"
+                label = f"{verb} {row.party}. {row.label} {row.what}".strip()
                 controls.append(Pick(id=row.id, label=label, sets=option.sets))
         replies = [option for option in options if option.key not in placed]
         if len(replies) > MAX_REPLIES:

@@ -39,16 +39,21 @@ class Subject(BaseSubject, frozen=True):
             assets=holdings.assets,
             message=Message("aim", "What you want", "yours", request.aim),
         )
-        if not moment.is_open:
+        reject = self._build_answer(moment, REJECT, "Reject")
+        if not (moment.is_open or reject.sets.items() <= moment.entries.items()):
             return replace(figure, heading="History", rows=tuple(listed.row for listed in holdings.history[:ROWS]))
         known = {request.source: find_named(moment, request.account)} if request.account else {}
-        review = partial(build_review, holdings, [get_action(moment, request.action)], known)
+        actions = [get_action(moment, request.action)]
+        review = moment.remember(("request", self.number), partial(build_review, holdings, actions, known))
+        if not moment.is_open:  # the sheet stays, since the verdict is about it
+            rejected = replace(review, title="If you had signed", balance="")
+            return replace(figure, sentence="Nothing was signed, so nothing has left the wallet.", review=rejected)
         return replace(
             figure,
             sentence="Your wallet knows what the request does, but not what you want.",
-            controls=(self._build_answer(moment, REJECT, "Reject"), self._build_answer(moment, SIGN, "Sign")),
+            controls=(reject, self._build_answer(moment, SIGN, "Sign")),
             focus=REJECT,
-            review=moment.remember(("request", self.number), review),
+            review=review,
         )
 
     def _build_answer(self, moment: Moment, control_id: str, label: str) -> Pick:

@@ -28,6 +28,7 @@ export interface AddressLine {
 }
 
 export interface Review {
+  title: string;
   effects: string[];
   balance: string;
   warnings: { text: string; is_serious: boolean }[];

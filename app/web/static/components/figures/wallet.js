@@ -56,13 +56,9 @@ function Entry(row, hands) {
     hands,
     row,
     { class: "wallet-row" },
-    h("span", { class: "wallet-label" }, h("b", null, row.label), h("span", null, row.what)),
-    h(
-      "span",
-      { class: "wallet-party" },
-      row.is_named ? h("span", { class: "wallet-name" }, row.party) : Verbatim(row.party),
-      h("small", null, Mark(row.state), row.note),
-    ),
+    row.is_named ? h("b", null, row.party) : Verbatim(row.party),
+    h("b", { class: "wallet-what" }, row.what),
+    h("span", { class: "wallet-note" }, Mark(row.state), [row.label, row.note].filter(Boolean).join(" · ")),
     row.verb && h("span", { class: "wallet-verb" }, row.verb),
   );
 }
@@ -101,11 +97,11 @@ function Scale(/** @type {Hands} */ hands) {
  * @param {Review} review
  * @param {Hands} hands
  */
-function Sheet({ effects, balance, warnings, addresses }, hands) {
+function Sheet({ title, effects, balance, warnings, addresses }, hands) {
   return h(
     "div",
     { key: "sheet", class: "wallet-sheet", role: "status" },
-    h("div", { class: "wallet-heading" }, h("span", null, "If you sign"), h("span", null, balance)),
+    h("div", { class: "wallet-heading" }, h("span", null, title), h("span", null, balance)),
     h(
       "div",
       { class: "wallet-effects" },

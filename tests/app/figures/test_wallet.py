@@ -1,0 +1,200 @@
+"""The figure wallet shows the run's own balances and history, and the sheet that the Wallet screen would."""
+
+import dataclasses
+from functools import cache
+
+import pytest
+from msgspec.structs import replace
+
+from app.actions.signing_requests import draw_requests
+from app.figures.screens.sheet import Sheet
+from app.figures.screens.wallet import paint
+from app.figures.wallet import AMOUNT
+from app.lessons.catalogue import find_lesson
+from app.lessons.figures import read_subject
+from app.lessons.gestures import build_moment, is_complete, list_figures, touch
+from app.lessons.lesson import fill_lesson
+from app.lessons.solving import copy_run, iter_solution, play_entries
+from app.lessons.wording import Reader
+from app.widgets.canvas import Canvas
+from app.widgets.glyphs import to_ascii
+from chain.errors import InvalidInput
+
+
+@cache
+def list_starts(name, seed):
+    lesson = find_lesson(name)
+    return [copy_run(lesson, run) for run in iter_solution(lesson, seed)]
+
+
+def begin(name, step, seed=1):
+    run = copy_run(find_lesson(name), list_starts(name, seed)[step - 1])
+    run.guess(0)
+    return run
+
+
+def look(run, **fields):
+    """Return the step's wallet, even if another figure has taken its place."""
+    moment = build_moment(run)
+    return read_subject(moment.step.figure | fields).build(moment)
+
+
+def read_balances(figure):
+    return {asset.label: float(asset.whole.replace(" ", "") + asset.fraction) for asset in figure.assets}
+
+
+def draw(figure, width, height):
+    sheet = Sheet(Canvas(width, height), figure)
+    paint(sheet, figure)
+    return "\n".join("".join(row) for row in sheet.canvas.rows)
+
+
+def test_the_history_hides_the_difference_that_the_sheet_brackets():
+    run = begin("look-alike", 1)
+    bait, deposit = look(run).rows
+    assert bait.party == deposit.party
+    touch(run, deposit.id)
+    assert not look(run).review.warnings
+    touch(run, "reject")
+    touch(run, bait.id)
+    review = look(run).review
+    this, other = review.addresses
+    assert "differs in the brackets" in review.warnings[0].text
+    assert (this.start, this.end) == (other.start, other.end) == tuple(bait.party.split("…"))
+    assert this.difference != other.difference
+
+
+def test_a_rejected_sheet_signs_nothing():
+    run = begin("look-alike", 1)
+    touch(run, look(run).rows[0].id)
+    touch(run, "reject")
+    assert look(run).review is None
+    assert run.progress.attempt is None
+
+
+def test_a_payment_waits_and_then_leaves_the_balance_that_the_sheet_promised():
+    run = begin("your-first-payment", 2)
+    touch(run, look(run).focus)
+    review = look(run).review
+    assert review.effects == ("You pay 5 coins to Omar.",)
+    touch(run, "sign")
+    assert (look(run).rows[0].state, read_balances(look(run))) == ("pending", {"coins": 100})
+    play_entries(run)
+    [coins] = look(run).assets
+    assert f"→ {coins.whole}{coins.fraction} " in review.balance
+    assert (look(run).rows[0].party, look(run).rows[0].note) == ("Omar", "1 confirmation")
+
+
+def test_lists_a_transfer_that_a_stranger_has_planted():
+    planted, paid = look(begin("look-alike", 4)).rows
+    assert [(row.label, row.what) for row in (planted, paid)] == [("Sent", "0 GOLD"), ("Sent", "−10 GOLD")]
+
+
+def test_a_site_insists_after_a_rejection():
+    run = begin("free-token", 1)
+    [first] = look(run).replies
+    touch(run, first.id)
+    assert look(run).review.warnings[0].text.startswith("Unlimited approval")
+    touch(run, "reject")
+    assert len(look(run).replies) == 2
+    assert first not in look(run).replies
+
+
+def test_a_token_that_is_stolen_stays_on_the_card():
+    run = begin("free-token", 1)
+    touch(run, look(run).focus)
+    touch(run, "sign")
+    play_entries(run)
+    assert read_balances(look(run))["GOLD"] == 0
+    assert "500 GOLD less" in look(run).sentence
+
+
+def test_revoking_removes_the_approval():
+    run = begin("free-token", 2)
+    touch(run, next(row.id for row in look(run).rows if row.party == "Trading bot"))
+    assert look(run).review.effects == ("Trading bot can no longer take your GOLD.",)
+    touch(run, "sign")
+    play_entries(run)
+    assert [row.party for row in look(run).rows] == ["Amara"]
+
+
+def test_the_warning_follows_the_dragged_amount():
+    run = begin("free-token", 3)
+    touch(run, look(run).focus)
+    assert look(run).review.warnings
+    touch(run, AMOUNT, "0")
+    review = look(run).review
+    assert f"up to {look(run).find_control(AMOUNT).text} of your GOLD" in review.effects[0]
+    assert not review.warnings
+
+
+def test_a_choice_without_an_action_still_has_to_be_picked():
+    run = begin("look-alike", 2)
+    assert not is_complete(run.progress.step, build_moment(run).entries)
+    touch(run, "reply watch")
+    assert is_complete(run.progress.step, build_moment(run).entries)
+
+
+def test_warnings_do_not_tell_frauds_from_honest_requests():
+    requests = draw_requests(1)
+    figures = [look(begin("sign-or-reject", number)) for number in range(1, len(requests) + 1)]
+    kinds = {(bool(asked.flaw), bool(figure.review.warnings)) for asked, figure in zip(requests, figures, strict=True)}
+    assert len(kinds) == 4
+
+
+def test_a_signed_approval_is_exploited():
+    numbers = [number for number, request in enumerate(draw_requests(1), 1) if request.theft]
+    assert numbers
+    for number in numbers:
+        run = begin("sign-or-reject", number)
+        before = read_balances(look(run))["GOLD"]
+        touch(run, "sign")
+        play_entries(run)
+        assert run.progress.setback
+        assert read_balances(look(run))["GOLD"] < before
+
+
+def test_a_class_pays_without_figures():
+    for reader in (Reader.CLASS, Reader.CLASS_TERMINAL):
+        steps = fill_lesson(find_lesson("your-first-payment"), 1, reader).step
+        assert [(step.is_personal, step.figure) for step in steps] == [(True, {})] * 3
+
+
+def test_a_teacher_can_drag_a_number_instead_of_choices():
+    moment = build_moment(begin("free-token", 3), {"amount": "7", "wallet.opened": "yes"})
+    step = moment.step
+    number = replace(step.input[0], choices={}, min=1, max=9)
+    varied = replace(step, input=(number,), do=("0s pay {amount} to Ines",))
+    figure = read_subject(step.figure).build(dataclasses.replace(moment, step=varied))
+    assert figure.review.effects == ("You pay 7 coins to Ines.",)
+    assert figure.find_control(AMOUNT).most == 9
+
+
+@pytest.mark.parametrize(
+    "fields",
+    [
+        {"account": "Nobody"},
+        {"input": "missing"},
+        {"amount": "payee"},
+        {"contacts": {"Friend": "Nobody"}},
+        {"insists": {"from": "Shop", "text": "Well?", "replies": ["missing"]}},
+    ],
+)
+def test_refuses_a_figure_that_does_not_fit_its_step(fields):
+    with pytest.raises(InvalidInput):
+        look(begin("look-alike", 1), **fields)
+
+
+@pytest.mark.parametrize(("name", "step"), [("look-alike", 1), ("look-alike", 4), ("free-token", 3)])
+def test_paints_the_wallet_and_its_sheet_at_any_size(name, step):
+    run = begin(name, step)
+    for _ in range(2):
+        [figure] = list_figures(run)
+        for size in ((1, 1), (9, 6), (30, 10), (200, 60)):
+            draw(figure, *size)
+        text = draw(figure, 78, 15)
+        assert "?" not in to_ascii(text)
+        assert figure.message.text in text
+        touch(run, figure.focus, "0")
+    assert figure.review.effects[0] in text
+    assert all(address.start in text for address in figure.review.addresses)
