@@ -38,7 +38,8 @@ function StepHelp(step, student) {
     h(
       "div",
       { key: "asking", class: "row" },
-      step.has_more_hints && Action("hint", "Hint", { class: "main" }),
+      // It stays after the last hint, or Show me would move under the finger.
+      Action("hint", "Hint", step.has_more_hints ? { class: "main" } : { "aria-disabled": true }),
       step.lead !== "program" && Action("show", "Show me", { onclick }),
     ),
     student && h("p", { class: "weak" }, "Hints are free. A step that you are shown earns no points."),
