@@ -116,8 +116,11 @@ async def test_leads_through_a_lesson_without_a_plan(room: Class, lesson: Lesson
     await press(room, "Go to step 1")
     assert (await room.read_phone())["question"] is None
     while not room.progress.is_done:
-        await press(room, room.progress.step.button, **room.build_entries(room.progress.step.solution))
+        step = room.progress.step
+        await press(room, step.fill_button(room.read_entries()), **room.build_entries(step.solution))
         room.run()
+        if step.figure:
+            await room.press_next()
     await press(room, "Show the answer")
     question = (await room.read_phone())["question"]
     assert question["own"] == question["right"] is not None
