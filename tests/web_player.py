@@ -14,6 +14,8 @@ from app.lessons.lesson import Lesson, Values
 UPRIGHT = {"viewport": {"width": 390, "height": 664}, "is_mobile": True, "has_touch": True}
 SIDEWAYS = {"width": 844, "height": 390}
 MAX_TABS = 200
+REST_S = 0.15
+"""A finger that is lifted while it moves starts a fling, and the next tap would only stop that."""
 DOUBLE_TAP_S = 0.4
 FINGER_PX = 22
 FIND_FLAWS = """() => {
@@ -85,6 +87,7 @@ async def swipe(page: Page, *points: tuple[float, float]) -> None:
     for index, (x, y) in enumerate(points):
         kind = "touchMove" if index else "touchStart"
         await finger.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": [{"x": x, "y": y}]})
+    await asyncio.sleep(REST_S)
     await finger.send("Input.dispatchTouchEvent", {"type": "touchEnd", "touchPoints": []})
     await finger.detach()
 

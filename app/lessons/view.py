@@ -11,6 +11,7 @@ from app.lessons.hints import count_hints
 from app.lessons.lesson import Question, Step, Values
 from app.lessons.marks import Independence, compute_independence, find_choice, find_first
 from app.lessons.wording import Reader
+from app.playgrounds.figures import list_playground_figures
 from app.playgrounds.playground import RULES, get_playground
 from app.run.address_holders import get_person_name
 from app.run.lesson_marks import Kind
@@ -66,6 +67,7 @@ class PlaygroundView:
     boxes: list[BoxView]
     buttons: tuple[tuple[str, str], ...]
     lines: list[LineView]
+    figures: list[Figure]
     has_reply: bool
     """Whether the answer is read off the lines, and typed into a field of its own."""
 
@@ -226,13 +228,14 @@ def _describe_playground(run: LessonRun, step: Step, given: Values, entries: Val
     if playground is None or run.progress.reader is not Reader.PAGE or not is_offered(step):
         return None
     usual = {box.key: box.value for box in playground.boxes}
-    lines = playground.compute(usual | entries | {RULES: str(run.session.simulation.rules_version)})
+    values = usual | entries | {RULES: str(run.session.simulation.rules_version)}
     return PlaygroundView(
         title=playground.title,
         revision=run.revision,
         boxes=[BoxView(box.key, box.label, given.get(box.key, box.value)) for box in playground.boxes],
         buttons=playground.buttons,
-        lines=[LineView(*line) for line in lines],
+        lines=[LineView(*line) for line in playground.compute(values)],
+        figures=list_playground_figures(playground.key, values),
         has_reply=not step.is_puzzle,
     )
 

@@ -119,16 +119,25 @@ class ProofCheck(NamedTuple):
     is_valid: bool
 
 
+def name_levels(leaves: int) -> list[list[str]]:
+    """Return the names of a tree's nodes, leaves first."""
+    letters = ascii_uppercase[:leaves]
+    sizes = (2**level for level in range((leaves - 1).bit_length() + 1))
+    return [[letters[start : start + size] for start in range(0, leaves, size)] for size in sizes]
+
+
+def split_siblings(text: str) -> list[str]:
+    """Return the names of the nodes in a typed proof."""
+    return re.findall(r"[^\s,]+", text.upper())[:MAX_NUMBERS]
+
+
 def check_proof(amounts: list[int], leaf: str, amount: int, siblings: str) -> ProofCheck:
     """Check the claim that a leaf of a block's tree has an amount. Raises InvalidInput for unknown names."""
     if not amounts:
         raise InvalidInput("block", "", "some amounts, such as 5 8 3 12")
     hashes = compute_levels([str(number).encode() for number in amounts])
-    letters = ascii_uppercase[: len(amounts)]
-    levels = [
-        [letters[start : start + 2**level] for start in range(0, len(letters), 2**level)]
-        for level in range(len(hashes))
-    ]
+    levels = name_levels(len(amounts))
+    letters = levels[0]
     nodes: dict[str, bytes] = {}
     for names, row in zip(levels, hashes, strict=True):
         nodes.update(zip(names, row, strict=True))
@@ -138,7 +147,7 @@ def check_proof(amounts: list[int], leaf: str, amount: int, siblings: str) -> Pr
     claimed = str(amount).encode()
     reached = hash_leaf(claimed)
     steps: list[tuple[str, bytes]] = []
-    path = re.findall(r"[^\s,]+", siblings.upper())[:MAX_NUMBERS]
+    path = split_siblings(siblings)
     for name in path:
         if name not in nodes:
             raise InvalidInput("sibling", name, "nodes of the tree, separated by spaces")

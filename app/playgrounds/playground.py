@@ -13,6 +13,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from app.figures.hash import HASH_BITS, count_flipped
 from app.formatting import count_zeros, plural
 from app.playgrounds import exercises, mysteries
 from app.playgrounds.exercises import DOMAIN, make_play_key
@@ -31,8 +32,7 @@ from chain.wallet.message_signing import is_valid_bytes, sign_bytes
 from chain.wallet.mnemonic import ENTROPY_BYTES, build_phrase, check_phrase, complete_word, get_word_list, to_seed
 from chain.wallet.secret import Secret
 
-HASH_BITS: Final = 256
-BITS_IN_A_ROW: Final = 64
+MAX_NONCE: Final = 10**15
 MAX_ZEROS: Final = 8
 MAX_LEAVES: Final = 64
 LOG_COLUMNS: Final = 4
@@ -85,38 +85,25 @@ def hash_text(text: str, rules_version: int = RULES_VERSION) -> bytes:
     return digest(DOMAIN, data) if rules_version < 4 else sha256(data).digest()
 
 
-def _hash(values: Values, text: str) -> bytes:
+def hash_in_run(values: Values, text: str) -> bytes:
+    """Return the hash of a text under the rules that a playground's values name."""
     return hash_text(text, int(values.get(RULES, RULES_VERSION)))
 
 
 # Hash ------------------------------------------------------------------------------------------------------------
 
 
-def count_flipped(left: bytes, right: bytes) -> int:
-    """Count the bits in which two hashes differ."""
-    return (int.from_bytes(left) ^ int.from_bytes(right)).bit_count()
-
-
-def draw_flipped(left: bytes, right: bytes) -> tuple[str, ...]:
-    """Return rows of bits: ``■`` where two hashes differ, ``·`` where they agree."""
-    bits = f"{int.from_bytes(left) ^ int.from_bytes(right):0{HASH_BITS}b}"
-    rows = (bits[start : start + BITS_IN_A_ROW] for start in range(0, HASH_BITS, BITS_IN_A_ROW))
-    return tuple(row.replace("1", "■").replace("0", "·") for row in rows)
-
-
 def _compute_hash(values: Values) -> tuple[OutputLine, ...]:
     text = values["text"]
     other = values["other"]
-    first = _hash(values, text)
-    second = _hash(values, other)
+    first = hash_in_run(values, text)
+    second = hash_in_run(values, other)
     flipped = count_flipped(first, second)
     tone: Tone = "warning" if flipped else "good"
-    rows = draw_flipped(first, second)
     return (
         OutputLine("hash", first.hex(), "strong"),
         OutputLine("other", second.hex(), "strong"),
         OutputLine("differ in", f"{flipped} of {HASH_BITS} bits ({flipped * 100 // HASH_BITS} %)", tone),
-        *(OutputLine("avalanche" if not index else "", row, tone) for index, row in enumerate(rows)),
         OutputLine("", "One letter changes about half of the bits: the avalanche effect.", "muted"),
         OutputLine("", "This is SHA-256, the same as: printf %s 'your text' | sha256sum", "muted"),
     )
@@ -141,9 +128,9 @@ def hunt(text: str, nonce: int, tries: int, zeros: int, rules_version: int = RUL
 
 def _compute_nonce(values: Values) -> tuple[OutputLine, ...]:
     text = values["text"]
-    nonce = read_number(values["nonce"], 0, 10**15)
+    nonce = read_number(values["nonce"], 0, MAX_NONCE)
     wanted = read_number(values["zeros"], 0, MAX_ZEROS)
-    found = _hash(values, f"{text}{nonce}")
+    found = hash_in_run(values, f"{text}{nonce}")
     zeros = count_zeros(found.hex())
     tries = f"{16**wanted:,}".replace(",", " ")
     is_found = zeros >= wanted
@@ -314,7 +301,7 @@ def _compute_proof(values: Values) -> tuple[OutputLine, ...]:
     amounts = exercises.read_numbers(values["block"])
     claimed = read_number(values["amount"], 0, exercises.MAX_AMOUNT)
     proof = exercises.check_proof(amounts, values["leaf"], claimed, values["siblings"])
-    leaves, *above = proof.levels
+    leaves = proof.levels[0]
     if proof.is_valid:
         verdict = OutputLine("verdict", "✓ valid: the siblings lead to the root", "good")
     else:
@@ -322,7 +309,6 @@ def _compute_proof(values: Values) -> tuple[OutputLine, ...]:
     path = " → ".join(f"+{name} {reached.hex()[:8]}" for name, reached in proof.steps)
     return (
         OutputLine("root", proof.root.hex()[:8], "strong"),
-        *(OutputLine("", "  ".join(names), "muted") for names in reversed(above[:-1])),
         OutputLine("leaves", " ".join(f"{name}={amount}" for name, amount in zip(leaves, amounts, strict=True))),
         OutputLine("your path", path or "no siblings yet", "accent"),
         verdict,
@@ -403,10 +389,10 @@ def act(playground: str, button: str, values: Values, roll: Callable[[int], byte
     if playground == "keys":
         return {"entropy": roll(16 if button == "roll" else 32).hex()}
     if playground == "nonce":
-        start = read_number(values["nonce"], 0, 10**15)
+        start = read_number(values["nonce"], 0, MAX_NONCE)
         wanted = read_number(values["zeros"], 0, MAX_ZEROS)
         tries = {"next": 1, "hunt": 2_000}.get(button, 50_000)
-        start += button == "next" or count_zeros(_hash(values, f"{values['text']}{start}").hex()) < wanted
+        start += button == "next" or count_zeros(hash_in_run(values, f"{values['text']}{start}").hex()) < wanted
         version = int(values.get(RULES, RULES_VERSION))
         return {"nonce": str(hunt(text=values["text"], nonce=start, tries=tries, zeros=wanted, rules_version=version))}
     return {}

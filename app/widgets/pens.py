@@ -76,6 +76,7 @@ PEN_RULES: Final[dict[str, Pen]] = {
     "solid-yours": Pen("background", is_bold=True, background="primary"),
     "solid-holds": Pen("background", is_bold=True, background="success"),
     "solid-broken": Pen("background", is_bold=True, background="error"),
+    "solid-sibling": Pen("background", is_bold=True, background="accent"),
     "qr": Pen("#000000", background="#ffffff"),
     **{f"head-{number}": Pen(f"head-{number}", is_bold=True) for number in _GROUPS},
     **{f"chip-{number}": Pen("background", is_bold=True, background=f"head-{number}") for number in _GROUPS},
@@ -94,7 +95,7 @@ def get_style(tone: Tone) -> str:
 
 _WITHOUT_COLOUR: Final[dict[str, Style]] = {
     **dict.fromkeys(("cursor", "brand", "chip-final", *(f"chip-{number}" for number in _GROUPS)), Style(reverse=True)),
-    **dict.fromkeys(("solid-yours", "solid-holds", "solid-broken"), Style(reverse=True)),
+    **dict.fromkeys(("solid-yours", "solid-holds", "solid-broken", "solid-sibling"), Style(reverse=True)),
     **dict.fromkeys(("tab", "hover", "cursor-dim", "attack", "bad", "zeros"), Style(underline=True)),
 }
 

@@ -101,7 +101,7 @@ class Stage(App[None]):
 
     def watch(self, message: Message) -> None:
         """The message hook for ``run_test``."""
-        if type(message).__module__.startswith("app.widgets"):
+        if type(message).__module__.startswith(("app.widgets", "app.explorer.screens.merkle_tree")):
             self.seen.append(message)
 
     def get_lines(self) -> list[str]:

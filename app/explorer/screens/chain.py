@@ -14,6 +14,7 @@ from textual.containers import Horizontal, Vertical
 from app.commands import name_key
 from app.entities import Entity
 from app.explorer.block import build_block_fields, build_transactions_table
+from app.explorer.screens.merkle_tree import MerkleTree
 from app.run.heads import get_canonical, get_finalized
 from app.run.index import get_block
 from app.run.session import Session
@@ -26,7 +27,6 @@ from app.wallet.screens.program import WalletProgram
 from app.widgets.block_tree import BlockTreeWidget
 from app.widgets.field_list import FieldList
 from app.widgets.keys import bind
-from app.widgets.merkle_tree import MerkleTree
 from app.widgets.models import Explanation
 from app.widgets.virtual_table import VirtualTable
 from chain.consensus.block_tree import BlockRecord

@@ -9,12 +9,12 @@ from textual.app import ComposeResult
 from app.entities import Entity
 from app.explorer.model import NotThere, Page
 from app.explorer.proof import Proof, build_proof, build_proof_page, encode_document, tamper_with
+from app.explorer.screens.merkle_tree import MerkleTree
 from app.explorer.screens.page import PageScreen
 from app.run.session import Session
 from app.shell.bindings import get_bindings
 from app.shell.dialogs import build_save_dialog
 from app.shell.panels import Panel
-from app.widgets.merkle_tree import MerkleTree
 
 
 class ProofPage(PageScreen):

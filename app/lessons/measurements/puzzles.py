@@ -4,20 +4,22 @@ from itertools import count
 from typing import Final
 
 from app.actions.accounts import build_multisig, sign_with
+from app.figures.hash import count_flipped
 from app.lessons.dice import roll
 from app.lessons.probe import Probe
 from app.playgrounds import exercises
 from app.playgrounds.fields import read_number
-from app.playgrounds.playground import count_flipped, hash_text
+from app.playgrounds.playground import hash_text, hunt
 from chain.crypto.signatures import get_public_key
 from chain.errors import ChainroomError, InvalidInput
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import Transaction
 from chain.simulation.tampering import StoredCopy
 from chain.wallet.address import compute_address, encode_address
-from chain.wallet.mnemonic import check_phrase, count_edits
+from chain.wallet.mnemonic import check_phrase, complete_word, count_edits
 
 MAX_TEXT: Final = 400
+MAX_TRIES: Final = 1_000_000
 
 
 def measure_sha256(_: Probe, text: str, digits: int = 64) -> str:
@@ -28,6 +30,21 @@ def measure_sha256(_: Probe, text: str, digits: int = 64) -> str:
 def measure_flipped_bits(_: Probe, text: str, other: str) -> int:
     """Return the number of bits in which the hashes of two texts differ."""
     return count_flipped(hash_text(str(text)), hash_text(str(other)))
+
+
+def measure_gentlest_digit(probe: Probe, text: str) -> int:
+    """Return the digit that flips the fewest bits of a text's hash when it replaces the 0 that is appended to it."""
+    return min(range(1, 10), key=lambda digit: measure_flipped_bits(probe, f"{text}0", f"{text}{digit}"))
+
+
+def measure_first_nonce(_: Probe, text: str, zeros: int) -> int:
+    """Return the first number that, appended to a text, gives its hash some leading zeros: up to 4."""
+    return hunt(str(text), 0, MAX_TRIES, min(int(zeros), 4))
+
+
+def measure_joined(_: Probe, text: str, ending: str) -> str:
+    """Return a text with another one, or a number, appended to it."""
+    return f"{text}{ending}"[:MAX_TEXT]
 
 
 def measure_edits(_: Probe, text: str, other: str) -> int:
@@ -59,20 +76,26 @@ def measure_verifies(_: Probe, message: str, signature: str, sender: str) -> boo
         return False
 
 
-def measure_phrase_is_valid(probe: Probe) -> bool:
-    """Return whether the words in the playground “Restore” have a valid checksum."""
+def measure_first_word(_: Probe, beginning: str) -> str:
+    """Return the first word for recovery phrases that begins with some letters; empty if there is none."""
+    return next(iter(complete_word(str(beginning), "english")), "")
+
+
+def measure_phrase_is_valid(probe: Probe, words: str = "") -> bool:
+    """Return whether some words, or those in the playground “Restore”, have a valid checksum."""
     try:
-        check_phrase(exercises.join_words(probe.fields), "english")
+        check_phrase(str(words) or exercises.join_words(probe.fields), "english")
     except ChainroomError:
         return False
     return True
 
 
-def measure_restored_coins(probe: Probe) -> float:
-    """Return the balance of the account in the playground “Restore”; 0 if its words are invalid."""
+def measure_restored_coins(probe: Probe, words: str = "") -> float:
+    """Return the balance that some words lead to, or those in the playground “Restore”; 0 if they are invalid."""
+    phrase = str(words) or exercises.join_words(probe.fields)
     account = read_number(probe.fields.get("account", ""), 0, exercises.MAX_ACCOUNT)
     try:
-        key = exercises.restore_key(exercises.join_words(probe.fields), probe.fields.get("passphrase", ""), account)
+        key = exercises.restore_key(phrase, probe.fields.get("passphrase", ""), account)
     except ChainroomError:
         return 0
     address = compute_address(get_public_key(key.reveal()))

@@ -10,7 +10,11 @@ from textual.content import Content
 from textual.screen import Screen
 from textual.widgets import Button, Input, Label, Static
 
+from app.explorer.screens.merkle_tree import MerkleTree
+from app.figures.screens.layout import import_painter
+from app.figures.screens.view import FigureView
 from app.playgrounds.fields import OutputLine, read_number
+from app.playgrounds.figures import list_playground_figures
 from app.playgrounds.playground import (
     PLAYGROUNDS,
     RULES,
@@ -26,7 +30,6 @@ from app.run.lesson_marks import REPLY
 from app.shell.forms import Refused
 from app.shell.program import Program
 from app.widgets.keys import bind
-from app.widgets.merkle_tree import MerkleTree
 from app.widgets.pens import get_style
 from app.widgets.plain_input import PlainInput
 from app.widgets.text import clean
@@ -54,6 +57,7 @@ class PlaygroundScreen(Screen[None]):
     PlaygroundScreen #play-buttons Button { margin-right: 1; min-width: 8; width: auto; }
     PlaygroundScreen #play-verdict { height: auto; padding: 1 1 0 1; color: $error; text-style: bold; }
     PlaygroundScreen #play-answer { height: auto; padding: 1 1 0 1; }
+    PlaygroundScreen FigureView { margin: 0 1; max-height: 20; }
     PlaygroundScreen MerkleTree { height: 14; margin: 1; border: round $line; border-title-color: $primary; }
     PlaygroundScreen #play-hint { dock: bottom; height: 1; padding: 0 1; color: $muted; }
     """
@@ -91,7 +95,7 @@ class PlaygroundScreen(Screen[None]):
         return msgspec.structs.replace(playground, boxes=boxes, buttons=buttons)
 
     def compose(self) -> ComposeResult:
-        """Yield tabs, input fields, buttons, output and Merkle tree."""
+        """Yield tabs, input fields, buttons, output, figure and Merkle tree."""
         with Horizontal(id="play-tabs"):
             for index, playground in enumerate(PLAYGROUNDS):
                 yield Button(playground.tab, id=f"play-tab-{index}", compact=True)
@@ -101,6 +105,7 @@ class PlaygroundScreen(Screen[None]):
             yield Horizontal(id="play-buttons")
             yield Static(id="play-verdict", markup=False)
             yield Static(id="play-answer", markup=False)
+            yield FigureView(has_foot=False)
             yield MerkleTree()
         yield Static(id="play-hint", markup=False)
 
@@ -173,6 +178,12 @@ class PlaygroundScreen(Screen[None]):
     def _compute(self) -> None:
         values = self._get_values()
         self.query_one("#play-answer", Static).update(build_answer(self._playground.compute(values)))
+        figures = list_playground_figures(self._playground.key, values)
+        view = self.query_one(FigureView)
+        view.display = bool(figures)
+        for figure in figures:
+            view.styles.min_height = import_painter(figure).count_rows(figure, self.app.size.width - 2)
+        view.show(figures)
         if self._playground.key == "merkle":
             leaves = max(1, len(split_leaves(values["leaves"])))
             tree = self.query_one(MerkleTree)

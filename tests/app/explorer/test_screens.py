@@ -12,13 +12,13 @@ from app.app import ChainroomApp
 from app.entities import Entity
 from app.explorer.screens.chain import ChainView
 from app.explorer.screens.entity import EntityPage
+from app.explorer.screens.merkle_tree import MerkleTree
 from app.explorer.screens.search import SearchScreen
 from app.mempool.screens.mempool import MempoolView
 from app.run.index import get_index
 from app.widgets.block_tree import BlockTreeWidget
 from app.widgets.explanation import ExplanationModal
 from app.widgets.field_list import FieldList
-from app.widgets.merkle_tree import MerkleTree
 from app.widgets.timeline import Timeline
 from app.widgets.virtual_table import VirtualTable
 

@@ -57,5 +57,6 @@ def test_solutions_name_choices_by_their_keys(lesson: Lesson) -> None:
     entries += [(lesson.step[claim.after], claim.values) for claim in lesson.claim if claim.values]
     for step, values in entries:
         for field in step.input:
-            assert not field.choices or values[field.key] in field.choices or "{=" in values[field.key]
+            entry = values.get(field.key, field.start)
+            assert not field.choices or set(entry.split()) <= set(field.choices) or "{=" in entry
             assert not [key for key in field.choices if " " in key]

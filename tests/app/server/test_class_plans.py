@@ -46,7 +46,7 @@ async def test_the_guide_describes_the_double_period_and_has_a_valid_example(ask
         ('ask = "Why?"\nanswers = ["So"]', "a list with 1 entry is not allowed; allowed: a list with 2 to 4 entries"),
         ('lesson = "dubble-spend"', ".lesson: there is no lesson “dubble-spend” (did you mean double-spend?)"),
         ('lesson = "../forks"', "line 5: "),
-        ('lesson = "keys"', "needs the whole program"),
+        ('lesson = "script"', "needs the whole program"),
     ],
 )
 async def test_refuses_a_faulty_plan_with_its_line(ask, part: str, message: str) -> None:

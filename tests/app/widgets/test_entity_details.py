@@ -6,10 +6,10 @@ import pytest
 import segno
 from textual.color import Color
 
+from app.explorer.screens.merkle_tree import MerkleTree
 from app.widgets.explanation import ExplanationModal
 from app.widgets.field_list import FieldList
 from app.widgets.header import TabBar
-from app.widgets.merkle_tree import MerkleTree
 from app.widgets.models import Explanation, NamedValue
 from app.widgets.network_map import NetworkMap
 from app.widgets.pens import PEN

@@ -1,5 +1,6 @@
 // A playground: fields to type in, and what follows from them with every key.
 import { byId, classes, h } from "../components/dom.js";
+import { Figures } from "../components/figures/index.js";
 import { Field, Notice } from "../components/form.js";
 import { act } from "./engine.js";
 
@@ -7,13 +8,11 @@ const ID = "playground";
 const SHORT_LETTERS = 22;
 /** The tones of hashes, addresses and recovery words. */
 const VERBATIM = ["strong", "accent", "warning"];
-/** A row of symbols, which must not wrap and is of no use when read aloud. */
-const isDrawing = (text) => /^[^\p{L}\p{N}]{20,}$/u.test(text);
 const readFields = () => Object.fromEntries(new FormData(byId(ID)));
 
 /** @param {import("./state.js").State} state */
 export function Playground(state, { playground }, isSolved) {
-  const { boxes, buttons, lines, revision, has_reply: hasReply } = playground;
+  const { boxes, buttons, lines, figures, revision, has_reply: hasReply } = playground;
   const hasLongText = boxes.some((box) => box.value.length > SHORT_LETTERS);
   const drawField = ({ key, label, value }) =>
     Field({
@@ -35,11 +34,7 @@ export function Playground(state, { playground }, isSolved) {
       "p",
       { class: classes("output", tone) },
       label && h("b", null, label, " "),
-      h(
-        "span",
-        isDrawing(text) ? { class: "drawing", "aria-hidden": true } : { translate: VERBATIM.includes(tone) && "no" },
-        text,
-      ),
+      h("span", { translate: VERBATIM.includes(tone) && "no" }, text),
     );
   const onsubmit = (event) => {
     event.preventDefault();
@@ -59,6 +54,7 @@ export function Playground(state, { playground }, isSolved) {
     h("div", { key: revision, class: classes("boxes", hasLongText && "long") }, boxes.map(drawField)),
     !isSolved && buttons.length > 0 && h("div", { key: "buttons", class: "row minor" }, buttons.map(drawButton)),
     h("div", { id: "output" }, lines.map(drawLine)),
+    figures.length > 0 && Figures({ figures }),
     !isSolved &&
       h(
         "div",

@@ -1,0 +1,27 @@
+// app/figures/tree.py
+import type { Figure, Part, State } from "./model.js";
+
+export interface TreeNode extends Part {
+  value: string;
+  words: Part[];
+  note: string;
+  is_sibling: boolean;
+  start: number;
+  end: number;
+  parent: string;
+  link: State;
+  via: string;
+}
+
+export interface Tray {
+  label: string;
+  nodes: TreeNode[];
+  is_verbatim: boolean;
+}
+
+export interface TreeFigure extends Figure {
+  levels: TreeNode[][];
+  climbs: boolean;
+  header: TreeNode | null;
+  tray: Tray | null;
+}
