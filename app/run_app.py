@@ -221,7 +221,7 @@ class RunApp(WalletProgram):
         attempt = self.find_attempt()
         if attempt is not None and self.entry:
             attempt.is_screen_due = False
-        elif attempt is not None and any(step.figure for step in attempt.lesson.step):
+        elif self.is_in_lesson or (attempt is not None and attempt.is_on_figures):
             from app.lessons.screens.whole_screen import arrange
 
             arrange(self, attempt)

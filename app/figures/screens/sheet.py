@@ -77,7 +77,7 @@ class Sheet:
 
     def chip(self, x: int, y: int, text: str, state: State, part_id: str = "") -> int:
         """Draw a part of one row, filled with its colour, in brackets under the cursor. Return the column after it."""
-        left, right = "▸◂" if part_id and part_id == self.cursor else "  "
+        left, right = ("▸", "◂") if part_id and part_id == self.cursor else (" ", " ")
         return self.put(x, y, f"{left}{text}{right}", "cursor" if left != " " else SOLID_PENS[state], part_id)
 
     def frame(self, area: tuple[int, int, int, int], state: State, *, title: str = "", part_id: str = "") -> None:
@@ -85,7 +85,7 @@ class Sheet:
         x, y, width, height = area
         is_cursor = bool(part_id) and part_id == self.cursor
         style = "pending" if state == "pending" else "plain"
-        top_left, top_right, bottom_left, bottom_right, across, down = _EDGES["cursor" if is_cursor else style]
+        top_left, top_right, bottom_left, bottom_right, across, down = tuple(_EDGES["cursor" if is_cursor else style])
         pen = "border" if state == "plain" else STATE_PENS[state]
         pen = "title" if is_cursor and state in ("plain", "pending", "faded") else pen
         inner = max(0, width - 2)

@@ -109,8 +109,10 @@ class Attempt(LessonRun):
         self.unhurried_speed = self.unhurried_speed or session.speed
         session.speed = min(SPEEDS[-1], session.speed * HURRY)
 
-    def drop_objection(self) -> None:
-        """Return from a wrong answer to the task."""
+    def return_to_task(self) -> None:
+        """Leave a setback or a wrong answer. The entries stay."""
+        if self.progress.setback:
+            self.go_back()
         self.progress.objection = ""
 
     @property
@@ -181,7 +183,7 @@ def _keep_results(app: Program, attempt: Attempt) -> None:
         session.speed = attempt.unhurried_speed
         attempt.unhurried_speed = 0.0
     is_watched = session.replay is not None or session.is_copy
-    if (attempt.progress.is_done or is_watched) and not (attempt.has_screen or attempt.is_mirrored):
+    if (attempt.progress.is_done or is_watched) and not attempt.is_on_figures:
         attempt.go_on()  # the column shows the last outcome above what follows
     results = attempt.count_results()
     is_new = results > attempt.noticed

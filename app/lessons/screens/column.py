@@ -106,11 +106,17 @@ def waits_on_outcome(app: Program, attempt: Attempt) -> bool:
     """Return whether the column shows only what has just happened, because the next step has no room below it."""
     progress = attempt.progress
     reached = len(progress.reached)
-    if attempt.stage != "reached" or progress.is_done or not attempt.session.is_live:
+    if attempt.stage != "reached" or not attempt.session.is_live:
         return False
-    if attempt.is_on_figures and progress.step.figure:
+    if attempt.is_on_figures and (progress.is_done or progress.step.figure):
         return True
-    if not progress.step.button or progress.attempt or progress.setback or progress.reader.is_in_class:
+    if (
+        progress.is_done
+        or not progress.step.button
+        or progress.attempt
+        or progress.setback
+        or progress.reader.is_in_class
+    ):
         return False
     outcome = (f"✓ {progress.reached[-1].text}", PROSE)
     return _join([outcome, *_build_step(app, attempt, reached)]).get_height({}, COLUMNS) > app.size.height
@@ -128,7 +134,8 @@ def _build_step(app: Program, attempt: Attempt, index: int) -> list[Part]:
     session = app.run_shown
     lesson = attempt.lesson
     step = lesson.step[index]
-    view = describe_step(attempt, index)
+    is_watched = bool(step.figure) and not attempt.progress.reader.is_in_class  # in a replay, or on a second screen
+    view = StepView(step.text, step.task) if is_watched else describe_step(attempt, index)
     is_on_its_page = any(isinstance(screen, TamperPage) for screen in app.screen_stack)
     text = step.text if step.button or is_on_its_page else _describe_way(lesson, step)
     task = step.task

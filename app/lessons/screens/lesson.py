@@ -50,6 +50,8 @@ def ask_lesson(app: Program) -> None:
         app.push_screen(GuessDialog(asked), send)
     elif attempt is not None and attempt.has_screen and not app.is_in_lesson:
         _return_to_screen(app, attempt)
+    elif attempt is not None and attempt.has_screen and session.is_copy:
+        app.show_notice(ONLY_WATCHING)
     elif attempt is None or attempt.progress.is_done or attempt.is_closed:
         choose_lesson(app)
     elif attempt.stage == "guess":
@@ -86,13 +88,13 @@ async def press_button(app: Program) -> None:
         ask_lesson(app)
     elif attempt.has_screen:
         _return_to_screen(app, attempt)
+    elif waits_on_outcome(app, attempt):
+        attempt.go_on()
+        app.arrange_lesson()
     elif attempt.progress.is_done and not attempt.progress.reader.is_in_class:
         _conclude(app, attempt)
     elif attempt.progress.is_done or attempt.stage == "guess":
         ask_lesson(app)
-    elif waits_on_outcome(app, attempt):
-        attempt.go_on()
-        app.arrange_lesson()
     elif session.replay is not None:
         app.show_notice("This is a replay. Branch off it to take over the lesson.")
     elif session.is_copy and session.send is None:
@@ -155,10 +157,11 @@ def _offer_help(app: Program, attempt: Attempt) -> None:
     step = attempt.progress.step
     read = len(attempt.hints)
     hints = count_hints(attempt.progress)
+    is_open = attempt.stage == "step" or not attempt.has_screen  # the column shows the next step below an outcome
     price = "It then earns no points." if get_student(attempt.session.simulation) else "Your mark will say so."
     choices = [
-        Choice("hint", "Hint", f"{read} of {hints} read", read < hints),
-        Choice("show", "Show me", f"Watch how this step is done. {price}"),
+        Choice("hint", "Hint", f"{read} of {hints} read", is_open and read < hints),
+        Choice("show", "Show me", f"Watch how this step is done. {price}", is_open),
         Choice("undo", "Undo", "Go back to the start of this step, or to the previous one."),
         Choice("list", "Another lesson", "Your progress is saved."),
         *OTHERS,
@@ -178,8 +181,7 @@ def _help(app: Program, attempt: Attempt, number: int, key: str | None) -> None:
     if kind in ("hint", "answer", "show") and attempt.progress.number != number:
         app.show_notice("You have just completed that step.")
     elif kind == "hint":
-        attempt.hint()
-        attempt.drop_objection()
+        _read_hint(app, attempt)
     elif kind == "answer":
         app.start(press_button, app)
     elif kind == "show":
@@ -194,6 +196,13 @@ def _help(app: Program, attempt: Attempt, number: int, key: str | None) -> None:
         _do_other(app, attempt, kind)
     app.call_later(app.arrange_lesson)
     app.show()
+
+
+def _read_hint(app: Program, attempt: Attempt) -> None:
+    attempt.hint()
+    if attempt.has_screen:  # there, a failure takes the place of task and hint
+        with driving(app, attempt):
+            attempt.return_to_task()
 
 
 def _show_solution(app: Program, attempt: Attempt) -> None:
@@ -216,6 +225,9 @@ def _undo(app: Program, attempt: Attempt) -> None:
     if is_own and not progress.is_done and progress.step.button and attempt.has_acted:
         with driving(app, attempt):
             attempt.go_back()
+    elif attempt.has_screen and attempt.stage == "step" and (attempt.entries or not progress.reached):
+        attempt.entries = {}
+        attempt.return_to_task()
     elif progress.reached and progress.reached[-1].fields:
         with driving(app, attempt):
             attempt.take_back_answer()

@@ -17,6 +17,8 @@ from app.lessons.screens.lesson import choose_lesson
 from app.lessons.screens.questions import GUESS_NOTE, REVIEW_NOTE, build_summary
 from app.lessons.view import StepView, describe_step, describe_summary
 from app.shell.program import Program
+from app.widgets.text import clean
+from chain.errors import ChainroomError
 
 
 @dataclass
@@ -62,7 +64,11 @@ def build_page(app: Program, attempt: Attempt) -> Page:
         return Page("one last question", lead, [answers], use=lambda answer, _: attempt.review(int(answer.id)))
     if stage == "summary":
         return _build_summary(app, attempt)
-    return _build_step(attempt)
+    try:
+        return _build_step(attempt)
+    except ChainroomError as error:
+        problem = f"This step can't be drawn: {clean(str(error), 300)}. Its author can test it with “lesson check”."
+        return Page(f"step {attempt.seen + 1}", [Content.styled(problem, "$error")], phase="faulty")
 
 
 def _style_task(task: str) -> Content:
@@ -81,9 +87,9 @@ def _build_step(attempt: Attempt) -> Page:
     step = describe_step(attempt, attempt.seen)
     position = f"step {attempt.seen + 1} of {len(attempt.lesson.step)}"
     page = Page(position, _build_lead(step), step.figures, is_step=True, use=partial(use, attempt))
-    page.has_hints = not attempt.progress.is_done
+    page.has_hints = attempt.stage == "step"
     if step.lead == "commit" and not step.objection:
-        page.button = step.button and Button(step.button.label, step.button.is_ready)
+        page.button = Button(step.button.label, step.button.is_ready) if step.button else None
         page.press = partial(commit, attempt)
         return page
     page.phase, page.press = _find_way_on(attempt, step)
@@ -108,10 +114,8 @@ def _find_way_on(attempt: Attempt, step: StepView) -> tuple[str, Callable[[], ob
     """Return the label and the action of the button once the entries are committed."""
     if step.lead == "go_on":
         return "Next", attempt.go_on
-    if step.setback:
-        return "Go back in time", attempt.go_back
-    if step.objection:
-        return "Try again", attempt.drop_objection
+    if step.setback or step.objection:
+        return "Go back in time" if step.setback else "Try again", attempt.return_to_task
     if attempt.session.is_playing:
         return "Faster", attempt.hurry
     return "Let the clock run", partial(setattr, attempt.session, "is_playing", True)

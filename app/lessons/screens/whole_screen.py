@@ -152,7 +152,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         if self.page.reading is not None:
             hints.insert(0, Hint("lesson.down", "↑↓", "scroll", "down"))
         key = TYPING_HELP_KEY if self.figure_view.has_class("typed") else HELP_KEY
-        hints.append(Hint("lesson.help", key, "hint" if self.page.has_hints else "lessons", key, is_pinned=True))
+        hints.append(Hint("lesson.help", key, "hint" if self.page.has_hints else "more", key, is_pinned=True))
         hints.append(Hint("lesson.program", "esc", "network", "escape", is_pinned=True))
         self.query_one(KeyHints).show([] if self.app.is_following else hints)
 
@@ -198,16 +198,18 @@ class LessonScreen(RunScreen, inherit_bindings=False):
             event.prevent_default()
 
 
-def arrange(app: Program, attempt: Attempt) -> None:
+def arrange(app: Program, attempt: Attempt | None) -> None:
     """Open the lesson's screen when the lesson comes to need it, and close it when it no longer does.
 
     In between, the learner may leave it and come back.
     """
     screen = next((stacked for stacked in app.screen_stack if isinstance(stacked, LessonScreen)), None)
+    if screen is app.screen and (attempt is None or not attempt.has_screen):
+        app.pop_screen()
+    if attempt is None:
+        return
     if not attempt.has_screen:
         attempt.is_screen_due = True
-        if screen is app.screen:
-            app.pop_screen()
     elif attempt.is_screen_due and not app.screen.is_modal:
         attempt.is_screen_due = False
         attempt.session.go_live()

@@ -1,5 +1,7 @@
 """The screen that a lesson with figures has to itself, and the ways between it and the rest of the program."""
 
+import json
+
 import pytest
 from learner import begin_lesson
 from quiet_pilot import get_text, wait_until
@@ -7,12 +9,14 @@ from quiet_pilot import get_text, wait_until
 from app.audience import Audience
 from app.figures.model import COMMIT
 from app.homework.assignment import choose_seed
-from app.lessons.catalogue import find_lesson
+from app.lessons import editions
+from app.lessons.catalogue import adopt_lesson, find_lesson
 from app.lessons.exploring import find_route
 from app.lessons.lesson import build_start
 from app.lessons.screens.attempt import get_attempt
 from app.run.sharing import write_line
 from app.run.starting import LIVE, Source
+from chain.errors import InvalidInput
 
 
 @pytest.fixture
@@ -127,3 +131,51 @@ async def test_a_second_screen_shows_the_same_figure(fees, still_app, monkeypatc
             await pilot.press("right", "enter")
             attempt = get_attempt(second.run_shown)
             assert (attempt.entries, attempt.progress.attempt) == (learner.attempt.entries, None)
+
+
+async def test_undo_takes_back_the_entries_and_then_the_previous_step(fees, still_app, monkeypatch):
+    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+        await learner.commit(fees.step[0].solution)
+        await learner.press("enter")
+        untouched = learner.read_screen()
+        await learner.press("right", "i")
+        await learner.choose("Undo")
+        assert learner.read_screen() == untouched
+        await learner.press("i")
+        await learner.choose("Undo")
+        await learner.app.wait_until(lambda: len(learner.app.futures) == 2)
+        learner.spend(1)
+        assert "step 1 of" in await show(learner)
+
+
+def write_mixed_lesson(folder, figure):
+    """Return the earlier lesson on fees, whose steps have forms, with a figure in its first step."""
+    text = (editions.FOLDER / "second" / "fees.toml").read_text(encoding="utf-8")
+    text = text.replace("max = 1000", "max = 300", 1)
+    table = ", ".join(f"{key} = {json.dumps(value)}" for key, value in figure.items())
+    path = folder / "mixed.toml"
+    path.write_text(text.replace('opens = "go.mempool"', f"figure = {{ {table} }}", 1), encoding="utf-8")
+    return adopt_lesson(str(path))
+
+
+async def test_steps_without_figures_return_to_the_column(fees, still_app, monkeypatch, tmp_path):
+    lesson = write_mixed_lesson(tmp_path, fees.step[0].figure)
+    async with begin_lesson(still_app, monkeypatch, lesson) as learner:
+        await learner.commit(lesson.step[0].solution)
+        await learner.press("enter")
+        for _ in lesson.step[1:]:
+            assert not learner.app.is_in_lesson
+            await learner.solve_step()
+        assert learner.attempt.progress.reached[-1].text in learner.read_column()
+        await learner.press("enter")
+        assert "one last question" in learner.read_screen()
+
+
+async def test_a_figure_that_does_not_fit_its_step_is_reported(fees, still_app, monkeypatch):
+    def refuse(*_):
+        raise InvalidInput("node", "n99", "n00 to n11")
+
+    monkeypatch.setattr("app.lessons.view.list_figures", refuse)
+    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+        await learner.press("enter", "right")
+        assert "can't be drawn" in learner.read_screen()
