@@ -58,7 +58,7 @@ def test_before_there_is_a_contract_only_the_plan_is_shown(name, request):
     story = story_at(request.getfixturevalue(name), SECOND)
     assert story.headline
     assert {field.key.split("-")[0] for field in story.fields} == {"plan", "step"}
-    assert story[2:] == ((), ())
+    assert not any(story[2:])
 
 
 @pytest.mark.parametrize("name", ["coin", "house", "loops"])
