@@ -2,6 +2,7 @@
 
 from typing import Any, Final
 
+from app.explorer.wagons import VERDICTS
 from app.formatting import format_coins, format_count, format_hashes, format_span, name_node, plural, shorten_hash
 from app.protocols.mining import compute_network_hash_rate
 from app.protocols.presentation import get_hash_rate, get_presentation
@@ -33,15 +34,6 @@ _REASONS: Final = {
     "consensus/parent": "the next block refers to another parent",
     "proof-of-work/target": "the hash no longer meets the difficulty",
 }
-
-_SHORT: Final = {
-    "ledger/parent": "names another parent",
-    "ledger/transactions-root": "not as its header says",
-    "ledger/state-root": "wrong balances",
-    "ledger/signature": "wrong signature",
-    "proof-of-work/target": "hash misses the target",
-}
-"""The same for a column of a table."""
 
 
 def open_copy(world: World, node: int, block: BlockRecord, at_us: TimeUs) -> StoredCopy | str:
@@ -135,7 +127,7 @@ def build_stored_table(copy: StoredCopy, node: int) -> Table[int]:
         else:
             mark = "◆"
             tone = "warning"
-        reason = _SHORT.get(opinion.rule, opinion.message) if opinion.rule else ""
+        reason = VERDICTS.get(opinion.rule, opinion.message) if opinion.rule else ""
         return (
             Cell(mark, tone),
             Cell(f"#{block.header.height}", tone),

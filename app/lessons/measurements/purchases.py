@@ -8,7 +8,7 @@ from chain.theory.double_spend import compute_double_spend
 
 def measure_purchase(probe: Probe) -> str:
     """Return how the step's double spend stands: ``none``, ``waiting``, ``delivered``, ``robbed`` or ``safe``."""
-    purchase = _find_latest(probe)
+    purchase = find_latest_purchase(probe)
     if purchase is None:
         return "none"
     if purchase.phase in ROBBED:
@@ -21,13 +21,13 @@ def measure_purchase(probe: Probe) -> str:
 
 def measure_confirmations_seen(probe: Probe) -> int:
     """Return the confirmations that the thief's payment has on the merchant's chain."""
-    purchase = _find_latest(probe)
+    purchase = find_latest_purchase(probe)
     return purchase.confirmations if purchase else 0
 
 
 def measure_confirmations_needed(probe: Probe) -> int:
     """Return the confirmations that the merchant waits for."""
-    purchase = _find_latest(probe)
+    purchase = find_latest_purchase(probe)
     return purchase.command.confirmations if purchase else 0
 
 
@@ -38,7 +38,8 @@ def measure_double_spend_risk(_: Probe, percent: int, confirmations: int) -> flo
     return 100 * compute_double_spend(percent / 100, confirmations, 1)
 
 
-def _find_latest(probe: Probe) -> Purchase | None:
+def find_latest_purchase(probe: Probe) -> Purchase | None:
+    """Return the double spend that the step has begun last."""
     for time_us, command in probe.iter_commands():
         if isinstance(command, DoubleSpend):
             return find_purchase(probe.world, command, time_us, probe.at_us)

@@ -171,14 +171,7 @@ def measure_tampered_rule(probe: Probe, height: int, edit: str, mined: int) -> s
 
 
 def _list_broken_rules(probe: Probe, height: int, edit: str, mined: int) -> list[str]:
-    first, *later = [*probe.world.tree.iter_branch(probe.head)][::-1][height:]
-    copy = StoredCopy(probe.world, first, later)
-    if edit == "remove":
-        copy.drop(0)
-    else:
-        values = {"amount": "0.01", "recipient": encode_address(first.block.transactions[0].sender)}
-        copy.edit(f"{edit}-0", values[edit])
-    for index in range(min(mined, len(copy.blocks))):
-        copy.mine_again(index)
+    branch = [*probe.world.tree.iter_branch(probe.head)][::-1][height:]
+    copy = build_edited_copy(probe.world, branch, edit, mined)
     rules = (copy.get_opinion(index).rule for index in range(len(copy.blocks)))
     return [rule for rule in rules if rule]

@@ -5,7 +5,8 @@ from typing import Final, Literal
 from pydantic import BaseModel, Field
 
 from app.lab.attacks import describe_attack
-from app.lab.attacks.purchase import OPEN, ROBBED, Purchase, PurchasePhase, find_purchase
+from app.lab.attacks.purchase import Purchase, find_purchase
+from app.lab.attacks.race import measure_race
 from app.lab.war_game import compute_scores, describe_winner, get_team, is_off
 from app.run.given_commands import iter_commands
 from app.server.classroom.pages import find_game_end
@@ -14,7 +15,6 @@ from app.server.classroom.room import Classroom
 from app.server.classroom.stage import SCENE_TITLES, get_part, get_stage
 from app.server.classroom.steps import is_guess_in_background
 from chain.simulation.commands import DoubleSpend
-from chain.simulation.facts import is_ancestor
 from chain.simulation.faults import find_faults
 from chain.simulation.world import World
 from chain.units import SECOND, TimeUs
@@ -139,31 +139,8 @@ def _find_robbery(world: World, now_us: TimeUs) -> Purchase | None:
 
 
 def _describe_robbery(purchase: Purchase) -> RobberyModel:
-    world = purchase.world
-    tree = world.tree
-    published = tree.records[tree.count_published(purchase.since_us) : tree.count_published(purchase.at_us)]
-    revealed_us = (
-        record.published_us
-        for record in published
-        if record.origin == purchase.command.node and record.published_us > record.block.header.time_us
-    )
-    end_us = next(revealed_us, None)  # from then on, the others build on the thief's chain
-    head = purchase.head if end_us is None else world.get_canonical(TimeUs(end_us - 1))
-    start = world.get_canonical(purchase.since_us).height
-    blocks = (tree.records[index] for index in purchase.payment.blocks)
-    paid = next((block for block in blocks if is_ancestor(world, block, head)), None)
-    phase: Literal["waiting", "delivered", "robbed", "failed"] = "robbed" if purchase.phase in ROBBED else "failed"
-    if purchase.phase in OPEN:
-        phase = "waiting" if purchase.phase is PurchasePhase.WAITING else "delivered"
-    return RobberyModel(
-        honest=max(0, head.height - start),
-        secret=purchase.count_secret_blocks(),
-        paid_in=None if paid is None else paid.height - start,
-        needed=purchase.command.confirmations,
-        share=round(100 * purchase.share),
-        phase=phase,
-        text=describe_attack(world, purchase.at_us).text,
-    )
+    text = describe_attack(purchase.world, purchase.at_us).text
+    return RobberyModel(**measure_race(purchase)._asdict(), text=text)
 
 
 def _list_teams(world: World, at_us: TimeUs) -> list[TeamModel]:

@@ -1,6 +1,126 @@
-import { h } from "../dom.js";
+// Nodes on a ring, in the colour and shape of the branch that they follow, and the small fork that explains them.
+import { classes, h } from "../dom.js";
+import { Part, Verbatim, vars } from "./parts.js";
+import { Ruler } from "./ruler.js";
 
-/** @type {import("./model.js").Painter<any>} */
-export function Network(_figure, _hands) {
-  return h("div", { class: "network-figure" });
+/** @import {Branch, Link, Message, NetworkFigure, Node} from "./network.d.ts" */
+/** @import {Hands} from "./model.js" */
+
+/** Of the ring, in per cent of its square. */
+const RADIUS = 42;
+const MAX_NAMED = 24;
+
+const locate = (/** @type {number} */ turn) => ({
+  x: 50 + RADIUS * Math.sin(2 * Math.PI * turn),
+  y: 50 - RADIUS * Math.cos(2 * Math.PI * turn),
+});
+/** Return the shorter way from a node to another, in turns; clockwise is positive. */
+const measureWay = (source, target) => ((target.turn - source.turn + 1.5) % 1) - 0.5;
+const nameCamp = (/** @type {number | null} */ camp) => camp !== null && `network-camp network-camp-${camp}`;
+
+/** @type {import("./model.js").Painter<NetworkFigure>} */
+export function Network(figure, hands) {
+  const { nodes, is_ring: isRing, ruler } = figure;
+  const fork = Fork(hands, figure);
+  const side = [!isRing && fork, ruler && Ruler(hands, ruler)].filter(Boolean);
+  return h(
+    "div",
+    { class: classes("network", isRing && "network-round", nodes.length > MAX_NAMED && "network-crowded") },
+    h(
+      "div",
+      { class: "network-room" },
+      h(
+        "div",
+        { class: "network-ring", style: vars({ nodes: nodes.length }) },
+        h(
+          "svg",
+          { viewBox: "0 0 100 100", "aria-hidden": true },
+          figure.links.map((link) => drawLink(figure, link)),
+        ),
+        h(
+          "div",
+          { "aria-hidden": true },
+          figure.messages.map((message) => drawMessage(figure, message)),
+        ),
+        nodes.map((node) => drawNode(hands, node)),
+        isRing && fork,
+      ),
+    ),
+    side.length > 0 && h("div", { class: "network-side" }, side),
+  );
+}
+
+/**
+ * @param {NetworkFigure} figure
+ * @param {Link} link
+ */
+function drawLink({ nodes, is_ring: isRing }, link) {
+  const source = nodes[link.source];
+  const target = nodes[link.target];
+  const start = locate(source.turn);
+  const end = locate(target.turn);
+  const course = isRing ? `A ${RADIUS} ${RADIUS} 0 0 ${measureWay(source, target) > 0 ? 1 : 0}` : "L";
+  const d = `M ${start.x} ${start.y} ${course} ${end.x} ${end.y}`;
+  const camp = link.is_open && source.camp === target.camp ? source.camp : null;
+  return h(
+    "g",
+    { class: classes("network-link", nameCamp(camp), !link.is_open && "network-cut") },
+    isRing && h("path", { class: "network-band", d }),
+    h("path", { d }),
+  );
+}
+
+/**
+ * @param {NetworkFigure} figure
+ * @param {Message} message
+ */
+function drawMessage({ nodes, is_ring: isRing }, { id, source, target, progress, camp }) {
+  const start = locate(nodes[source].turn);
+  const end = locate(nodes[target].turn);
+  const point = isRing
+    ? locate(nodes[source].turn + progress * measureWay(nodes[source], nodes[target]))
+    : { x: start.x + progress * (end.x - start.x), y: start.y + progress * (end.y - start.y) };
+  return h("i", { key: id, class: classes("network-message", nameCamp(camp)), style: vars(point) });
+}
+
+/**
+ * @param {Hands} hands
+ * @param {Node} node
+ */
+function drawNode(hands, node) {
+  const props = { class: classes("network-node", nameCamp(node.camp)), style: vars(locate(node.turn)) };
+  return Part(hands, node, props, Verbatim(node.label));
+}
+
+/**
+ * @param {Hands} hands
+ * @param {NetworkFigure} figure
+ */
+function Fork(hands, { trunk, branches }) {
+  const drawBlock = (block) => Part(hands, block, { class: "network-block" }, block.label);
+  const drawTwig = (/** @type {Branch} */ branch, index) => {
+    const y = (100 * (index + 0.5)) / branches.length;
+    return h("path", { class: classes(nameCamp(branch.camp)), d: `M 0 50 C 60 50 40 ${y} 100 ${y}` });
+  };
+  const drawBranch = (/** @type {Branch} */ branch) =>
+    Part(
+      hands,
+      branch,
+      { class: classes("network-branch", nameCamp(branch.camp)) },
+      h("div", { class: "network-blocks" }, branch.has_gap && "…", branch.blocks.map(drawBlock)),
+      h("small", null, branch.label),
+    );
+  return h(
+    "div",
+    { key: "fork", class: "network-fork" },
+    h("div", { class: "network-blocks" }, trunk.map(drawBlock)),
+    branches.length > 0 && [
+      h(
+        "div",
+        { class: "network-twigs" },
+        h("svg", { viewBox: "0 0 100 100", preserveAspectRatio: "none", "aria-hidden": true }, branches.map(drawTwig)),
+      ),
+      h("div", { class: "network-branches" }, branches.map(drawBranch)),
+    ],
+  );
 }

@@ -1,0 +1,64 @@
+"""The figure ``network``: nodes on a ring, their links, and which branch of the chain each one follows.
+
+A branch has a number, its ``camp``, which gives a colour and a shape to its blocks, followers and messages.
+"""
+
+from typing import Final
+
+import msgspec
+
+from app.figures.model import Figure, Part
+from app.figures.ruler import Ruler
+
+CAMPS: Final = 6
+
+
+class Node(Part, frozen=True):
+    """It is ``faded`` while it is stopped, and ``yours`` once it is picked."""
+
+    turn: float
+    """Where it is on the ring, clockwise from the top, from 0 to 1."""
+    camp: int | None
+    """None while it follows no more than the blocks that all branches share."""
+
+
+class Link(msgspec.Struct, frozen=True):
+    """Its ends are indices of nodes."""
+
+    source: int
+    target: int
+    is_open: bool
+
+
+class Message(msgspec.Struct, frozen=True):
+    """A block on its way from a node to the next."""
+
+    id: str
+    source: int
+    target: int
+    progress: float
+    camp: int
+
+
+class Branch(Part, frozen=True):
+    """Its label names who began it, and how many follow it."""
+
+    camp: int
+    blocks: tuple[Part, ...]
+    """The newest ones, labelled with their heights."""
+    has_gap: bool
+    """Whether blocks between the trunk and these are left out."""
+
+
+class NetworkFigure(Figure, frozen=True, kw_only=True, tag="network"):
+    """The nodes, and the small fork that explains their colours."""
+
+    nodes: tuple[Node, ...]
+    links: tuple[Link, ...]
+    is_ring: bool
+    """Whether all links run along the ring, and leave its middle free for the fork."""
+    messages: tuple[Message, ...]
+    trunk: tuple[Part, ...]
+    """The last blocks that all branches share."""
+    branches: tuple[Branch, ...]
+    ruler: Ruler | None = None
