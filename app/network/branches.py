@@ -100,11 +100,12 @@ class Branches:
         if others:
             rival = f"{len(others[0].followers)} on {self.name(others[0])}'s"
             return f"The chain has forked: {plural(count, 'node')} on {self.name(first)}'s branch, and {rival}."
+        nodes = plural(len(self.heads), "node" if len(self.heads) == self.world.node_count else "running node")
         if count < len(self.heads):
-            return f"{self.name(first)}'s block is on the chain of {count} of the {len(self.heads)} running nodes."
+            return f"{self.name(first)}'s block has reached {count} of the {nodes}."
         stale = next((camp for camp in self.camps if camp.blocks and not camp.followers), None)
-        everyone = f"Every running node follows {self.name(first)}'s branch."
-        return f"{everyone} Nobody is on {self.name(stale)}'s any more." if stale else everyone
+        everyone = f"{self.name(first)}'s branch has all {nodes}."
+        return f"{everyone} Nobody follows {self.name(stale)}'s." if stale else everyone
 
     def build_figure(self, *, picked: int | None = None, dashed_from_us: TimeUs | None = None) -> NetworkFigure:
         """Return the figure. Blocks that are published from ``dashed_from_us`` on haven't happened yet."""

@@ -4,13 +4,13 @@ from typing import Final
 
 from app.figures.blocks import Banner, Block, BlocksFigure, Lane
 from app.figures.screens import ruler
-from app.figures.screens.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
+from app.figures.screens.sheet import SOLID_PENS, STATE_PENS, Sheet
 
 BANNER_ROWS: Final = 3
 MAX_BLOCK_ROWS: Final = 5
 MAX_PITCH: Final = 16
 BOX_PITCH: Final = 5
-"""The columns per block from which it has room for an outline and a label."""
+"""The columns per block from which blocks are joined by lines."""
 
 
 def count_least_rows(figure: BlocksFigure) -> int:
@@ -63,7 +63,7 @@ def _paint_large(sheet: Sheet, figure: BlocksFigure, pitch: float, room: int) ->
 
 def _paint_banner_line(sheet: Sheet, banner: Banner, margin: int, y: int) -> None:
     sheet.put(margin, y, banner.label, "strong")
-    note = f" {MARKS.get(banner.state, '')} {banner.note}" if banner.note else ""
+    note = f" {banner.note}"
     sheet.put(sheet.width - margin - len(note), y, note, STATE_PENS[banner.state])
 
 
@@ -94,7 +94,7 @@ def _paint_lane(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: float) -> No
             sheet.put(x - gap, y + rows // 2, ("╌" if block.state == "pending" else "━") * gap, "muted")
         pen = _paint_body(sheet, block, (x, y, width, rows), is_secret=lane.is_secret, is_touching=pitch < 2)
         words = " ".join(filter(None, (block.mark, block.label)))
-        words = words if is_boxed and len(words) <= width - 2 * (block.state == "pending") else block.mark
+        words = words if width > 1 and len(words) <= width - 2 * (block.state == "pending") else block.mark
         sheet.put(x + (width - len(words)) // 2, y + (rows - 1) // 2, words, pen)
         if len(block.note) < pitch:
             sheet.put(x + (width - len(block.note)) // 2, y + rows, block.note, STATE_PENS[block.state])
@@ -114,8 +114,9 @@ def _paint_body(
     fill = " "
     pen = words_pen = SOLID_PENS[block.state]
     if block.state in ("pending", "faded"):
-        fill = "░"
-        pen = words_pen = "muted"
+        fill = "░" if block.state == "faded" else "╎"
+        pen = "muted"
+        words_pen = "yours" if block.mark else pen
     elif is_secret or is_touching:
         fill = "▒" if is_secret else "▊"
         pen = "muted" if block.state == "plain" else STATE_PENS[block.state]

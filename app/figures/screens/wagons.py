@@ -22,12 +22,12 @@ def paint_wagons(sheet: Sheet, wagons: Sequence[Wagon]) -> None:
     """Draw as many wagons as fit, around the one that is being worked on."""
     pitch = min(MAX_PITCH, max(MIN_PITCH, sheet.width // len(wagons)))
     shown = _choose_window(sheet, wagons, max(1, sheet.width // pitch))
-    spare = sheet.height - LEAST_ROWS - 1
+    spare = sheet.height - LEAST_ROWS
     drop = min(DROP, max(0, spare))
     y = 0
     if spare >= DROP + ORIGINAL_ROWS:
         air = min(2, (spare - DROP - ORIGINAL_ROWS) // 4)
-        y = (spare - DROP - ORIGINAL_ROWS - 2 * air) // 2
+        y = (spare - DROP - ORIGINAL_ROWS - 2 * air + 1) // 2
         _paint_originals(sheet, shown, y, pitch)
         y += ORIGINAL_ROWS + air
         sheet.put(sheet.put(0, y - 1, "Your copy  ", "strong"), y - 1, LEGEND, "muted")
@@ -40,7 +40,7 @@ def paint_wagons(sheet: Sheet, wagons: Sequence[Wagon]) -> None:
         _paint_coupling(
             sheet, wagon, shown[number + 1 : number + 2], x=number * pitch, y=top + WAGON_ROWS - 2, pitch=pitch
         )
-        _paint_tools(sheet, wagon, number * pitch, min(sheet.height - 1, y + drop + LEAST_ROWS))
+        _paint_tools(sheet, wagon, number * pitch, top + WAGON_ROWS + 1)
 
 
 def _choose_window(sheet: Sheet, wagons: Sequence[Wagon], count: int) -> Sequence[Wagon]:
@@ -61,7 +61,10 @@ def _paint_originals(sheet: Sheet, wagons: Sequence[Wagon], y: int, pitch: int) 
 
 
 def _paint_wagon(sheet: Sheet, wagon: Wagon, x: int, y: int, width: int) -> None:
-    sheet.frame((x, y, width, WAGON_ROWS), wagon.state, title=wagon.label, part_id=wagon.id)
+    is_worked_on = any(sheet.get_spot(tool.id) for tool in wagon.tools)
+    sheet.frame(
+        (x, y, width, WAGON_ROWS), "yours" if is_worked_on else wagon.state, title=wagon.label, part_id=wagon.id
+    )
     inner = width - 2
     lines = ["payment", "removed"] if wagon.is_struck else wrap(wagon.content, inner)[: WAGON_ROWS - 3]
     for row, line in enumerate(lines, y + 1):

@@ -17,7 +17,7 @@ COLUMNS_AT_ONCE: Final = 4
 MAX_COLUMNS: Final = 120
 """Of a longer race, only the end is drawn."""
 _VERDICTS: Final[dict[RacePhase, tuple[str, State]]] = {
-    "waiting": ("The shop waits", "yours"),
+    "waiting": (f"{DELIVERY} The shop waits to deliver", "yours"),
     "delivered": (f"{DELIVERY} The shop has delivered", "holds"),
     "robbed": ("The shop is robbed", "broken"),
     "failed": ("The theft has failed", "holds"),
@@ -117,7 +117,7 @@ def _build_banner(race: Race) -> Banner:
     if race.phase == "waiting":
         note = f"{PAYMENT} payment: {race.confirmations} of {plural(race.needed, 'confirmation')}"
     elif race.phase == "robbed":
-        note = f"{PAYMENT} payment undone after {plural(race.confirmations, 'confirmation')}"
+        note = f"{PAYMENT} payment: no longer in the chain"
     return Banner("shop", label, state, note)
 
 

@@ -139,6 +139,8 @@ def _tamper(
     """Return the wagons after an edit, and the sentence about them."""
     holders = Holders(moment.world)
     untouched = [build_wagon(record, holders) for record in branch if not edit or record.height < height]
+    if height and not edit:
+        return tuple(untouched), f"Your copy is still untouched. What happens to the payment in block {height}?"
     if not edit:
         return tuple(untouched), "Each block names the hash of the one before it, and nodes accept them all."
     copy = build_edited_copy(moment.world, branch[len(untouched) :], edit, mined)

@@ -8,13 +8,13 @@ from msgspec.structs import replace
 
 from app.figures.model import COMMIT, Control, Pick
 from app.figures.network import NetworkFigure
-from app.formatting import format_span, name_node
+from app.formatting import name_node
 from app.lessons.figures.planning import build_ruler, find_entry, list_entries, list_planned
 from app.lessons.figures.subject import BaseSubject, Moment
 from app.network.branches import Branches
 from chain.errors import ChainroomError, InvalidInput
 from chain.simulation.commands import MineBlock
-from chain.units import MINUTE, TimeUs
+from chain.units import MINUTE, SECOND, TimeUs
 
 MAX_NODES: Final = 40
 MAX_FORESIGHT_US: Final = MINUTE
@@ -97,7 +97,7 @@ def _foresee(moment: Moment, miner: int | None) -> NetworkFigure:
     if earlier and miner is None:
         reached = sum(len(camp.followers) for camp in branches.camps)
         sentence = (
-            f"After {format_span(delay_us)}, {reached} of the {len(branches.heads)} nodes would have a new block."
+            f"After {delay_us / SECOND:g} s, {reached} of the {len(branches.heads)} nodes would have a new block."
         )
     figure = branches.build_figure(picked=miner, dashed_from_us=TimeUs(now_us) if earlier else None)
     return replace(figure, sentence=sentence)

@@ -99,7 +99,7 @@ function Lanes(hands, { banner, lanes, columns, ruler }) {
  * @param {Banner} banner
  */
 function drawBanner(hands, banner) {
-  const note = banner.note && h("span", null, Mark(banner.state), " ", banner.note);
+  const note = banner.note && h("span", null, banner.note);
   return Part(hands, banner, { class: "blocks-banner" }, h("b", null, banner.label), note);
 }
 

@@ -1,0 +1,68 @@
+"""The figure network shows whom each node follows, before, during and after a step."""
+
+import pytest
+
+from app.figures.screens import network
+from app.lessons.gestures import build_moment, touch
+from app.run.heads import get_node_head
+from chain.errors import InvalidInput
+from tests.app.figures.chain_lessons import iter_figures, open_step
+from tests.app.figures.number_lessons import begin, draw, get_figure, read
+
+SPLIT = """
+figure = { is = "network", of = "branches" }
+do = ["0s stop n01", "0s partition half for 5m"]
+goal = { is = "condition", holds = "split_depth >= 3", says = "Split." }
+"""
+
+
+def list_settings(nodes, topology):
+    network_settings = f'"network.nodes={nodes}", "network.topology={topology}"'
+    return f'settings = [{network_settings}, "consensus.grind_hashes=16", "traffic.rate_per_s=0"]\n'
+
+
+@pytest.mark.parametrize(("miner", "delay"), [(0, 1), (3, 3), (4, 3), (6, 6)])
+def test_the_dashed_block_is_where_the_real_one_will_be(miner, delay):
+    run = open_step("forks", 1)
+    digest = run.session.simulation.compute_digest()
+    touch(run, "delay", str(delay - 1))
+    touch(run, f"node-{miner}")
+    foreseen = get_figure(run)
+    assert run.session.simulation.compute_digest() == digest
+    assert sum(node.camp == 0 for node in foreseen.nodes) == min(12, 2 * delay + 1)
+    *_, played = iter_figures(run)
+    for dashed, real in zip(foreseen.branches, played.branches, strict=True):
+        assert [(block.id, block.state) for block in dashed.blocks] == [(block.id, "pending") for block in real.blocks]
+
+
+def test_nodes_change_their_branch_when_the_message_arrives():
+    run = open_step("forks", 2)
+    earlier = get_figure(run)
+    assert "9 nodes on n00's branch, and 3 on n06's" in earlier.sentence
+    for figure in iter_figures(run, miner="n05"):
+        makers = [get_node_head(run.world, node, run.session.now_us).get_ancestor(3).origin for node in range(12)]
+        assert [node.camp for node in figure.nodes] == [int(maker == 6) for maker in makers]
+        changed = {index for index, node in enumerate(figure.nodes) if node.camp != earlier.nodes[index].camp}
+        assert changed <= {message.target for message in earlier.messages}
+        draw(network, figure)
+        earlier = figure
+    assert [branch.state for branch in figure.branches] == ["faded", "plain"]
+    assert "by n06 · 12 follow" in read(draw(network, figure))
+
+
+@pytest.mark.parametrize(("nodes", "topology"), [(5, "complete"), (9, "ring"), (30, "random")])
+def test_a_teachers_network_shows_a_stopped_node_and_a_partition(nodes, topology):
+    run = begin(SPLIT, list_settings(nodes, topology))
+    *_, figure = iter_figures(run)
+    assert figure.is_ring == (topology == "ring")
+    assert [node.label for node in figure.nodes if node.state == "faded"] == ["n01"]
+    assert len({node.turn for node in figure.nodes}) == nodes
+    assert not all(link.is_open for link in figure.links)
+    assert len({node.camp for node in figure.nodes} - {None}) >= 2
+    assert build_moment(run).phase == "done"
+    assert figure.branches[0].label in read(draw(network, figure))
+
+
+def test_refuses_more_nodes_than_it_can_draw():
+    with pytest.raises(InvalidInput, match="up to 40"):
+        get_figure(begin(SPLIT, list_settings(41, "ring")))
