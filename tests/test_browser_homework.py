@@ -34,11 +34,16 @@ async def press(page: Page, name: str) -> None:
     await page.get_by_role("button", name=name, exact=True).tap()
 
 
-async def solve(page: Page, button: str, **choices: str) -> None:
-    for name, label in choices.items():
-        await page.locator(f"[name={name}]").select_option(label)
+async def solve(page: Page, button: str) -> None:
     await press(page, button)
     await page.locator("#continue").tap()
+
+
+async def pick_miner(page: Page, button: str, delay_s: int = 0) -> None:
+    await page.get_by_role("button", name="Pick n06").tap()
+    if delay_s:
+        await page.get_by_role("slider").fill(str(delay_s - 1))
+    await solve(page, button)
 
 
 async def hand_in(page: Page, button: str) -> Path:
@@ -59,13 +64,13 @@ async def test_two_students_do_their_homework_on_one_phone(site: None, phone: Pa
         await page.goto(zoe)
         await expect(page.locator("#student")).to_have_text("Homework of Zoë Müller")
         await page.locator("#answers button").first.tap()
-        await solve(page, "Place the block", miner="n06, 6 links away", delay="3 seconds later")
+        await pick_miner(page, "Let n06 mine after 3 s", delay_s=3)
 
         # Ben begins at the beginning, and hands in from the program what he has done.
         await page.goto(ben)
         await expect(page.locator("#lesson")).to_have_attribute("data-stage", "guess")
         await page.locator("#answers button").first.tap()
-        await solve(page, "Place the block", miner="n06, 6 links away", delay="3 seconds later")
+        await pick_miner(page, "Let n06 mine after 3 s", delay_s=3)
         await wait_until_kept(page, "Ben Okafor")
         await press(page, "Help")
         await page.locator("#inside").tap()
@@ -79,7 +84,7 @@ async def test_two_students_do_their_homework_on_one_phone(site: None, phone: Pa
         page.set_default_timeout(PATIENCE_MS)
         await page.goto(zoe)
         await expect(page.locator("#lesson")).to_have_attribute("data-step", "2")
-        await solve(page, "Choose the miner", miner="n05")
+        await pick_miner(page, "Let n06 find a block")
         await page.locator("#answers button").first.tap()
         await expect(page.get_by_role("button", name="Hand in", exact=True)).to_be_in_viewport()
         assert (await hand_in(page, "Hand in")).name == "forks Zoë Müller.json"

@@ -52,7 +52,8 @@ def paint(sheet: Sheet, figure: NetworkFigure) -> None:
     def follow(source: int, target: int, progress: float) -> Point:
         if figure.is_ring:
             return ring.locate(turns[source] + progress * ((turns[target] - turns[source] + 0.5) % 1 - 0.5))
-        (x0, y0), (x1, y1) = ring.locate(turns[source]), ring.locate(turns[target])
+        x0, y0 = ring.locate(turns[source])
+        x1, y1 = ring.locate(turns[target])
         return x0 + progress * (x1 - x0), y0 + progress * (y1 - y0)
 
     dots = BrailleCanvas(sheet.width, rows)

@@ -1,12 +1,13 @@
 """Which scene the projector shows, and what only that scene needs."""
 
-from typing import Final, Literal
+from typing import Any, Final, Literal
 
+import msgspec
 from pydantic import BaseModel, Field
 
 from app.lab.attacks import describe_attack
 from app.lab.attacks.purchase import Purchase, find_purchase
-from app.lab.attacks.race import measure_race
+from app.lab.attacks.race import build_race_figure, measure_race
 from app.lab.war_game import compute_scores, describe_winner, get_team, is_off
 from app.run.given_commands import iter_commands
 from app.server.classroom.pages import find_game_end
@@ -35,6 +36,7 @@ class RobberyModel(BaseModel):
     share: int = Field(description="The thief's share of the hash rate, in per cent.")
     phase: Literal["waiting", "delivered", "robbed", "failed"]
     text: str
+    figure: dict[str, Any] = Field(description="The same as the figure `blocks`.")
 
 
 class TeamModel(BaseModel):
@@ -139,8 +141,9 @@ def _find_robbery(world: World, now_us: TimeUs) -> Purchase | None:
 
 
 def _describe_robbery(purchase: Purchase) -> RobberyModel:
+    race = measure_race(purchase)
     text = describe_attack(purchase.world, purchase.at_us).text
-    return RobberyModel(**measure_race(purchase)._asdict(), text=text)
+    return RobberyModel(**race._asdict(), text=text, figure=msgspec.to_builtins(build_race_figure(race)))
 
 
 def _list_teams(world: World, at_us: TimeUs) -> list[TeamModel]:

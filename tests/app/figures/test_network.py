@@ -37,9 +37,10 @@ def test_the_dashed_block_is_where_the_real_one_will_be(miner, delay):
 
 def test_nodes_change_their_branch_when_the_message_arrives():
     run = open_step("forks", 2)
-    earlier = get_figure(run)
-    assert "9 nodes on n00's branch, and 3 on n06's" in earlier.sentence
-    for figure in iter_figures(run, miner="n05"):
+    assert "9 nodes on n00's branch, and 3 on n06's" in get_figure(run).sentence
+    figures = iter_figures(run, miner="n05")
+    earlier = next(figures)
+    for figure in figures:
         makers = [get_node_head(run.world, node, run.session.now_us).get_ancestor(3).origin for node in range(12)]
         assert [node.camp for node in figure.nodes] == [int(maker == 6) for maker in makers]
         changed = {index for index, node in enumerate(figure.nodes) if node.camp != earlier.nodes[index].camp}
@@ -53,8 +54,8 @@ def test_nodes_change_their_branch_when_the_message_arrives():
 @pytest.mark.parametrize(("nodes", "topology"), [(5, "complete"), (9, "ring"), (30, "random")])
 def test_a_teachers_network_shows_a_stopped_node_and_a_partition(nodes, topology):
     run = begin(SPLIT, list_settings(nodes, topology))
+    assert get_figure(run).is_ring == (topology == "ring")
     *_, figure = iter_figures(run)
-    assert figure.is_ring == (topology == "ring")
     assert [node.label for node in figure.nodes if node.state == "faded"] == ["n01"]
     assert len({node.turn for node in figure.nodes}) == nodes
     assert not all(link.is_open for link in figure.links)

@@ -259,19 +259,22 @@ async def take_first_lesson(school: School, teacher: Page, screen: Page) -> None
 
 async def rob_the_shop(school: School, teacher: Page, screen: Page) -> None:
     await press_next(teacher, "Go to step 1")
-    await expect_legible(screen, "lesson")
     await school.let_loose()
-    await teacher.get_by_label("Your share").select_option("60 %")
-    await press_next(teacher, "Rent hash rate")
-    await expect_legible(screen, "thief")
-    await school.set_speed(100)
-    for confirmations, outcome in (12, "The shop is robbed!"), (6, re.compile(".")):
-        await expect(teacher.get_by_label("Confirmations")).to_be_empty()
-        await expect(screen.locator("#outcome")).to_have_text(outcome)
-        await expect_legible(screen, "thief")
-        await teacher.get_by_label("Confirmations").fill(str(confirmations))
-        await press_next(teacher, "Set your policy")
+    steps = (
+        ("5", "Rent 60 %, and race", "The shop is robbed"),
+        ("10", "Wait for 11", re.compile(".")),
+        ("14", "Wait for 20", "The shop is robbed"),
+    )
+    for number, (stop, button, outcome) in enumerate(steps, 1):
+        if number > 1:
+            await press_next(teacher, f"Go to step {number}")
+        await expect(teacher.locator("#board .happened")).to_have_count(0)
+        await teacher.locator("#board").get_by_role("slider").fill(stop)
+        await press_next(teacher, button)
         await school.set_speed(100)
+        await expect(screen.locator(".happened")).to_be_visible()
+        await expect(screen.locator(".blocks-banner b")).to_have_text(outcome)
+        await expect_legible(screen, "figure")
     await finish_lesson(school, teacher, screen)
 
 

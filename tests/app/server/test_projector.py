@@ -2,8 +2,10 @@
 
 from pathlib import Path
 
+import msgspec
 from playwright.async_api import Route, expect
 
+from app.lab.attacks.race import Race, build_race_figure
 from tests.app.server.stage_pages import PROJECTOR, connect, expect_legible, open_projector, press_next
 
 HURRY = "window.setTimeout = ((wait) => (act, ms) => wait(act, ms / 5))(window.setTimeout)"
@@ -125,8 +127,8 @@ def list_extremes() -> list[tuple[str, dict, dict]]:
     legend = dict.fromkeys("abcde", f"at block 1007 by {NAMES[0]}")
     network = {"caption": write(330), "chain": chain, "broken": faults, "legend": legend, "is_playing": False}
     lesson = network | build_words(400, 180, 180)
-    robbery = {"honest": 130, "secret": 125, "paid_in": 1, "needed": 125, "share": 45, "phase": "delivered"}
-    robbery["text"] = write(330)
+    theft = Race(honest=130, secret=125, paid_in=1, needed=125, share=45, phase="delivered")
+    robbery = {"figure": msgspec.to_builtins(build_race_figure(theft)), "text": write(330)}
     teams = [
         {"name": name, "points": 12345, "coins": 100, "members": NAMES, "hit": NAMES[:3]} for name in ("Red", "Blue")
     ]

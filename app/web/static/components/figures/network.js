@@ -100,7 +100,10 @@ function Fork(hands, { trunk, branches }) {
   const drawBlock = (block) => Part(hands, block, { class: "network-block" }, block.label);
   const drawTwig = (/** @type {Branch} */ branch, index) => {
     const y = (100 * (index + 0.5)) / branches.length;
-    return h("path", { class: classes(branch.state !== "faded" && nameCamp(branch.camp)), d: `M 0 50 C 60 50 40 ${y} 100 ${y}` });
+    return h("path", {
+      class: classes(branch.state !== "faded" && nameCamp(branch.camp)),
+      d: `M 0 50 C 60 50 40 ${y} 100 ${y}`,
+    });
   };
   const drawBranch = (/** @type {Branch} */ branch) =>
     Part(
