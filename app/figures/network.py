@@ -20,6 +20,8 @@ class Node(Part, frozen=True):
     """Where it is on the ring, clockwise from the top, from 0 to 1."""
     camp: int | None
     """None while it follows no more than the blocks that all branches share."""
+    is_small: bool
+    """Whether it is only a dot without its label, as most are in a large network."""
 
 
 class Link(msgspec.Struct, frozen=True):

@@ -1,14 +1,14 @@
 """Who follows which branch at a moment, and the figure ``network`` that shows it."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
 from functools import reduce
 from typing import Final, NamedTuple
 
 from app.figures.model import Part, State
 from app.figures.network import CAMPS, Branch, Link, Message, NetworkFigure, Node
-from app.formatting import name_node, plural
+from app.formatting import plural
 from app.network.map import iter_hops
 from app.run.heads import get_node_head
 from chain.consensus.block_tree import BlockRecord
@@ -21,6 +21,9 @@ SHOWN_BLOCKS: Final = 2
 """Of the trunk, and of each branch."""
 REMEMBERED_BLOCKS: Final = 3
 """A fork is shown until all nodes share so many blocks after it."""
+MAX_NAMED: Final = 24
+CROWD_ROOM: Final = 6
+"""For all nodes without a name together, in nodes with one."""
 GROUP_GAP: Final = 1.2
 """Between groups that can't reach each other, in nodes."""
 
@@ -86,7 +89,7 @@ class Branches:
 
     def name(self, camp: Camp) -> str:
         """Return the name of the node that began a branch."""
-        return name_node(self.world, camp.maker)
+        return number_node(camp.maker)
 
     def describe(self) -> str:
         """Return who follows what."""
@@ -107,18 +110,26 @@ class Branches:
         everyone = f"{self.name(first)}'s branch has all {nodes}."
         return f"{everyone} Nobody follows {self.name(stale)}'s." if stale else everyone
 
-    def build_figure(self, *, picked: int | None = None, dashed_from_us: TimeUs | None = None) -> NetworkFigure:
-        """Return the figure. Blocks that are published from ``dashed_from_us`` on haven't happened yet."""
+    def build_figure(
+        self, offered: Collection[int], picked: int | None, dashed_from_us: TimeUs | None = None
+    ) -> NetworkFigure:
+        """Return the figure. Blocks that are published from ``dashed_from_us`` on haven't happened yet.
+
+        If there are too many nodes to name them all, those that are ``offered`` get most of the ring.
+        """
         world = self.world
         links = _list_links(world, self.at_us)
         is_ring = all(abs(link.source - link.target) in (1, world.node_count - 1) for link in links)
-        turns = _list_turns(world, self.at_us, is_ring=is_ring)
+        named = next((nodes for nodes in (range(world.node_count), offered) if len(nodes) <= MAX_NAMED), ())
+        turns = _list_turns([0] * world.node_count if is_ring else _list_groups(world, self.at_us), named)
         camps = {node: number % CAMPS for number, camp in enumerate(self.camps) for node in camp.followers}
         nodes = []
         for node, turn in enumerate(turns):
             state: State = "yours" if node == picked else "plain"
             state = state if node in self.heads else "faded"
-            nodes.append(Node(f"node-{node}", name_node(world, node), state, turn, camps.get(node)))
+            nodes.append(
+                Node(f"node-{node}", number_node(node), state, turn, camps.get(node), is_small=node not in named)
+            )
         heights = range(self.base.height + 1)[-SHOWN_BLOCKS:]
         largest = sorted(enumerate(self.camps), key=lambda pair: (not pair[1].prospect, -len(pair[1].followers)))
         shown = sorted(largest[:MAX_BRANCHES], key=lambda pair: pair[0])
@@ -160,6 +171,11 @@ class Branches:
                     yield Message(name, hop.source, hop.target, round(hop.fraction, 3), number % CAMPS)
 
 
+def number_node(node: int) -> str:
+    """Return a node's name as lessons write it, also if a student runs it."""
+    return f"n{node:02d}"
+
+
 def _find_shared(world: World, at_us: TimeUs) -> BlockRecord:
     """Return the newest block that is on the chain of every running node."""
     heads = (world.tree.records[index] for index in set(get_online_heads(world, at_us).values()))
@@ -172,15 +188,28 @@ def _list_links(world: World, at_us: TimeUs) -> tuple[Link, ...]:
     return (*own, *(Link(*ends, is_open=True) for ends in links.get_new_links(at_us)))
 
 
-def _list_turns(world: World, at_us: TimeUs, *, is_ring: bool) -> list[float]:
-    """Return where each node is. Unless that would tangle a ring, those that can reach each other stand together."""
-    count = world.node_count
-    groups = [0] * count if is_ring else world.network.links.compute_groups(at_us).tolist()
-    sizes = Counter(groups)
-    for node in range(count):  # a stopped node keeps its neighbour's company
-        if not world.network.links.is_online(node, at_us):
-            groups[node] = groups[node - 1] if node else sizes.most_common(1)[0][0]
-    ranks = {group: rank for rank, group in enumerate(dict.fromkeys(groups))}
-    order = sorted(range(count), key=lambda node: ranks[groups[node]])
-    whole = count + (GROUP_GAP * len(ranks) if len(ranks) > 1 else 0)
-    return [round((order.index(node) + GROUP_GAP * ranks[groups[node]]) / whole, 4) for node in range(count)]
+def _list_groups(world: World, at_us: TimeUs) -> list[int]:
+    """Return a label per node, shared by those that can reach each other. Stopped ones join the node before them."""
+    links = world.network.links
+    groups: list[int] = links.compute_groups(at_us).tolist()
+    [(largest, _)] = Counter(groups).most_common(1)
+    for node in range(world.node_count):
+        if not links.is_online(node, at_us):
+            groups[node] = groups[node - 1] if node else largest
+    return groups
+
+
+def _list_turns(groups: list[int], named: Collection[int]) -> list[float]:
+    """Return where each node is on the ring, on which groups stand together."""
+    labels = [*dict.fromkeys(groups)]
+    crowd_width = min(1, CROWD_ROOM / max(1, len(groups) - len(named))) if named else 1
+    gap = GROUP_GAP * max(1, len(groups) * crowd_width / MAX_NAMED) if len(labels) > 1 else 0
+    centres = {}
+    end = 0.0
+    for label in labels:
+        for node in (node for node, group in enumerate(groups) if group == label):
+            width = 1 if node in named else crowd_width
+            centres[node] = end + width / 2
+            end += width
+        end += gap
+    return [round((centres[node] - centres[0]) / end, 4) for node in range(len(groups))]

@@ -19,7 +19,6 @@ FORK_CELLS: Final = 30
 SMALL_ROWS: Final = 7
 MAX_STRETCH: Final = 4.6
 """Columns per row of the ellipse. A circle would have two, but labels are wide."""
-MAX_NAMED: Final = 24
 MAX_CROSSED_OUT: Final = 4
 ARC_PIECES: Final = 6
 _PEN_NAMES: Final = tuple(PEN_RULES)
@@ -66,16 +65,22 @@ def paint(sheet: Sheet, figure: NetworkFigure) -> None:
     cut = [link for link in figure.links if not link.is_open]
     for link in cut if figure.is_ring or len(cut) <= MAX_CROSSED_OUT else ():
         _put_at(sheet, follow(link.source, link.target, 0.5), CUT, "bad")
-    for node, turn in zip(figure.nodes, turns, strict=True):
-        _paint_node(sheet, node, ring.locate(turn), is_named=len(figure.nodes) <= min(MAX_NAMED, 2 * rows))
+    has_room = sum(not node.is_small for node in figure.nodes) <= 2 * rows
+    for node, turn in sorted(zip(figure.nodes, turns, strict=True), key=lambda pair: _rank(sheet, pair[0])):
+        _paint_node(sheet, node, ring.locate(turn), is_named=has_room and not node.is_small)
     for message in figure.messages:
         x, y = follow(message.source, message.target, message.progress)
-        if (round(x), round(y)) not in sheet.canvas.entities and _is_free(sheet, round(x), round(y)):
+        if _is_free(sheet, round(x), round(y)):
             _put_at(sheet, (x, y), HEADS[message.camp], "block-flight")
     left = ring.centre[0] - FORK_CELLS // 2 + 2 if is_inside else sheet.width - FORK_CELLS + 2
     _paint_fork(sheet, figure, max(0, left), ring.centre[1])
     if figure.ruler:
         ruler.paint_ruler(sheet, figure.ruler, rows)
+
+
+def _rank(sheet: Sheet, node: Node) -> tuple[bool, bool]:
+    """Return what decides which of two nodes that overlap is on top."""
+    return node.id == sheet.cursor, not node.is_small
 
 
 def _is_free(sheet: Sheet, x: int, y: int) -> bool:

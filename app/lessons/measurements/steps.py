@@ -34,6 +34,12 @@ def measure_seconds_since_command(probe: Probe, name: str = "") -> float:
     return -1 if latest_us is None else (probe.at_us - latest_us) / SECOND
 
 
+def measure_seconds_between_commands(probe: Probe, name: str = "") -> float:
+    """Return the time from the step's first command to its latest, or between those with a name."""
+    times = [time_us for time_us, command in probe.iter_commands() if name in ("", get_command_name(command))]
+    return (times[0] - times[-1]) / SECOND if times else 0
+
+
 def measure_command_value(probe: Probe, name: str, field: str) -> float | str:
     """Return a field of the step's latest command with a name; -1 if there is none."""
     for _, command in probe.iter_commands():

@@ -1,9 +1,12 @@
 """The figure network shows whom each node follows, before, during and after a step."""
 
 import pytest
+from msgspec.structs import replace
 
 from app.figures.screens import network
+from app.lessons.catalogue import find_lesson
 from app.lessons.gestures import build_moment, touch
+from app.lessons.solving import solve
 from app.run.heads import get_node_head
 from chain.errors import InvalidInput
 from tests.app.figures.chain_lessons import iter_figures, open_step
@@ -64,6 +67,16 @@ def test_a_teachers_network_shows_a_stopped_node_and_a_partition(nodes, topology
     assert figure.branches[0].label in read(draw(network, figure))
 
 
+def test_forks_can_be_played_on_the_larger_ring_of_a_class():
+    lesson = find_lesson("forks")
+    run = solve(replace(lesson, settings=(*lesson.settings, "network.nodes=60")))
+    assert run.progress.is_done
+    run.seen -= 1
+    figure = get_figure(run)
+    assert sum(not node.is_small for node in figure.nodes) == 12
+    assert all(f"n{node:02d}" in read(draw(network, figure)) for node in range(12))
+
+
 def test_refuses_more_nodes_than_it_can_draw():
-    with pytest.raises(InvalidInput, match="up to 40"):
-        get_figure(begin(SPLIT, list_settings(41, "ring")))
+    with pytest.raises(InvalidInput, match="up to 500"):
+        get_figure(begin(SPLIT, list_settings(501, "ring")))

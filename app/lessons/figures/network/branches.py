@@ -1,6 +1,6 @@
 """Who follows which branch, and who finds the next block."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from typing import Final
 
@@ -8,20 +8,20 @@ from msgspec.structs import replace
 
 from app.figures.model import COMMIT, Control, Pick
 from app.figures.network import NetworkFigure
-from app.formatting import name_node
-from app.lessons.figures.planning import build_ruler, find_entry, list_entries, list_planned
+from app.lessons.figures.planning import Planned, build_ruler, find_entry, list_entries, list_planned
 from app.lessons.figures.subject import BaseSubject, Moment
-from app.network.branches import Branches
+from app.network.branches import Branches, number_node
 from chain.errors import ChainroomError, InvalidInput
 from chain.simulation.commands import MineBlock
+from chain.simulation.simulation import Simulation
 from chain.units import MINUTE, SECOND, TimeUs
 
-MAX_NODES: Final = 40
+MAX_NODES: Final = 500
 MAX_FORESIGHT_US: Final = MINUTE
 
 
 class Subject(BaseSubject, frozen=True):
-    """Up to 40 nodes, with the fork that they disagree about. Stopped nodes fade, and a partition forms groups.
+    """Up to 500 nodes, with the fork that they disagree about. Stopped nodes fade, and a partition forms groups.
 
     If the learner picks a miner, the step's `do` has to end with its `mine-block`, within a minute. Until the button
     is pressed, the figure shows the moment before that action, and the block that would be found.
@@ -42,9 +42,9 @@ class Subject(BaseSubject, frozen=True):
         entry = find_entry(moment, moment.get_input(self.miner)) if self.miner else ""
         picked = next((node for node in entries if entries[node] == entry), None)
         if self.miner and moment.is_open and moment.shows_outcome:
-            figure = _foresee(moment, picked)
+            figure = _foresee(moment, entries, picked)
         else:
-            figure = Branches(moment.world, moment.probe.since_us, moment.probe.at_us).build_figure(picked=picked)
+            figure = Branches(moment.world, moment.probe.since_us, moment.probe.at_us).build_figure(entries, picked)
         controls: list[Control] = [
             Pick(id=f"node-{node}", label=_describe_node(figure, node), sets={self.miner: key}, is_on=node == picked)
             for node, key in entries.items()
@@ -75,8 +75,8 @@ def _describe_node(figure: NetworkFigure, index: int) -> str:
     return f"Pick {node.label}, on the branch {branch.label}" if branch else f"Pick {node.label}"
 
 
-def _foresee(moment: Moment, miner: int | None) -> NetworkFigure:
-    """Return the moment before the last action. The earlier ones are rehearsed once, on a copy of the run."""
+def _foresee(moment: Moment, offered: Collection[int], miner: int | None) -> NetworkFigure:
+    """Return the moment before the last action."""
     planned = list_planned(moment)
     if not planned or not isinstance(planned[-1][1], MineBlock) or planned[-1][0] > MAX_FORESIGHT_US:
         raise InvalidInput("do", "; ".join(moment.step.do), "actions that end with a mine-block, within a minute")
@@ -86,12 +86,8 @@ def _foresee(moment: Moment, miner: int | None) -> NetworkFigure:
     if not earlier:
         branches = Branches(moment.world, probe.since_us, probe.at_us)
     else:
-        rehearsal = moment.remember(("rehearsal", now_us, repr(earlier)), moment.simulation.copy)
-        for at_us, command in earlier if rehearsal.now_us == now_us else ():
-            rehearsal.run_until(TimeUs(now_us + at_us))
-            with suppress(ChainroomError):  # the attempt will say why
-                rehearsal.submit(command)
-        rehearsal.run_until(TimeUs(max(rehearsal.now_us, now_us + delay_us + 1)))
+        rehearsal = _rehearse(moment, earlier)
+        rehearsal.run_until(TimeUs(max(rehearsal.now_us, now_us + delay_us)))
         branches = Branches(rehearsal.world, probe.since_us, TimeUs(now_us + delay_us))
     sentence = branches.describe() if miner is None else _expect(branches, miner)
     if earlier and miner is None:
@@ -99,13 +95,28 @@ def _foresee(moment: Moment, miner: int | None) -> NetworkFigure:
         sentence = (
             f"After {delay_us / SECOND:g} s, {reached} of the {len(branches.heads)} nodes would have a new block."
         )
-    figure = branches.build_figure(picked=miner, dashed_from_us=TimeUs(now_us) if earlier else None)
+    figure = branches.build_figure(offered, miner, dashed_from_us=TimeUs(now_us) if earlier else None)
     return replace(figure, sentence=sentence)
+
+
+def _rehearse(moment: Moment, planned: list[Planned]) -> Simulation:
+    """Return a copy of the run after some actions. The latest one is kept, so that dragging stays cheap."""
+    kept = moment.remember("rehearsal", dict[tuple[int, str], Simulation])
+    now_us = moment.simulation.now_us
+    key = (now_us, repr(planned))
+    if key not in kept:
+        kept.clear()
+        rehearsal = kept[key] = moment.simulation.copy()
+        for at_us, command in planned:
+            rehearsal.run_until(TimeUs(now_us + at_us))
+            with suppress(ChainroomError):  # the attempt will say why
+                rehearsal.submit(command)
+    return kept[key]
 
 
 def _expect(branches: Branches, miner: int) -> str:
     """Add the block that a miner would find, and say where it goes."""
-    name = name_node(branches.world, miner)
+    name = number_node(miner)
     if miner not in branches.heads:
         return f"{name} is stopped, and would find no block."
     camp = branches.expect(miner)

@@ -5,6 +5,7 @@ import type { RulerModel } from "./ruler.js";
 export interface Node extends Part {
   turn: number;
   camp: number | null;
+  is_small: boolean;
 }
 
 export interface Link {

@@ -8,7 +8,6 @@ import { Ruler } from "./ruler.js";
 
 /** Of the ring, in per cent of its square. */
 const RADIUS = 42;
-const MAX_NAMED = 24;
 
 const locate = (/** @type {number} */ turn) => ({
   x: 50 + RADIUS * Math.sin(2 * Math.PI * turn),
@@ -18,6 +17,13 @@ const locate = (/** @type {number} */ turn) => ({
 const measureWay = (source, target) => ((target.turn - source.turn + 1.5) % 1) - 0.5;
 const nameCamp = (/** @type {number | null} */ camp) => camp !== null && `network-camp network-camp-${camp}`;
 
+/** Return the least distance between two nodes with labels, in per cent of the ring's square. */
+function measurePitch(/** @type {Node[]} */ nodes) {
+  const turns = nodes.filter((node) => !node.is_small).map((node) => node.turn);
+  turns.sort((one, other) => one - other);
+  return 2 * Math.PI * RADIUS * Math.min(1, ...turns.slice(1).map((turn, index) => turn - turns[index]));
+}
+
 /** @type {import("./model.js").Painter<NetworkFigure>} */
 export function Network(figure, hands) {
   const { nodes, is_ring: isRing, ruler } = figure;
@@ -25,13 +31,13 @@ export function Network(figure, hands) {
   const side = [!isRing && fork, ruler && Ruler(hands, ruler)].filter(Boolean);
   return h(
     "div",
-    { class: classes("network", isRing && "network-round", nodes.length > MAX_NAMED && "network-crowded") },
+    { class: classes("network", isRing && "network-round") },
     h(
       "div",
       { class: "network-room" },
       h(
         "div",
-        { class: "network-ring", style: vars({ nodes: nodes.length }) },
+        { class: "network-ring", style: vars({ pitch: measurePitch(nodes) }) },
         h(
           "svg",
           { viewBox: "0 0 100 100", "aria-hidden": true },
@@ -88,8 +94,8 @@ function drawMessage({ nodes, is_ring: isRing }, { id, source, target, progress,
  * @param {Node} node
  */
 function drawNode(hands, node) {
-  const props = { class: classes("network-node", nameCamp(node.camp)), style: vars(locate(node.turn)) };
-  return Part(hands, node, props, Verbatim(node.label));
+  const look = classes("network-node", nameCamp(node.camp), node.is_small && "network-dot");
+  return Part(hands, node, { class: look, style: vars(locate(node.turn)) }, !node.is_small && Verbatim(node.label));
 }
 
 /**
