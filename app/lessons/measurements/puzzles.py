@@ -4,6 +4,7 @@ from itertools import count
 from typing import Final
 
 from app.actions.accounts import build_multisig, sign_with
+from app.explorer.wagons import build_edited_copy
 from app.figures.hash import count_flipped
 from app.lessons.dice import roll
 from app.lessons.probe import Probe
@@ -14,8 +15,7 @@ from chain.crypto.signatures import get_public_key
 from chain.errors import ChainroomError, InvalidInput
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import Transaction
-from chain.simulation.tampering import StoredCopy
-from chain.wallet.address import compute_address, encode_address
+from chain.wallet.address import compute_address
 from chain.wallet.mnemonic import check_phrase, complete_word, count_edits
 
 MAX_TEXT: Final = 400

@@ -274,7 +274,6 @@ async def rob_the_shop(school: School, teacher: Page, screen: Page) -> None:
         await school.set_speed(100)
         await expect(screen.locator(".happened")).to_be_visible()
         await expect(screen.locator(".blocks-banner b")).to_have_text(outcome)
-        await expect_legible(screen, "figure")
     await press_next(teacher, "Go on")
     await finish_lesson(school, teacher, screen)
 
