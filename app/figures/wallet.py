@@ -67,7 +67,7 @@ class Review(msgspec.Struct, frozen=True):
     """The coins before and after; empty if only a fee leaves."""
     warnings: tuple[Caution, ...]
     addresses: tuple[AddressLine, ...]
-    """To stand one above the other."""
+    """To stand one above the other, below the first warning."""
     title: str = "If you sign"
 
 

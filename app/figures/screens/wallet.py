@@ -6,7 +6,7 @@ from rich.cells import cell_len
 
 from app.figures.model import Drag, Part
 from app.figures.screens.sheet import MARKS, Sheet
-from app.figures.wallet import AMOUNT, AddressLine, Asset, Message, Review, Row, WalletFigure
+from app.figures.wallet import AMOUNT, AddressLine, Asset, Caution, Message, Review, Row, WalletFigure
 from app.formatting import format_count
 from app.widgets.text import cut, fit, wrap
 
@@ -47,7 +47,7 @@ def paint(sheet: Sheet, figure: WalletFigure) -> None:
     spare = sheet.height - sum(heights)
     is_large = spare >= LARGE_CARD_ROWS and sum(_measure_large(asset) for asset in figure.assets) <= inner + GAP
     y = LARGE_CARD_ROWS if is_large else SMALL_CARD_ROWS
-    gaps = [int(spare - y > rank) for rank in range(3)]  # above the rows or the sheet, the replies, and the message
+    gaps = [int(spare - y > rank) for rank in range(3)]  # above the rows, the replies, and the message
     _draw_card(sheet, figure, (x, 0, width, y))
     if sheet.height <= LARGE_CARD_ROWS:
         return
@@ -59,7 +59,7 @@ def paint(sheet: Sheet, figure: WalletFigure) -> None:
         _draw_rows(sheet, figure, (x, y + gaps[0], width, listed))
     lowered = sheet.ease("sheet", 0 if review else 1)
     if figure.review:
-        top = max(0, min(y + gaps[0], sheet.height - len(review) - 2))
+        top = max(0, sheet.height - len(review) - 2)  # next to its buttons
         _draw_review(sheet, (x, top + round(lowered * (sheet.height - top)), width), figure.review.title, review)
 
 
@@ -175,11 +175,18 @@ def _write_review(figure: WalletFigure, review: Review, width: int) -> list[Line
     lines: list[Line] = [[(text, "strong")] for effect in review.effects for text in wrap(effect, width)]
     if review.balance:
         lines.append([(review.balance, "muted")])
-    for warning in review.warnings:
-        pen = "warning" if warning.is_serious else "text"
-        lines += ([(text, pen)] for text in wrap(warning.text, width, initial_indent="▲ ", subsequent_indent="  "))
+    lines += _write_warnings(review.warnings[:1], width)
     lines += (_write_address(address, is_first=index == 0) for index, address in enumerate(review.addresses))
+    lines += _write_warnings(review.warnings[1:], width)
     return [*lines, []] if figure.find_control(AMOUNT) else lines
+
+
+def _write_warnings(warnings: tuple[Caution, ...], width: int) -> list[Line]:
+    return [
+        [(text, "warning" if warning.is_serious else "text")]
+        for warning in warnings
+        for text in wrap(warning.text, width, initial_indent="▲ ", subsequent_indent="  ")
+    ]
 
 
 def _write_address(address: AddressLine, *, is_first: bool) -> Line:

@@ -143,9 +143,8 @@ def _write_tokens(token: Token, amount: int) -> str:
 
 
 def _build_asset(name: str, unit: str, before: int, now: int, decimals: int) -> Asset:
-    """Both amounts are cut to the digits that are shown, so that the change agrees with them."""
     step = 10 ** max(0, decimals - DECIMALS)
-    change = (now // step - before // step) * step
+    change = (now - before + step // 2) // step * step
     whole, point, fraction = units.format_amount(now, DECIMALS, decimals).partition(".")
     sign = "+" if change > 0 else "−"
     written = sign + units.format_amount(abs(change), DECIMALS, decimals) if change else ""

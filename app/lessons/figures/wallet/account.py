@@ -86,7 +86,7 @@ class Subject(BaseSubject, frozen=True):
             sentence=holdings.describe(),
             title=self.title,
             assets=holdings.assets,
-            message=letter and _build_message(moment, holdings, letter),
+            message=_build_message(moment, holdings, letter) if letter else None,
             heading="" if self.lists == "nothing" else self.lists.capitalize(),
             rows=tuple(row for row, _ in listed),
         )

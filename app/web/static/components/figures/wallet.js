@@ -6,6 +6,7 @@ import { Knob, locate, Mark, Part, Slider, Verbatim, vars } from "./parts.js";
 /** @import {AddressLine, Asset, Message, Review, Row, WalletFigure} from "./wallet.d.ts" */
 
 const AMOUNT = "amount";
+const SHORT_ADDRESS = /(cr1\w+…\w*)/;
 
 /** Digits on wheels, which turn when the number changes. They are keyed by their place. */
 function Counter(/** @type {string} */ number) {
@@ -82,6 +83,15 @@ function Address(/** @type {AddressLine} */ { label, start, difference, end }) {
   return [h("span", { class: "wallet-source" }, label), Verbatim(parts, { class: difference && "wallet-bracketed" })];
 }
 
+/** One of the wallet's sentences, in which a browser must leave the addresses as they are. */
+function Sentence(/** @type {string} */ text) {
+  return text.split(SHORT_ADDRESS).map((piece, index) => (index % 2 ? Verbatim(piece) : piece));
+}
+
+function Caution({ text, is_serious: isSerious }) {
+  return h("div", { class: classes("wallet-warning", isSerious && "wallet-serious") }, Sentence(text));
+}
+
 function Scale(/** @type {Hands} */ hands) {
   const drag = hands.find(AMOUNT);
   if (!drag) return null;
@@ -105,12 +115,11 @@ function Sheet({ title, effects, balance, warnings, addresses }, hands) {
     h(
       "div",
       { class: "wallet-effects" },
-      effects.map((effect) => h("div", null, effect)),
+      effects.map((effect) => h("div", null, Sentence(effect))),
     ),
-    warnings.map(({ text, is_serious: isSerious }) =>
-      h("div", { class: classes("wallet-warning", isSerious && "wallet-serious") }, text),
-    ),
+    warnings.slice(0, 1).map(Caution),
     addresses.length > 0 && h("div", { key: "addresses", class: "wallet-addresses" }, addresses.map(Address)),
+    warnings.slice(1).map(Caution),
     Scale(hands),
   );
 }
