@@ -39,7 +39,7 @@ class Subject(BaseSubject, frozen=True):
         yield from self.drag
 
     def build(self, moment: Moment) -> TallyFigure:
-        own = set(moment.probe.read_nodes(self.yours))
+        own = set(map(int, moment.probe.read_nodes(self.yours)))
         drags = [_build_drag(moment, key) for key in self.drag]
         rates = _plan_rates(moment)
         total = sum(rates.values())

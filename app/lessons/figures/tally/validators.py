@@ -172,7 +172,7 @@ def _sort_honest(ballot: _Ballot, bribed: Sequence[int], powers: Mapping[int, in
 def _describe_ballot(moment: Moment, side: str, ballot: _Ballot, votes: int) -> tuple[str, State, str]:
     """Return a column's label, its state and its note."""
     if ballot.block is None:
-        return f"The {side} group", "pending", "no vote yet"
+        return f"{side.capitalize()} group", "pending", "no vote yet"
     label = "No block" if ballot.block == NIL else f"Block {ballot.block.hex()[:HASH_DIGITS]}"
     counted = plural(votes, "vote")
     if ballot.is_final:  # nodes forget the votes for old blocks

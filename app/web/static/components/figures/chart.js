@@ -7,11 +7,15 @@ import { Knob, Slider, vars } from "./parts.js";
 const THINGS_ACROSS = 40;
 /** A tick so near the zone's edge would run into its label. */
 const CROWDED = 0.07;
+/** The width of a digit on a phone, as a share of the horizontal axis. */
+const LETTER = 0.03;
 
 /** @type {import("./model.js").Painter<ChartFigure>} */
 export function Chart(figure, hands) {
   const { x_axis: xAxis, y_axis: yAxis, point, zone, count } = figure;
   const ticks = yAxis.ticks.filter((tick) => !zone || Math.abs(tick.position - zone.edge.position) > CROWDED);
+  const isClear = ({ position, label }) =>
+    Math.abs(position - point.x) > ((label.length + point.label.length + 2) * LETTER) / 2;
   const letters = Math.max(1, ...[...ticks, zone?.edge].map((tick) => tick?.label.length ?? 0));
   return h(
     "div",
@@ -28,7 +32,7 @@ export function Chart(figure, hands) {
     h(
       "div",
       { class: "chart-ticks", "aria-hidden": true },
-      xAxis.ticks.map(({ position, label }) => h("span", { style: vars({ x: position }) }, label)),
+      xAxis.ticks.filter(isClear).map(({ position, label }) => h("span", { style: vars({ x: position }) }, label)),
       h("b", { style: vars({ x: point.x }) }, point.label),
     ),
     h("div", { class: "chart-axis" }, xAxis.label),

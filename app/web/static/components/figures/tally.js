@@ -73,7 +73,7 @@ function Meter(/** @type {Gauge} */ { id, label, state, share, text }, /** @type
     "div",
     { key: id, class: classes("tally-gauge", `state-${state}`, slider && "movable"), style: vars({ share }) },
     h("span", null, label),
-    h("b", null, text),
     h("div", { class: "tally-track" }, h("i"), slider && Knob(), slider),
+    h("b", null, text),
   );
 }
