@@ -42,7 +42,7 @@ def paint(sheet: Sheet, figure: AnswersFigure) -> None:
         if edge:
             sheet.frame((0, y, sheet.width, len(lines) + 2 + 2 * padding), "plain", part_id=control.id)
         y += edge + padding
-        if is_cursor and not edge:
+        if is_cursor:
             sheet.put(2, y, "▸", "yours", control.id)
         for line in lines:
             sheet.put(INDENT, y, line, "strong" if is_cursor else "text", control.id)

@@ -93,10 +93,10 @@ class Sheet:
         for row in range(y + 1, y + height - 1):
             self.put(x, row, f"{down}{' ' * inner}{down}", pen, part_id)
         self.put(x, y + height - 1, f"{bottom_left}{across * inner}{bottom_right}", pen, part_id)
-        if is_cursor:  # ASCII has no heavy lines
-            self.put(x + 1, y, "▸", pen, part_id)
         if title:
             self.put(x + 2, y, f" {title[: max(0, width - 6)]} ", "strong" if state == "plain" else pen, part_id)
+        if title and is_cursor:  # ASCII has no heavy lines
+            self.put(x + 2, y, "▸", pen, part_id)
 
     def mark_scale(self, area: tuple[int, int, int, int], part_id: str, find_value: Callable[[int, int], int]) -> None:
         """Let the mouse drag a part in an area. ``find_value`` takes a column and a row. Call it after drawing."""
