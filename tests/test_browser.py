@@ -312,6 +312,7 @@ async def test_a_phone_visitor_shares_a_picture_keeps_coins_and_takes_a_lesson(
     await see(phone, "Your guess")
     await phone.get_by_role("button", name="⏎").click()
     await see(phone, "5Contracts", "step 1 of")  # every tab has its name
+    await expect(phone.locator("#column")).to_contain_text("step 1 of")  # for screen readers
     await phone.get_by_label("Terminal input").press("f")
     await see(phone, "Start or heal a fault")
     await tap(phone, "type to search")  # opens the phone's keyboard
