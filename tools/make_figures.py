@@ -34,7 +34,7 @@ HEAD: Final = """# Figures
 A [step of a lesson](lessons.md#figures) is played on one of these figures. Each entry has the lines of a lesson in the
 course, and what they draw in a terminal once its solution is entered. The page and the projector draw the same data.
 This page is made by `tools/make_figures.py`."""
-SIZE: Final = (76, 16)
+SIZE: Final = (78, 16)
 FILLED: Final = [bool(pen.background) for pen in PEN_RULES.values()]
 """By pen number: whether it has a background, which plain text has to show in another way."""
 
@@ -157,7 +157,8 @@ def iter_entry(kind: str, name: str, subject: type[BaseSubject]) -> Iterator[str
     """Yield the paragraphs about a subject."""
     example = find_example(kind, name)
     yield f"### {kind} of {name}"
-    yield f"{to_markdown(subject.__doc__)} From step {example.index + 1} of `{example.lesson.name}`:"
+    yield to_markdown(subject.__doc__)
+    yield f"From step {example.index + 1} of `{example.lesson.name}`:"
     yield f"```text\n{draw(build_figure(example))}\n```"
     yield f"```toml\n{write_lines(example)}\n```"
     if rows := list(iter_rows(subject)):

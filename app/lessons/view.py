@@ -191,12 +191,10 @@ def describe_step(run: LessonRun, index: int) -> StepView:
 
 
 def _has_figures(run: LessonRun, index: int) -> bool:
-    """Return whether a step is shown on its figures. In a class, what each person does happens in their own wallet."""
-    step = run.lesson.step[index]
-    reader = run.progress.reader
-    if reader is Reader.CLASS_TERMINAL or (reader is Reader.CLASS and step.is_personal):
-        return False
-    return bool(step.figure) and index == run.seen
+    """Return whether a step is shown on its figures. In a class, only the teacher and the projector have them."""
+    return (
+        bool(run.lesson.step[index].figure) and index == run.seen and run.progress.reader is not Reader.CLASS_TERMINAL
+    )
 
 
 def _find_lead(run: LessonRun) -> Lead:
