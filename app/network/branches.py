@@ -54,7 +54,7 @@ class Branches:
         self.at_us = at_us
         self.heads = {node: world.tree.records[index] for node, index in get_online_heads(world, at_us).items()}
         shared = _find_shared(world, at_us)
-        start = world.tree.get_fork_point(_find_shared(world, since_us), shared)
+        start = world.tree.get_fork_point(_find_shared(world, TimeUs(max(0, since_us - 1))), shared)
         self.base = shared.get_ancestor(max(start.height, shared.height - REMEMBERED_BLOCKS))
         self.camps = self._list_camps()
 
@@ -177,9 +177,10 @@ def number_node(node: int) -> str:
 
 
 def _find_shared(world: World, at_us: TimeUs) -> BlockRecord:
-    """Return the newest block that is on the chain of every running node."""
+    """Return the newest block that no running node disputes. One that is merely behind disputes none."""
+    best = world.get_canonical(at_us)
     heads = (world.tree.records[index] for index in set(get_online_heads(world, at_us).values()))
-    return reduce(world.tree.get_fork_point, heads, world.get_canonical(at_us))
+    return reduce(world.tree.get_fork_point, (head for head in heads if not is_ancestor(world, head, best)), best)
 
 
 def _list_links(world: World, at_us: TimeUs) -> tuple[Link, ...]:

@@ -71,8 +71,9 @@ def test_forks_can_be_played_on_the_larger_ring_of_a_class():
     lesson = find_lesson("forks")
     run = solve(replace(lesson, settings=(*lesson.settings, "network.nodes=60")))
     assert run.progress.is_done
-    run.seen -= 1
+    run.seen = 1
     figure = get_figure(run)
+    assert [branch.label for branch in figure.branches] == ["by n00 · 0 follow", "by n06 · 60 follow"]
     assert sum(not node.is_small for node in figure.nodes) == 12
     assert all(f"n{node:02d}" in read(draw(network, figure)) for node in range(12))
 

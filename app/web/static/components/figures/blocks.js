@@ -20,7 +20,7 @@ function Wagons(hands, wagons) {
     h(
       "li",
       { key: wagon.id, class: classes("blocks-slot", !wagon.is_coupled && "blocks-adrift") },
-      h("div", { class: "blocks-original" }, h("span", null, "others have"), Verbatim(wagon.original)),
+      h("div", { class: "blocks-original" }, h("span", null, "others"), Verbatim(wagon.original)),
       h("div", { class: "blocks-break" }, !wagon.is_coupled && Break(wagons[index - 1], wagon)),
       drawWagon(hands, wagon, wagons[index + 1]),
     );
