@@ -1,5 +1,6 @@
 // app/figures/blocks.py
-import type { Figure, Part } from "./model.js";
+import type { Child } from "../dom.js";
+import type { Figure, Hands, Part } from "./model.js";
 import type { RulerModel } from "./ruler.js";
 
 export interface Wagon extends Part {
@@ -37,3 +38,5 @@ export interface BlocksFigure extends Figure {
   banner: Banner | null;
   ruler: RulerModel | null;
 }
+
+export function Blocks(figure: BlocksFigure, hands: Hands): Child;

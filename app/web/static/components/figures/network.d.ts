@@ -1,5 +1,6 @@
 // app/figures/network.py
-import type { Figure, Part } from "./model.js";
+import type { Child } from "../dom.js";
+import type { Figure, Hands, Part } from "./model.js";
 import type { RulerModel } from "./ruler.js";
 
 export interface Node extends Part {
@@ -37,3 +38,5 @@ export interface NetworkFigure extends Figure {
   branches: Branch[];
   ruler: RulerModel | null;
 }
+
+export function Network(figure: NetworkFigure, hands: Hands): Child;
