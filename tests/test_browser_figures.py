@@ -4,10 +4,13 @@ import tomllib
 from pathlib import Path
 
 import pytest
-from playwright.async_api import Page, expect
+from msgspec.structs import replace
+from playwright.async_api import Locator, Page, expect
 
+from app.figures.model import Type
 from app.lessons.catalogue import COURSE, find_lesson, get_own
 from app.lessons.exploring import Gesture
+from app.lessons.figures.chart import formula
 from tests.web_bridge import Bridge
 from tests.web_lessons import FIGURE_LESSON
 from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist
@@ -19,6 +22,8 @@ ON_FIGURES = [
 ]
 HOLD = "() => { window.isHeld = new Promise((resolve) => (window.release = resolve)) }"
 ANSWER_ONE = f"() => {{ release(); ({HOLD})() }}"
+FIELD_PAINTER = """import { TextField } from "./parts.js";
+export const Chart = (figure, hands) => TextField(hands, "text");"""
 TRANSLATE = """(keepsNodes) => {
   const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   const nodes = [];
@@ -147,3 +152,34 @@ async def test_a_translated_page_neither_repeats_nor_goes_stale(player: Player, 
         assert await page.inner_text(".figure-caption") == f"{number} would stop."
         assert await player.find("commit").inner_text() == f"Stop {number}"
         assert await page.inner_text("#task") == "NODES CAN STOP. STOP THE SIXTH.", "what is the same stays translated"
+
+
+@pytest.fixture
+async def field(bridge: Bridge, page: Page, monkeypatch: pytest.MonkeyPatch) -> Locator:
+    """In place of the sample's chart, a field whose text is the caption."""
+    build = formula.Subject.build
+
+    def build_field(subject, moment):
+        text = moment.entries.get("text", "")
+        control = Type(id="text", label="Text", key="text", value=text, letters=20)
+        return replace(build(subject, moment), controls=(control,), sentence=f"Typed: {text}")
+
+    monkeypatch.setattr(formula.Subject, "build", build_field)
+    await page.route("**/chart.js", lambda route: route.fulfill(body=FIELD_PAINTER, content_type="text/javascript"))
+    await page.reload()
+    await page.get_by_label("Text").tap()
+    return page.get_by_label("Text")
+
+
+async def test_a_late_reply_eats_no_letters_and_the_field_stays_above_the_keyboard(field: Locator, page: Page) -> None:
+    caption = page.locator(".figure-caption")
+    await page.set_viewport_size({"width": 390, "height": 330})
+    await page.evaluate(HOLD)
+    await page.keyboard.type("ott")
+    await page.evaluate(ANSWER_ONE)
+    await expect(caption).to_have_text("Typed: o")
+    await page.keyboard.type("er")
+    await page.evaluate("() => { release(); window.isHeld = null }")
+    await expect(caption).to_have_text("Typed: otter")
+    await expect(field).to_be_in_viewport(ratio=1)
+    await expect(caption).to_be_in_viewport(ratio=1)
