@@ -103,8 +103,8 @@ class Subject(BaseSubject, frozen=True):
         slots = []
         picks = []
         for nonce in range(field.min, field.max + 1):
-            note = "waiting" if nonce in waiting else "unused"
-            note = "confirmed" if nonce < used else note
+            note = "waiting" if nonce in waiting else "free"
+            note = "used" if nonce < used else note
             is_on = nonce == auction.bid.transaction.nonce
             slot = Slot(f"{self.nonce}-{nonce}", f"Nonce {nonce}", "yours" if is_on else "plain", note)
             slots.append(slot)
