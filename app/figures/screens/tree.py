@@ -44,7 +44,8 @@ def paint(sheet: Sheet, figure: TreeFigure) -> None:
     spare = sheet.height - _count_rows(figure, node_rows)
     gaps = bool(figure.header) + bool(figure.tray)
     gap = int(spare >= gaps)
-    y = min(spare, (spare - gap * gaps) // 2)  # a tree that is too tall loses its top
+    margin = (spare - gap * gaps) // 2 if has_labels else 0
+    y = min(spare, margin)  # a tree that is too tall loses its top
     if figure.header:
         _draw_header(sheet, figure.header, y)
         y += 1 + gap

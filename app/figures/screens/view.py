@@ -214,6 +214,8 @@ class FigureView(CanvasWidget):
         """Pick the part under the cursor, or else press the button. If that isn't ready, go on to what is missing."""
         self._digits = ""
         if isinstance(self.control, Pick):
+            if self.control.is_on is False and self._focus == COMMIT:  # another choice leads to the button again
+                self._focus = ""
             self.post_message(self.Touched(self.cursor))
         elif COMMIT in self.list_stops():
             self.post_message(self.Committed())

@@ -53,8 +53,8 @@ export function Playground(state, { playground }, isSolved) {
     // A button may change the fields. Otherwise they belong to the visitor, who types faster than Python answers.
     h("div", { key: revision, class: classes("boxes", hasLongText && "long") }, boxes.map(drawField)),
     !isSolved && buttons.length > 0 && h("div", { key: "buttons", class: "row minor" }, buttons.map(drawButton)),
-    h("div", { id: "output" }, lines.map(drawLine)),
     figures.length > 0 && Figures({ figures }),
+    h("div", { id: "output" }, lines.map(drawLine)),
     !isSolved &&
       h(
         "div",
