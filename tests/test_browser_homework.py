@@ -74,7 +74,8 @@ async def test_two_students_do_their_homework_on_one_phone(site: None, phone: Pa
         await wait_until_kept(page, "Ben Okafor")
         await press(page, "Help")
         await page.locator("#inside").tap()
-        await see(page, "· Forks", "paused")
+        await see(page, "Network")
+        await expect(page.get_by_role("button", name="Hand in", exact=True)).to_be_visible()
         assert await run_python(page, "from app.tab.main import visit; visit.app.find_attempt().seen") == 1
         assert not await run_python(page, "from app.tab.main import visit; visit.app.session.is_playing")
         await hand_in(page, "Hand in")

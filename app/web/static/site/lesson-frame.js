@@ -50,9 +50,12 @@ function Help(route, view) {
   const isOpen = view?.stage === "step";
   const drawTerm = ({ term, meaning }) => h("p", null, h("b", null, `${term}: `), meaning);
   const close = () => byId("help").close();
+  const closeFromBackdrop = (event) => {
+    if (event.target.id === "help") close();
+  };
   return h(
     "dialog",
-    { id: "help", "aria-labelledby": "help-title", onclick: (event) => event.target.id === "help" && close() },
+    { id: "help", "aria-labelledby": "help-title", onclick: closeFromBackdrop },
     h(
       "div",
       null,
