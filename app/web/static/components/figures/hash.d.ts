@@ -1,5 +1,6 @@
 // app/figures/hash.py
-import type { Figure, Part, State } from "./model.js";
+import type { Child } from "../dom.js";
+import type { Figure, Hands, Part, State } from "./model.js";
 
 export interface Digest extends Part {
   digits: string;
@@ -36,3 +37,5 @@ export interface HashFigure extends Figure {
   input: Input | null;
   scale: Scale | null;
 }
+
+export function Hash(figure: HashFigure, hands: Hands): Child;

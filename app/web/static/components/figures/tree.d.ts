@@ -1,5 +1,6 @@
 // app/figures/tree.py
-import type { Figure, Part, State } from "./model.js";
+import type { Child } from "../dom.js";
+import type { Figure, Hands, Part, State } from "./model.js";
 
 export interface TreeNode extends Part {
   value: string;
@@ -25,3 +26,5 @@ export interface TreeFigure extends Figure {
   header: TreeNode | null;
   tray: Tray | null;
 }
+
+export function Tree(figure: TreeFigure, hands: Hands): Child;
