@@ -153,7 +153,7 @@ async def test_a_translated_page_neither_repeats_nor_goes_stale(player: Player, 
         await player.tap(page.get_by_role("button", name="Node: more"))
         assert await page.inner_text(".figure-caption") == f"{number} would stop."
         assert await player.find("commit").inner_text() == f"Stop {number}"
-        assert await page.inner_text("#task") == "NODES CAN STOP. STOP THE SIXTH.", "what is the same stays translated"
+        assert await page.inner_text("#task") == "EACH NODE HAS A MEMPOOL. STOP THE SIXTH.", "it stays translated"
 
 
 @pytest.fixture

@@ -49,7 +49,7 @@ question = { ask = "Which?", answers = ["This", "That"], right = 1, reveal = "Th
 wrong = [{ name = "another", step = 1, values = { node = "2" } }]
 
 [[step]]
-text = "Nodes can stop."
+text = "Each node has a mempool."
 task = "Stop the sixth."
 button = "Stop {node}"
 input = [{ key = "node", label = "Node", min = 1, max = 8, start = "1" }]
