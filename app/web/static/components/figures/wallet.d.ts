@@ -1,5 +1,6 @@
 // app/figures/wallet.py
-import type { Figure, Part } from "./model.js";
+import type { Child } from "../dom.js";
+import type { Figure, Hands, Part } from "./model.js";
 
 export interface Asset extends Part {
   whole: string;
@@ -44,3 +45,5 @@ export interface WalletFigure extends Figure {
   rows: Row[];
   review: Review | null;
 }
+
+export function Wallet(figure: WalletFigure, hands: Hands): Child;
