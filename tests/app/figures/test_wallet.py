@@ -33,7 +33,7 @@ def begin(name, step, seed=1):
     return run
 
 
-def look(run, **fields):
+def build_wallet(run, **fields):
     """Return the step's wallet, even if another figure has taken its place."""
     moment = build_moment(run)
     return read_subject(moment.step.figure | fields).build(moment)
@@ -51,13 +51,13 @@ def draw(figure, width, height):
 
 def test_the_history_hides_the_difference_that_the_sheet_brackets():
     run = begin("look-alike", 1)
-    bait, deposit = look(run).rows
+    bait, deposit = build_wallet(run).rows
     assert bait.party == deposit.party
     touch(run, deposit.id)
-    assert not look(run).review.warnings
+    assert not build_wallet(run).review.warnings
     touch(run, "reject")
     touch(run, bait.id)
-    review = look(run).review
+    review = build_wallet(run).review
     this, other = review.addresses
     assert "differs in the brackets" in review.warnings[0].text
     assert (this.start, this.end) == (other.start, other.end) == tuple(bait.party.split("…"))
@@ -66,65 +66,66 @@ def test_the_history_hides_the_difference_that_the_sheet_brackets():
 
 def test_a_rejected_sheet_signs_nothing():
     run = begin("look-alike", 1)
-    touch(run, look(run).rows[0].id)
+    touch(run, build_wallet(run).rows[0].id)
     touch(run, "reject")
-    assert look(run).review is None
+    assert build_wallet(run).review is None
     assert run.progress.attempt is None
 
 
 def test_a_payment_waits_and_then_leaves_the_balance_that_the_sheet_promised():
     run = begin("your-first-payment", 2)
-    touch(run, look(run).focus)
-    review = look(run).review
+    touch(run, build_wallet(run).focus)
+    review = build_wallet(run).review
     assert review.effects == ("You pay 5 coins to Omar.",)
+    before = read_balances(build_wallet(run))
     touch(run, "sign")
-    assert (look(run).rows[0].state, read_balances(look(run))) == ("pending", {"coins": 100})
+    assert (build_wallet(run).rows[0].state, read_balances(build_wallet(run))) == ("pending", before)
     play_entries(run)
-    [coins] = look(run).assets
+    [coins] = build_wallet(run).assets
     assert f"→ {coins.whole}{coins.fraction} " in review.balance
-    assert (look(run).rows[0].party, look(run).rows[0].note) == ("Omar", "1 confirmation")
+    assert (build_wallet(run).rows[0].party, build_wallet(run).rows[0].note) == ("Omar", "1 confirmation")
 
 
 def test_lists_a_transfer_that_a_stranger_has_planted():
-    planted, paid = look(begin("look-alike", 4)).rows
+    planted, paid = build_wallet(begin("look-alike", 4)).rows
     assert [(row.label, row.what) for row in (planted, paid)] == [("Sent", "0 GOLD"), ("Sent", "−10 GOLD")]
 
 
 def test_a_site_insists_after_a_rejection():
     run = begin("free-token", 1)
-    [first] = look(run).replies
+    [first] = build_wallet(run).replies
     touch(run, first.id)
-    assert look(run).review.warnings[0].text.startswith("Unlimited approval")
+    assert build_wallet(run).review.warnings[0].text.startswith("Unlimited approval")
     touch(run, "reject")
-    assert len(look(run).replies) == 2
-    assert first not in look(run).replies
+    assert len(build_wallet(run).replies) == 2
+    assert first not in build_wallet(run).replies
 
 
 def test_a_token_that_is_stolen_stays_on_the_card():
     run = begin("free-token", 1)
-    touch(run, look(run).focus)
+    touch(run, build_wallet(run).focus)
     touch(run, "sign")
     play_entries(run)
-    assert read_balances(look(run))["GOLD"] == 0
-    assert "500 GOLD less" in look(run).sentence
+    assert read_balances(build_wallet(run))["GOLD"] == 0
+    assert "500 GOLD less" in build_wallet(run).sentence
 
 
 def test_revoking_removes_the_approval():
     run = begin("free-token", 2)
-    touch(run, next(row.id for row in look(run).rows if row.party == "Trading bot"))
-    assert look(run).review.effects == ("Trading bot can no longer take your GOLD.",)
+    touch(run, next(row.id for row in build_wallet(run).rows if row.party == "Trading bot"))
+    assert build_wallet(run).review.effects == ("Trading bot can no longer take your GOLD.",)
     touch(run, "sign")
     play_entries(run)
-    assert [row.party for row in look(run).rows] == ["Amara"]
+    assert [row.party for row in build_wallet(run).rows] == ["Amara"]
 
 
 def test_the_warning_follows_the_dragged_amount():
     run = begin("free-token", 3)
-    touch(run, look(run).focus)
-    assert look(run).review.warnings
+    touch(run, build_wallet(run).focus)
+    assert build_wallet(run).review.warnings
     touch(run, AMOUNT, "0")
-    review = look(run).review
-    assert f"up to {look(run).find_control(AMOUNT).text} of your GOLD" in review.effects[0]
+    review = build_wallet(run).review
+    assert f"up to {build_wallet(run).find_control(AMOUNT).text} of your GOLD" in review.effects[0]
     assert not review.warnings
 
 
@@ -135,9 +136,9 @@ def test_a_choice_without_an_action_still_has_to_be_picked():
     assert is_complete(run.progress.step, build_moment(run).entries)
 
 
-def test_warnings_do_not_tell_frauds_from_honest_requests():
+def test_warnings_come_with_frauds_and_with_honest_requests():
     requests = draw_requests(1)
-    figures = [look(begin("sign-or-reject", number)) for number in range(1, len(requests) + 1)]
+    figures = [build_wallet(begin("sign-or-reject", number)) for number in range(1, len(requests) + 1)]
     kinds = {(bool(asked.flaw), bool(figure.review.warnings)) for asked, figure in zip(requests, figures, strict=True)}
     assert len(kinds) == 4
 
@@ -147,11 +148,11 @@ def test_a_signed_approval_is_exploited():
     assert numbers
     for number in numbers:
         run = begin("sign-or-reject", number)
-        before = read_balances(look(run))["GOLD"]
+        before = read_balances(build_wallet(run))["GOLD"]
         touch(run, "sign")
         play_entries(run)
         assert run.progress.setback
-        assert read_balances(look(run))["GOLD"] < before
+        assert read_balances(build_wallet(run))["GOLD"] < before
 
 
 def test_a_class_pays_without_figures():
@@ -182,7 +183,7 @@ def test_a_teacher_can_drag_a_number_instead_of_choices():
 )
 def test_refuses_a_figure_that_does_not_fit_its_step(fields):
     with pytest.raises(InvalidInput):
-        look(begin("look-alike", 1), **fields)
+        build_wallet(begin("look-alike", 1), **fields)
 
 
 @pytest.mark.parametrize(("name", "step"), [("look-alike", 1), ("look-alike", 4), ("free-token", 3)])
