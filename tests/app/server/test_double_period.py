@@ -153,7 +153,7 @@ class School:
         form = self.phones[name].locator("#step")
         await form.get_by_label("To").select_option("Omar")
         await form.get_by_label("Coins").fill("5")
-        await form.get_by_role("button", name="Send coins").click()
+        await form.get_by_role("button", name="Send 5 coins").click()
 
     async def wait_for_payments(self) -> None:
         """Publish all secret blocks, wait until each payment is in the chain, and stop the clock."""
