@@ -32,9 +32,11 @@ PAGE: Final = Path(__file__).resolve().parents[1] / "docs" / "figures.md"
 HEAD: Final = """# Figures
 
 A [step of a lesson](lessons.md#figures) is played on one of these figures. Each entry has the lines of a lesson in the
-course, and what they draw in a terminal once its solution is entered. The page and the projector draw the same data.
+course, and what they draw in a terminal for its solution. The page and the projector draw the same data.
 This page is made by `tools/make_figures.py`."""
 SIZE: Final = (78, 16)
+BEFORE_COMMIT: Final = ("wallet",)
+"""The kinds that have more to show before their entries are committed."""
 FILLED: Final = [bool(pen.background) for pen in PEN_RULES.values()]
 """By pen number: whether it has a background, which plain text has to show in another way."""
 
@@ -61,13 +63,13 @@ def find_example(kind: str, name: str) -> Example:
 
 
 def build_figure(example: Example) -> Figure:
-    """Return an example's figure with the solution entered, and played if only that shows something."""
+    """Return an example's figure with the solution entered, and played to its end."""
     solved = next(run for run in iter_solution(example.lesson) if len(run.progress.reached) == example.index)
     run = copy_run(example.lesson, solved)
     step = run.progress.step
     run.leave_moment()
     run.enter(run.progress.fill_values(step.solution, run.world, run.session.now_us))
-    if example.key == "afterwards" or not step.input or not build_moment(run).shows_outcome:
+    if example.key == "afterwards" or not (step.afterwards or step.figure["is"] in BEFORE_COMMIT):
         play_entries(run)
     return read_subject(getattr(step, example.key)).build(build_moment(run))
 

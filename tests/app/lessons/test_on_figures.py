@@ -1,9 +1,13 @@
 """The standard that every lesson on figures meets, for each value that its controls allow."""
 
 import os
+import runpy
+from pathlib import Path
 
 import pytest
+from click.testing import CliRunner
 
+from app.cli.root import cli
 from app.lessons.catalogue import iter_lessons
 from app.lessons.lesson import fill_lesson
 from app.lessons.solving import MAX_PLAYED, iter_surveys
@@ -14,6 +18,29 @@ LIMIT = MAX_PLAYED if os.environ.get("CHAINROOM_FULL") else 6
 ABOVE_LETTERS = 150
 OUTCOME_LETTERS = 160
 CAPTION_LETTERS = 110
+OWN_LESSON = """
+title = "Four"
+idea = "An edit changes the hash."
+begin = "1s"
+notes = ["0m Begin."]
+question = { ask = "Which?", answers = ["This", "That"], right = 1, reveal = "This one." }
+claim = [{ says = "An edit changes the hash.", holds = "figure_has('flips') == 1" }]
+
+[[step]]
+text = ""
+task = "Spin to four."
+button = "Keep {n}"
+figure = { is = "hash", of = "edit", text = "Otter ", spin = "n" }
+solution = { n = "4" }
+goal = { is = "puzzle", holds = "number('n') == 4", says = "That is four." }
+setback = [{ holds = "number('n') != 4", says = "That is not four." }]
+hints = ["More than three.", "Less than five."]
+
+[[step.input]]
+key = "n"
+label = "Number"
+max = 9
+"""
 
 
 @pytest.mark.parametrize("lesson", LESSONS.values(), ids=LESSONS)
@@ -33,3 +60,27 @@ def test_every_value_has_an_outcome_that_fits(lesson):
         assert outcome.captions[0]
         assert max(map(len, outcome.captions)) <= CAPTION_LETTERS, outcome
         assert not {"nan", "None", "inf"} & {*" ".join([outcome.says, *outcome.captions]).replace(".", " ").split()}
+
+
+def test_the_gallery_is_up_to_date():
+    root = Path(__file__).parents[3]
+    page = runpy.run_path(str(root / "tools" / "make_figures.py"))["build_page"]()
+    assert (root / "docs/figures.md").read_text(encoding="utf-8") == page, "run tools/make_figures.py"
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "complaint"),
+    [
+        ("max = 9", "max = 9", "played 10 values on the figure of step 1: 1 right"),
+        ("number('n') != 4", "number('n') != 4 and number('n') != 9", "allows n = “9”, but no setback says"),
+        ('spin = "n"', 'spin = "m"', "input 'm'"),
+        ('of = "edit"', 'of = "edits"', "of 'edits'"),
+        ("max = 9", 'max = 9\n[[step.input]]\nkey = "more"\nlabel = "More"\nstart = "1"', "fills the input 'more'"),
+        ("flips", "spares", "refutes 1 claim"),
+    ],
+)
+def test_lesson_check_holds_a_teachers_lesson_to_its_figure(old, new, complaint, tmp_path):
+    path = tmp_path / "mine.toml"
+    path.write_text(OWN_LESSON.replace(old, new), encoding="utf-8")
+    checked = CliRunner().invoke(cli, ["lesson", "check", str(path), "--seeds", "1"])
+    assert (checked.exit_code == 0, complaint in checked.output) == (old == new, True), checked.output
