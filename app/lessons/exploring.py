@@ -24,6 +24,8 @@ SAMPLES: Final = 7
 """Values of a longer scale that are tried, evenly spread from end to end."""
 ODD_TEXT: Final = "[/b] Zoë <i>"
 """What is typed into every text field."""
+Signature = tuple[tuple[str, ...], tuple[object, ...]]
+"""The entries of a step's inputs, and what its controls offer."""
 
 
 class NoRoute(ChainroomError):
@@ -65,7 +67,7 @@ def _search(run: LessonRun, target: Values, *, may_type: bool) -> list[Gesture]:
     frontier: list[tuple[float, int, int, Entries, list[Gesture]]] = [
         (0, 0, next(order), build_moment(run).entries, [])
     ]
-    seen = set()
+    seen: set[Signature] = set()
     while frontier and len(seen) < MAX_SEARCHED:
         *_, entries, route = heapq.heappop(frontier)
         figures = list_figures(run, entries)
@@ -105,8 +107,8 @@ def explore(run: LessonRun) -> Exploration:
     solution = run.progress.fill_values(step.solution, run.world, run.session.now_us)
     commitments: list[Values] = []
     frontier = deque([build_moment(run).entries])
-    queued = set()
-    seen = set()
+    queued: set[tuple[object, ...]] = set()
+    seen: set[Signature] = set()
     while frontier and len(seen) < MAX_EXPLORED:
         entries = frontier.popleft()
         figures = list_figures(run, entries)
@@ -136,7 +138,7 @@ def _get_inputs(step: Step, entries: Entries) -> Values:
     return step.parse_entries(inputs) if is_complete(step, inputs) else inputs
 
 
-def _sign(step: Step, entries: Entries, figures: list[Figure]) -> tuple[tuple[str, ...], tuple[object, ...]]:
+def _sign(step: Step, entries: Entries, figures: list[Figure]) -> Signature:
     """Return what tells two states apart. Entries that only decorate, such as a list of earlier tries, don't."""
     keys = {field.key for field in step.input}
     controls = [control for figure in figures for control in figure.controls]
@@ -164,6 +166,6 @@ def _list_values(control: Control, aim: Values) -> list[str]:
     values = [scale[(len(scale) - 1) * sample // (SAMPLES - 1)] for sample in range(SAMPLES)]
     with suppress(ValueError):
         wanted = aim.get(control.key, "")
-        place = control.stops.index(wanted) if control.stops else int(wanted)
-        values += [place - 1, place, place + 1]
+        aimed = control.stops.index(wanted) if control.stops else int(wanted)
+        values += [aimed - 1, aimed, aimed + 1]
     return [str(value) for value in sorted(set(values)) if value in scale]

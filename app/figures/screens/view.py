@@ -176,6 +176,8 @@ class FigureView(CanvasWidget):
             label = clean(self.button.label)
             title = label[:1].lower() + label[1:] if len(label) <= HINT_LETTERS else "go on"
             keys.append(("enter", title, "enter"))
+        elif self._find_committing():
+            keys.append(("enter", "go on", "enter"))
         return [Hint(title, key, title, press) for key, title, press in keys]
 
     def _name_free_arrows(self) -> str:
@@ -219,8 +221,15 @@ class FigureView(CanvasWidget):
             self.post_message(self.Touched(self.cursor))
         elif COMMIT in self.list_stops():
             self.post_message(self.Committed())
+        elif committing := self._find_committing():
+            self._go(committing.id)
         else:
             self.action_tab(1)
+
+    def _find_committing(self) -> Pick | None:
+        """Return the figure's own button that takes the place of the main one, such as Sign."""
+        picks = (control for control in reversed(self._controls.values()) if isinstance(control, Pick))
+        return next((pick for pick in picks if pick.commits), None)
 
     def on_key(self, event: events.Key) -> None:
         """Take the arrows, and what is typed into a text or a number."""

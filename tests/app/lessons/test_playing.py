@@ -3,12 +3,13 @@
 import pytest
 from learner import begin_lesson
 
-from app.lessons.catalogue import iter_lessons
+from app.lessons.catalogue import find_lesson, iter_lessons
 from app.lessons.lesson import Lesson
 from tests.app.lesson_files import choose_sample
 
 COURSE = [lesson for lesson in iter_lessons() if lesson.part]
 ON_FIGURES = [lesson for lesson in COURSE if any(step.figure for step in lesson.step)]
+MAX_PRESSES = 4
 LESSONS = choose_sample([lesson for lesson in COURSE if lesson not in ON_FIGURES])
 
 
@@ -58,3 +59,21 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
         await learner.press("enter")
         assert "Next: " in learner.read_screen()
         assert not [notice for notice in learner.app.notices if "too fast" in notice]
+
+
+@pytest.mark.parametrize("name", ["your-first-payment", "free-token", "forks"])
+async def test_enter_alone_leads_to_an_outcome_of_every_step(name, still_app, monkeypatch) -> None:
+    async with begin_lesson(still_app, monkeypatch, find_lesson(name)) as learner:
+        attempt = learner.attempt
+        progress = attempt.progress
+        for number in range(1, len(attempt.lesson.step) + 1):
+            for _ in range(MAX_PRESSES):
+                if progress.attempt is None:
+                    await learner.press("enter")
+            assert progress.attempt is not None, learner.app.get_text()
+            await learner.wait_for_outcome(number - 1)
+            if progress.setback:
+                await learner.press("enter")
+                await learner.commit(progress.step.solution)
+            await learner.press("enter")
+        assert progress.is_done

@@ -1,5 +1,5 @@
 // A step that is played on its figures: the task or its outcome, the figures, and the button that leads on.
-import { classes, h } from "../components/dom.js";
+import { classes, h, keepNumbersWhole } from "../components/dom.js";
 import { anticipate, COMMIT } from "../components/figures/gestures.js";
 import { FigureBar, Figures } from "../components/figures/index.js";
 import { ignoreSecondTap } from "../components/figures/pointer.js";
@@ -23,12 +23,12 @@ function Words(step, message) {
   return h(
     "div",
     { id: "task", class: classes((step.happened || failure) && "is-over") },
-    h("p", { class: "asked" }, step.text, step.text && " ", h("b", null, step.task)),
+    h("p", { class: "asked" }, keepNumbersWhole(step.text), step.text && " ", h("b", null, keepNumbersWhole(step.task))),
     h(
       "div",
       { class: "outcome", role: "status" },
-      step.happened && h("p", { key: "happened", class: "happened" }, `✓ ${step.happened}`),
-      failure && h("p", { key: "setback", class: "setback" }, `✗ ${failure}`),
+      step.happened && h("p", { key: "happened", class: "happened" }, keepNumbersWhole(`✓ ${step.happened}`)),
+      failure && h("p", { key: "setback", class: "setback" }, keepNumbersWhole(`✗ ${failure}`)),
     ),
   );
 }

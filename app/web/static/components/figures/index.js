@@ -1,5 +1,5 @@
 // A step's figures with their caption, and the buttons below them. Python computes them (app/figures).
-import { classes, h } from "../dom.js";
+import { classes, h, keepNumbersWhole } from "../dom.js";
 import { Blocks } from "./blocks.js";
 import { Chart } from "./chart.js";
 import { Code } from "./code.js";
@@ -70,7 +70,7 @@ export function Figures({ figures, onTouch, isBusy = false }) {
     h(
       "p",
       { class: "figure-caption", "aria-live": isBusy ? "off" : "polite", "aria-atomic": true },
-      figures[0].sentence,
+      keepNumbersWhole(figures[0].sentence),
     ),
   );
 }
