@@ -136,13 +136,13 @@ class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     def read(self, text: str) -> str:
         """Return what an entry stands for. Raises InvalidInput."""
-        return self._look_up(text, self.meanings, " ")
+        return self._translate(text, self.meanings, " ")
 
     def get_label(self, text: str) -> str:
         """Return an entry as the learner sees it. Raises InvalidInput."""
-        return self._look_up(text, self.labels, ", ")
+        return self._translate(text, self.labels, ", ")
 
-    def _look_up(self, text: str, words: Values, separator: str) -> str:
+    def _translate(self, text: str, words: Values, separator: str) -> str:
         entry = self.parse(text)
         return separator.join(words[key] for key in entry.split()) if self.takes_several else words.get(entry, entry)
 

@@ -23,7 +23,13 @@ function Words(step, message) {
   return h(
     "div",
     { id: "task", class: classes((step.happened || failure) && "is-over") },
-    h("p", { class: "asked" }, keepNumbersWhole(step.text), step.text && " ", h("b", null, keepNumbersWhole(step.task))),
+    h(
+      "p",
+      { class: "asked" },
+      keepNumbersWhole(step.text),
+      step.text && " ",
+      h("b", null, keepNumbersWhole(step.task)),
+    ),
     h(
       "div",
       { class: "outcome", role: "status" },
