@@ -156,6 +156,15 @@ async def test_a_translated_page_neither_repeats_nor_goes_stale(player: Player, 
         assert await page.inner_text("#task") == "EACH NODE HAS A MEMPOOL. STOP THE SIXTH.", "it stays translated"
 
 
+async def test_a_hash_in_a_sentence_is_not_translated(bridge: Bridge) -> None:
+    await bridge.open("merkle")
+    page = bridge.page
+    await page.locator("#answers button").first.tap()
+    await expect(page.locator(".figure-caption")).to_contain_text("hashes to 0e84.")
+    await page.evaluate(TRANSLATE, False)
+    assert "HASHES TO 0e84." in await page.inner_text(".figure-caption")
+
+
 @pytest.fixture
 async def field(bridge: Bridge, page: Page, monkeypatch: pytest.MonkeyPatch) -> Locator:
     """In place of the sample's chart, a field whose text is the caption."""

@@ -9,6 +9,7 @@ import re
 import unicodedata
 from collections.abc import Callable, Mapping
 from difflib import get_close_matches
+from functools import lru_cache
 from typing import Final, Literal, NamedTuple
 
 from app.formatting import FULL_CELLS, name_node
@@ -43,6 +44,7 @@ class Holder(NamedTuple):
     kind: HolderKind
 
 
+@lru_cache(maxsize=4096)
 def fold_name(name: str, form: Literal["NFC", "NFKD"] = "NFKD") -> str:
     """Normalize a name for comparison. NFKD ignores case and accents, NFC only case."""
     letters = unicodedata.normalize(form, name.casefold().replace("’", "'"))  # phones type the curly one

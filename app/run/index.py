@@ -12,6 +12,7 @@ from typing import Final, NamedTuple
 
 from app.run.cache import per_world
 from app.run.heads import get_canonical
+from app.run.movements import read_token_movement
 from chain.consensus.block_tree import BlockRecord
 from chain.lazy_list import LazyList
 from chain.ledger.actions import Call, Deposit, Exit
@@ -57,6 +58,8 @@ class RunIndex:
         """Blocks by height, in order of publication."""
         self.payments: dict[bytes, array[int]] = {}
         """Indices of the transactions that involve each address, in order of publication."""
+        self.token_transfers: dict[bytes, dict[Hash, None]] = {}
+        """The transactions in which a token has logged a transfer from or to each address, in order."""
         self.refusals: dict[bytes, list[Record]] = {}
         """Refusals of transactions and blocks by hash, in chronological order."""
         self.access_refusals: list[Record] = []
@@ -121,6 +124,11 @@ class RunIndex:
         proposer = block.block.header.proposer
         execution = world.ledger.execution(block.hash)
         self._add_address(proposer)
+        has_logs = any(receipt.logs for receipt in execution.receipts)  # otherwise its transactions can stay packed
+        for signed, receipt in zip(block.block.transactions if has_logs else (), execution.receipts, strict=False):
+            for movement in filter(None, map(read_token_movement, receipt.logs)):
+                for party in filter(None, (movement.source, movement.target)):
+                    self.token_transfers.setdefault(party, {})[signed.id] = None
         for receipt in execution.receipts:
             if receipt.created is not None:
                 self._add_address(receipt.created)

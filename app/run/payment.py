@@ -24,6 +24,8 @@ class Payment(NamedTuple):
     memo: str
     part: int = 0
     """Position among the account's payments in the same transaction."""
+    tokens: str = ""
+    """For a transfer that a token has logged: what moved, such as ``10 GOLD``. Its amount and fee are then 0."""
 
     @property
     def id(self) -> Hash:

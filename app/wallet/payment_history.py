@@ -144,7 +144,7 @@ def build_history_row(
 
 def _is_deed(payment: Payment) -> bool:
     """Return whether the account does something other than paying, such as calling a contract."""
-    return payment.is_outgoing and not payment.action.get_payments()
+    return payment.is_outgoing and not payment.tokens and not payment.action.get_payments()
 
 
 def describe_other(payment: Payment, holders: Holders) -> str:
@@ -167,6 +167,8 @@ def format_change(payment: Payment, ledger: LedgerParameters, decimals: int | No
     """Return a payment's signed effect on the account's balance."""
     if payment.is_own or payment.view.has_failed:
         return format_amount(0, ledger)
+    if payment.tokens:
+        return f"{'−' if payment.is_outgoing else '+'}{payment.tokens}"
     return format_signed(payment.signed_amount, ledger, decimals)
 
 
@@ -219,7 +221,7 @@ def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Exp
     """Explain a payment's state, for the ``?`` key. The recipient first reads whether to hand the goods over."""
     view = payment.view
     holder = None if payment.other is None else holders.get(payment.other)
-    is_sale = not payment.is_outgoing and (holder is None or holder.kind != "faucet")
+    is_sale = not (payment.is_outgoing or payment.tokens) and (holder is None or holder.kind != "faucet")
     missing = plural(max(1, promise.depth - view.confirmations), "more block")
     wait = f"wait for {missing}" if promise.depth else "wait until it is final"
     if not promise.word:
@@ -324,6 +326,7 @@ def _has_word(payment: Payment, word: str, holders: Holders, get_label: GetLabel
         describe_other(payment, holders),
         *(holders.describe(party) for party in parties),
         payment.memo,
+        payment.tokens,
         name_approval(payment.view, holders),
         get_label(payment.id),
         f"block {payment.view.height}" if payment.view.block is not None else "",

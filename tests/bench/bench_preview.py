@@ -64,7 +64,7 @@ def main(lesson: str = "fees") -> None:
         page.locator("#answers button").first.click()
         page.get_by_role("slider").first.focus()
         page.wait_for_timeout(WARM_UP_MS)
-        keys = [("ArrowRight", RIGHT), ("ArrowLeft", LEFT)] * TURNS
+        keys = [("ArrowRight", code) for code in (RIGHT, LEFT) * TURNS]  # each value is new, so none is remembered
         turns = [(measure_preview(page, name), measure_key(network, code)) for name, code in keys]
     preview_s, select_s = map(statistics.median, zip(*turns, strict=True))
     times = f"{preview_s * 1000:.1f} ms against {select_s * 1000:.1f} ms"

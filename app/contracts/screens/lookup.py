@@ -3,8 +3,11 @@
 The contracts' modules are imported on first use, so that they don't delay a run without any.
 """
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
+from app.run.index import get_index
+from app.run.payment import Payment
+from app.run.transaction_view import TransactionViews
 from app.wallet.screens.holders import get_holders
 from app.wallet.screens.program import WalletProgram
 from chain.ledger.actions import Call, Create
@@ -14,6 +17,8 @@ from chain.units import Address
 if TYPE_CHECKING:
     from app.contracts.calls import CallRow
     from app.wallet.signing_warnings import Preview
+
+MAX_TOKEN_PAYMENTS: Final = 100
 
 
 class LibraryLookup:
@@ -49,3 +54,13 @@ class LibraryLookup:
         from app.contracts.tokens import list_holdings
 
         return list_holdings(self._app.world, owner, self._app.run_shown.cursor_us)
+
+    def list_token_payments(self, owner: Address) -> list[Payment]:
+        """Return the token transfers from and to an account, as the wallet's node sees them, newest first."""
+        app = self._app
+        if owner not in get_index(app.world).token_transfers:
+            return []
+        from app.contracts.token_history import iter_token_payments
+
+        views = TransactionViews(app.world, app.run_shown.cursor_us, app.payments.node)
+        return list(iter_token_payments(views, owner, MAX_TOKEN_PAYMENTS))

@@ -15,6 +15,7 @@ from app.storage.errors import StorageError
 from app.storage.paths import get_home
 
 if TYPE_CHECKING:
+    from app.run.payment import Payment
     from app.storage.accounts import WalletAccount
     from app.storage.keystore import Keystore
     from app.wallet.payments import Payments
@@ -43,6 +44,9 @@ class ContractLookup(Protocol):
 
     def list_tokens(self, owner: "Address") -> tuple[str, ...]:
         """Return what an account has of each token, at the cursor."""
+
+    def list_token_payments(self, owner: "Address") -> "list[Payment]":
+        """Return the token transfers from and to an account, as the wallet's node sees them, newest first."""
 
 
 class WalletProgram(Program):

@@ -110,6 +110,7 @@ class WalletView(Panels, View):
     WalletView #wallet-none Horizontal { width: auto; height: auto; }
     WalletView #wallet-none Button { margin-right: 1; }
     WalletView.-tight #wallet-none Button { margin: 0; min-width: 4; padding: 0; }
+    WalletView.-lent #wallet-divider, WalletView.-lent #wallet-send { display: none; }
     WalletView.-none > * { display: none; }
     WalletView.-none > #wallet-none { display: block; }
     WalletView.-folded > #wallet-upper { height: 11; }
@@ -205,6 +206,7 @@ class WalletView(Panels, View):
         if account is not None and self.has_class("-none"):  # there is a wallet now, and its keys work at once
             self.call_after_refresh(self.history.focus)
         self.set_class(account is None, "-none")
+        self.set_class(lent is not None, "-lent")
         self.set_class(self.size.width < TIGHT_CELLS, "-tight")
         self.set_class(self.size.width < CRAMPED_CELLS, "-cramped")
         if account is None:
@@ -220,7 +222,9 @@ class WalletView(Panels, View):
         holders = get_holders(self.app, payments.world)
         self._show_side(accounts, views, account, holders)
         self._show_account(session, account, view, holders)
-        self._show_history(view, holders, ELSEWHERE if any(view.payments for view in views) else NO_PAYMENTS)
+        everything = [*self.app.contract_lookup.list_token_payments(account.address), *view.payments]
+        listed = view._replace(payments=tuple(sorted(everything, key=lambda payment: -payment.time_us)))
+        self._show_history(listed, holders, ELSEWHERE if any(view.payments for view in views) else NO_PAYMENTS)
         self.fold()
 
     def _show_side(
@@ -258,15 +262,18 @@ class WalletView(Panels, View):
         self._title = f"{clean(account.label, 24)} · {state}"
         card = self.query_one("#wallet-card", Lines)
         lines = self._build_card(account, view, session.is_live)
+        is_lent = self.has_class("-lent")
+        if is_lent:
+            lines.append([(OF_LESSON, "muted")])
         card.show(lines)
         card.styles.height = len(lines)
         rows = len(lines) + self.form.outage_rows
-        self.query_one("#wallet-upper").styles.height = (9 if self.has_class("-folded") else 11) + rows
+        folded_rows = 2 if is_lent else 9  # the border, and the form
+        self.query_one("#wallet-upper").styles.height = (folded_rows if self.has_class("-folded") else 11) + rows
         names = holders.labels, holders.participants
         if self.is_new("known", (names, self.app.wallets.accounts, account, id(session.simulation))):
             self.form.offer(self._list_recipients(holders, account))
-        hindrance = OF_LESSON if self.app.lesson_account else self.app.payments.find_hindrance(account)
-        self.form.show(account, view.balance, self._fees, hindrance)
+        self.form.show(account, view.balance, self._fees, self.app.payments.find_hindrance(account))
 
     def _build_card(self, account: WalletAccount, view: AccountView, is_live: bool) -> list[Line]:
         address = write_account(account, self.app.ledger)
@@ -408,6 +415,9 @@ class WalletView(Panels, View):
 
     def start_payment(self) -> None:
         """Focus the send form. Without a wallet, get coins first, and suggest a payment."""
+        if self.app.lesson_account is not None:
+            self.app.show_notice(OF_LESSON)
+            return
         if self.app.account is None:
             get_coins(self.app)
             if self.app.wallets.account is not None:

@@ -3,10 +3,12 @@
 from pathlib import Path
 
 import pytest
+from learner import begin_lesson
 from wallet_player import keep_account, play
 
 from app.explorer.screens.entity import EntityPage
 from app.explorer.screens.tampering import TamperPage
+from app.lessons.catalogue import find_lesson
 
 
 @pytest.mark.quick  # the walk through the interface that the README's command includes
@@ -70,3 +72,16 @@ async def test_a_new_user_pays_by_hand_and_keeps_the_throwaway_account(
         await player.see("Who signs the refund?")
         await player.press("down", "down", "enter")
         await player.advance_until(lambda: "One question is left" in player.text)
+
+
+async def test_the_wallet_screen_has_the_entry_that_a_thief_has_planted(still_app, monkeypatch) -> None:
+    async with begin_lesson(still_app, monkeypatch, find_lesson("look-alike")) as learner:
+        for step in learner.attempt.lesson.step[:3]:
+            await learner.commit(step.solution)
+            await learner.press("enter")
+        assert "Sent 0 GOLD" in learner.read_screen()
+        await learner.press("escape", "3")
+        learner.app.show()  # the frame after the view has got its size
+        await learner.pilot.pause()
+        screen = learner.read_screen()
+        assert 0 < screen.index("−0 GOLD") < screen.index("−10 GOLD") < screen.index("−40")

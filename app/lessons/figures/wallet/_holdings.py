@@ -7,7 +7,8 @@ from typing import Final, NamedTuple
 
 from app.actions.language import find_address
 from app.contracts.approvals import list_approvals
-from app.contracts.tokens import Token, get_token, read_holdings
+from app.contracts.token_history import iter_token_payments
+from app.contracts.tokens import read_holdings
 from app.figures.model import State
 from app.figures.wallet import Asset, Row
 from app.formatting import format_amount, join_names, plural
@@ -17,14 +18,13 @@ from app.run.address_holders import Holders, write_short_address
 from app.run.transaction_view import TransactionView, TransactionViews
 from app.wallet.balances import list_payments
 from chain import units
-from chain.ledger.actions import Call
 from chain.units import Address, TimeUs
 
 COINS: Final = "coins"
 DECIMALS: Final = 2
 MAX_TOKENS: Final = 3
 MAX_SEARCHED: Final = 200
-"""The latest transactions of the run in which a history looks for tokens."""
+"""The latest transactions of the account that its history is made of."""
 
 
 class Listed(NamedTuple):
@@ -100,21 +100,12 @@ class Holdings:
                 )
 
     def _iter_tokens(self) -> Iterator[tuple[int, Listed]]:
-        """Yield what tokens have logged about the account, whoever signed the call. Common wallets list all of it."""
-        world = self.probe.world
-        at_us = self.probe.at_us
-        count = world.transactions.records.count_submitted(at_us)
-        for record in reversed(world.transactions.records[max(0, count - MAX_SEARCHED) : count]):
-            if not isinstance(record.signed.transaction.action, Call):
-                continue
-            view = self.views.get(record)
-            for index, movement in enumerate(view.token_movements):
-                token = get_token(world, movement.token, at_us) if movement.token else None
-                if token is not None and self.address in (movement.source, movement.target):
-                    is_sent = movement.source == self.address
-                    other = movement.target if is_sent else movement.source
-                    amount = _write_tokens(token, movement.amount)
-                    yield record.submitted_us, self._list(view, f"log {index}", other, amount, is_sent=is_sent)
+        for payment in iter_token_payments(self.views, self.address, MAX_SEARCHED):
+            part = f"log {payment.part}"
+            yield (
+                payment.time_us,
+                self._list(payment.view, part, payment.other, payment.tokens, is_sent=payment.is_outgoing),
+            )
 
     def _list(self, view: TransactionView, part: str, other: Address | None, amount: str, *, is_sent: bool) -> Listed:
         state: State = "pending" if view.is_waiting else "plain"
@@ -136,10 +127,6 @@ class Holdings:
 
 def _describe_change(asset: Asset) -> str:
     return f"{asset.change[1:]} {asset.label} {'more' if asset.change[0] == '+' else 'less'}"
-
-
-def _write_tokens(token: Token, amount: int) -> str:
-    return f"{token.format_whole(amount)} {token.unit}"
 
 
 def _build_asset(name: str, unit: str, before: int, now: int, decimals: int) -> Asset:

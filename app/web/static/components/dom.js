@@ -157,9 +157,6 @@ export function createStore(state) {
 /** @returns {any} */
 export const byId = (/** @type {string} */ id) => document.getElementById(id);
 
-/** Return a sentence in which no line breaks inside `2 500` or `20 %`. */
-export const keepNumbersWhole = (/** @type {string} */ text) => text.replace(/(\d) (?=\d{3}(?!\d)|%)/g, "$1\u00a0");
-
 export function plural(count, one, many = `${one}s`) {
   return `${count} ${count === 1 ? one : many}`;
 }

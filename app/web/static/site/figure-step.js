@@ -1,7 +1,8 @@
 // A step that is played on its figures: the task or its outcome, the figures, and the button that leads on.
-import { classes, h, keepNumbersWhole } from "../components/dom.js";
+import { classes, h } from "../components/dom.js";
 import { anticipate, COMMIT } from "../components/figures/gestures.js";
 import { FigureBar, Figures } from "../components/figures/index.js";
+import { Sentence } from "../components/figures/parts.js";
 import { ignoreSecondTap } from "../components/figures/pointer.js";
 import { FIGURE, touch } from "./engine.js";
 import { Action, Continue, GoBack } from "./lesson-frame.js";
@@ -23,18 +24,12 @@ function Words(step, message) {
   return h(
     "div",
     { id: "task", class: classes((step.happened || failure) && "is-over") },
-    h(
-      "p",
-      { class: "asked" },
-      keepNumbersWhole(step.text),
-      step.text && " ",
-      h("b", null, keepNumbersWhole(step.task)),
-    ),
+    h("p", { class: "asked" }, Sentence(step.text), step.text && " ", h("b", null, Sentence(step.task))),
     h(
       "div",
       { class: "outcome", role: "status" },
-      step.happened && h("p", { key: "happened", class: "happened" }, keepNumbersWhole(`✓ ${step.happened}`)),
-      failure && h("p", { key: "setback", class: "setback" }, keepNumbersWhole(`✗ ${failure}`)),
+      step.happened && h("p", { key: "happened", class: "happened" }, Sentence(`✓ ${step.happened}`)),
+      failure && h("p", { key: "setback", class: "setback" }, Sentence(`✗ ${failure}`)),
     ),
   );
 }

@@ -1,5 +1,5 @@
 // A step's figures with their caption, and the buttons below them. Python computes them (app/figures).
-import { classes, h, keepNumbersWhole } from "../dom.js";
+import { classes, h } from "../dom.js";
 import { Blocks } from "./blocks.js";
 import { Chart } from "./chart.js";
 import { Code } from "./code.js";
@@ -7,7 +7,7 @@ import { Flows } from "./flows.js";
 import { COMMIT } from "./gestures.js";
 import { Hash } from "./hash.js";
 import { Network } from "./network.js";
-import { describePick } from "./parts.js";
+import { describePick, Sentence } from "./parts.js";
 import { repeatWhileHeld } from "./pointer.js";
 import { Queue } from "./queue.js";
 import { Tally } from "./tally.js";
@@ -70,7 +70,7 @@ export function Figures({ figures, onTouch, isBusy = false }) {
     h(
       "p",
       { class: "figure-caption", "aria-live": isBusy ? "off" : "polite", "aria-atomic": true },
-      keepNumbersWhole(figures[0].sentence),
+      Sentence(figures[0].sentence),
     ),
   );
 }

@@ -10,6 +10,9 @@ import { followPointer, repeatWhileHeld } from "./pointer.js";
 /** @import {Drag, Hands, State} from "./model.js" */
 
 const MARKS = { holds: "holds", broken: "broken", pending: "not yet" };
+/** An address, or hexadecimal digits that can't be a word or a number. */
+const CODE = /(cr1\w+…?\w*|\b(?=[a-f]*\d)(?=\d*[a-f])[0-9a-f]{4,}\b)/;
+const SPACE_IN_NUMBER = /(\d) (?=\d{3}(?!\d)|%)/g;
 const DOWNWARDS = { ArrowUp: -1, ArrowDown: 1 };
 
 /** Return a style attribute that sets CSS variables. */
@@ -132,6 +135,12 @@ export function TextField(hands, id, props) {
  */
 export function Verbatim(text, props) {
   return h("span", { translate: "no", ...props, class: classes("verbatim", props?.class) }, text);
+}
+
+/** A sentence whose hashes and addresses aren't translated. No line breaks inside them, or inside `2 500`. */
+export function Sentence(/** @type {string} */ text) {
+  const pieces = text.replace(SPACE_IN_NUMBER, "$1\u00a0").split(CODE);
+  return pieces.map((piece, index) => (index % 2 ? Verbatim(piece, { class: "in-sentence" }) : piece));
 }
 
 /** A tick, a cross or a dotted ring, as high as a letter. The other states have no mark. */

@@ -1,12 +1,11 @@
 // A wallet: its card, a message, and below them the replies and rows, or the sheet on which one signs.
 import { classes, h } from "../dom.js";
-import { Knob, locate, Mark, Part, Slider, Verbatim, vars } from "./parts.js";
+import { Knob, locate, Mark, Part, Sentence, Slider, Verbatim, vars } from "./parts.js";
 
 /** @import {Hands} from "./model.js" */
 /** @import {AddressLine, Asset, Message, Review, Row, WalletFigure} from "./wallet.d.ts" */
 
 const AMOUNT = "amount";
-const SHORT_ADDRESS = /(cr1\w+…\w*)/;
 
 /** Digits on wheels, which turn when the number changes. They are keyed by their place. */
 function Counter(/** @type {string} */ number) {
@@ -81,11 +80,6 @@ function List({ heading, rows }, hands) {
 function Address(/** @type {AddressLine} */ { label, start, difference, end }) {
   const parts = difference ? [h("span", null, start), h("mark", null, difference), h("span", null, end)] : start;
   return [h("span", { class: "wallet-source" }, label), Verbatim(parts, { class: difference && "wallet-bracketed" })];
-}
-
-/** One of the wallet's sentences, in which a browser must leave the addresses as they are. */
-function Sentence(/** @type {string} */ text) {
-  return text.split(SHORT_ADDRESS).map((piece, index) => (index % 2 ? Verbatim(piece) : piece));
 }
 
 function Caution({ text, is_serious: isSerious }) {
