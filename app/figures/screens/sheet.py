@@ -12,6 +12,7 @@ from typing import Final, NamedTuple
 
 from app.figures.model import Figure, State
 from app.widgets.canvas import Canvas
+from app.widgets.text import clean
 
 STATE_PENS: Final[dict[State, str]] = {
     "plain": "text",
@@ -73,7 +74,8 @@ class Sheet:
 
     def put(self, x: int, y: int, text: str, pen: str = "text", part_id: str = "") -> int:
         """Write text, which can be touched if it belongs to a part with a control. Return the column after it."""
-        return self.canvas.put(x, y, text, pen, self.get_spot(part_id))
+        shown = text if text.isprintable() else clean(text, len(text) * 2)  # labels come from other people's lessons
+        return self.canvas.put(x, y, shown, pen, self.get_spot(part_id))
 
     def chip(self, x: int, y: int, text: str, state: State, part_id: str = "") -> int:
         """Draw a part of one row, filled with its colour, in brackets under the cursor. Return the column after it."""

@@ -21,6 +21,7 @@ from app.run.session import Asked, Session
 from app.shell.accessibility import takes_letters
 from app.shell.program import Program
 from app.widgets.keys import build_key_link
+from app.widgets.text import clean_lines
 
 FINGER_S = 2.0
 """Time after a lesson's end before its column offers the next one, so that no finger on its way hits that."""
@@ -205,11 +206,12 @@ def _join(parts: Sequence[Part]) -> Content:
 def _build_paragraph(text: str, style: str) -> Content:
     if style in (OFFER, BUTTON):
         return build_key_link(text, text.partition(" ")[0]).stylize(style)
-    return link_terms(text) if style == PROSE else Content.styled(text, style)
+    return link_terms(text) if style == PROSE else Content.styled(clean_lines(text), style)
 
 
 def link_terms(text: str) -> Content:
     """Return plain text in which a click on a term opens its entry in the glossary."""
+    text = clean_lines(text)  # lessons come from other people
     content = Content(text)
     for start, end, term in find_terms(text):
         content = content.stylize(

@@ -10,6 +10,7 @@ from app.lessons.view import ButtonView, describe_step
 from app.server.classroom.room import Classroom
 from app.server.classroom.steps import GONE_ON
 from app.server.errors import Refusal
+from chain.errors import ChainroomError
 
 
 class BoardModel(BaseModel):
@@ -32,7 +33,10 @@ def describe_board(room: Classroom) -> BoardModel | None:
     driver = progress.get_driver(room.host.session)
     if driver.stage not in ("step", "reached") or not driver.lesson.step[driver.seen].figure:
         return None
-    view = describe_step(driver, driver.seen)
+    try:
+        view = describe_step(driver, driver.seen)
+    except ChainroomError:  # the lesson doesn't fit its figure, or not with this many nodes; its form still works
+        return None
     if not view.figures:
         return None
     return BoardModel(

@@ -10,7 +10,7 @@ from app.audience import Audience
 from app.figures.model import COMMIT
 from app.homework.assignment import choose_seed
 from app.lessons import editions
-from app.lessons.catalogue import adopt_lesson, find_lesson
+from app.lessons.catalogue import COURSE, adopt_lesson, adopt_text, find_lesson
 from app.lessons.exploring import find_route
 from app.lessons.lesson import build_start
 from app.lessons.screens.attempt import get_attempt
@@ -179,3 +179,12 @@ async def test_a_figure_that_does_not_fit_its_step_is_reported(fees, still_app, 
     async with begin_lesson(still_app, monkeypatch, fees) as learner:
         await learner.press("enter", "right")
         assert "can't be drawn" in learner.read_screen()
+
+
+async def test_a_lessons_texts_reach_the_terminal_without_control_characters(still_app, monkeypatch):
+    text = (COURSE / "look-alike.toml").read_text(encoding="utf-8")
+    for words in ("Bike shop", "Your bike is", "Pay it the 40", "You paid the bike"):
+        text = text.replace(words, f"\\u001b[2J{words}")
+    async with begin_lesson(still_app, monkeypatch, adopt_text("mine", text)) as learner:
+        assert "[2JYour bike is" in learner.app.get_text()
+        assert "\x1b" not in learner.app.get_text()

@@ -7,7 +7,7 @@ import pytest_asyncio
 from playwright.async_api import expect
 
 from app.figures.model import COMMIT
-from app.lessons.catalogue import iter_lessons
+from app.lessons.catalogue import COURSE, get_own, iter_lessons
 from app.lessons.exploring import find_route
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
@@ -70,6 +70,17 @@ async def test_going_back_keeps_the_choice_of_the_class(room):
     assert await room.press_next() == "Go back in time"
     board = (await room.do("GET", "/class"))["board"]
     assert (board["setback"], "50" in board["button"]["label"]) == ("", True)
+
+
+async def test_a_figure_that_cannot_be_drawn_leaves_the_class_its_form(room):
+    text = (COURSE / "tampering.toml").read_text(encoding="utf-8")
+    get_own().mkdir(parents=True, exist_ok=True)
+    (get_own() / "mine.toml").write_text(
+        text.replace('"6" = "6"', '"6" = "66"').replace('key = "block"', 'key = "block"\nstart = "6"'), encoding="utf-8"
+    )
+    await begin(room, "mine")
+    seen = await room.do("GET", "/class")
+    assert (seen["board"], [field["key"] for field in seen["next"]["inputs"]]) == (None, ["block"])
 
 
 async def test_only_the_teacher_acts_on_the_figure_and_only_in_its_step(room):
