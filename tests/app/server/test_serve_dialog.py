@@ -60,7 +60,8 @@ async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest
             await wait_until(lambda: program.session.is_lesson)
             await wait_until(lambda: len(program.session.simulation.world.tables.owners) == 13)
         assert "Ana" in [owner.name for owner in program.session.simulation.world.tables.owners.values()]
-        await pilot.press(*in_menu("Let others join"), "x")
+        await wait_until(lambda: program.is_in_lesson)
+        await pilot.press("escape", *in_menu("Let others join"), "x")
         await wait_until(lambda: not [worker for worker in program.workers if worker.group == "serve"])
         assert url.endswith(f":{port}")  # known before, so open pages reconnect
         async with httpx2.AsyncClient() as client:
