@@ -2,7 +2,7 @@
 
 Usage: python tests/bench/bench_preview.py [LESSON]
 
-The site is the one in the folder `try`. The first step of the lesson must have a scale. In the tab, the time runs from
+The site is the one in the folder `try`. The first step needs a scale with 30 values left. In the tab, time runs from
 the key until Python's reply is laid out; in the terminal, until the end of the next frame. They are measured in turns.
 """
 
