@@ -183,6 +183,12 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         if self.page.button is not None and self.page.button.is_ready:
             self._drive(self.page.press)
 
+    def action_back(self) -> None:
+        """Leave for the program's views. A run that has just replaced this one, as for a class, must not undo that."""
+        if (attempt := get_attempt(self.app.run_shown)) is not None:
+            attempt.is_screen_due = False
+        super().action_back()
+
     def action_help(self) -> None:
         """Offer help with the step, or the other lessons."""
         self.app.start(ask_lesson, self.app)
