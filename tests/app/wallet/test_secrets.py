@@ -4,6 +4,7 @@ import asyncio
 import json
 import logging
 import os
+import re
 import sys
 from pathlib import Path
 
@@ -100,5 +101,5 @@ async def test_a_wallet_s_lifecycle_leaks_no_secret(home: Path, caplog: pytest.L
     seen += [path.read_bytes().decode("utf-8", "replace") for path in files]
     text = "\n".join(seen).lower().replace("&#160;", " ").replace("\xa0", " ")
     assert [number for number, form in enumerate(forms) if form.lower() in text] == []
-    assert "maya" not in text
+    assert not re.search(r"\bmaya\b", text)  # as a word, since ciphertext has any four letters now and then
     assert "rent" in text, "the pictures were really searched"
