@@ -141,6 +141,5 @@ def chain_stops(transactions: Iterable[Sequence[Stop]]) -> Iterator[Stop]:
 
 
 def _build_mark(index: int, stop: Stop) -> Part:
-    return Part(
-        f"stop {index}", "end" if stop.is_return else str(stop.call + 1), "broken" if stop.has_failed else "plain"
-    )
+    label = "end" if stop.is_return else str(stop.call + 1)
+    return Part(f"stop {index}", label, "broken" if stop.has_failed else "plain")

@@ -114,8 +114,10 @@ def _paint_node(sheet: Sheet, node: Node, point: Point, *, is_named: bool) -> No
         pen = "muted"
     is_cursor = sheet.cursor == node.id
     text = f" {shape} {node.label} " if is_named or is_cursor else shape
-    if is_cursor or node.state == "yours":
-        _put_at(sheet, point, f"▸{text}◂" if is_cursor else f"[{text}]", "title" if is_cursor else "strong", node.id)
+    if is_cursor:
+        _put_at(sheet, point, f"▸{text}◂", "title", node.id)
+    elif node.state == "yours":
+        _put_at(sheet, point, f"[{text}]", "strong", node.id)
     _put_at(sheet, point, text, pen, node.id)
 
 

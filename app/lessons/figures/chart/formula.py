@@ -138,10 +138,13 @@ class Subject(BaseSubject, frozen=True):
         return Zone(self.zone, self._build_tick(scale, self._edge), is_below=self.at_most is not None)
 
     def _build_count(self, percent: float) -> Count:
-        number = max(0, min(THINGS, round(percent * THINGS / 100)))
+        expected = percent * THINGS / 100
+        label = f"of {THINGS} {self.counts}"
+        if 0 < expected < 1:
+            return Count((), THINGS, "< 1", label)
+        number = max(0, min(THINGS, round(expected)))
         marked = tuple(map(_scatter, range(1, number + 1)))
-        is_rare = 0 < percent * THINGS / 100 < 1
-        return Count(() if is_rare else marked, THINGS, "< 1" if is_rare else str(number), f"of {THINGS} {self.counts}")
+        return Count(marked, THINGS, str(number), label)
 
 
 def _scatter(index: int) -> int:
