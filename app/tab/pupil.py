@@ -27,7 +27,7 @@ async def ask(path: str, token: str = "", **options: Any) -> tuple[int, Any]:
     headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
     try:
         given = to_js({"headers": headers, **options}, dict_converter=js.Object.fromEntries)
-        answer = await js.fetch(urljoin(get_site(), f"/api/v1/{path}"), given)
+        answer = await js.fetch(urljoin(get_site(), f"../api/v1/{path}"), given)
         return answer.status, msgspec.json.decode(await answer.text())
     except (JsException, msgspec.DecodeError):
         return 0, {"detail": LOST}
@@ -45,7 +45,7 @@ class TabConnection(Connection):
 
     async def run(self, token: str) -> None:
         """Stay connected until the server rejects the token."""
-        url = urljoin(get_site(), f"/api/v1/class/run?token={token}").replace("http", "ws", 1)
+        url = urljoin(get_site(), f"../api/v1/class/run?token={token}").replace("http", "ws", 1)
         while (status := (await ask("class/me", token))[0]) not in (401, 403):
             if status:
                 closed = asyncio.get_running_loop().create_future()

@@ -22,7 +22,7 @@ export async function request(method, path, body = /** @type {any} */ (undefined
   let response;
   let content;
   try {
-    response = await fetch(`/api/v1${path}`, { method, headers, signal, body: body && JSON.stringify(body) });
+    response = await fetch(`api/v1${path}`, { method, headers, signal, body: body && JSON.stringify(body) });
     content = response.status === 204 ? null : await response.json();
   } catch {
     throw Object.assign(new Error(`The class isn't responding. When it is back, ${advice}.`), { isLost: true });

@@ -26,7 +26,7 @@ export async function leave(name) {
 async function openProgram() {
   const { code, name } = byId("join").elements;
   await request("POST", "/join/check", { code: code.value, name: name.value, device: getDevice() });
-  location.href = `/try/#${new URLSearchParams({ join: code.value, name: name.value })}`;
+  location.href = `try/#${new URLSearchParams({ join: code.value, name: name.value })}`;
 }
 
 /** @param {import("./state.js").State} state */

@@ -100,7 +100,11 @@ function Room(state) {
     h("h1", null, `Join at ${withoutProtocol(room.url)}`),
     h("div", { id: "code", class: "code", translate: "no" }, room.code),
     h("p", { id: "state" }, news.join(" ")),
-    h("p", null, h("a", { href: room.screen, target: "_blank", rel: "noopener" }, "Open the page for the projector")),
+    h(
+      "p",
+      null,
+      h("a", { href: `.${room.screen}`, target: "_blank", rel: "noopener" }, "Open the page for the projector"),
+    ),
     Backdrops(room),
     h(
       "div",
