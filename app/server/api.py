@@ -21,22 +21,15 @@ from starlette.types import ASGIApp, Receive, Scope, Send
 from uvicorn.protocols.http.auto import AutoHTTPProtocol
 
 from app.server.authentication import BODY_LIMIT_BYTES, DEV_BODY_LIMIT_BYTES, HEALTH, Authenticator, Guard, allow
+from app.server.class_api import PREFIX, build_class_api
 from app.server.classroom.room import Classroom
-from app.server.errors import HANDLERS
 from app.server.host import SessionHost
 from app.server.monitor import Monitor
 from app.server.routes.analytics import analytics
-from app.server.routes.bait import bait
-from app.server.routes.classroom import projector
-from app.server.routes.controls import controls
 from app.server.routes.jobs import jobs
 from app.server.routes.ledger import addresses, blocks, contracts, transactions
-from app.server.routes.mining import mining
-from app.server.routes.network import faults, nodes, run
-from app.server.routes.participants import page, participants
-from app.server.routes.previews import previews
-from app.server.routes.stage import stage
-from app.server.routes.teacher import teacher
+from app.server.routes.network import nodes
+from app.server.routes.participants import page
 from app.server.routes.websockets import live
 from app.server.rpc.caller import Service
 from app.server.rpc.chains import list_accounts
@@ -45,7 +38,6 @@ from app.server.rpc.transport import answer, meet, rpc
 from app.storage.paths import get_shipped_site, list_site_folders
 from app.web.files import STATIC
 
-PREFIX: Final = "/api/v1"
 REQUEST_S: Final = 10
 """Minimum seconds that a request may take to arrive."""
 HEAD_LIMIT_BYTES: Final = 64 * 1024
@@ -79,14 +71,8 @@ def build_api(
     about: Any = {"title": "chainroom", "version": version("chainroom"), "openapi_url": f"{PREFIX}/openapi.json"}
     about |= {"docs_url": None, "redoc_url": None}  # these pages load scripts from other sites
     max_body_bytes = DEV_BODY_LIMIT_BYTES if is_dev else BODY_LIMIT_BYTES
-    api = FastAPI(**about, max_body_size=max_body_bytes, exception_handlers=HANDLERS)
-    api.state.host = host
-    api.state.access = access
-    api.state.classroom = room or Classroom(host, access)
-    api.state.is_former = api.state.classroom.members.is_former
-    resources = (run, nodes, blocks, transactions, addresses, contracts, faults, live, jobs, analytics)
-    # Routes are tried in order, and students send most requests.
-    for router in (participants, mining, *resources, controls, previews, bait, projector, teacher, stage):
+    api = build_class_api(room or Classroom(host, access), access, max_body_size=max_body_bytes, **about)
+    for router in (nodes, blocks, transactions, addresses, contracts, live, jobs, analytics):
         api.include_router(router, prefix=PREFIX)
     api.state.service = service or Service(
         host, access, list_accounts() if is_dev else {}, console=Console(print_line) if print_line else None

@@ -12,6 +12,10 @@ const READ_TIMEOUT_MS = 10_000; // a lost network may never report an error
 const WRITE_TIMEOUT_MS = 30_000;
 const MOMENT_MS = 5000;
 
+/** What answers the requests. On the static site, it is Python in a tab. */
+export const server = { fetch: (url, options) => fetch(url, options) };
+export const send = (path, options) => server.fetch(`api/v1${path}`, options);
+
 export async function request(method, path, body = /** @type {any} */ (undefined), advice = CHECK) {
   const { token, geography } = store.state;
   const headers = { Authorization: `Bearer ${token}` };
@@ -22,7 +26,7 @@ export async function request(method, path, body = /** @type {any} */ (undefined
   let response;
   let content;
   try {
-    response = await fetch(`api/v1${path}`, { method, headers, signal, body: body && JSON.stringify(body) });
+    response = await send(path, { method, headers, signal, body: body && JSON.stringify(body) });
     content = response.status === 204 ? null : await response.json();
   } catch {
     throw Object.assign(new Error(`The class isn't responding. When it is back, ${advice}.`), { isLost: true });

@@ -1,6 +1,6 @@
 // The questions that the class has been asked, and the report about them.
 import { h } from "../components/dom.js";
-import { request } from "./api.js";
+import { request, send } from "./api.js";
 import { Action } from "./sections.js";
 import { store } from "./state.js";
 
@@ -9,7 +9,7 @@ const KEEP_MS = 60_000;
 /** Save a file of the server. A link can't, because it sends no token. */
 export async function download(path, name) {
   const headers = { Authorization: `Bearer ${store.state.token}` };
-  const response = await fetch(`api/v1${path}`, { headers }).catch(() => {
+  const response = await send(path, { headers }).catch(() => {
     throw new Error("The class isn't responding. When it is back, press the button again.");
   });
   if (!response.ok) throw new Error((await response.json()).detail);
