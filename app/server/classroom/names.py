@@ -1,6 +1,7 @@
 """Names of participants: which ones are allowed, and which look alike.
 
-Source: Unicode Technical Standard #39, section 4 (confusable detection), with the table of confusable-homoglyphs.
+Source: Unicode Technical Standard #39, sections 4 (confusable detection) and 5.2 (restriction levels), with the tables
+of confusable-homoglyphs.
 """
 
 import re
@@ -21,6 +22,14 @@ _INVISIBLE: Final = re.compile(
 """Characters that pass for printable or joining, but have no shape of their own."""
 _FIRST_INDIC: Final = "\u0900"
 """From here on, marks are vowels and tones that tell names apart. The accents before are often left out."""
+_MORE_PROTOTYPES: Final = str.maketrans("\N{CYRILLIC SMALL LETTER PALOCHKA}", "l")
+"""The library's table pairs it only with i, but most fonts draw it like l."""
+_SCRIPTS_IN_ONE_WORD: Final = (
+    {"LATIN", "HAN", "HIRAGANA", "KATAKANA"},
+    {"LATIN", "HAN", "BOPOMOFO"},
+    {"LATIN", "HAN", "HANGUL"},
+)
+"""The mixtures that the level “highly restrictive” allows."""
 MAX_MARKS: Final = 4
 """On one letter. More of them would cover other names on the projector."""
 
@@ -40,23 +49,43 @@ def check_name(name: str, rules_version: int) -> None:
     categories = "".join(unicodedata.category(letter)[0] for letter in name)
     if not is_name(name, rules_version) or "M" * (MAX_MARKS + 1) in categories:
         raise CommandRefused("command/name", f"Choose a name of up to {NAME_LIMIT} letters, digits or signs.")
-    if re.fullmatch(rf"n\d+|faucet|.*{re.escape(MARK.strip())}", _to_ascii(_strip(name)).casefold()):
+    readings = (_to_ascii(_strip(name)), _strip(_to_ascii(name)))
+    if any(re.fullmatch(rf"n\d+|faucet|.*{re.escape(MARK.strip())}", reading.casefold()) for reading in readings):
         raise CommandRefused("command/name", f"{name} is a part of the network. Choose another name.")
+
+
+def check_scripts(name: str) -> None:
+    """Refuse a word that mixes scripts, which also stops look-alikes that no table lists. Raises CommandRefused."""
+    from confusable_homoglyphs.categories import alias  # slow import
+
+    for word in re.split(r"[ ,()/-]", name):
+        scripts = {alias(letter).upper() for letter in word if letter.isalpha()} - {"COMMON", "INHERITED", "UNKNOWN"}
+        if len(scripts) > 1 and not any(scripts <= allowed for allowed in _SCRIPTS_IN_ONE_WORD):
+            mixture = " and ".join(sorted(script.replace("_", " ").title() for script in scripts))
+            raise CommandRefused("command/name", f"“{word}” mixes {mixture} letters. Write each word in one script.")
 
 
 def are_confusable(name: str, other: str) -> bool:
     """Return whether a reader could take one name for the other. Case and accents don't tell names apart."""
-    return any(ours == theirs for ours, theirs in zip(_build_skeletons(name), _build_skeletons(other), strict=True))
+    return not _build_skeletons(name).isdisjoint(_build_skeletons(other))
 
 
 @lru_cache(maxsize=4096)
-def _build_skeletons(name: str) -> tuple[str, str, str]:
-    """Return forms that look-alikes share.
+def _build_skeletons(name: str) -> frozenset[tuple[int, str]]:
+    """Return the numbered forms of each way to read a name. Look-alikes share one."""
+    readings = {name, name.translate(_MORE_PROTOTYPES)}
+    return frozenset(form for reading in readings for form in enumerate(_list_forms(reading)))
+
+
+def _list_forms(name: str) -> list[str]:
+    """Return the standard's skeleton, and looser ones that also ignore case and compatibility forms.
 
     Case can't simply be folded after the mapping, which turns I into l: Ian would then be Lan.
     """
     bare = _strip(name)
-    return _to_prototypes(bare), _to_prototypes(_strip(name.casefold())), _to_prototypes(_to_ascii(bare).casefold())
+    decomposed = unicodedata.normalize("NFD", name)  # NFKD would turn some look-alikes into letters that are none
+    texts = (decomposed, bare, _strip(name.casefold()), _to_ascii(bare).casefold(), _to_ascii(decomposed).casefold())
+    return [_to_prototypes(text) for text in texts]
 
 
 def _strip(name: str) -> str:
