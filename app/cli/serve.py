@@ -5,6 +5,7 @@ import logging
 import signal
 import sys
 from collections.abc import Callable
+from ipaddress import ip_network
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -14,6 +15,7 @@ from app.cli.base import note, open_saves, print_text, saves_option, seed_option
 from app.cli.completion import offer
 from app.cli.root import cli
 from app.formatting import plural
+from app.server.public_url import PublicUrl, read_public_url
 from app.storage.paths import get_home
 
 if TYPE_CHECKING:
@@ -38,23 +40,33 @@ class Endpoint(NamedTuple):
     names: Texts
     """Host names to accept in requests. Links use the first."""
     scheme: str
+    public_url: PublicUrl | None
 
     def build_url(self, port: int) -> str:
         """Return the URL that clients use."""
-        return f"{self.scheme}://{self.names[0]}:{port}"
+        return str(self.public_url or f"{self.scheme}://{self.names[0]}:{port}")
 
 
-def _choose_endpoint(address: str | None, names: Texts, *, is_class: bool, has_tls: bool) -> Endpoint:
+def _choose_endpoint(
+    address: str | None, names: Texts, public_url: PublicUrl | None, *, is_class: bool, has_tls: bool
+) -> Endpoint:
     """Fill in the defaults: the whole network for a class, otherwise only this machine."""
     from app.server.addresses import find_addresses
 
     address = address or (EVERYWHERE if is_class else HERE)
     if is_class and not names:
         names = find_addresses() if address == EVERYWHERE else (address,)
-        if not names:
+        if not (names or public_url):
             raise click.UsageError("Use --allow-host to set the address at which others reach this machine")
     own_name = f"[{address}]" if ":" in address else address
-    return Endpoint(address, (*names, own_name), scheme="https" if has_tls else "http")
+    return Endpoint(address, (*names, own_name), scheme="https" if has_tls else "http", public_url=public_url)
+
+
+def _read_proxy(text: str) -> str:
+    try:
+        return str(ip_network(text, strict=False))
+    except ValueError:
+        raise click.BadParameter(f"'{text}' is no IP address or network, such as 127.0.0.1 or 10.0.0.0/24") from None
 
 
 def invite(url: str, code: str) -> None:
@@ -86,7 +98,7 @@ def _begin_class(room: "Classroom", url: str, link: str) -> None:
 
 def _print_welcome(request: "ServeRequest", room: "Classroom", url: str, *, token: str) -> None:
     """Print how to reach the server."""
-    from app.server.api import PREFIX
+    from app.server.class_api import PREFIX
     from app.server.rpc.chains import describe_chain
 
     if missing := room.members.explain_missing_keys():
@@ -129,10 +141,12 @@ def _list_options(port: int) -> list[str]:
     """Return the options that start a server at the same address, so that open pages reconnect."""
     given = click.get_current_context().params
     words = [] if port == PORT else ["--port", str(port)]
-    if given["address"]:
-        words += ["--address", given["address"]]
-    for name in given["names"]:
-        words += ["--allow-host", name]
+    for option, key in (("--address", "address"), ("--public-url", "url")):
+        if given[key]:
+            words += [option, given[key]]
+    for option, key in (("--allow-host", "names"), ("--proxy", "proxies")):
+        for value in given[key]:
+            words += [option, value]
     for option, key in (("--certificate", "ssl_certfile"), ("--key", "ssl_keyfile")):
         if given[key]:
             words += [option, str(Path(given[key]).absolute())]
@@ -161,6 +175,15 @@ async def serve_until_signal(
 @click.option(
     "--allow-host", "names", multiple=True, metavar="NAME", help="Host name to accept in requests. May be repeated."
 )
+@click.option("--public-url", "url", metavar="URL", help="Address for links and the QR code, such as that of a proxy.")
+@click.option(
+    "--proxy",
+    "proxies",
+    type=_read_proxy,
+    multiple=True,
+    metavar="ADDRESS",
+    help="IP address or network of a proxy whose forwarded headers count. May be repeated.",
+)
 @click.option("--certificate", "ssl_certfile", type=FILE, metavar="FILE", help="Certificate for HTTPS; needs --key.")
 @click.option("--key", "ssl_keyfile", type=FILE, metavar="FILE", help="Key of the certificate.")
 @click.option("--class", "is_class", is_flag=True, help="Let a class join from other machines with a code.")
@@ -177,6 +200,8 @@ def serve(
     port: int,
     address: str | None,
     names: Texts,
+    url: str | None,
+    proxies: Texts,
     is_class: bool,
     is_new: bool,
     class_id: str,
@@ -199,12 +224,13 @@ def serve(
     if has_log:
         write_log()
     if is_dev:
-        if is_class or names or address not in (None, HERE, "::1"):
+        if is_class or names or url or proxies or address not in (None, HERE, "::1"):
             raise click.UsageError("--dev signs for any client, so it can listen only on this machine")
         source = source or "ethereum-dev"
     request = ServeRequest(source, seed, settings, is_class=is_class, is_new=is_new, class_id=class_id, is_dev=is_dev)
     request.check()
-    endpoint = _choose_endpoint(address, names, is_class=is_class, has_tls=any(tls.values()))
+    public_url = None if url is None else read_public_url(url)
+    endpoint = _choose_endpoint(address, names, public_url, is_class=is_class, has_tls=any(tls.values()))
     saves = open_saves()
     access = Authenticator(read_secret(get_home() / "server.key", note))
     with listen(endpoint.address, port) as listener:
@@ -215,9 +241,19 @@ def serve(
         room = Classroom(host, access)
         room.options = _list_options(port)
         print_line = print_text if is_dev and not is_quiet else None
-        api = build_api(host, access, {*LOOPBACK, *endpoint.names}, room=room, is_dev=is_dev, print_line=print_line)
+        api = build_api(
+            host,
+            access,
+            {*LOOPBACK, *endpoint.names},
+            room=room,
+            is_dev=is_dev,
+            print_line=print_line,
+            public_url=public_url,
+        )
         keep_alive_s = 3600 if is_dev else 5  # a busy test suite would use a connection that has just closed
-        server = Server(api, timeout_keep_alive=keep_alive_s, **tls)
+        server = Server(api, proxies, timeout_keep_alive=keep_alive_s, **tls)
+        if public_url is not None:
+            print_text(f"Listening on {endpoint.scheme}://{endpoint.names[-1]}:{port}")
         _print_welcome(request, room, endpoint.build_url(port), token=access.issue("teacher", "teacher"))
         problem = asyncio.run(serve_until_signal(server, host, [listener]))
     _print_farewell(request, room, problem)

@@ -13,7 +13,7 @@ from typing import Any, Final
 
 import uvicorn
 from fastapi import Depends, FastAPI, Response
-from fastapi.responses import PlainTextResponse
+from fastapi.responses import PlainTextResponse, RedirectResponse
 from starlette.middleware.cors import CORSMiddleware
 from starlette.requests import HTTPConnection
 from starlette.staticfiles import StaticFiles
@@ -25,6 +25,7 @@ from app.server.class_api import PREFIX, build_class_api
 from app.server.classroom.room import Classroom
 from app.server.host import SessionHost
 from app.server.monitor import Monitor
+from app.server.public_url import PublicUrl
 from app.server.routes.analytics import analytics
 from app.server.routes.jobs import jobs
 from app.server.routes.ledger import addresses, blocks, contracts, transactions
@@ -61,15 +62,18 @@ def build_api(
     is_dev: bool = False,
     print_line: Callable[[str], None] | None = None,
     service: Service | None = None,
+    public_url: PublicUrl | None = None,
 ) -> Guard:
     """Return the application, which accepts requests for the host ``names``.
 
     ``is_dev`` makes it sign for the well-known development accounts, and accept local pages and browser extensions.
     ``print_line`` receives a line for each transaction and call from Ethereum tools. A ``service`` brings its own
-    accounts and console.
+    accounts and console. ``public_url`` is accepted, too, whichever host name a proxy passes on.
     """
     about: Any = {"title": "chainroom", "version": version("chainroom"), "openapi_url": f"{PREFIX}/openapi.json"}
     about |= {"docs_url": None, "redoc_url": None}  # these pages load scripts from other sites
+    if public_url is not None:  # redirects would name the server's own address
+        about |= {"servers": [{"url": str(public_url)}], "redirect_slashes": False}
     max_body_bytes = DEV_BODY_LIMIT_BYTES if is_dev else BODY_LIMIT_BYTES
     api = build_class_api(room or Classroom(host, access), access, max_body_size=max_body_bytes, **about)
     for router in (nodes, blocks, transactions, addresses, contracts, live, jobs, analytics):
@@ -111,7 +115,31 @@ def build_api(
         app = CORSMiddleware(monitor, allow_private_network=True, **allowed)
     if "FASTAPI_OTEL_AUTO_CONFIGURE" not in os.environ:  # FastAPI traces only what passes through it
         app = _Shortcut(app, api, monitor, is_dev)
+    if public_url is not None:
+        return Guard(_SubPath(app, public_url), {*names, public_url.host}, max_body_bytes, re.escape(public_url.origin))
     return Guard(app, names, max_body_bytes, LOCAL_ORIGINS if is_dev else "")
+
+
+class _SubPath:
+    """Serves the application under the path of its public address."""
+
+    def __init__(self, app: ASGIApp, public_url: PublicUrl) -> None:
+        self._app = app
+        self._public_url = public_url
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        app = self._app
+        if "path" in scope:
+            path = self._public_url.to_own_path(scope["path"])
+            if scope.get("method") == "GET" and path in ("", "/try"):
+                app = _add_slash(scope)
+            scope["path"] = path or "/"
+        await app(scope, receive, send)
+
+
+def _add_slash(scope: Scope) -> Response:
+    """Redirect to a folder, whose page has relative links. The target is relative, so it is right behind any proxy."""
+    return RedirectResponse(f"./{scope['path'].rpartition('/')[2]}/")
 
 
 class _FreshFiles(StaticFiles):
@@ -119,6 +147,8 @@ class _FreshFiles(StaticFiles):
 
     async def get_response(self, path: str, scope: Scope) -> Response:
         response = await super().get_response(path, scope)
+        if isinstance(response, RedirectResponse):
+            response = _add_slash(scope)
         response.headers["Cache-Control"] = "no-cache"
         return response
 
@@ -229,9 +259,11 @@ class _Connection(AutoHTTPProtocol):  # type: ignore[misc, valid-type]
 class Server(uvicorn.Server):
     """A server that leaves signals and the terminal to the program around it."""
 
-    def __init__(self, api: Guard, **tls: Any) -> None:
+    def __init__(self, api: Guard, proxies: Collection[str] = (), **tls: Any) -> None:
+        """Only the addresses or networks in ``proxies`` are believed when they say whose request they forward."""
         limits: Any = {"ws_max_size": api.max_body_bytes, "limit_concurrency": 5000, "timeout_graceful_shutdown": 5}
         protocols: Any = {"http": _Connection, "ws": "websockets-sansio"}
+        protocols |= {"proxy_headers": bool(proxies), "forwarded_allow_ips": [*proxies]}
         super().__init__(uvicorn.Config(api, log_config=None, access_log=False, **protocols, **limits, **tls))
 
     @contextmanager

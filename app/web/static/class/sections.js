@@ -39,4 +39,5 @@ export function describeFaults(faults, limit = MAX_FAULTS) {
 
 export const describeSpeed = (speed) => (speed === 1 ? "real time" : `${speed} times as fast`);
 export const describeCount = (count) => `${plural(count, "person has", "people have")} joined.`;
-export const withoutProtocol = (url) => url.replace(/^https?:\/\//, "");
+/** Browsers and `chainroom join` assume plain HTTP, so “https” has to be typed. */
+export const withoutProtocol = (url) => url.replace(/^http:\/\//, "");
