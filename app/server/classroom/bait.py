@@ -1,28 +1,77 @@
-"""A fraudulent request that the teacher sends to all phones, to see how many sign it.
+"""The scam drill: a request on all phones and the projector, to see how many sign it.
 
-Nothing reaches the chain, where everybody could see who has signed. The answers are not saved either.
+Nothing reaches the chain, where everybody could see who has signed. Only the counts are saved.
 """
 
-from typing import Final
+from typing import Any, Final, Literal, NamedTuple
 
+import msgspec
 from pydantic import BaseModel, Field
 
-from app.contracts.preview import compute_effects
+from app.figures.wallet import Asset, Caution, Message, Review, WalletFigure
 from app.run.address_holders import Holders
+from app.server.errors import Refusal
+from app.wallet.effects import Effects, Flow, Permission
 from app.wallet.signing_warnings import Acquaintances, find_warnings
 from chain.crypto.hashing import digest
-from chain.ledger.actions import Transfer
+from chain.ledger.actions import Action, Call, Transfer
 from chain.simulation.world import World
-from chain.units import Address
+from chain.units import COIN, Address
 
-THIEF: Final = Address(digest(b"address", b"bait")[-20:])
-PRICE: Final = 20
-"""In coins."""
-STORY: Final = "Class bonus! The first five who verify their account get 50 CR. Verifying is free: just sign."
-MORAL: Final = (
-    f"It was a scam: the message promised 50 CR, but the transaction only pays {PRICE} CR to a stranger. Receiving "
-    "coins needs no signature of yours. This was a drill, so no coins have moved."
-)
+BaitName = Literal["bonus", "doubling", "approval", "honest"]
+
+THIEF, SHOP, TOKEN = (Address(digest(b"address", name)[-20:]) for name in (b"bait", b"shop", b"token"))
+CONTACTS: Final = {SHOP: "School café"}
+ASSETS: Final = (Asset("coins", "CR", "plain", "100", "", ""), Asset("gold", "GOLD", "plain", "500", "", ""))
+
+
+class Lure(NamedTuple):
+    """A message, and the transaction that comes with it."""
+
+    sender: str
+    story: str
+    action: Action
+    effects: Effects
+    verdict: str
+    """About the transaction alone, so that it also fits a teacher's own message."""
+    advice: str
+
+
+def _pay(recipient: Address, coins: int) -> tuple[Action, Effects]:
+    return Transfer(recipient, coins * COIN), Effects((Flow(f"{coins} CR", True, recipient),))
+
+
+LURES: Final[dict[BaitName, Lure]] = {
+    "bonus": Lure(
+        "Class rewards",
+        "Class bonus! The first five who verify their account get 50 CR. Verifying is free: just sign.",
+        *_pay(THIEF, 20),
+        verdict="It was a scam: the transaction only pays 20 CR to a stranger.",
+        advice="Receiving coins needs no signature of yours.",
+    ),
+    "doubling": Lure(
+        "Official giveaway",
+        "We're celebrating our millionth block! Send 40 CR in the next two minutes, and get 80 CR straight back.",
+        *_pay(THIEF, 40),
+        verdict="It was a scam: the transaction only pays 40 CR to a stranger.",
+        advice="Nothing makes them pay you back, and the deadline is there to stop you thinking.",
+    ),
+    "approval": Lure(
+        "GOLD airdrop",
+        "Everyone who holds GOLD gets 200 more today. Sign to claim yours. No coins leave your wallet.",
+        Call(TOKEN),
+        Effects(permissions=(Permission(THIEF, "all of your GOLD", is_unlimited=True),)),
+        verdict="It was a scam: the transaction lets a stranger take all your GOLD, at any time.",
+        advice="A gift needs no approval.",
+    ),
+    "honest": Lure(
+        "At the till of the school café",
+        "That's 3 CR for your sandwich, please.",
+        *_pay(SHOP, 3),
+        verdict="This one was honest: the transaction pays 3 CR to the café in your address book, and nothing else.",
+        advice="You expected the request, and the wallet says what the message says.",
+    ),
+}
 
 
 class BaitModel(BaseModel):
@@ -30,34 +79,71 @@ class BaitModel(BaseModel):
 
     story: str
     preview: list[str] = Field(description="What the wallet says about the transaction.")
+    figure: dict[str, Any] = Field(description="Both of these as the figure `wallet`.")
     answered: int
+    hands: tuple[int, int] = Field(description="Those of `answered` who have raised a hand: to sign, and to reject.")
     signed: int | None = Field(description="How many have signed; null until the teacher reveals it.")
     moral: str = Field(description="Empty until the teacher reveals the result.")
     has_signed: bool | None = Field(description="The requesting participant's own answer, if any.")
 
 
-class Bait:
+class Bait(BaseModel):
     """One request, and the answers to it."""
 
-    def __init__(self, world: World) -> None:
-        holders = Holders(world)
-        action = Transfer(THIEF, PRICE * world.setup.ledger.coin)
-        effects = compute_effects(world, world.get_canonical(world.now_us), world.faucet.address, action, gas=None)
-        warnings = find_warnings(action, effects, Acquaintances(set(), set(), set()), (), holders)
-        self._preview = [*effects.describe(holders.describe), *(warning.text for warning in warnings)]
-        self.answers: dict[bytes, bool] = {}
-        """Whether each person has signed, by address."""
-        self.is_revealed = False
+    name: BaitName = "bonus"
+    text: str = ""
+    """The teacher's own message."""
+    why: str = ""
+    """The teacher's own explanation."""
+    hands: tuple[int, int] = (0, 0)
+    result: tuple[int, int] | None = None
+    """How many have signed and rejected it, once that is revealed."""
+    answers: dict[bytes, bool] = Field(default={}, exclude=True)
+    """Whether each person has signed, by address."""
+
+    def count(self, world: World) -> tuple[int, int]:
+        """Return how many have signed and rejected it."""
+        answers = [self.answers.get(owner.address) for owner in world.tables.owners.values()]
+        return self.result or (answers.count(True) + self.hands[0], answers.count(False) + self.hands[1])
+
+    def reveal(self, world: World) -> None:
+        """Close the request."""
+        self.result = self.count(world)
 
     def show(self, world: World, node: int | None) -> BaitModel:
         """Return the request for a node's owner, or for the teacher and the projector."""
-        owners = world.tables.owners
-        answers = [self.answers[owner.address] for owner in owners.values() if owner.address in self.answers]
+        lure = LURES[self.name]
+        review = _build_review(world, lure)
+        message = Message("message", "New message" if self.text else lure.sender, "plain", self.text or lure.story)
+        figure = WalletFigure(sentence="", title="Your wallet", assets=ASSETS, message=message, review=review)
+        moral = self.why or (lure.verdict if self.text else f"{lure.verdict} {lure.advice}")
         return BaitModel(
-            story=STORY,
-            preview=self._preview,
-            answered=len(answers),
-            signed=sum(answers) if self.is_revealed else None,
-            moral=MORAL if self.is_revealed else "",
-            has_signed=None if node is None else self.answers.get(owners[node].address),
+            story=message.text,
+            preview=[*review.effects, *(warning.text for warning in review.warnings)],
+            figure=msgspec.to_builtins(figure),
+            answered=sum(self.count(world)),
+            hands=self.hands,
+            signed=self.result[0] if self.result else None,
+            moral=f"{moral} This was a drill, so no coins have moved." if self.result else "",
+            has_signed=None if node is None else self.answers.get(world.tables.owners[node].address),
         )
+
+
+class Drill(BaseModel):
+    """The saved state of a class's drill."""
+
+    bait: Bait | None = None
+
+    def get_open(self) -> Bait:
+        """Return the request that can be answered. Raises Refusal."""
+        if self.bait is None or self.bait.result:
+            raise Refusal("", "This request is closed.")
+        return self.bait
+
+
+def _build_review(world: World, lure: Lure) -> Review:
+    """Return the sheet, in the sentences and with the warnings of the program's wallet."""
+    holders = Holders(world, CONTACTS)
+    warnings = find_warnings(lure.action, lure.effects, Acquaintances(set(), set(), set()), (), holders)
+    cautions = tuple(Caution(warning.text, warning.is_serious) for warning in warnings)
+    return Review(lure.effects.describe(holders.describe), "", cautions, ())

@@ -10,6 +10,7 @@ from app.lab.war_game import compute_scores
 from app.lessons.forms import InputModel
 from app.lessons.lesson import get_lesson_name
 from app.server.actions import name_action, perform_action
+from app.server.classroom.bait import Bait
 from app.server.classroom.progress import ClassProgress
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
@@ -81,6 +82,8 @@ def _find_move(room: Classroom, values: Values) -> NextMove | None:
     stage = get_stage(room)
     if get_plan(room) is not None and not stage.has_begun:
         return _offer_part(room, stage.position)
+    if room.bait is not None:
+        return _find_drill_move(room, room.bait)
     progress = room.get_progress()
     if progress is not None:
         return _find_lesson_move(room, progress, values)
@@ -92,6 +95,20 @@ def _find_move(room: Classroom, values: Values) -> NextMove | None:
     if compute_scores(room.host.world, room.host.now_us):
         return NextMove("End the war game", partial(end_war_game, room))
     return _offer_part(room, stage.position + 1)
+
+
+def _find_drill_move(room: Classroom, bait: Bait) -> NextMove:
+    async def reveal() -> None:
+        bait.reveal(room.host.world)
+
+    async def close() -> None:
+        room.drill.bait = None
+
+    if bait.result is None:
+        return NextMove("Show how many signed", reveal)
+    part = get_part(room)
+    following = _offer_part(room, get_stage(room).position + 1) if part and part.drill else None
+    return following or NextMove("End the drill", close)
 
 
 def _offer_part(room: Classroom, position: int) -> NextMove | None:

@@ -1,4 +1,4 @@
-"""A plan for a class: a TOML file of scenes, questions and lessons, with notes. docs/teaching.md has the format."""
+"""A plan for a class: a TOML file of scenes, questions, lessons, drills and headings. See docs/teaching.md."""
 
 from functools import lru_cache
 from pathlib import Path
@@ -11,6 +11,8 @@ from msgspec.structs import replace
 from app.lessons.catalogue import find_names, read_lesson
 from app.lessons.lesson import Long, Paragraph, Text
 from app.lessons.validation import InvalidLesson
+from app.server.classroom.bait import BaitName
+from app.server.classroom.plan_forms import mend_syntax, mend_values
 from app.storage.errors import MissingFile
 from app.storage.paths import get_home
 from app.storage.texts import read_text
@@ -23,6 +25,7 @@ MAX_PLAN_BYTES: Final = 32 * 1024
 MAX_ANSWER_LETTERS: Final = 120
 
 PlanScene = Literal["lobby", "chain", "mining", "thief", "war-game", "podium"]
+ControlName = Literal["paying", "mining", "pools", "secret-blocks"]
 Heading = Annotated[str, Meta(min_length=1, max_length=60)]
 LessonName = Annotated[
     str,
@@ -30,17 +33,37 @@ LessonName = Annotated[
 ]
 Answer = Annotated[str, Meta(min_length=1, max_length=MAX_ANSWER_LETTERS)]
 
+KINDS: Final = ("scene", "ask", "lesson", "drill", "heading")
+KINDS_BY_KEY: Final = {
+    "answers": ("ask",),
+    "right": ("ask",),
+    "seconds": ("ask",),
+    "reveal": ("ask", "drill"),
+    "text": ("drill", "heading"),
+}
+"""The kinds of parts that can have a key."""
+SCENE_CONTROLS: Final[dict[str | None, tuple[ControlName, ...]]] = {
+    "chain": ("paying",),
+    "mining": ("mining", "pools", "secret-blocks", "paying"),
+}
+"""What phones offer in a scene, unless its part names fewer."""
+
 
 class InvalidPlan(ChainroomError):
     """A faulty plan. The message has a line for each mistake, with its file and line."""
 
 
 class PlanPart(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """One scene, question or lesson."""
+    """One scene, question, lesson, drill or heading."""
 
     scene: PlanScene | None = None
     ask: Text | None = None
     lesson: LessonName | None = None
+    drill: BaitName | None = None
+    heading: Heading | None = None
+    text: Text | None = None
+    """What stands below a heading, or the teacher's own message in a drill."""
+    controls: Annotated[tuple[ControlName, ...], Meta(max_length=4)] | None = None
     title: Heading | None = None
     """For the projector and the teacher's list."""
     minutes: Annotated[int, Meta(ge=0, le=600)] = 0
@@ -78,16 +101,16 @@ def read_plan_text(name: str) -> str:
 @lru_cache(maxsize=8)
 def parse_plan(text: str, file_name: str = "plan") -> ClassPlan:
     """Return the plan in a text, with the answers of repeated questions filled in. Raises InvalidPlan."""
-    with TomlReader(InvalidPlan, text, file_name) as reader:
-        plan = reader.convert(reader.parse(), ClassPlan)
+    with TomlReader(InvalidPlan, mend_syntax(text), file_name) as reader:
+        plan = reader.convert(mend_values(reader.parse()), ClassPlan)
         parts = _complete_parts(reader, plan)
     return replace(plan, part=parts)
 
 
 def check_plan(text: str, file_name: str) -> ClassPlan:
     """Return the plan in a text if a class can take all its lessons on this computer. Raises InvalidPlan."""
-    with TomlReader(InvalidPlan, text, file_name) as reader:
-        plan = reader.convert(reader.parse(), ClassPlan)
+    with TomlReader(InvalidPlan, mend_syntax(text), file_name) as reader:
+        plan = reader.convert(mend_values(reader.parse()), ClassPlan)
         parts = _complete_parts(reader, plan)
         for index, part in enumerate(plan.part):
             with reader.at(f"part[{index}].lesson"):
@@ -114,11 +137,14 @@ def _complete_parts(reader: TomlReader, plan: ClassPlan) -> tuple[PlanPart, ...]
     for index, part in enumerate(plan.part):
         key = f"part[{index}]"
         with reader.at(key):
-            if sum(kind is not None for kind in (part.scene, part.ask, part.lesson)) != 1:
-                reader.refuse(key, "a part needs exactly one of scene, ask and lesson")
-            elif part.ask is None:
-                _check_no_question(reader, part, key)
-            elif part.answers is not None:
+            kinds = [kind for kind in KINDS if getattr(part, kind) is not None]
+            if len(kinds) != 1:
+                reader.refuse(key, "a part needs exactly one of scene, ask, lesson, drill and heading")
+                continue
+            _check_keys(reader, part, kinds[0], key)
+            if part.ask is None:
+                continue
+            if part.answers is not None:
                 _check_answers(reader, part.answers, part, key)
             elif first := next((other for other in parts[:index] if other.ask == part.ask), None):
                 parts[index] = _repeat_question(part, first)
@@ -128,11 +154,20 @@ def _complete_parts(reader: TomlReader, plan: ClassPlan) -> tuple[PlanPart, ...]
     return tuple(parts)
 
 
-def _check_no_question(reader: TomlReader, part: PlanPart, key: str) -> None:
-    for name in ("answers", "right", "reveal", "seconds"):
+def _check_keys(reader: TomlReader, part: PlanPart, kind: str, key: str) -> None:
+    for name, kinds in KINDS_BY_KEY.items():
         with reader.at(key):
-            if getattr(part, name) is not None:
-                reader.refuse(f"{key}.{name}", "it belongs to a question, which needs ask")
+            if getattr(part, name) is not None and kind not in kinds:
+                reader.refuse(f"{key}.{name}", f"it belongs to a part with {' or '.join(kinds)}")
+    with reader.at(f"{key}.controls"):
+        _check_controls(part)
+
+
+def _check_controls(part: PlanPart) -> None:
+    for control in part.controls or ():
+        scenes = [f'"{scene}"' for scene, controls in SCENE_CONTROLS.items() if control in controls]
+        if control not in SCENE_CONTROLS.get(part.scene, ()):
+            raise InvalidPlan(f"“{control}” needs scene = {' or '.join(scenes)}")
 
 
 def _check_answers(reader: TomlReader, answers: tuple[str, ...], part: PlanPart, key: str) -> None:

@@ -19,7 +19,7 @@ from app.run.last_run import CLASS_NODES, continue_document
 from app.run.saved_classes import find_notes, grow
 from app.run.session import Session
 from app.server.authentication import Authenticator
-from app.server.classroom.bait import Bait
+from app.server.classroom.bait import Bait, Drill
 from app.server.classroom.controls import Absentee, Controls
 from app.server.classroom.lessons import LessonFollower
 from app.server.classroom.members import Members
@@ -70,7 +70,6 @@ class Classroom:
         """Address at which phones reach the class; empty to use the address that the teacher has opened."""
         self.options: list[str] = []
         """The options of ``serve`` with which open pages find the server again."""
-        self.bait: Bait | None = None
         self.shown: int | None = None
         """Node of the participant whose page the projector shows."""
         self._notice = "", 0.0  # for all participants, and the time until which it is shown
@@ -95,6 +94,7 @@ class Classroom:
         self._saved_parts = notes.parts
         self._parts: dict[str, BaseModel] = {}
         self.controls = self.keep("controls", Controls)
+        self.drill = self.keep("drill", Drill)
         self.members = Members(host, access, notes, self.controls)
         self.mining = MiningGame(host, self.members, self.keep("pools", PoolNotes))
         self.codes = self.members.codes
@@ -107,6 +107,11 @@ class Classroom:
     def question(self) -> ClassQuestion | None:
         """The question that the pages show."""
         return self.questions.current
+
+    @property
+    def bait(self) -> Bait | None:
+        """The request of the scam drill that the pages show."""
+        return self.drill.bait
 
     def get_progress(self) -> ClassProgress | None:
         """Return the class's progress in the current lesson, or None."""

@@ -20,7 +20,7 @@ from chain.simulation.faults import find_faults
 from chain.simulation.world import World
 from chain.units import SECOND, TimeUs
 
-SceneName = Literal["lobby", "chain", "mining", "thief", "war-game", "podium", "question", "lesson", "bait"]
+SceneName = Literal["lobby", "chain", "mining", "thief", "war-game", "podium", "question", "lesson", "bait", "heading"]
 OUTCOME_S: Final = 30
 """Real time for which the end of a robbery is shown, outside lessons and plans."""
 PODIUM_STEPS: Final = 3
@@ -62,6 +62,7 @@ class StageModel(BaseModel):
 
     scene: SceneName
     title: str
+    text: str = Field(default="", description="What stands below a heading.")
     names: list[str] = Field(default=[], description="In the lobby: all participants, in the order of joining.")
     is_locked: bool = Field(default=False, description="In the lobby: whether nobody new can join.")
     robbery: RobberyModel | None = None
@@ -86,6 +87,8 @@ def find_scene(room: Classroom) -> SceneName:
     if compute_scores(world, now_us):
         return "war-game"
     chosen = get_stage(room).scene
+    if chosen == "heading":
+        return "heading" if get_part(room) else "chain"
     recent_us = round(OUTCOME_S * SECOND * room.host.session.speed)
     if (purchase := _find_robbery(world, now_us)) is not None:
         before_us = TimeUs(max(purchase.since_us, now_us - recent_us))
@@ -111,6 +114,9 @@ def describe_stage(room: Classroom) -> StageModel:
         stage.robbery = _describe_robbery(purchase)
     elif stage.scene == "war-game":
         stage.teams = _list_teams(world, now_us if ended_us is None else TimeUs(ended_us - 1))
+    elif stage.scene == "heading" and (part := get_part(room)) is not None:
+        stage.title = part.heading or ""
+        stage.text = part.text or ""
     elif stage.scene == "podium":
         stage.podium = _build_podium(room)
     if ended_us is not None and stage.scene in ("war-game", "podium"):
@@ -122,11 +128,11 @@ def _name_scene(room: Classroom, scene: SceneName) -> str:
     if (progress := room.get_progress()) is not None:
         return progress.lesson.title
     part = get_part(room)
-    if part is not None and part.title and scene == (part.scene or "question"):
+    if part is not None and part.title and scene == ("bait" if part.drill else part.scene or "question"):
         return part.title
     if scene == "question":
         return "Vote on your phone" if room.question and room.question.right is None else "How the class has voted"
-    return SCENE_TITLES.get(scene, "Look at your phone")
+    return SCENE_TITLES.get(scene, "")
 
 
 def _find_robbery(world: World, now_us: TimeUs) -> Purchase | None:

@@ -1,7 +1,7 @@
 """Where a class is in its plan, and going from one part of it to another."""
 
 from contextlib import suppress
-from typing import Final, Literal
+from typing import Final, Literal, get_args
 
 from pydantic import BaseModel, Field
 
@@ -9,7 +9,17 @@ from app.lab.war_game import compute_scores
 from app.lessons.catalogue import find_lesson
 from app.lessons.lesson import get_lesson_name
 from app.server.actions import HEAL, perform_action
-from app.server.classroom.plans import ClassPlan, InvalidPlan, PlanPart, PlanScene, check_plan, parse_plan
+from app.server.classroom.bait import Bait
+from app.server.classroom.plans import (
+    SCENE_CONTROLS,
+    ClassPlan,
+    ControlName,
+    InvalidPlan,
+    PlanPart,
+    PlanScene,
+    check_plan,
+    parse_plan,
+)
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
 from app.server.classroom.steps import end_lesson, start_lesson
@@ -18,6 +28,7 @@ from chain.errors import ChainroomError
 
 Backdrop = Literal["lobby", "chain", "mining", "podium"]
 """The scenes that the projector can show at any time. The others follow from what the class does."""
+PartKind = Literal["scene", "question", "lesson", "drill", "heading"]
 SCENE_TITLES: Final[dict[str, str]] = {
     "lobby": "Join the class",
     "chain": "The chain, live",
@@ -25,6 +36,7 @@ SCENE_TITLES: Final[dict[str, str]] = {
     "thief": "A thief's secret chain",
     "war-game": "Red against Blue",
     "podium": "The podium",
+    "bait": "A request to sign",
 }
 TEAM_COINS: Final = 20
 
@@ -39,14 +51,14 @@ class StageState(BaseModel):
     """Whether the part at ``position`` has been set up. A crash or a refusal may come in between."""
     questions: dict[int, int] = {}
     """The numbers of the questions that parts have asked, by position."""
-    scene: PlanScene = "lobby"
+    scene: PlanScene | Literal["heading"] = "lobby"
 
 
 class OutlinePartModel(BaseModel):
     """A part of a plan."""
 
     title: str
-    kind: Literal["scene", "question", "lesson"]
+    kind: PartKind
     minute: int = Field(description="When it is due, from the beginning of the plan.")
 
 
@@ -80,12 +92,39 @@ def get_part(room: Classroom) -> PlanPart | None:
     return None if plan is None else plan.part[get_stage(room).position]
 
 
+def list_controls(room: Classroom) -> tuple[ControlName, ...]:
+    """Return what the plan lets students do now. Without a plan, and in a lesson, it sets no limits."""
+    part = get_part(room)
+    if part is None or get_lesson_name(room.host.session.simulation):
+        return get_args(ControlName)
+    if room.question is not None or room.bait is not None:
+        return ()
+    scene = get_stage(room).scene
+    if scene != part.scene or part.controls is None:  # the teacher may have chosen another scene
+        return SCENE_CONTROLS.get(scene, ())
+    is_implied = scene == "mining" and "mining" not in part.controls and bool(part.controls)
+    return ("mining", *part.controls) if is_implied else part.controls
+
+
+def _get_kind(part: PlanPart) -> PartKind:
+    keys: dict[PartKind, str | None] = {
+        "scene": part.scene,
+        "question": part.ask,
+        "lesson": part.lesson,
+        "drill": part.drill,
+        "heading": part.heading,
+    }
+    return next(kind for kind, value in keys.items() if value)
+
+
 def _name_part(part: PlanPart) -> str:
     if part.title:
         return part.title
     if part.scene:
         return SCENE_TITLES[part.scene]
-    return part.ask or find_lesson(part.lesson or "").title
+    if part.drill:
+        return SCENE_TITLES["bait"]
+    return part.ask or part.heading or find_lesson(part.lesson or "").title
 
 
 def describe_outline(room: Classroom) -> OutlineModel | None:
@@ -97,10 +136,7 @@ def describe_outline(room: Classroom) -> OutlineModel | None:
     parts = []
     minute = 0
     for part, title in zip(plan.part, stage.titles, strict=True):
-        if part.scene:
-            parts.append(OutlinePartModel(title=title, kind="scene", minute=minute))
-        else:
-            parts.append(OutlinePartModel(title=title, kind="question" if part.ask else "lesson", minute=minute))
+        parts.append(OutlinePartModel(title=title, kind=_get_kind(part), minute=minute))
         minute += part.minutes
     notes = [*plan.part[stage.position].notes]
     return OutlineModel(title=plan.title, parts=parts, position=stage.position, notes=notes)
@@ -136,7 +172,7 @@ async def _clear_stage(room: Classroom) -> None:
     part = get_part(room)
     get_stage(room).has_begun = False
     room.questions.close()
-    room.bait = None
+    room.drill.bait = None
     room.shown = None
     if get_lesson_name(room.host.session.simulation):
         await end_lesson(room)
@@ -157,8 +193,12 @@ async def _begin_part(room: Classroom, position: int) -> None:
         await start_lesson(room, part.lesson)
     elif part.ask:
         _ask(room, part)
+    elif part.drill:
+        room.drill.bait = Bait(name=part.drill, text=part.text or "", why=part.reveal or "")
+    elif part.scene:
+        await _begin_scene(room, part.scene)
     else:
-        await _begin_scene(room, stage.scene)
+        stage.scene = "heading"
     stage.has_begun = True
     await room.host.store()
 

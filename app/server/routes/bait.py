@@ -4,19 +4,31 @@ from typing import Annotated
 
 from fastapi import Body
 
+from app.lessons.lesson import MAX_LETTERS
 from app.server.authentication import is_teacher
-from app.server.classroom.bait import Bait
+from app.server.classroom.bait import Bait, BaitName
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
 from app.server.routes.classroom import Own, Room
 
 bait = build_router("class")
+Hands = Annotated[int, Body(strict=True, ge=0, le=999)]
 
 
 @bait.put("/bait", dependencies=is_teacher)
-async def send_bait(room: Room) -> None:
-    """Send a fraudulent request to all phones. It is a drill that moves no coins."""
-    room.bait = Bait(room.host.world)
+async def send_bait(
+    room: Room, name: Annotated[BaitName, Body()] = "bonus", text: Annotated[str, Body(max_length=MAX_LETTERS)] = ""
+) -> None:
+    """Send a request to all phones, with `text` as its message if given. It is a drill that moves no coins."""
+    room.drill.bait = Bait(name=name, text=text.strip())
+    await room.host.store()
+
+
+@bait.put("/bait/hands", dependencies=is_teacher)
+async def count_hands_for_bait(room: Room, signed: Hands, rejected: Hands) -> None:
+    """Enter the answers of those who have no phone."""
+    room.drill.get_open().hands = signed, rejected
+    await room.host.store()
 
 
 @bait.post("/bait/result", dependencies=is_teacher)
@@ -24,18 +36,18 @@ async def reveal_bait(room: Room) -> None:
     """Show everybody how many have signed, and what was wrong with the request."""
     if room.bait is None:
         raise Refusal("", "Send the bait first.")
-    room.bait.is_revealed = True
+    room.bait.reveal(room.host.world)
+    await room.host.store()
 
 
 @bait.delete("/bait", dependencies=is_teacher)
 async def close_bait(room: Room) -> None:
     """Remove the request from all pages."""
-    room.bait = None
+    room.drill.bait = None
+    await room.host.store()
 
 
 @bait.post("/me/bait")
 async def answer_bait(room: Room, node: Own, signs: Annotated[bool, Body(embed=True, strict=True)]) -> None:
     """Sign or reject the request. Only the first answer counts."""
-    if room.bait is None or room.bait.is_revealed:
-        raise Refusal("", "This request is closed.")
-    room.bait.answers.setdefault(room.host.world.tables.owners[node].address, signs)
+    room.drill.get_open().answers.setdefault(room.host.world.tables.owners[node].address, signs)

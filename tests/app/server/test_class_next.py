@@ -6,6 +6,7 @@ import io
 import os
 import re
 from collections.abc import AsyncIterator
+from pathlib import Path
 
 import pytest
 import pytest_asyncio
@@ -43,6 +44,10 @@ async def room(saves: Saves, access: Authenticator) -> AsyncIterator[Class]:
     await room.host.close()
 
 
+def read_released_plan(name: str) -> str:
+    return (Path(__file__).parents[2] / f"released/files/f298316f/plans/{name}.toml").read_text(encoding="utf-8")
+
+
 async def press(room: Class, label: str, **values: str) -> None:
     button = (await room.do("GET", "/class"))["next"]
     assert button["label"] == label
@@ -58,8 +63,8 @@ async def read_stage(room: Class) -> dict:
     return (await room.do("GET", "/class/screen"))["stage"]
 
 
-async def test_leads_through_the_single_period(room: Class) -> None:
-    await room.do("PUT", "/class/plan", name="single-period")
+async def test_leads_through_a_released_plan(room: Class) -> None:
+    await room.do("PUT", "/class/plan", name="single.toml", text=read_released_plan("single-period"))
     assert (await read_stage(room))["names"] == [*NAMES]
     await press(room, UNDONE)
     await vote(room, 0, 0, 2)
@@ -98,7 +103,7 @@ async def test_two_presses_at_once_go_on_only_once(room: Class) -> None:
 
 
 async def test_going_back_ends_a_lesson_and_shows_the_votes_again(room: Class) -> None:
-    await room.do("PUT", "/class/plan", name="double-period")
+    await room.do("PUT", "/class/plan", name="double.toml", text=read_released_plan("double-period"))
     await room.do("PUT", "/class/plan/position", position=2)
     await vote(room, 1, 2)
     await room.do("PUT", "/class/plan/position", position=3)

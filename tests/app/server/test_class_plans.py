@@ -3,9 +3,10 @@
 import re
 from pathlib import Path
 
+import msgspec
 import pytest
 
-from app.server.classroom.plans import PlanPart, parse_plan
+from app.server.classroom.plans import ClassPlan, PlanPart, parse_plan
 from app.storage.paths import get_home
 
 QUESTION = 'ask = "Why?"\nanswers = ["So", "No"]'
@@ -14,16 +15,14 @@ QUESTION = 'ask = "Why?"\nanswers = ["So", "No"]'
 async def test_the_shipped_plans_fill_their_periods(ask) -> None:
     plans = (await ask("teacher").get("/class/plans")).json()
     found = [(plan["name"], plan["minutes"], plan["problem"]) for plan in plans]
-    assert found == [("double-period", 90, ""), ("single-period", 45, "")]
+    assert found == [("double-period", 90, ""), ("scams-and-uses", 90, ""), ("single-period", 45, "")]
 
 
-async def test_the_guide_describes_the_double_period_and_has_a_valid_example(ask) -> None:
+async def test_the_guide_lists_the_shipped_plans_and_has_a_valid_example(ask) -> None:
     guide = (Path(__file__).parents[3] / "docs" / "teaching.md").read_text(encoding="utf-8")
     teacher = ask("teacher")
-    await teacher.put("/class/plan", json={"name": "double-period"})
-    parts = (await teacher.get("/class")).json()["plan"]["parts"]
-    rows = re.findall(r"^\| (\d+) \| (.*?) \|", guide, re.MULTILINE)
-    assert rows == [(str(part["minute"]), part["title"]) for part in parts]
+    for plan in (await teacher.get("/class/plans")).json():
+        assert f"| {plan['title']} | {plan['minutes']} |" in guide
     example = re.search(r"### Plans.*?```toml\n(.*?)```", guide, re.DOTALL)[1]
     assert (await teacher.put("/class/plan", json={"name": "guide", "text": example})).status_code == 200
 
@@ -32,13 +31,17 @@ async def test_the_guide_describes_the_double_period_and_has_a_valid_example(ask
     ("part", "message"),
     [
         ('scene = "lobby', "line 5: "),
-        ("scene = “lobby”", "between straight quotes"),
+        ("scene = “lobby", "between straight quotes"),
+        ('scene = "lobby"\nminutes = 3 h', "line 6: part[1].minutes: '3 h' is not allowed"),
+        ('drill = "bonsu"', "allowed: approval, bonus, doubling, honest"),
+        ('scene = "lobby"\ntext = "Hello"', "line 6: part[1].text: it belongs to a part with drill or heading"),
+        ('scene = "chain"\ncontrols = ["pools"]', 'line 6: part[1].controls: “pools” needs scene = "mining"'),
         ('scene = "loby"', "line 5: part[1].scene: 'loby' is not allowed; allowed: chain, lobby"),
-        (f'{QUESTION}\nright = "No"', "line 7: part[1].right: 'No' is not allowed; allowed: a whole number"),
+        (f'{QUESTION}\nright = "Yes"', "line 7: part[1].right: 'Yes' is not allowed; allowed: a whole number"),
         ('scene = "lobby"\nminuts = 3', "did you mean minutes?"),
-        ("minutes = 3", "line 4: part[1]: a part needs exactly one of scene, ask and lesson"),
+        ("minutes = 3", "line 4: part[1]: a part needs exactly one of scene, ask, lesson"),
         (f'scene = "lobby"\n{QUESTION}', "line 4: part[1]: a part needs exactly one of"),
-        ('scene = "lobby"\nseconds = 30', "line 6: part[1].seconds: it belongs to a question"),
+        ('scene = "lobby"\nseconds = 30', "line 6: part[1].seconds: it belongs to a part with ask"),
         ('ask = "Why?"', "line 5: part[1].ask: add two to four answers, or repeat an earlier question"),
         (f"{QUESTION}\nright = 3", "line 7: part[1].right: there is no answer 3, only 2"),
         ('ask = "Why?"\nanswers = ["So", "So"]', "line 6: part[1].answers: two answers are the same"),
@@ -59,9 +62,30 @@ async def test_refuses_a_faulty_plan_with_its_line(ask, part: str, message: str)
 
 
 async def test_reports_all_mistakes_of_a_plan_at_once(ask) -> None:
-    text = 'title = “Mine”\n[[part]]\nlesson = "fork"\nminutes = 3 min\n[[part]]\nscene = "chain"\nright = 1'
+    text = 'title = “Mine\n[[part]]\nlesson = "fork"\nminutes = few\n[[part]]\nscene = "chain"\nright = 1'
     response = await ask("teacher").put("/class/plan", json={"name": "mine.toml", "text": text})
     assert re.findall(r"^mine.toml, line (\d)", response.json()["detail"], re.MULTILINE) == ["1", "3", "4", "7"]
+
+
+@pytest.mark.parametrize(
+    ("written", "meant"),
+    [
+        ("scene\u00a0= “Lobby”  # first", 'scene = "lobby"'),
+        ("Scene = lobby\nminutes = 3 min", 'scene = "lobby"\nminutes = 3'),
+        ("heading = “Who said “it’s mine”?”", 'heading = "Who said “it’s mine”?"'),
+        ('title = "Talk in pairs"', 'heading = "Talk in pairs"'),
+        ("question = „Why?“\nanswers = [‘So’; «No»]\nseconds = 30s", f"{QUESTION}\nseconds = 30"),
+        ('ask = "Why?"\nanswers = [\n  "So"\n  "No"\n]\nright = "no"', f"{QUESTION}\nright = 2"),
+        ('ask = "Why?"\nanswers = "So", "No"\nright = B', f"{QUESTION}\nright = 2"),
+        ('ask = "?"\nanswers = ["2", "1"]\nright = "2"', 'ask = "?"\nanswers = ["2", "1"]\nright = 2'),
+        ('drill = true\nnotes = ["Say “a”, “b”" "c"]', 'drill = "bonus"\nnotes = ["Say “a”, “b”", "c"]'),
+        ('lesson = "Double spending"', 'lesson = "double-spend"'),
+        ('scene = "mining"\ncontrols = "Secret blocks"', 'scene = "mining"\ncontrols = ["secret-blocks"]'),
+    ],
+)
+def test_accepts_the_obvious_forms(written: str, meant: str) -> None:
+    start = 'title = "Mine"\n[[part]]\n'
+    assert parse_plan(start + written) == msgspec.toml.decode(start + meant, type=ClassPlan)
 
 
 def test_a_repeated_question_keeps_what_it_had_the_first_time() -> None:

@@ -33,7 +33,7 @@ export function OwnBait({ bait }) {
   );
 }
 
-export function ShownBait(seen) {
+export function BaitScene({ seen }) {
   const { bait } = seen;
   return bait && h("section", { id: "bait" }, h("h2", null, describeCounts(seen)), h("p", null, bait.moral));
 }

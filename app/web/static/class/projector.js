@@ -1,9 +1,10 @@
 // The projector's page: a bar with the title and the way to join, and one scene. scenes/ has a file for each.
 import { h } from "../components/dom.js";
-import { ShownBait } from "./bait.js";
+import { BaitScene } from "./bait.js";
 import { BoardScene } from "./board.js";
 import { ShownPage } from "./pupil.js";
 import { ChainScene, LessonScene } from "./scenes/chain.js";
+import { HeadingScene } from "./scenes/heading.js";
 import { LobbyScene } from "./scenes/lobby.js";
 import { PodiumScene } from "./scenes/podium.js";
 import { QuestionScene } from "./scenes/question.js";
@@ -22,9 +23,10 @@ const SCENES = {
   figure: BoardScene,
   thief: ThiefScene,
   "war-game": TeamsScene,
+  heading: HeadingScene,
   podium: PodiumScene,
   question: QuestionScene,
-  bait: (/** @type {State} */ { seen }) => h("div", { class: "fit" }, ShownBait(seen)),
+  bait: BaitScene,
 };
 
 /** @param {State} state */
