@@ -16,9 +16,10 @@ from app.server.routes.participants import participants
 from app.server.routes.previews import previews
 from app.server.routes.stage import stage
 from app.server.routes.teacher import teacher
+from app.server.routes.votes import votes
 
 PREFIX: Final = "/api/v1"
-ROUTERS: Final = (participants, mining, run, faults, controls, previews, bait, projector, teacher, stage)
+ROUTERS: Final = (participants, votes, mining, run, faults, controls, previews, bait, projector, teacher, stage)
 """Routes are tried in order, and students send most requests."""
 
 

@@ -60,6 +60,7 @@ async def touch_board(room: Classroom, number: int, control: str, value: str) ->
         raise Refusal("", GONE_ON)
     marks = session.bookmarks
     progress.is_watched = True
+    room.lessons.notes.is_demonstrated = progress.is_demonstrated
     touch(progress.get_driver(session), control, value)
     room.forget_shared()
     if session.bookmarks != marks:

@@ -2,11 +2,14 @@
 
 from contextlib import suppress
 
+from pydantic import BaseModel
+
 from app.actions.language import FORMS, describe_contract_action, parse_timed
 from app.lessons.catalogue import find_lesson_of
 from app.lessons.driver import LessonRun
 from app.lessons.forms import is_offered
 from app.lessons.lesson import Lesson, get_lesson_name
+from app.lessons.marks import find_first
 from app.lessons.wording import PHONE, list_commands
 from app.run.session import Session
 from app.server.classroom.progress import ClassProgress
@@ -31,11 +34,19 @@ def has_staged_blocks(run: Simulation) -> bool:
     return False
 
 
+class LessonNotes(BaseModel):
+    """What is saved about the class's lesson."""
+
+    is_demonstrated: bool = False
+    """Whether the teacher has begun its personal steps without participants. Those who join later only watch them."""
+
+
 class LessonFollower:
     """The lesson of a host's run."""
 
-    def __init__(self, host: SessionHost) -> None:
+    def __init__(self, host: SessionHost, notes: LessonNotes) -> None:
         self.host = host
+        self.notes = notes
         self.own: Session | None = None
         """The class's own run during a lesson, unless the server has restarted since."""
         self._followed: Simulation | None = None  # the run whose lesson has been looked for
@@ -46,7 +57,7 @@ class LessonFollower:
         if progress is None:
             return {}
         _, step = progress.find_own(self.host.world, self.host.now_us, node)
-        if step is None or step.goal["is"] != "contract":
+        if step is None or step.goal["is"] != "contract" or progress.is_demonstrated:
             return {}
         texts = [parse_timed(line)[1] for line in (*step.show, *step.build_actions(step.solution))]
         return {describe_contract_action(text): text for text in texts if text.startswith(("deploy ", "call "))}
@@ -75,8 +86,21 @@ class LessonFollower:
         if not get_lesson_name(run):
             return None
         progress = self._find_progress() or ClassProgress(find_lesson_of(run), run)
+        if progress.has_personal_steps:
+            progress = self._fit_to_participants(progress)
         progress.follow(session)
         return progress
+
+    def _fit_to_participants(self, progress: ClassProgress) -> ClassProgress:
+        """Return a progress that leaves personal steps to the teacher, or to the participants if there are any."""
+        session = self.host.session
+        driver = progress.get_driver(session)
+        has_participants = bool(self.host.world.tables.owners or find_first(driver.marks, "end"))
+        is_demonstrated = self.notes.is_demonstrated or not has_participants
+        if is_demonstrated == progress.is_demonstrated:
+            return progress
+        session.guides.remove(driver)
+        return ClassProgress(progress.source, session.simulation, is_demonstrated=is_demonstrated)
 
     def _find_progress(self) -> ClassProgress | None:
         known = (guide.progress for guide in self.host.session.guides if isinstance(guide, LessonRun))

@@ -17,6 +17,7 @@ from app.server.classroom.room import Classroom
 from app.server.classroom.stage import end_war_game, get_part, get_plan, get_stage, go_to_part
 from app.server.classroom.steps import (
     ask_review,
+    demonstrate_step,
     end_lesson,
     end_step,
     find_done,
@@ -195,6 +196,9 @@ def _find_step_move(room: Classroom, progress: ClassProgress, values: Values) ->
     if actions := room.lessons.list_actions():
         title = name_action(room.host.session.simulation, actions[0])
         return NextMove(title, partial(perform_action, room.host, actions[0]))
+    is_alone = progress.is_demonstrated or not room.host.world.tables.owners
+    if is_alone and progress.step.show and progress.attempt is None:
+        return NextMove("Do this step for the class", partial(demonstrate_step, room, progress))
     return NextMove("Watch what happens")
 
 

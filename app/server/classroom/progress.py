@@ -6,7 +6,7 @@ from msgspec.structs import replace
 
 from app.lessons.driver import LessonRun
 from app.lessons.goals import evaluate_goal, is_personal
-from app.lessons.lesson import Lesson, Step, Values
+from app.lessons.lesson import Lesson, Step, Values, adapt_lesson, name_controls
 from app.lessons.marks import find_first
 from app.lessons.progress import Progress
 from app.lessons.wording import Reader
@@ -20,8 +20,14 @@ from chain.units import TimeUs
 class ClassProgress(Progress):
     """The steps that a class has completed. A mark ends each personal step."""
 
-    def __init__(self, lesson: Lesson, run: Simulation) -> None:
+    def __init__(self, lesson: Lesson, run: Simulation, *, is_demonstrated: bool = False) -> None:
         super().__init__(lesson, run, Reader.CLASS)
+        self.has_personal_steps = any(is_personal(step.goal) for step in lesson.step)
+        self.is_demonstrated = is_demonstrated
+        """Whether the teacher also does the personal steps, for a class without phones."""
+        if is_demonstrated and all(step.figure for step in lesson.step):  # with the words and figures of one learner
+            self.lesson = name_controls(adapt_lesson(lesson, run.seed, run.rules_version, Reader.PAGE), Reader.PAGE)
+            self.written = self.lesson
         self.is_watched = False
         """Whether the class has played a step on its figure, and so sees the outcome there before it goes on."""
 
@@ -31,7 +37,7 @@ class ClassProgress(Progress):
         return not self.is_done and self._is_for_each(self.step)
 
     def _is_for_each(self, step: Step) -> bool:
-        return is_personal(step.goal) and not step.one_for_all and not self.lesson.needs_program
+        return is_personal(step.goal) and not (step.one_for_all or self.lesson.needs_program or self.is_demonstrated)
 
     @property
     def has_setbacks(self) -> bool:

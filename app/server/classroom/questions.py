@@ -27,6 +27,7 @@ class ClassQuestion(BaseModel):
     limit_s: int | None = Field(default=None, description="Seconds to answer in all; null: no limit.")
     before: list[int] | None = Field(default=None, description="With `counts`: those of the last time it was asked.")
     changed: int | None = Field(default=None, description="With `before`: how many chose another answer than then.")
+    hands: dict[int, int] = Field(default={}, description="With `counts`: the raised hands among them, by answer.")
     votes: dict[int | None, int] = Field(default={}, exclude=True)
     """Answers by node."""
     former_votes: list[int] = Field(default=[], exclude=True)
@@ -45,7 +46,7 @@ class ClassQuestion(BaseModel):
     def count_votes(self) -> list[int]:
         """Return the number of votes for each answer."""
         chosen = [*self.votes.values(), *self.former_votes]
-        return [chosen.count(index) for index in range(len(self.answers))]
+        return [chosen.count(index) + self.hands.get(index, 0) for index in range(len(self.answers))]
 
     def show(
         self, node: int | None = None, *, is_teacher: bool = False, earlier: "ClassQuestion | None" = None
@@ -53,7 +54,8 @@ class ClassQuestion(BaseModel):
         """Return the question as seen by a node's owner, by the teacher, or by default on the projector."""
         is_open = self.right is None
         seen: dict[str, Any] = {
-            "voted": len(self.votes) + len(self.former_votes),
+            "voted": sum(self.count_votes()),
+            "hands": self.hands if is_teacher or not is_open else {},
             "own": self.votes.get(node),
             "reveal": "" if is_open else self.why,
         }
@@ -63,8 +65,20 @@ class ClassQuestion(BaseModel):
             seen["counts"] = self.count_votes()
             if earlier is not None:
                 seen["before"] = earlier.count_votes()
-                seen["changed"] = sum(earlier.votes.get(voter, vote) != vote for voter, vote in self.votes.items())
+                seen["changed"] = self.count_changes(earlier)
         return self.model_copy(update=seen)
+
+    def count_changes(self, earlier: "ClassQuestion") -> int | None:
+        """Return how many chose another answer than before; None if that can't be known."""
+        if any((*self.hands.values(), *earlier.hands.values())):
+            return None
+        return sum(earlier.votes.get(voter, vote) != vote for voter, vote in self.votes.items())
+
+    def set_hands(self, answer: int, count: int) -> None:
+        """Note how many have raised their hands for an answer. Raises CommandRefused."""
+        if not 0 <= answer < len(self.answers):
+            raise CommandRefused("command/question", "The question has no such answer.")
+        self.hands[answer] = count
 
     def vote(self, node: int, answer: int) -> None:
         """Count the answer of a node's owner. Raises CommandRefused."""

@@ -21,7 +21,7 @@ from app.run.session import Session
 from app.server.authentication import Authenticator
 from app.server.classroom.bait import Bait, Drill
 from app.server.classroom.controls import Absentee, Controls
-from app.server.classroom.lessons import LessonFollower
+from app.server.classroom.lessons import LessonFollower, LessonNotes
 from app.server.classroom.members import Members
 from app.server.classroom.mining import MiningGame
 from app.server.classroom.notes import read_notes
@@ -98,7 +98,7 @@ class Classroom:
         self.members = Members(host, access, notes, self.controls)
         self.mining = MiningGame(host, self.members, self.keep("pools", PoolNotes))
         self.codes = self.members.codes
-        self.lessons = LessonFollower(host)
+        self.lessons = LessonFollower(host, self.keep("lesson", LessonNotes))
         self._attach(host.session)
         host.on_tick = self._follow
         self._follow()

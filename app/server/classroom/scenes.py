@@ -131,7 +131,8 @@ def _name_scene(room: Classroom, scene: SceneName) -> str:
     if part is not None and part.title and scene == ("bait" if part.drill else part.scene or "question"):
         return part.title
     if scene == "question":
-        return "Vote on your phone" if room.question and room.question.right is None else "How the class has voted"
+        invitation = "Vote on your phone" if room.host.world.tables.owners else "Raise your hand"
+        return invitation if room.question and room.question.right is None else "How the class has voted"
     return SCENE_TITLES.get(scene, "")
 
 

@@ -16,6 +16,7 @@ from app.run.last_run import continue_document
 from app.run.saved_classes import find_own_network, list_class_runs
 from app.run.session import Session
 from app.server.classroom.lessons import has_staged_blocks, is_led_by_teacher
+from app.server.classroom.progress import ClassProgress
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
 from app.server.errors import Refusal
@@ -78,6 +79,7 @@ async def start_lesson(room: Classroom, name: str) -> None:
     session = Session(simulation, speed, is_playing=False)
     session.go_live()
     coins = "in which you need no coins" if has_staged_blocks(simulation) else "with new coins"
+    room.lessons.notes.is_demonstrated = False
     room.open(session, f"A lesson has started, {coins}. You get your own back when it ends.")
     room.lessons.own = left if is_own else room.lessons.own
     if guess := fill_lesson(lesson, simulation.seed, Reader.CLASS).question:
@@ -131,7 +133,7 @@ def end_step(room: Classroom, done: int) -> None:
 def find_own_step(room: Classroom, node: int) -> Step | None:
     """Return a student's step if their page has its button: for a payment, or for one use of a contract."""
     progress = room.get_progress()
-    if progress is None or progress.lesson.needs_program:
+    if progress is None or progress.lesson.needs_program or progress.is_demonstrated:
         return None
     _, step = progress.find_own(room.host.world, room.host.now_us, node)
     if step is None or not (step.is_personal and is_offered(step)):
@@ -172,8 +174,15 @@ async def press_for_class(room: Classroom, values: Values) -> None:
     progress = room.get_progress()
     if progress is None or find_teacher_form(room) is None or not session.is_at_work:
         raise Refusal("", GONE_ON)
+    room.lessons.notes.is_demonstrated = progress.is_demonstrated
     progress.begin_attempt(session, dict(values))
     await room.host.store()
+
+
+async def demonstrate_step(room: Classroom, progress: ClassProgress) -> None:
+    """Play the solution of a step that has neither a form nor a participant to do it. Raises ChainroomError."""
+    room.lessons.notes.is_demonstrated = progress.is_demonstrated
+    progress.get_driver(room.host.session).solve()
 
 
 async def retry_step(room: Classroom) -> None:

@@ -25,6 +25,8 @@ from app.server.classroom.pace import check_pace
 from app.server.classroom.race import Try
 from app.server.classroom.race_pages import MiningModel, describe_mining, has_game
 from app.server.classroom.room import Classroom
+from app.server.classroom.scenes import StageModel, describe_stage
+from app.server.classroom.stage import get_plan
 from app.server.classroom.steps import GONE_ON, find_own_step
 from app.server.errors import Problem, Refusal
 from app.server.routes.base import ERRORS, AddressText, build_router
@@ -85,6 +87,8 @@ class GameModel(BaseModel):
 class OwnModel(PersonModel, SharedModel):
     """State that a participant sees."""
 
+    stage: StageModel = Field(description="The scene, as on the projector.")
+    has_plan: bool = Field(description="Without a plan, the page offers all controls between questions and lessons.")
     is_shown: bool = Field(description="Whether the teacher is showing this page on the projector.")
     notice: str = Field(description="Notice from the teacher's actions.")
     game: GameModel | None
@@ -226,6 +230,8 @@ def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_mes
     return OwnModel(
         **describe_person(room, node),
         **shared | {"lesson": list_lines(words), "lesson_words": words},
+        stage=describe_stage(room),
+        has_plan=get_plan(room) is not None,
         is_shown=node == room.shown,
         notice=room.get_notice(),
         game=_describe_game(room, node),

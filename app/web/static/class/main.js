@@ -5,7 +5,7 @@ import { refresh, TOP } from "./api.js";
 import { JoinPage } from "./join.js";
 import { watchPresses } from "./presses.js";
 import { ProjectorPage } from "./projector.js";
-import { PupilPage, WAYS_UP } from "./pupil.js";
+import { chooseOwnScene, PupilPage } from "./pupil.js";
 import { fitTexts } from "./scenes/fit.js";
 import { getRole, store } from "./state.js";
 import { TeacherPage } from "./teacher.js";
@@ -67,14 +67,10 @@ function draw(state, before) {
   if (getRole() === "teacher" && state.seen?.question?.ask !== before.seen?.question?.ask) {
     byId("conductor")?.scrollIntoView({ block: "nearest" }); // the form is far below
   }
+  const isPhone = getRole() === "participant" && state.seen && before.seen;
+  if (isPhone && chooseOwnScene(state.seen) !== chooseOwnScene(before.seen)) scrollTo(0, 0);
   const isHomeless = message && message.near !== TOP && !byId("problem"); // its control has gone
   if (isHomeless) store.update({ message: message.isGood ? null : { ...message, near: TOP } });
-}
-
-/** Offer a way back to what the teacher has started, for those who have scrolled past it. */
-function findPassed() {
-  const passed = Object.keys(WAYS_UP).find((id) => byId(id)?.getBoundingClientRect().bottom < 0) ?? "";
-  if (passed !== store.state.passed) store.update({ passed });
 }
 
 /** The browser reports an empty field itself. A form that has just been sent is empty, and was pressed twice. */
@@ -85,7 +81,6 @@ function onInvalid(event) {
 
 async function follow() {
   await refresh();
-  findPassed();
   const usualMs = getRole() === "reader" ? PROJECTOR_POLL_MS : POLL_MS;
   setTimeout(follow, store.state.seen?.board ? FIGURE_POLL_MS : usualMs);
 }
@@ -94,6 +89,5 @@ watchPresses();
 addEventListener("invalid", onInvalid, true);
 addEventListener("input", () => store.state.message?.isGood && store.update({ message: null }));
 addEventListener("resize", fitTexts);
-addEventListener("scrollend", findPassed);
 store.subscribe(draw);
 follow();

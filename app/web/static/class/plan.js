@@ -4,6 +4,7 @@ import { Form, Notice } from "../components/form.js";
 import { toFields } from "../components/lesson.js";
 import { act, request } from "./api.js";
 import { flushGestures, TeacherBoard } from "./board.js";
+import { flushHands, ShowOfHands } from "./hands.js";
 import { download, ReportButtons } from "./report.js";
 import { Action } from "./sections.js";
 import { confirmFirst, store } from "./state.js";
@@ -32,6 +33,7 @@ export function Conductor(state) {
     { id: "conductor" },
     plan && Position(plan),
     state.seen.scene === "lesson" && state.seen.board && TeacherBoard(state),
+    ShowOfHands(state),
     next && NextButton(state),
     isOver && [h("p", null, "This is the end of the plan."), ReportButtons("end", "main")],
     plan ? Outline(state) : !next && PlanChoice(state),
@@ -48,7 +50,7 @@ function Position({ parts, position, notes }) {
 }
 
 /** @param {State} state */
-function NextButton(state) {
+export function NextButton(state) {
   const { next, board, guide, scene } = state.seen;
   const { key } = next;
   if (next.is_waiting) return h("p", { id: "waiting", role: "status" }, next.label);
@@ -56,6 +58,7 @@ function NextButton(state) {
   if (isCommit && !board.button?.is_ready) return h("p", { id: "waiting", role: "status" }, "Choose on the figure.");
   const press = async (values) => {
     await flushGestures();
+    await flushHands();
     await request("POST", "/class/next", { key, values });
   };
   return Form({

@@ -21,11 +21,17 @@ export function Lesson({ lesson_words: words, setback }, ...children) {
   return h("section", { id: "lesson" }, h("h2", null, title), step, children);
 }
 
+/** With a show of hands, there may be more votes than participants. */
+export function describeTurnout(voted, count) {
+  if (count > 0 && voted <= count) return `${voted} of ${count} have answered.`;
+  return voted ? `${plural(voted, "person has", "people have")} answered.` : "Vote by a show of hands.";
+}
+
 export function ClassQuestion({ question, count }, props, ...children) {
   const { voted, left_s: left, reveal } = question;
   let time = "";
   if (left !== null) time = left ? ` ${plural(left, "second")} left.` : " Time is up.";
-  const state = h("p", { id: "voted", class: "weak" }, `${voted} of ${count} have answered.${time} ${reveal}`);
+  const state = h("p", { id: "voted", class: "weak" }, `${describeTurnout(voted, count)}${time} ${reveal}`);
   return Question({ ...question, ...props }, state, children);
 }
 

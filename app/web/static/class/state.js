@@ -38,8 +38,6 @@ export const store = createStore({
   dialog: null,
   /** @type {string[]} What the payment in the form would do. */
   preview: [],
-  /** The id of a section that the teacher has started and the student has scrolled past. */
-  passed: "",
 });
 
 /** @typedef {typeof store.state} State */

@@ -1,5 +1,6 @@
 // A question on the whole screen. Its bars appear only with the result, so that nobody follows the crowd.
 import { classes, h, plural } from "../../components/dom.js";
+import { describeTurnout } from "../sections.js";
 
 const LETTERS = "ABCD";
 const HURRY_S = 5;
@@ -10,7 +11,7 @@ const toShare = (count, total) => `${(100 * count) / (total || 1)}%`;
 
 /** @param {import("../state.js").State} state */
 export function QuestionScene({ seen: { question, count } }) {
-  const drawAnswer = (answer, index) => Answer(question, answer, index);
+  const drawAnswer = (answer, index) => Answer(question, answer, index, "li");
   return [
     h(
       "div",
@@ -23,12 +24,13 @@ export function QuestionScene({ seen: { question, count } }) {
   ];
 }
 
-function Answer({ right, counts, before }, answer, index) {
+/** Phones have the same letters and colours, on buttons. */
+export function Answer({ right, counts, before }, answer, index, tag, props = {}) {
   const isWrong = right !== null && right >= 0 && right !== index;
   const style = counts && `--share: ${toShare(counts[index], sum(counts))}`;
   return h(
-    "li",
-    { class: classes(`choice-${index}`, right === index && "right", isWrong && "wrong"), style },
+    tag,
+    { ...props, class: classes("choice", `choice-${index}`, right === index && "right", isWrong && "wrong"), style },
     h("b", { class: "letter" }, right === index ? "✓" : LETTERS[index]),
     h("span", { class: "text" }, answer),
     counts && h("span", { class: "votes" }, before && h("small", null, `${before[index]} → `), counts[index]),
@@ -36,7 +38,7 @@ function Answer({ right, counts, before }, answer, index) {
   );
 }
 
-function Countdown({ left_s: left, limit_s: limit }) {
+export function Countdown({ left_s: left, limit_s: limit }) {
   if (left === null) return null;
   const clock = left < LONG_S ? left : `${Math.floor(left / 60)}:${String(left % 60).padStart(2, "0")}`;
   const style = `--left: ${toShare(left, limit ?? left)}`;
@@ -49,7 +51,7 @@ function Countdown({ left_s: left, limit_s: limit }) {
 
 function Turnout({ voted, left_s: left, changed }, count) {
   const sentences = [
-    `${voted} of ${Math.max(voted, count)} have answered.`,
+    describeTurnout(voted, count),
     left === 0 && "Time is up.",
     changed !== null && `${changed ? plural(changed, "person", "people") : "Nobody"} changed their mind.`,
   ];

@@ -1,0 +1,71 @@
+// Paying a classmate, and following the payment.
+import { byId, h } from "../../components/dom.js";
+import { Form } from "../../components/form.js";
+import { Payments } from "../../components/payment.js";
+import { act, order, showMessage } from "../api.js";
+import { checkBeforeSigning, clearPreview, Preview, updatePreview } from "../preview.js";
+import { store } from "../state.js";
+import { Network } from "./network.js";
+import { Purse } from "./purse.js";
+
+/** @import {State} from "../state.js" */
+
+export const canPay = (me) => me.coins !== "0 CR";
+
+/** @param {State} state */
+export function OwnPaying(state) {
+  const me = state.seen;
+  return [Purse(me), PayForm(state), OwnPayments(me), Network(state, me)];
+}
+
+async function pay(values) {
+  if (!(await checkBeforeSigning(values))) return;
+  const { recipient } = await order("payments", values);
+  clearPreview();
+  byId("pay")?.reset();
+  showMessage({ text: `Sent: ${values.amount} CR to ${recipient}`, near: "pay", isGood: true });
+}
+
+function chooseRecipient(name) {
+  const { to, amount } = byId("pay").elements;
+  to.value = name;
+  amount.focus();
+  updatePreview(byId("pay"));
+  store.update({ message: null });
+}
+
+function Recipients(people) {
+  const chosen = byId("pay")?.elements.to.value;
+  const drawName = (name) => {
+    const props = { key: name, type: "button", "aria-label": `Recipient ${name}`, "aria-pressed": name === chosen };
+    return h("button", { ...props, onclick: () => chooseRecipient(name) }, name);
+  };
+  return h("div", { id: "recipients" }, people.map(drawName));
+}
+
+/** @param {State} state */
+export function PayForm(state) {
+  if (!canPay(state.seen)) return null;
+  const people = state.seen.people.map((name) => h("option", { key: name, value: name }, name));
+  const form = Form(
+    {
+      id: "pay",
+      feedback: state,
+      lead: [h("h2", null, "Pay a person"), Recipients(state.seen.people)],
+      fields: [
+        { name: "to", label: "To", list: "people", required: true },
+        { name: "amount", label: "Coins", inputmode: "decimal", required: true },
+        state.seen.has_messages && { name: "memo", label: "Message", maxlength: 60 },
+      ].filter(Boolean),
+      button: "Sign and send",
+      onSubmit: (values) => act("pay", () => pay(values)),
+    },
+    h("datalist", { id: "people" }, people),
+    Preview(state),
+  );
+  return h("section", { key: "pay", onchange: () => updatePreview(byId("pay")) }, form);
+}
+
+export function OwnPayments(me) {
+  return h("section", { key: "payments" }, h("h2", null, "Your payments"), Payments(me.sent));
+}

@@ -1,0 +1,47 @@
+// A question fills the phone, in the projector's colours.
+import { classes, h } from "../../components/dom.js";
+import { Notice } from "../../components/form.js";
+import { AGAIN, act, request } from "../api.js";
+import { Answer, Countdown } from "../scenes/question.js";
+import { describeTurnout } from "../sections.js";
+
+/** @import {State} from "../state.js" */
+
+/** @param {State} state */
+export function OwnQuestion(state) {
+  const { question, count } = state.seen;
+  const isOpen = question.right === null && question.left_s !== 0;
+  const drawAnswer = (answer, index) =>
+    Answer(question, answer, index, "button", {
+      type: "button",
+      disabled: !isOpen,
+      "aria-pressed": index === question.own,
+      onclick: () => vote(question, index),
+    });
+  const remark = question.left_s === 0 && " Time is up.";
+  return h(
+    "div",
+    { id: "question", key: question.number },
+    Verdict(question),
+    h("div", { class: "asking" }, h("h2", { id: "ask" }, question.ask), Countdown(question)),
+    h("div", { id: "answers" }, question.answers.map(drawAnswer)),
+    Notice(state, "answers"),
+    h("p", { id: "voted", class: "weak" }, question.reveal || [describeTurnout(question.voted, count), remark]),
+  );
+}
+
+function Verdict({ own, right }) {
+  if (right === null || right < 0) return null;
+  const otherwise = own === null ? "You did not answer." : "Not this time.";
+  const props = { id: "verdict", class: classes(own === right && "right"), role: "status" };
+  return h("p", props, own === right ? "You were right!" : otherwise);
+}
+
+/** @type {Promise<unknown>} Answers arrive in the order of the taps. */
+let latestVote = Promise.resolve();
+
+function vote(question, answer) {
+  const send = () => request("POST", "/class/me/vote", { answer, question: question.ask }, AGAIN);
+  latestVote = latestVote.then(send, send);
+  act("answers", () => latestVote, { canRepeat: true });
+}
