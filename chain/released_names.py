@@ -144,7 +144,19 @@ NAMES: Final = {
     },
     "chain.economy.market_price": {"Course": "MarketPrice", "Wave": "PriceWave"},
     "chain.economy.traffic": {"MOST_OTHERS": "MAX_OTHERS"},
-    "chain.lab.checks": {"Bench": "CheckContext"},
+    "chain.lab.checks": {"Bench": "CheckContext", "exactly": "chain.lab.checks_released.exactly"},
+    "chain.lab.checks_stake": {
+        "measure_correlation": "chain.lab.checks_released.measure_correlation",
+        "measure_weak_subjectivity": "chain.lab.checks_released.measure_weak_subjectivity",
+    },
+    "chain.lab.checks_votes": {
+        "exactly": "chain.lab.checks_released.exactly",
+        "QBFT": "chain.lab.checks_released.QBFT",
+    },
+    "chain.lab.checks_work": {
+        "exactly": "chain.lab.checks_released.exactly",
+        "RETARGET": "chain.lab.checks_released.RETARGET",
+    },
     "chain.lab.experiments": {"Tell": "OnProgress"},
     "chain.ledger.context": {"Execution": "BlockExecution"},
     "chain.ledger.execution": {"build_body": "chain.ledger.block_building.build_body"},

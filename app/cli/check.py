@@ -40,7 +40,7 @@ def check_theory(quick: bool, only: tuple[str, ...], chaos: int | None, seed: in
     chosen = choose_checks(quick, only)
     bench = CheckContext(DEFAULT_SEED if seed is None else seed, quick, read_scenario)
     rows = work_through("checking", chosen, lambda check: compute_row(check, bench))
-    head = ("CHECK", "EXPECTED", "MEASURED", "SAMPLES", "Z", "TOLERANCE", "VERDICT", "SOURCE")
+    head = ("CHECK", "RUN", "EXPECTED", "MEASURED", "SAMPLES", "Z", "TOLERANCE", "VERDICT", "SOURCE")
     print_result(as_json, rows, [head, *map(get_cells, rows)])
     outside = sum(row["verdict"] == "outside" for row in rows)
     if outside:
@@ -64,4 +64,4 @@ def get_cells(row: dict[str, Any]) -> tuple[str, ...]:
     z = "" if row["z"] is None else f"{row['z']:+.2f}"
     tolerance = "exact" if row["tolerance"] == 0 else f"±{100 * row['tolerance']:g} %"
     expected, measured = (f"{row[key]:.7g}" for key in ("expected", "measured"))
-    return row["name"], expected, measured, str(row["samples"]), z, tolerance, row["verdict"], row["source"]
+    return row["name"], row["run"], expected, measured, str(row["samples"]), z, tolerance, row["verdict"], row["source"]

@@ -1,8 +1,11 @@
 """Compares simulation results with known values, for ``chainroom check``.
 
-A ``Check`` is a claim with its source, the expected value and the maximum relative error. Its measure runs a simulation
-or computation and returns an ``Outcome``. The verdict is ``ok`` if the result is within the tolerance and, if it has a
-standard error, within four of them. Exact claims have tolerance 0 and no standard error.
+A ``Check`` is a claim with its source, the expected value and the maximum relative error. Its measure runs a network,
+or a model of one mechanism. The verdict is ``ok`` if the result is within the tolerance and, if it has a standard
+error, within four of them. Exact claims have tolerance 0 and no standard error.
+
+Expected values are written out, so that a wrong constant or formula can't move both sides. Plain arithmetic belongs in
+the tests.
 
 Runs are long enough for four standard errors to be about the tolerance (``N = (1 − p) / p · (z / r)²`` for a share
 ``p`` and a relative tolerance ``r``), so that unlucky seeds pass and wrong mechanisms fail. Quick runs are shorter,
@@ -17,6 +20,7 @@ from inspect import Signature, signature
 from math import hypot
 from typing import Any, Concatenate, ParamSpec
 
+from chain.errors import InvalidInput
 from chain.randomness import draw
 from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.simulation import Simulation
@@ -47,6 +51,8 @@ class CheckContext:
     read_scenario: Callable[[str], Scenario]
     """Returns a packaged scenario by name."""
     _kept: dict[str, Any] = field(default_factory=dict)
+    networks: int = field(default=0, init=False)
+    """How often a measure has used a whole network."""
 
     def choose(self, quick: int, full: int) -> int:
         """Return the size for this run."""
@@ -56,10 +62,13 @@ class CheckContext:
         """Return a result shared between measures, created on first use."""
         if name not in self._kept:
             self._kept[name] = make()
+        elif isinstance(self._kept[name], Simulation):
+            self.networks += 1
         return self._kept[name]
 
     def run(self, scenario: str, *settings: str, until: str = "0s") -> Simulation:
         """Run a packaged scenario with the given settings until a virtual time."""
+        self.networks += 1
         simulation = build(apply_settings(self.read_scenario(scenario), settings), self.seed)
         simulation.run_until(parse_span(until))
         return simulation
@@ -88,12 +97,6 @@ def measure_mean(
     return Outcome(mean, times * size, error)
 
 
-@given
-def exactly(_bench: CheckContext, value: float) -> Outcome:
-    """Return a value that is already known."""
-    return Outcome(value)
-
-
 @dataclass(frozen=True, slots=True)
 class Check:
     """A claim, and how to verify it."""
@@ -102,7 +105,7 @@ class Check:
     source: str
     expected: float
     tolerance: float
-    """Maximum relative error; 0 for exact claims."""
+    """Maximum relative error, below 1; 0 for exact claims."""
     measure: Callable[[CheckContext], Outcome]
     quick_tolerance: float | None = None
     """Tolerance of quick runs, if different."""
@@ -111,9 +114,15 @@ class Check:
     published_error: float = 0.0
     """Standard error of the expected value, if it is a measurement or an approximation."""
 
+    def __post_init__(self) -> None:
+        for tolerance in self.tolerance, self.quick_tolerance or 0:
+            if not 0 <= tolerance < 1:
+                raise InvalidInput("tolerance", tolerance, "0 to less than 1, so that measuring nothing fails")
+
 
 def compute_row(check: Check, bench: CheckContext) -> dict[str, Any]:
-    """Run a check. Return its name, source, expected and measured value, samples, z, tolerance and verdict."""
+    """Run a check, and return its row of the table. docs/check.md explains the keys."""
+    networks_before = bench.networks
     outcome = check.measure(bench)
     tolerance = check.tolerance
     if bench.is_quick and check.quick_tolerance is not None:
@@ -137,6 +146,7 @@ def compute_row(check: Check, bench: CheckContext) -> dict[str, Any]:
         "z": z,
         "tolerance": tolerance,
         "verdict": "ok" if is_near and is_plausible else "outside",
+        "run": "network" if bench.networks > networks_before else "model",
     }
 
 

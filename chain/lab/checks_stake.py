@@ -5,7 +5,6 @@ from typing import Any, Final
 
 from chain.consensus.validator_rewards import (
     FAR_FUTURE_EPOCH,
-    FORKS,
     HEAD_FLAG,
     SOURCE_FLAG,
     TARGET_FLAG,
@@ -13,16 +12,12 @@ from chain.consensus.validator_rewards import (
     StakeConstants,
     apply_epoch,
     build_registry,
-    compute_correlation_penalty,
     slash_validator,
 )
-from chain.consensus.weak_subjectivity import compute_weak_subjectivity_period
 from chain.lab.checks import Check, CheckContext, Outcome, compute_share_outcome, given
-from chain.simulation.commands import StopNode
+from chain.simulation.commands import StopNode, TurnByzantine
 from chain.simulation.report import compute_energy_kwh
 from chain.simulation.simulation import Simulation
-from chain.theory.inactivity_leak import compute_epochs_to_balance, compute_epochs_to_finality
-from chain.theory.voting import compute_happy_path
 from chain.units import COIN, SECOND, TimeUs
 
 ALL_FLAGS: Final = SOURCE_FLAG | TARGET_FLAG | HEAD_FLAG
@@ -74,7 +69,8 @@ def measure_happy_path(bench: CheckContext) -> Outcome:
     hits = 0
     for epoch in range(2, 2 + HAPPY_EPOCHS):
         run_epochs(simulation, epoch + 1)
-        hits += get_checkpoints(simulation, 0) == compute_happy_path(epoch)
+        finalized = epoch - 1 if epoch > 2 else 0  # the first two epochs end without a count of their votes
+        hits += get_checkpoints(simulation, 0) == (epoch, finalized)
     return Outcome(hits, HAPPY_EPOCHS)
 
 
@@ -89,6 +85,12 @@ def measure_quorum(bench: CheckContext, away: int) -> Outcome:
         simulation.submit(StopNode(node))
     run_epochs(simulation, 20)
     return Outcome(float(get_checkpoints(simulation, 11)[1] > 10))
+
+
+def measure_smallest_quorum(bench: CheckContext) -> Outcome:
+    """Return the smallest number of twelve equal validators that finalize epochs, or 0 if all together don't."""
+    enough = (online for online in range(1, 13) if measure_quorum(12 - online)(bench).value)
+    return Outcome(next(enough, 0))
 
 
 # The leak ------------------------------------------------------------------------------------------------------------
@@ -161,10 +163,14 @@ def measure_slashing(_bench: CheckContext, fork: str) -> Outcome:
     return Outcome(STAKE - registry.balances[3])
 
 
-@given
-def measure_correlation(_bench: CheckContext, slashed_per_cent: int) -> Outcome:
-    """Return the correlation penalty for 32 coins if this percentage of the stake is slashed, in units."""
-    return Outcome(compute_correlation_penalty(STAKE, slashed_per_cent * STAKE, 100 * STAKE, StakeConstants()))
+def measure_equivocators(bench: CheckContext) -> Outcome:
+    """Return the number of slashed validators, if two of twelve equivocate."""
+    simulation = bench.run("classroom-pos", *CALM)
+    for node in 3, 7:
+        simulation.submit(TurnByzantine(node, "equivocating"))
+    run_epochs(simulation, 12)
+    registry = simulation.world.get_canonical().state.registry
+    return Outcome(sum(validator.is_slashed for validator in registry.validators))
 
 
 def measure_energy(bench: CheckContext) -> Outcome:
@@ -173,12 +179,6 @@ def measure_energy(bench: CheckContext) -> Outcome:
     simulation.submit(StopNode(3))
     simulation.run_until(TimeUs(3600 * SECOND))
     return Outcome(round(compute_energy_kwh(simulation.world), 9))
-
-
-@given
-def measure_weak_subjectivity(_bench: CheckContext, validators: int, balance_coins: int) -> Outcome:
-    """Return the weak subjectivity period in epochs."""
-    return Outcome(compute_weak_subjectivity_period(validators, balance_coins, StakeConstants()))
 
 
 ONE_VOTE: Final = ("consensus.sample_size=1", "consensus.alpha=1", "consensus.beta=1")
@@ -206,18 +206,11 @@ CHECKS: Final = (
         measure=measure_happy_path,
     ),
     Check(
-        name="8 of 12 validators finalise",
+        name="quorum of 12, Gasper",
         source="two thirds of the stake",
-        expected=1,
+        expected=8,
         tolerance=0,
-        measure=measure_quorum(4),
-    ),
-    Check(
-        name="7 of 12 validators finalise",
-        source="one fewer than two thirds",
-        expected=0,
-        tolerance=0,
-        measure=measure_quorum(5),
+        measure=measure_smallest_quorum,
     ),
     Check(
         name="epochs of leak until ejection",
@@ -229,7 +222,7 @@ CHECKS: Final = (
     Check(
         name="epochs of leak until ejection, continuous",
         source="closed form: √(2·2²⁴·ln(32/16.75))",
-        expected=compute_epochs_to_balance(16.75 / 32),
+        expected=4660.6,
         tolerance=0.01,
         measure=measure_ejection,
     ),
@@ -237,48 +230,35 @@ CHECKS: Final = (
         Check(
             name=f"epochs of leak until finality, {away} % away",
             source="closed form: √(2·2²⁴·ln(32/b))",
-            expected=compute_epochs_to_finality(away / 100),
+            expected=epochs,
             tolerance=0.02,
             measure=measure_leak(away),
         )
-        for away in (35, 40, 45, 60)
+        for away, epochs in ((35, 1564.1), (40, 2936.1), (45, 4024.0), (60, 4660.6))
     ),
     Check(
         name="epochs of leak in a network, 5 of 12 away",
         source=f"closed form with quotient {TEACHING_QUOTIENT}",
-        expected=compute_epochs_to_finality(5 / 12, TEACHING_QUOTIENT),
+        expected=52.87,
         tolerance=0.1,
         measure=measure_leak_in_world,
     ),
     *(
         Check(
             name=f"slashing at once, {fork}, units",
-            source=SPECIFICATION,
-            expected=STAKE // FORKS[fork][0],
+            source=f"{SPECIFICATION}: 32 ETH / {quotient}",
+            expected=32_000_000_000 // quotient,
             tolerance=0,
             measure=measure_slashing(fork),
         )
-        for fork in FORKS
+        for fork, quotient in (("phase0", 128), ("altair", 64), ("bellatrix", 32), ("electra", 4096))
     ),
-    *(
-        Check(
-            name=f"correlation penalty, {part} % slashed, units",
-            source=f"{SPECIFICATION}: 3 × the slashed share",
-            expected=min(STAKE, 32 * (3 * part * STAKE // (100 * 32))),
-            tolerance=0,
-            measure=measure_correlation(part),
-        )
-        for part in (1, 10, 34)
-    ),
-    *(
-        Check(
-            name=f"weak subjectivity, {count} × {balance} ETH, epochs",
-            source=f"{SPECIFICATION}, phase0/weak-subjectivity",
-            expected=epochs,
-            tolerance=0,
-            measure=measure_weak_subjectivity(count, balance),
-        )
-        for balance, count, epochs in ((28, 32_768, 504), (28, 65_536, 752), (28, 131_072, 1248), (32, 1_048_576, 3532))
+    Check(
+        name="validators slashed, 2 of 12 equivocate",
+        source="Casper FFG: slashing conditions",
+        expected=2,
+        tolerance=0,
+        measure=measure_equivocators,
     ),
     Check(
         name="energy of validators, kWh",

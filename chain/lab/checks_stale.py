@@ -2,14 +2,14 @@
 
 from collections.abc import Callable, Sequence
 from itertools import product
-from math import sqrt
+from math import hypot, sqrt
+from statistics import fmean
 from typing import Final
 
 from chain.lab.checks import Check, CheckContext, Outcome, compute_share_outcome, given, measure_mean
 from chain.lab.checks_work import BATCHES, DELAYED, MINERS
 from chain.lab.pool_race import POOL_SHARES, Race, run_race
 from chain.simulation.simulation import Simulation
-from chain.theory.mining import compute_pool_stale_shares, compute_stale_share
 from chain.theory.statistics import compute_mean_and_error
 from chain.units import SECOND
 
@@ -90,45 +90,69 @@ PUBLISHED_RACES: Final = {
 simulator (github arthurgervais/Bitcoin-Simulator, results.html, "Impact of Block Generation Interval")."""
 PUBLISHED_BLOCKS: Final = 10_000
 """Assumed number of blocks behind each published value, as in the paper. Gives its standard error."""
-_POOL_STALE: Final = compute_pool_stale_shares([share / sum(POOL_SHARES) for share in POOL_SHARES], POOL_DELAY_S / 600)
+RARE_INTERVALS_S: Final = (1500, 600, 150, 60)
+"""With a relay network, each of their values rests on 3 to 25 stale blocks. Only together do they differ from none."""
+
+
+def _build_race_check(interval_s: float, has_relay: bool) -> Check:
+    share = PUBLISHED_RACES[has_relay][interval_s] / 100
+    return Check(
+        name=f"stale blocks of 16 pools, {interval_s:g} s, {'relay' if has_relay else 'standard'}",
+        source=GERVAIS,
+        expected=share,
+        tolerance=0.15,
+        measure=measure_race(interval_s, has_relay, 150, 450),
+        quick_tolerance=0.35,
+        is_quick=interval_s in (600, 10),
+        published_error=sqrt(share * (1 - share) / PUBLISHED_BLOCKS),
+    )
+
+
+def _measure_rare_races(bench: CheckContext) -> Outcome:
+    outcomes = [measure_race(interval_s, True, 150, 450)(bench) for interval_s in RARE_INTERVALS_S]
+    return Outcome(
+        value=fmean(outcome.value for outcome in outcomes),
+        samples=sum(outcome.samples for outcome in outcomes),
+        error=hypot(*(outcome.error or 0 for outcome in outcomes)) / len(outcomes),
+    )
+
+
+GERVAIS: Final = "Gervais et al. 2016, simulator's results"
 CHECKS: Final = (
     *(
         Check(
             name=f"stale share, delay {per_cent} % of the interval",
             source="uniform delay, 100 equal miners",
-            expected=compute_stale_share(per_cent / 100, 100),
+            expected=share,
             tolerance=0.1,
             measure=measure_stale(per_cent, quick, full),
             quick_tolerance=0.2,
         )
-        for per_cent, quick, full in ((10, 4_000, 20_000), (50, 2_000, 10_000))
+        for per_cent, share, quick, full in ((10, 0.09, 4_000, 20_000), (50, 0.3299, 2_000, 10_000))
     ),
     *(
         Check(
             name=f"stale share of the pool with {POOL_SHARES[pool] / 10:g} %",
             source="blocks found within a delay",
-            expected=_POOL_STALE[pool],
+            expected=share,
             tolerance=0.15,
             measure=measure_pool(pool),
             quick_tolerance=0.5,
         )
-        for pool in range(4)
+        for pool, share in enumerate((0.07775, 0.10199, 0.11163, 0.1184))
     ),
     *(
-        Check(
-            name=f"stale blocks of 16 pools, {interval_s:g} s, {'relay' if has_relay else 'standard'}",
-            source="Gervais et al. 2016, simulator's results",
-            expected=share,
-            tolerance=0.15
-            if share >= 0.005
-            else round(4 * error / share, 2),  # three to twenty-five stale blocks in total
-            measure=measure_race(interval_s, has_relay, 150, 450),
-            quick_tolerance=0.35 if share >= 0.005 else None,
-            is_quick=interval_s in (600, 10) and share >= 0.005,
-            published_error=error,
-        )
+        _build_race_check(interval_s, has_relay)
         for has_relay, interval_s in product(PUBLISHED_RACES, PUBLISHED_INTERVALS_S)
-        for share in [PUBLISHED_RACES[has_relay][interval_s] / 100]
-        for error in [sqrt(share * (1 - share) / PUBLISHED_BLOCKS)]
+        if not (has_relay and interval_s in RARE_INTERVALS_S)
+    ),
+    Check(
+        name="stale blocks of 16 pools, 60 to 1500 s, relay",
+        source=GERVAIS,
+        expected=58 / 40_000,
+        tolerance=0.4,  # three standard errors of 58 blocks
+        measure=_measure_rare_races,
+        is_quick=False,
+        published_error=sqrt(58) / 40_000,
     ),
 )

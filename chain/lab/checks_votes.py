@@ -6,18 +6,10 @@ from math import sqrt
 from typing import Any, Final
 
 from chain.consensus.proposer_priority import build_seats, elect
-from chain.consensus.quorums import compute_max_faulty, compute_qbft_quorum, compute_quorum
-from chain.consensus.snowball import ALPHA, BETA, K, run_snowball
-from chain.lab.checks import Check, CheckContext, Outcome, exactly, given
+from chain.consensus.snowball import run_snowball
+from chain.lab.checks import Check, CheckContext, Outcome, given
 from chain.simulation.commands import StopNode
 from chain.simulation.simulation import Simulation
-from chain.theory.voting import (
-    compute_irreversible_lag,
-    compute_mean_rounds,
-    compute_query_chance,
-    compute_raft_messages,
-    compute_tendermint_messages,
-)
 from chain.units import SECOND, TimeUs
 
 SEQUENCE: Final = "foo baz foo bar foo foo baz foo bar foo foo baz foo foo bar foo baz foo foo bar"
@@ -77,6 +69,13 @@ def measure_halt(bench: CheckContext, protocol: str, nodes: int, away: int) -> O
     return Outcome(float(_get_final_height(simulation, nodes - 1) > before))
 
 
+@given
+def _measure_quorum(bench: CheckContext, protocol: str, nodes: int) -> Outcome:
+    """Return the smallest number of running nodes with which blocks become final, or 0 if all together fail."""
+    enough = (online for online in range(1, nodes + 1) if measure_halt(protocol, nodes, nodes - online)(bench).value)
+    return Outcome(next(enough, 0))
+
+
 def _get_final_height(simulation: Simulation, node: int) -> int:
     return simulation.world.view(node).get_finalized().height
 
@@ -119,7 +118,6 @@ def measure_snowball(bench: CheckContext, share: Fraction, beta: int) -> Outcome
 
 
 QUORUM: Final = "more than two thirds: ⌊2n/3⌋ + 1"
-QBFT: Final = "EEA QBFT: ⌊(2n − 1)/3⌋ + 1"
 CHECKS: Final = (
     Check(
         name="proposers elected in their published turn, of 20",
@@ -134,71 +132,36 @@ CHECKS: Final = (
             source=QUORUM,
             expected=quorum,
             tolerance=0,
-            measure=exactly(compute_quorum(n)),
+            measure=_measure_quorum("tendermint", n),
         )
-        for n, quorum in ((4, 3), (100, 67))
+        for n, quorum in ((4, 3), (6, 5), (7, 5))
     ),
     *(
         Check(
-            name=f"quorum of {n}, QBFT",
-            source=QBFT,
+            name=f"quorum of {n}, Raft",
+            source="Ongaro & Ousterhout 2014: a majority",
             expected=quorum,
             tolerance=0,
-            measure=exactly(compute_qbft_quorum(n)),
+            measure=_measure_quorum("raft", n),
         )
-        for n, quorum in ((4, 3), (6, 4))
-    ),
-    Check(
-        name="Byzantine validators tolerated of 100",
-        source="n > 3f",
-        expected=33,
-        tolerance=0,
-        measure=exactly(compute_max_faulty(100)),
+        for n, quorum in ((5, 3), (6, 4))
     ),
     *(
         Check(
             name=f"messages per height, {n} validators, Tendermint",
             source="Algorithm 1 on a full mesh: (2n + 1)(n − 1)",
-            expected=compute_tendermint_messages(n),
+            expected=messages,
             tolerance=0,
             measure=measure_tendermint_messages(n),
         )
-        for n in (4, 7)
+        for n, messages in ((4, 27), (7, 90))
     ),
     Check(
         name="messages per second, 7 members, Raft",
         source="3(n − 1) for each block, n − 1 for each heartbeat without news",
-        expected=compute_raft_messages(7) / 5 + 6,
+        expected=9.6,
         tolerance=0,
         measure=measure_raft_messages,
-    ),
-    Check(
-        name="Tendermint continues with 4 of 6 validators",
-        source="a third is too many",
-        expected=0,
-        tolerance=0,
-        measure=measure_halt("tendermint", 6, 2),
-    ),
-    Check(
-        name="Tendermint continues with 5 of 6 validators",
-        source="fewer than a third",
-        expected=1,
-        tolerance=0,
-        measure=measure_halt("tendermint", 6, 1),
-    ),
-    Check(
-        name="Raft continues with 3 of 6 members",
-        source="Ongaro & Ousterhout 2014",
-        expected=0,
-        tolerance=0,
-        measure=measure_halt("raft", 6, 3),
-    ),
-    Check(
-        name="Raft continues with 4 of 6 members",
-        source="Ongaro & Ousterhout 2014",
-        expected=1,
-        tolerance=0,
-        measure=measure_halt("raft", 6, 2),
     ),
     *(
         Check(
@@ -208,9 +171,7 @@ CHECKS: Final = (
             tolerance=0,
             measure=measure_lag(position),
         )
-        for position, (word, lag) in enumerate(
-            zip(("least", "greatest"), compute_irreversible_lag(21, 12), strict=True)
-        )
+        for position, word, lag in ((0, "least", 325), (1, "greatest", 336))
     ),
     Check(
         name="difficulty per block, all in turn, Clique",
@@ -228,23 +189,18 @@ CHECKS: Final = (
     ),
     *(
         Check(
-            name=f"query of 20 among {float(share):g}, 15 agree",
-            source="binomial law",
-            expected=chance,
-            tolerance=0,
-            measure=exactly(round(compute_query_chance(float(share), K, ALPHA), 6)),
-        )
-        for share, chance in ((Fraction(3, 5), 0.125599), (Fraction(4, 5), 0.804208))
-    ),
-    *(
-        Check(
             name=f"rounds to acceptance, {float(share):g} agree, β = {beta}, Snowball",
             source="Markov chain of K = 20, α = 15",
-            expected=compute_mean_rounds(compute_query_chance(float(share), K, ALPHA), beta),
+            expected=rounds,
             tolerance=0.15,
             measure=measure_snowball(share, beta),
             quick_tolerance=0.35,
         )
-        for share, beta in ((Fraction(1), BETA), (Fraction(9, 10), BETA), (Fraction(4, 5), 10), (Fraction(7, 10), 5))
+        for share, beta, rounds in (
+            (Fraction(1), 20, 20),
+            (Fraction(9, 10), 20, 22.572),
+            (Fraction(4, 5), 10, 40.028),
+            (Fraction(7, 10), 5, 135.2),
+        )
     ),
 )

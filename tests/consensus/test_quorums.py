@@ -15,6 +15,7 @@ from chain.consensus.quorums import compute_majority, compute_max_faulty, comput
         (3, 3, 2, 0),
         (4, 3, 3, 1),
         (5, 4, 4, 1),
+        (6, 5, 4, 1),
         (7, 5, 5, 2),
         (100, 67, 67, 33),
     ],

@@ -10,7 +10,6 @@ from hypothesis import strategies as st
 
 from chain.consensus.validator_rewards import (
     FAR_FUTURE_EPOCH,
-    FORKS,
     HEAD_FLAG,
     SOURCE_FLAG,
     TARGET_FLAG,
@@ -155,10 +154,9 @@ def test_initial_slashing_penalty_and_reward_per_fork(fork: str, penalty_coins: 
     assert registry.slashings == ((20, STAKE),)
 
 
-@pytest.mark.parametrize("fork", list(FORKS))
-def test_the_correlation_penalty_takes_the_multiplier_times_the_slashed_share(fork: str) -> None:
+@pytest.mark.parametrize(("fork", "multiplier"), [("phase0", 1), ("altair", 2), ("bellatrix", 3), ("electra", 3)])
+def test_the_correlation_penalty_takes_the_multiplier_times_the_slashed_share(fork: str, multiplier: int) -> None:
     constants = StakeConstants(fork=fork)
-    multiplier = FORKS[fork][1]
     for slashed in (1, 10, 32, 99):
         penalty = compute_correlation_penalty(STAKE, slashed * STAKE, 100 * STAKE, constants)
         exact = min(STAKE, STAKE * slashed * multiplier // 100)

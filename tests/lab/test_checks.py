@@ -1,15 +1,21 @@
 """``chainroom check``: the criteria of each row, and its wording."""
 
 import os
+import runpy
 from dataclasses import replace
 
 import pytest
 
 from app.cli.sources import read_scenario
+from chain.adversary.double_spending import DoubleSpending
+from chain.adversary.selfish_mining import Selfish
+from chain.consensus.validator_rewards import FORKS
+from chain.errors import InvalidInput
+from chain.lab import checks_stake
 from chain.lab.all_checks import CHECKS
 from chain.lab.checks import Check, CheckContext, Outcome, compute_row, compute_share_outcome
 
-KEYS = ["name", "source", "expected", "measured", "samples", "z", "tolerance", "verdict"]
+KEYS = ["name", "source", "expected", "measured", "samples", "z", "tolerance", "verdict", "run"]
 
 
 def build_bench(seed: int = 7) -> CheckContext:
@@ -26,6 +32,8 @@ def judge(value: float, tolerance: float, error: float | None, published_error: 
     ("value", "tolerance", "error", "verdict"),
     [
         (104.0, 0.05, None, "ok"),
+        (105.0, 0.05, None, "ok"),
+        (104.0, 0.05, 1.0, "ok"),
         (106.0, 0.05, None, "outside"),
         (104.0, 0.05, 1.01, "ok"),
         (104.0, 0.05, 0.99, "outside"),
@@ -50,6 +58,47 @@ def test_a_quick_run_may_have_a_wider_tolerance() -> None:
     check = Check("a", "b", 100.0, 0.05, lambda _: Outcome(110.0), quick_tolerance=0.2)
     assert compute_row(check, build_bench())["tolerance"] == 0.2
     assert compute_row(check, CheckContext(7, False, read_scenario))["verdict"] == "outside"
+
+
+@pytest.mark.parametrize("key", ["tolerance", "quick_tolerance"])
+def test_refuses_a_tolerance_that_admits_zero(key: str) -> None:
+    replace(CHECKS[0], **{key: 0.99})
+    with pytest.raises(InvalidInput, match="measuring nothing fails"):
+        replace(CHECKS[0], **{key: 1})
+
+
+def test_every_row_fails_if_it_measures_zero() -> None:
+    rows = [compute_row(replace(check, measure=lambda _: Outcome(0)), build_bench()) for check in CHECKS]
+    assert [row["name"] for row in rows if row["verdict"] == "ok"] == []
+
+
+def judge_rows(name: str) -> set[tuple[str, str]]:
+    bench = build_bench()
+    rows = [compute_row(check, bench) for check in CHECKS if name in check.name]
+    return {(row["run"], row["verdict"]) for row in rows}
+
+
+def test_a_wrong_constant_does_not_move_the_expected_value(monkeypatch: pytest.MonkeyPatch) -> None:
+    for fork, constants in FORKS.items():
+        monkeypatch.setitem(FORKS, fork, (7, *constants[1:]))
+    checks = runpy.run_path(checks_stake.__file__)["CHECKS"]
+    verdicts = [compute_row(check, build_bench())["verdict"] for check in checks if "slashing at once" in check.name]
+    assert verdicts == ["outside"] * 4
+
+
+@pytest.mark.statistics
+@pytest.mark.skipif(not os.environ.get("CHAINROOM_FULL"), reason="needs CHAINROOM_FULL=1")
+@pytest.mark.parametrize(
+    ("name", "attacker", "method", "mistake"),
+    [
+        ("double spend in a network", DoubleSpending, "count_confirmations", lambda miner, view: 2),
+        ("0.4000 in a network", Selfish, "react", Selfish.show),
+    ],
+)
+def test_notices_an_attacker_who_publishes_too_early(monkeypatch, name, attacker, method, mistake) -> None:
+    assert judge_rows(name) == {("network", "ok")}
+    monkeypatch.setattr(attacker, method, mistake)
+    assert judge_rows(name) == {("network", "outside")}
 
 
 def test_a_proportion_of_zero_still_has_an_error() -> None:

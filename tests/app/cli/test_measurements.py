@@ -49,6 +49,7 @@ def test_check_gives_a_list_of_rows_as_json(chainroom: Chainroom, monkeypatch: p
         "z": 0.0,
         "tolerance": 0.1,
         "verdict": "ok",
+        "run": "model",
     }
     assert [row["name"] for row in rows] == ["the seed", "the seed, slowly"]
     (quick,) = json.loads(chainroom("check", "--seed", "3", "--json", "--quick").stdout)
@@ -70,6 +71,11 @@ def test_check_runs_a_real_measurement(chainroom: Chainroom) -> None:
     (row,) = json.loads(chainroom("check", "--quick", "--only", "until ejection, continuous", "--json").stdout)
     assert row["measured"] == 4686
     assert row["verdict"] == "ok"
+
+
+def test_check_says_what_was_run_also_where_rows_share_a_network(chainroom: Chainroom) -> None:
+    head, *rows, _ = chainroom("check", "--only", "base fee", "--only", "at once, altair").stdout.splitlines()
+    assert [row[head.index("RUN") :].split()[0] for row in rows] == ["network", "network", "network", "model"]
 
 
 def test_lab_compares_protocols(chainroom: Chainroom) -> None:
