@@ -32,7 +32,9 @@ from tools.site.story import build_story
 
 TOOLS = ROOT / "tools/site"
 OURS = [ROOT / name for name in ("app", "chain", "themes", "saves", "docs")]
-FOLDERS = ("components", "components/figures", "site", "worker")
+FOLDERS = ("components", "site", "worker")
+CLASS_FOLDERS = ("class", "alone")
+"""Only class.html loads these."""
 AT_THE_TOP = ("index.html", "offline.js")
 """These are beside the hashed folders: the page, and its service worker, which only covers its own folder."""
 
@@ -52,6 +54,7 @@ def pack_program(target: Path, third_party: Path, work: Path) -> None:
         shutil.copy(ROOT / name, modules)
     shutil.make_archive(str(target / "program"), "zip", modules)
     packages.compile_all(pyodide, modules, 0)
+    packages.move_to_archive(modules, "app/server", target / "class.dat")
     (target / "chainroom.pack").write_bytes(packages.pack(modules))
 
 
@@ -60,11 +63,10 @@ def build_ours(target: Path, third_party: Path, work: Path) -> None:
     pack_program(target, third_party, work)
     pack_bytes = sum(path.stat().st_size for folder in (target, third_party) for path in folder.glob("*.pack"))
     names = {"PACKAGES/": f"../../{third_party.name}/", "OURS/": "../", "PACK_BYTES": str(pack_bytes)}
-    for folder in FOLDERS:
-        (target / folder).mkdir()
-        for path in (STATIC / folder).iterdir():
+    for folder in (*FOLDERS, *CLASS_FOLDERS):
+        for path in (STATIC / folder).rglob("*"):
             if path.suffix in (".js", ".css") and path.name not in AT_THE_TOP:
-                copy_filled(path, target / folder / path.name, names)
+                copy_filled(path, target / path.relative_to(STATIC), names)
     story = build_story()
     (target / "story.js").write_bytes(b"export default " + msgspec.json.encode(story))
     (target / "colours.css").write_text(build_colours(), encoding="utf-8")
@@ -76,6 +78,7 @@ def copy_filled(source: Path, target: Path, values: dict[str, str]) -> None:
     text = source.read_text(encoding="utf-8")
     for name, value in values.items():
         text = text.replace(name, value)
+    target.parent.mkdir(parents=True, exist_ok=True)
     target.write_text(text, encoding="utf-8")
 
 
@@ -89,11 +92,25 @@ def stage_folder(target: Path) -> Iterator[tuple[Path, Path]]:
         staged.rename(target)
 
 
+def write_class_page(site: Path, ours: Path) -> None:
+    """Write the server's page for a class so that it needs no server, with the front page's security policy."""
+    front = (site / "index.html").read_text(encoding="utf-8").splitlines()
+    [policy] = (line for line in front if "Content-Security-Policy" in line)
+    names = {
+        'data-has-site="HAS_SITE"': "data-is-alone",
+        "<title>": f"{policy}\n<title>Teach with a projector · ",
+        "/* colours */": build_colours(),
+        "class/main.js": "alone/main.js",
+        '"web/': f'"{ours.name}/',
+    }
+    copy_filled(STATIC / "class/class.html", site / "class.html", names)
+
+
 def write_top(site: Path, third_party: Path, ours: Path, url: str) -> None:
     """Write the files whose addresses stay the same."""
     addresses = Addresses(ours.name, url)
     files = [path.relative_to(site) for folder in (third_party, ours) for path in sorted(folder.rglob("*.*"))]
-    files = [path for path in files if path.name != packages.COMPILER]
+    files = [path for path in files if path.name != packages.COMPILER and path.parts[1] not in CLASS_FOLDERS]
     offline = [path.as_posix() for path in files if path.suffix in (".js", ".css", ".woff2", ".svg")]
     scripts = [
         name for name in offline if name.startswith(ours.name) and name.endswith(".js") and "/worker/" not in name
@@ -105,6 +122,7 @@ def write_top(site: Path, third_party: Path, ours: Path, url: str) -> None:
     copy_filled(STATIC / "site/index.html", site / "index.html", names)
     version = packages.hash_files(site / "index.html")[:12]
     copy_filled(STATIC / "site/offline.js", site / "offline.js", {"VERSION": version, "FILES": " ".join(offline)})
+    write_class_page(site, ours)
     write_lesson_pages(site / "lessons", addresses)
     write_manual(site / "manual", addresses)
     licences = [ROOT / "LICENSE", third_party / packages.LICENCES]

@@ -5,7 +5,9 @@ from asyncio import events
 from collections import deque
 from collections.abc import Callable
 from types import SimpleNamespace
+from typing import Any, TypeVar
 
+T = TypeVar("T")
 SLICE_S = 0.01
 REST_S = 1.0
 """Longest time without looking for input, and longest time between slices."""
@@ -20,6 +22,14 @@ class TabLoop(asyncio.BaseEventLoop):
     _scheduled: list[asyncio.TimerHandle]
     _selector = SimpleNamespace(select=lambda _timeout: ())
     _process_events = _write_to_self = lambda *_given: None
+
+    def run_in_executor(self, executor: object, func: Callable[..., T], *args: Any) -> asyncio.Future[T]:  # type: ignore[override]
+        """A tab has no threads, so their work takes a turn of the loop."""
+
+        async def work() -> T:
+            return func(*args)
+
+        return self.create_task(work())
 
     def run_slice(self) -> float:
         """Run what is due, and return in how many milliseconds to call again."""

@@ -1,4 +1,4 @@
-"""The functions that the page calls. A tab runs either the terminal program or the run of a web page."""
+"""The functions that the page calls. A tab runs the terminal program, the run of a web page, or a class."""
 
 import asyncio
 import io
@@ -9,7 +9,7 @@ from collections.abc import Awaitable, Callable, Coroutine, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 from textual import events
@@ -37,6 +37,9 @@ from app.web.web_set import describe_list, retake_exam
 from chain.errors import ChainroomError
 from chain.wallet.secret import Secret
 
+if TYPE_CHECKING:
+    from app.tab.projector import TabServer
+
 
 @dataclass
 class Visit:
@@ -46,6 +49,8 @@ class Visit:
     page: PageHost | None = None
     desk: DeskHost | None = None
     """The teacher's. It stays while others come and go."""
+    server: "TabServer | None" = None
+    """A class with a projector alone. Its tab runs nothing else."""
     task: asyncio.Task[None] | None = None
     """Runs the program or the page. Each task first ends the one before."""
     throwaway: Secret[str] | None = None
@@ -160,6 +165,30 @@ def at_desk(action: str, *values: object) -> None:
 def report_history() -> None:
     """Report the progress in the course, and where the visitor has stopped."""
     send("history", read_visits(open_saves()))
+
+
+# A class ---------------------------------------------------------------------------------------------------------
+
+
+def open_class() -> None:
+    """Continue the class that was open last, or begin one."""
+    try:
+        from app.tab.projector import TabServer  # a download
+
+        visit.server = TabServer()
+    except ChainroomError as error:
+        send("error", to_sentence(str(error)))
+    except Exception as error:
+        send("error", f"This is a bug ({type(error).__name__}).")
+        raise
+    else:
+        send("serving")
+
+
+def ask_class(request: str) -> None:
+    """Pass on a request of the teacher's page or the projector."""
+    if visit.server is not None:
+        visit.server.receive(request)
 
 
 # The terminal program --------------------------------------------------------------------------------------------
@@ -290,9 +319,10 @@ def keep_both(files: Any) -> None:
         send("notice", merge.describe("Another tab has changed the same files."))
 
 
-def begin_visit(site: str, flush: Callable[[], Awaitable[object]]) -> None:
+def begin_visit(site: str, home: str, flush: Callable[[], Awaitable[object]]) -> None:
     """Set what differs between visits, and so must stay out of the stored memory."""
     os.environ["CHAINROOM_SITE"] = site
+    os.environ["CHAINROOM_HOME"] = home
     PERSISTENCE.flush = flush
 
 

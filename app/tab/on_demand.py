@@ -12,8 +12,15 @@ from pyodide.ffi import JsException
 from app.storage.archives import UnreadableArchive, read_archive
 from chain.errors import ChainroomError
 
-ARCHIVES: Final = {"btclib": "bitcoin.dat", "ecc": "bitcoin.dat"}
-"""The site's ZIP file for each package, as tools/site/packages.py writes them."""
+ARCHIVES: Final = {
+    "btclib": "bitcoin.dat",
+    "ecc": "bitcoin.dat",
+    "app.server": "class.dat",
+    "fastapi": "fastapi.dat",
+    "pydantic": "fastapi.dat",
+    "starlette": "fastapi.dat",
+}
+"""The site's ZIP file for each package, as its build writes them."""
 MAX_BYTES: Final = 64 << 20
 
 
@@ -32,7 +39,7 @@ class _Downloader:
         if archive is None or archive in self._unpacked:
             return
         try:
-            files = read_archive(js.downloadNow(archive).to_bytes(), MAX_BYTES)
+            files = read_archive(js.downloadNow(archive, name.startswith("app.")).to_bytes(), MAX_BYTES)
         except (JsException, UnreadableArchive):
             raise DownloadFailed(
                 "This needs a small download, which has failed. Try again when you are online."

@@ -26,8 +26,13 @@ NPM = "npm.cmd" if os.name == "nt" else "npm"  # the plain name is a shell scrip
 TARGET = ("--platform=pyemscripten_2026_0_wasm32", "--implementation=cp", "--abi=cp314", "--python-version=3.14")
 ELSEWHERE = ("pynacl", "pycryptodome", "click", "filelock")
 """Packages that app/tab/crypto.py replaces or that the site doesn't need."""
-ON_DEMAND = {"bitcoin.dat": ("btclib", "ecc")}
-"""ZIP files of packages that app/tab/on_demand.py downloads on first use."""
+OF_THE_SERVER = ("fastapi",)
+"""Packages of the server that a class in a tab needs too."""
+ON_DEMAND = {
+    "bitcoin.dat": "btclib|ecc",
+    "fastapi.dat": r"fastapi|starlette|pydantic\w*|annotated_\w+|anyio|idna|opentelemetry\w*|typing_inspection",
+}
+"""ZIP files that app/tab/on_demand.py downloads on first use, and a pattern for the folders in each."""
 COMPILER = "soljson.js"
 """The Solidity compiler. app/tab/solidity.py loads it and OpenZeppelin's archive on first use."""
 AS_IN_A_TERMINAL = {package.name: package.spec for package in (SOLC, OPENZEPPELIN)}
@@ -58,7 +63,7 @@ QUICK = "-quick" if "--quick" in sys.argv else ""
 LICENCES = "licences.txt"
 COMPRESSED = ("python_stdlib.zip", "pyodide.asm.wasm")
 UNUSED = re.compile(
-    r"/(tests|f2py|distutils|_pyinstaller|demo|drivers/(linux|windows|web)\w*|app/cli|app/server)(/|\.py)"
+    r"/(tests|f2py|distutils|_pyinstaller|demo|drivers/(linux|windows|web)\w*|app/cli)(/|\.py)"
     r"|/app/web/static/(?!scorm)"
     r"|^/(README\.md|LICENSE|pyproject\.toml)$|\.(pyi|pxd|scm|typed|md5|h|a|exe|lib|map)$|\.dist-info/(?!METADATA|entry_points)|/numpy/(polynomial|fft|testing|ctypeslib)/"
     r"|/numpy/.*(_tests|lapack_lite|_simd)\.cpython|/numpy/random/(_bounded|_generator|_mt19937|_pcg64|_sfc64|mtrand)"
@@ -67,12 +72,14 @@ UNUSED = re.compile(
     r"|stdlib/(_pyrepl|unittest|xmlrpc|wsgiref|idlelib|turtledemo|curses|dbm|sqlite3|ensurepip|venv|pydoc_data)/"
     r"|stdlib/(pdb|bdb|pydoc|doctest|mailbox|imaplib|smtplib|poplib|ftplib|optparse|pickletools|turtle|profile|pstats)\.py"
     r"|stdlib/(plistlib|trace)\.py|stdlib/multiprocessing/(managers|pool|sharedctypes|shared_memory|heap|dummy)"
-    r"|stdlib/(_pyio|asyncio/windows_|email/mime/|http/(server|cookie)|logging/(config|handlers)|xml/dom/)"
+    r"|stdlib/(_pyio|asyncio/windows_|email/mime/|http/(server|cookiejar)|logging/(config|handlers)|xml/dom/)"
     r"|/numpy/lib/recfunctions"
     r"|stdlib/encodings/(?!__init__|aliases|utf_8|ascii|latin_1|idna|punycode|cp437|raw_unicode|unicode|utf_16|charmap"
     r"|utf_32|cp125|cp874|cp850|mac_roman|gb18030|big5hkscs|cp932|cp949)"  # for class lists
 )
 """Files that the site doesn't need, a third of the download."""
+READS_ITS_SOURCE = re.compile(r"/anyio/(abc/)?__init__")
+"""Without their source, these import all their modules at once, including some that a tab lacks."""
 
 
 def run(*command: str | Path, **options: object) -> None:
@@ -99,7 +106,7 @@ def pin() -> None:
         folder = Path(temporary)
         (folder / "lock.txt").write_text("\n".join(line for line in locked if ";" not in line), encoding="utf-8")
         npm = [AS_IN_A_TERMINAL.get(name, name) for name in SCRIPTS]
-        download(folder, npm, pypi, "--constraint", str(folder / "lock.txt"))
+        download(folder, npm, [*pypi, *OF_THE_SERVER], "--constraint", str(folder / "lock.txt"))
         lines = [f"npm {read_name(path)} {hash_files(path)}" for path in folder.glob("*.tgz")]
         wheels = {path: "==".join(path.name.split("-")[:2]).replace("_", "-") for path in folder.glob("*.whl")}
         lines += [f"pypi {name} {hash_files(source)}" for source, name in wheels.items()]
@@ -132,7 +139,7 @@ def compile_all(pyodide: Path, folder: Path, optimize: int) -> None:
             path.unlink()
     run("node", PREPARE, pyodide, folder, str(optimize))
     for path in folder.rglob("*.pyc"):
-        path.with_suffix(".py").unlink()
+        (path if READS_ITS_SOURCE.search(path.as_posix()) else path.with_suffix(".py")).unlink()
 
 
 def compress(content: bytes) -> bytes:
@@ -147,12 +154,12 @@ def pack(folder: Path, pattern: str = "*") -> bytes:
     return compress(len(index).to_bytes(4, "little") + index + b"".join(path.read_bytes() for path in paths))
 
 
-def move_to_archive(modules: Path, projects: tuple[str, ...], target: Path) -> None:
-    """Move some packages and their metadata into a ZIP file."""
+def move_to_archive(modules: Path, folders: str, target: Path) -> None:
+    """Move the packages that match a pattern, and their metadata, into a ZIP file."""
     with zipfile.ZipFile(target, "w") as archive:
         for path in sorted(modules.rglob("*")):
             name = path.relative_to(modules).as_posix()
-            if path.is_file() and re.split("[-/]", name)[0] in projects:
+            if path.is_file() and re.match(f"({folders})[-/]", name):
                 archive.writestr(zipfile.ZipInfo(name), path.read_bytes(), zipfile.ZIP_DEFLATED)
                 path.unlink()
 
@@ -186,8 +193,8 @@ def build_packages(target: Path, work: Path) -> None:
     with zipfile.ZipFile(target / "python_stdlib.zip", "w") as library:
         for path in sorted(stdlib.rglob("*.pyc")):
             library.writestr(zipfile.ZipInfo(path.relative_to(stdlib).as_posix()), path.read_bytes())
-    for name, projects in ON_DEMAND.items():
-        move_to_archive(modules, projects, target / name)
+    for name, folders in ON_DEMAND.items():
+        move_to_archive(modules, folders, target / name)
     (target / "libraries.pack").write_bytes(pack(modules, "*.so"))
     for path in modules.rglob("*.so"):
         path.unlink()

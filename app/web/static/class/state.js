@@ -3,6 +3,8 @@ import { createStore } from "../components/dom.js";
 
 /** @import {Geography, Message} from "../components/models.js" */
 
+/** Whether this is the static site, where no phone can join. */
+export const IS_ALONE = "isAlone" in document.documentElement.dataset;
 const TOKEN = "chainroom";
 const given = new URLSearchParams(location.hash.slice(1));
 if (given.has("token")) {
@@ -30,6 +32,8 @@ export const store = createStore({
   gestures: [],
   /** What is wrong with the connection. */
   connection: "",
+  /** Whether the browser fails to store a class that runs in it. */
+  isUnsaved: false,
   /** @type {string[]} */
   busy: [],
   /** @type {Message | null} */

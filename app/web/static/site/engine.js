@@ -1,6 +1,7 @@
 // Starts Python in a worker, makes it run what the route asks for, and puts what it reports into the state.
 import { COMMIT, enqueue } from "../components/figures/gestures.js";
 import { revealMessage } from "../components/form.js";
+import { createWorker } from "./create-worker.js";
 import { parseLesson, remember, SITE } from "./routes.js";
 import { keepVisits, NEW_PAGE, NEW_PROGRAM, showNotice, store, updateDesk } from "./state.js";
 import { getTerminal, loadTerminal } from "./terminal.js";
@@ -158,9 +159,7 @@ function fail(problem, { canRetry = true } = {}) {
 }
 
 function startWorker() {
-  // A worker from a blob inherits this page's security policy; one from a URL would need server headers.
-  const source = `import ${JSON.stringify(new URL("../worker/worker.js", import.meta.url).href)}`;
-  worker = new Worker(URL.createObjectURL(new Blob([source], { type: "text/javascript" })), { type: "module" });
+  worker = createWorker();
   worker.onmessage = ({ data }) => RECEIVERS[data.name](data.value);
   worker.onerror = (event) => {
     event.preventDefault();

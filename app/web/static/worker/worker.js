@@ -16,7 +16,7 @@ const HOME = "/home/chainroom";
 const MEMORY = "../memory";
 const SYNC_EVERY_MS = 300;
 /** Calls that wait until this tab has the latest files and saves them. */
-const NEED_FILES = ["open_program", "open_set", "restore", "save"];
+const NEED_FILES = ["open_class", "open_program", "open_set", "restore", "save"];
 const ENVIRONMENT = {
   HOME,
   CHAINROOM_HOME: HOME,
@@ -109,24 +109,24 @@ function runLoop(tab) {
   return wake;
 }
 
-/** Return a file from the folder of packages. It blocks, because Python's imports can't wait. */
-function downloadNow(name) {
+/** Return a file from the folder of packages, or from ours. It blocks, because Python's imports can't wait. */
+function downloadNow(name, isOurs = false) {
   const request = new XMLHttpRequest();
-  request.open("GET", locate(`PACKAGES/${name}`), false);
+  request.open("GET", locate(isOurs ? `../${name}` : `PACKAGES/${name}`), false);
   request.responseType = "arraybuffer";
   request.send();
   return new Uint8Array(request.response);
 }
 
 /** Return the function that answers the page's calls. */
-async function start(site) {
+async function start(site, home = HOME) {
   const stretch = (password, salt, c, dkLen) => pbkdf2(sha512, password, salt, { c, dkLen });
   const sendJson = (name, text) => send(name, JSON.parse(text));
   // for Python's module js
   Object.assign(self, { sodium, keccak256: keccak_256, ripemd160, stretch, downloadNow, send, sendJson, solidity });
   const [{ python, tab }] = await Promise.all([resumePython(), downloads]);
   Object.assign(self, { python }); // for tests and debugging
-  const storage = new Storage(python.FS, HOME, {
+  const storage = new Storage(python.FS, home, {
     keepBoth: tab.keep_both,
     makeRoom: forgetAll,
     tookOver: () => tab.take_over(),
@@ -135,7 +135,7 @@ async function start(site) {
       send("unsaved", { problem, isAtRisk });
     },
   });
-  tab.begin_visit(site, () => storage.sync()); // after the snapshot, which later visits share
+  tab.begin_visit(site, home, () => storage.sync()); // after the snapshot, which later visits share
   await storage.refresh();
   setInterval(() => {
     send("awake");
@@ -161,7 +161,7 @@ let calls = Promise.resolve(); // in the order of their messages
 
 self.onmessage = ({ data: { name, values } }) => {
   if (name === "start") {
-    started = start(values[0]);
+    started = start(values[0], values[1]);
     started.catch((error) => send("error", error.message ?? String(error)));
   } else {
     calls = calls.then(async () => (await started)(name, values)).catch(console.error);

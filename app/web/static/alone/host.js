@@ -1,0 +1,41 @@
+// Runs the class in this window, for all windows of the browser. The teacher's window that was opened last does it.
+import { createWorker } from "../site/create-worker.js";
+import { CHANNEL } from "./channel.js";
+
+/** Apart from the visitor's own files, so that a class's lessons don't count as theirs. */
+const HOME = "/home/class";
+
+/** @param {Record<"progress" | "error" | "unsaved", (value: any) => void>} listeners */
+export function hostClass(listeners) {
+  const channel = new BroadcastChannel(CHANNEL);
+  const worker = createWorker();
+  const call = (name, ...values) => worker.postMessage({ name, values });
+  let isServing = false;
+  const announce = () => isServing && channel.postMessage({ name: "serving" });
+  const fromWindows = {
+    hello: announce,
+    request: (request) => isServing && call("ask_class", JSON.stringify(request)),
+    takeOver() {
+      worker.terminate();
+      channel.close();
+    },
+  };
+  const fromPython = {
+    ...listeners,
+    ready: () => call("open_class"),
+    serving() {
+      isServing = true;
+      announce();
+    },
+    response: (value) => channel.postMessage({ name: "response", value }),
+  };
+  channel.onmessage = ({ data }) => fromWindows[data.name]?.(data.value);
+  worker.onmessage = ({ data }) => fromPython[data.name]?.(data.value);
+  worker.onerror = (event) => {
+    event.preventDefault();
+    if (isServing) console.error(event.message);
+    else listeners.error(event.message ?? "A script could not be downloaded.");
+  };
+  channel.postMessage({ name: "takeOver" });
+  call("start", new URL(".", location.href).href, HOME);
+}
