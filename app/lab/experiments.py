@@ -1,6 +1,7 @@
 """The Lab's experiments with the open run, and their latest results."""
 
 from collections.abc import Callable, Sequence
+from itertools import islice
 from typing import Any, Final, NamedTuple
 
 import numpy as np
@@ -8,7 +9,7 @@ import numpy as np
 from app.commands import name_key
 from app.formatting import format_bytes, name_node, plural
 from app.lab.attacks import describe_attack, get_beginning
-from app.lab.attacks.base import get_share
+from app.lab.attacks.base import AttackStatus, get_share
 from app.lab.scoreboard import Score, name_protocol
 from app.network.map import list_dishonest
 from app.run.address_holders import get_person_name
@@ -40,9 +41,12 @@ class Experiment(NamedTuple):
 
 
 def measure_attack(world: World, at_us: TimeUs) -> ExperimentResult | None:
-    """Return the status of the latest attack, or how it was when it was ended, and the shares of the rewards."""
+    """Return the status of the latest attack, or how it was when it was ended, and a chart of its effect."""
     for moment_us in (at_us, *_list_attack_ends(world, at_us)):
         attack = describe_attack(world, moment_us)
+        if attack.censors:
+            bars = _build_payment_bars(world, attack, moment_us)
+            return ExperimentResult(attack.text, bars, "payments in each of the latest blocks")
         if attack.text:
             return ExperimentResult(attack.text, _build_reward_bars(world, attack.since_us, moment_us))
     return None
@@ -58,6 +62,17 @@ def _list_attack_ends(world: World, at_us: TimeUs) -> list[TimeUs]:
         if end_us <= at_us:
             moments.append(TimeUs(end_us - 1))
     return moments
+
+
+def _build_payment_bars(world: World, attack: AttackStatus, at_us: TimeUs) -> tuple[Bar, ...]:
+    """Return the number of payments in each of the latest blocks, and mark those of the censors."""
+    bars = []
+    for record in islice(world.tree.iter_branch(world.get_canonical(at_us)), MAX_BARS):
+        count = len(record.block.transactions)
+        is_censored = record.origin in attack.censors and record.published_us > attack.since_us
+        if record.height:
+            bars.append(Bar(f"#{record.height}", (count,), "censor" if is_censored else str(count)))
+    return tuple(reversed(bars))
 
 
 def _build_reward_bars(world: World, since_us: TimeUs, at_us: TimeUs) -> tuple[Bar, ...]:
@@ -137,7 +152,7 @@ EXPERIMENTS: Final = (
         unit="share of the rewards since it began, %",
         measure=measure_attack,
         why="One miner gets most of the hash rate, or breaks the rules in another way, and the others don't know. "
-        "The bars show who earns the new coins.",
+        "The bars show who earns the new coins or, under censorship, which blocks have payments.",
     ),
     Experiment(
         title="Break it",

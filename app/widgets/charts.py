@@ -187,6 +187,8 @@ class Histogram(BarsWidget):
         top = max([*(sum(bar.parts) for bar in self.bars), *(bar.reference for bar in compared)], default=0)
         left = _LABEL_CELLS + 1
         height = canvas.height - 2
+        if not top and any(bar.note for bar in self.bars):
+            top = 1  # zeros with notes are a result
         top *= height / max(1, height - any(bar.note for bar in self.bars))  # room for the highest note
         if self.bars and height < 3:
             return  # all bars would look the same
@@ -207,6 +209,9 @@ class Histogram(BarsWidget):
             y = height - 1 - min(height - 1, int(reference.reference / top * height))
             meaning = clean(reference.meaning, canvas.width - left)
             canvas.put(left, y, f" {meaning}".rjust(canvas.width - left, "┄"), "warning")
+            # In a low chart, a row spans so much that its tick could be far from the line's value.
+            canvas.put(0, y, format_short(round(reference.reference)).rjust(_LABEL_CELLS - 1), "warning")
+            canvas.put(left - 1, y, "┤", "border")
         is_tight = any(cell_len(bar.label) > wide for bar in self.bars)
         free = left
         for number, bar in enumerate(self.bars):

@@ -185,6 +185,8 @@ class ExperimentResult(NamedTuple):
 
     text: str
     bars: tuple[Bar, ...] = ()
+    unit: str = ""
+    """What the bars show, if not what this experiment usually does."""
 
 
 class Mark(NamedTuple):

@@ -37,6 +37,8 @@ class AttackStatus(NamedTuple):
     """Whether the attacker is too far behind to win."""
     news: str = ""
     """What is enough for someone who has heard an earlier status, if that is less than ``text``."""
+    censors: tuple[int, ...] = ()
+    """The nodes that leave payments out, if that is the attack."""
 
 
 class Attack(NamedTuple):

@@ -402,8 +402,8 @@ class ExperimentMenu(Vertical):
         if result is None:
             self.query_one(Gallery).show(read_sketches(), EXPERIMENTS.index(chosen))
             return
-        text, bars = result
-        self.query_one("#lab-result").border_title = f"Last result · {chosen.unit}" if bars else "Last result"
+        text, bars, unit = result
+        self.query_one("#lab-result").border_title = f"Last result · {unit or chosen.unit}" if bars else "Last result"
         line = self.query_one(Static)
         caption = self.screen.query_one("#caption", Static)
         line.update(text := clean(text, 300))

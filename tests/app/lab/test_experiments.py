@@ -47,6 +47,8 @@ async def test_every_experiment_produces_a_chart(start_still: Start, monkeypatch
         await app.wait_until(lambda: app.show() or app.get_text().count(result.text[:30]) == 1)  # in the caption
         assert [bar.note for bar in result.bars].count("attacker") == 1
         await see("┄ the attacker's", "% of the hash rate")
+        share = round(next(bar.reference for bar in result.bars if bar.note == "attacker"))
+        assert any(f"{share} ┤" in line and "┄" in line for line in app.get_text().splitlines())
         await pilot.press("down", "enter", *"half", "enter")
         app.play(60)
         await see("nodes that agreed on a block", "The last fault was: partition half")
@@ -91,3 +93,16 @@ async def test_a_click_on_a_picture_selects_its_experiment_and_another_starts_it
         for _ in range(2):
             await pilot.click(offset=app.find_text("Which one is final first?"))
         await app.wait_until(lambda: "duration of each run" in app.get_text())
+
+
+async def test_censorship_is_charted_by_the_payments_in_blocks(start_still: Start) -> None:
+    async with start_still((80, 24)) as (app, pilot):
+        await pilot.press("a", *"shut", "enter")
+        app.play(200)
+        await pilot.press("6")
+        await app.wait_until(lambda: app.show() or "payments in each of the latest blocks" in app.get_text())
+        result = measure_attack(app.world, app.session.now_us)
+        assert {bar.parts for bar in result.bars if bar.note == "censor"} == {(0,)}
+        await pilot.press("f", *"end the attack", "enter")
+        app.play(30)
+        assert measure_attack(app.world, app.session.now_us) == result
