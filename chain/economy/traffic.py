@@ -10,9 +10,10 @@ Members of private networks share confidential payloads, also as a Poisson proce
 to three others and commits to it on the chain. Other members see only the commitment (chain/node/payloads.py).
 """
 
+from array import array
 from functools import lru_cache
 from itertools import accumulate
-from typing import Annotated, Final
+from typing import Annotated, Final, Self
 
 import msgspec
 from msgspec import Meta
@@ -29,6 +30,7 @@ from chain.simulation.world import Actor, World
 from chain.units import COIN, SECOND, NodeId
 
 MAX_UNDER_WAY: Final = 4
+NOT_WAITING: Final = -1
 TIPS_PER_GAS: Final = (20, 60, 60, 60, 200)
 """Possible tips per gas (see `World.sign_action`). One is drawn for each payment."""
 MEMOS: Final = ("", "", "", "coffee", "lunch", "rent", "tickets", "thank you", "books", "taxi", "flowers", "bread")
@@ -88,6 +90,10 @@ class People(Actor):
         self.per_1000_s = parameters.compute_rate_per_1000_s()
         self.skipped = 0
         """Number of payments skipped for lack of money, too many pending ones, or an offline node."""
+        self.unsent_us = array("q")
+        """When payments were skipped, unless the payer simply lacked the amount. Only Analytics reads this."""
+        self.waiting_since_us = array("q")
+        """For each of them, when the payer's oldest pending payment was sent, or NOT_WAITING."""
         self._seed = seed
         self._count = 0
         self._generation = 0
@@ -95,6 +101,12 @@ class People(Actor):
 
     def start(self, world: World) -> None:
         self._schedule(world)
+
+    def copy(self) -> Self:
+        other = super().copy()
+        other.unsent_us = self.unsent_us[:]
+        other.waiting_since_us = self.waiting_since_us[:]
+        return other
 
     def set_rate(self, world: World, per_1000_s: int) -> None:
         """Change the rate from now on. Redrawing the waiting time is exact because it is memoryless."""
@@ -129,15 +141,23 @@ class People(Actor):
         memo = MEMOS[draw_below(self._seed, len(MEMOS), "memo", count)]
         if not world.network.links.is_online_now(node):
             self.skipped += 1
+            self._note_unsent(world, None)
             return
         payment = Transfer(self.signers[payee].address, amount, memo)
         signed = world.sign_action(self.signers[payer], node, payment, tip, MAX_UNDER_WAY)
         if signed is None:
             self.skipped += 1
+            signer = self.signers[payer]
+            if world.view(node).get_account_state().get_account(signer.address).balance >= amount:
+                self._note_unsent(world, signer.find_oldest_pending_us())
         elif world.submit_transaction(node, signed) is None and not world.access.is_allowed(
             Right.SEND, signed.sender, world.now_us
         ):
             self.signers[payer].forget_last()  # refused permanently, so reuse the nonce
+
+    def _note_unsent(self, world: World, waiting_since_us: int | None) -> None:
+        self.unsent_us.append(world.now_us)
+        self.waiting_since_us.append(NOT_WAITING if waiting_since_us is None else waiting_since_us)
 
 
 class Sharing(Actor):

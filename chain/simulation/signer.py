@@ -59,6 +59,10 @@ class Signer:
         """Add a pending transaction with its maximum cost."""
         self._sent.append((nonce, now_us, cost))
 
+    def find_oldest_pending_us(self) -> int | None:
+        """Return when the first pending transaction was sent, as of the last ``update``."""
+        return self._sent[0][1] if self._sent else None
+
     def replace_sent(self, nonce: int) -> None:
         """Let the latest transaction replace an earlier one."""
         _, time_us, cost = self._sent.pop()
