@@ -11,11 +11,11 @@ from chain.crypto.secp256k1 import compute_address, sign
 from chain.crypto.signatures import get_public_key
 from chain.encoding import decode, encode
 from chain.errors import InvalidTransaction
-from chain.ledger.actions import Call, Create, Transfer
+from chain.ledger.actions import Call, Create, Exit, Transfer
 from chain.ledger.block_run import BlockRun
 from chain.ledger.context import BlockContext
 from chain.ledger.parameters import LedgerParameters
-from chain.ledger.signing import sign_transaction
+from chain.ledger.signing import sign_as_ethereum, sign_transaction
 from chain.ledger.state import AccountState, State
 from chain.ledger.transaction import (
     SignedTransaction,
@@ -182,3 +182,18 @@ def test_a_delegated_account_can_still_send_payments():
 
 def test_a_transaction_without_value_is_a_call():
     assert read_ethereum(write(value=0)).transaction.action == Call(BEN)
+
+
+def test_only_a_chain_for_tests_takes_an_unsigned_transaction():
+    unsigned = sign_as_ethereum(read_ethereum(write()).transaction, key=0)
+    check_validity(unsigned, LedgerParameters(is_for_tests=True))
+    with pytest.raises(InvalidTransaction, match="it is not signed"):
+        check_validity(unsigned, PARAMETERS)
+
+
+@pytest.mark.parametrize("action", [Transfer(BEN, 1, "a memo"), Exit(BEN)])
+def test_an_ethereum_account_signs_only_what_ethereum_can_express(action):
+    payment = read_ethereum(write()).transaction
+    assert sign_as_ethereum(payment, KEY).signature == write()
+    with pytest.raises(InvalidTransaction, match="ethereum/action"):
+        sign_as_ethereum(msgspec.structs.replace(payment, action=action), KEY)

@@ -133,7 +133,19 @@ def test_the_higher_tip_wins_between_equal_nonces(people):
     low = anna.pay(dora.address, 0, max_tip_per_gas=5)
     high = anna.pay(dora.address, 0, max_tip_per_gas=9)
     later = anna.pay(dora.address, 1)
-    assert choose(people, [low, high, later]) == [high, later]
+    assert choose(people, [low, high, later]) == choose(people, [high, low, later]) == [high, later]
+
+
+def test_the_earlier_candidate_wins_between_equal_nonces_and_tips(people):
+    rivals = [people[0].pay(payee.address) for payee in people[1:]]
+    assert choose(people, rivals) == rivals[:1]
+
+
+def test_a_senders_next_transaction_competes_with_its_own_tip(people):
+    anna, ben, _, dora = people
+    own = [anna.pay(dora.address, nonce, max_tip_per_gas=tip) for nonce, tip in enumerate((9, 8, 6))]
+    other = ben.pay(dora.address, max_tip_per_gas=7)
+    assert choose(people, [other, *own]) == [*own[:2], other, own[2]]
 
 
 def test_a_block_is_filled_up_to_its_gas_limit(people):
