@@ -6,6 +6,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
+from app.contracts.compiler import CompilerProblem
 from app.storage.database import (
     FileKind,
     Notice,
@@ -33,6 +34,9 @@ class NewContract(NamedTuple):
     """Those that it has to be linked with."""
     file: Path | None = None
     """The file of its Solidity source, where the imports of later edits start."""
+    notes: tuple[str, ...] = ()
+    """How it was compiled, where that is not what the source asks for."""
+    warnings: tuple[CompilerProblem, ...] = ()
 
     def avoid_names(self, taken: Set[str]) -> "NewContract":
         """Return the same contracts, with numbers after the names that are taken."""
@@ -44,7 +48,7 @@ class NewContract(NamedTuple):
             links = {names.get(name, name): starts for name, starts in artifact.links.items()}
             return replace(artifact, name=names[artifact.name], links=links)
 
-        return NewContract(rename(self.artifact), tuple(map(rename, self.libraries)), self.file)
+        return self._replace(artifact=rename(self.artifact), libraries=tuple(map(rename, self.libraries)))
 
 
 def find_free_name(name: str, taken: Set[str]) -> str:

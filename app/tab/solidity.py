@@ -1,13 +1,16 @@
 """Solidity in a tab. The compiler and OpenZeppelin's contracts come from the site when they are first needed."""
 
 import asyncio
+from collections.abc import Sequence
 from typing import Any, Final
 
 import js
 
+from app.commands import name_key
 from app.contracts.compiler import fail
-from app.contracts.solidity.packages import SOLC, NpmPackage
-from app.contracts.solidity.toolchain import use_toolchain
+from app.contracts.solidity.packages import SITE_FILES, SOLC, NpmPackage
+from app.contracts.solidity.pragmas import Pragma
+from app.contracts.solidity.toolchain import PINNED, Compiler, use_toolchain
 
 POLL_S: Final = 0.05
 
@@ -16,32 +19,35 @@ class TabToolchain:
     """Drives app/web/static/worker/solidity.js, which runs the compiler in a worker of its own."""
 
     def __init__(self) -> None:
-        self._openzeppelin = b""
+        self._archives: dict[NpmPackage, bytes] = {}
 
     def find_hindrance(self) -> str:
         return ""
 
-    def describe_compiler(self) -> str:
-        return "this page's solc"
+    async def choose_compiler(self, pragmas: Sequence[Pragma]) -> Compiler:
+        return PINNED
+
+    def advise_other_compiler(self) -> str:
+        return f"compile it in Remix and paste its artifact after pressing {name_key('contracts.load')}"
 
     def get_folder(self) -> None:
         return None
 
     def is_missing(self, package: NpmPackage) -> bool:
-        return not (js.solidity.isRunning() if package is SOLC else self._openzeppelin)
+        return not (js.solidity.isRunning() if package is SOLC else package in self._archives)
 
     async def download(self, package: NpmPackage) -> None:
-        job = await _wait_for(js.solidity.start() if package is SOLC else js.solidity.download("openzeppelin.dat"))
+        job = await _wait_for(js.solidity.start() if package is SOLC else js.solidity.download(SITE_FILES[package]))
         if not job.problem and package is SOLC:
             return
         if job.problem or not package.is_archive(archive := job.result.to_bytes()):
             raise fail(f"This site did not send {package.title}. Check your connection, and compile again.")
-        self._openzeppelin = archive
+        self._archives[package] = archive
 
-    def read_openzeppelin(self) -> bytes:
-        return self._openzeppelin
+    def read_archive(self, package: NpmPackage) -> bytes:
+        return self._archives[package]
 
-    async def run(self, request: bytes) -> bytes:
+    async def run(self, request: bytes, compiler: Compiler) -> bytes:
         job = await _wait_for(js.solidity.compile(request.decode()))
         if job.problem:
             raise fail(f"the compiler stopped: {job.problem}")

@@ -1,4 +1,4 @@
-"""Compiles Solidity for the editor or a file, with the questions that come up: about downloads, and which contract."""
+"""Compiles Solidity for the editor or a file, with the questions that come up: downloads, imports, which contract."""
 
 from collections.abc import Callable
 from pathlib import Path
@@ -6,15 +6,16 @@ from pathlib import Path
 from app.contracts.compiler import fail
 from app.contracts.linking import list_libraries
 from app.contracts.own_contracts import NewContract
-from app.contracts.solidity.build import SolidityBuild, check_size, compile_solidity
-from app.contracts.solidity.packages import OPENZEPPELIN, SOLC, NpmPackage
-from app.contracts.solidity.sources import NeedsOpenZeppelin, SourceOrigin, SourceSet
-from app.contracts.solidity.toolchain import Toolchain, get_toolchain
+from app.contracts.solidity.build import SolidityBuild, check_size, choose_compiler, compile_solidity
+from app.contracts.solidity.packages import SOLC, NpmPackage
+from app.contracts.solidity.sources import LeavesProject, NeedsPackage, SourceOrigin, SourceSet
+from app.contracts.solidity.toolchain import PINNED, Toolchain, get_toolchain
 from app.formatting import format_count
 from app.shell.dialogs import ChoiceDialog
 from app.shell.forms import Dialog, Form
 from app.shell.program import Program
 from app.widgets.models import Choice
+from app.widgets.text import clean
 from chain.contracts.artifact import Artifact
 
 Report = Callable[[str], None]
@@ -26,19 +27,41 @@ async def compile_and_choose(app: Program, text: str, origin: SourceOrigin, name
     toolchain = get_toolchain()
     if hindrance := toolchain.find_hindrance():
         raise fail(hindrance)
-    try:
-        sources = SourceSet(text, origin)
-    except NeedsOpenZeppelin:
-        await _download(app, toolchain, (SOLC, OPENZEPPELIN), report)
-        sources = SourceSet(text, origin, toolchain.read_openzeppelin())
-    else:
+    sources = await _collect(app, text, origin, toolchain, report)
+    compiler = await choose_compiler(sources, toolchain)
+    if compiler is PINNED:
         await _download(app, toolchain, (SOLC,), report)
     report("compiling …")
-    build = await compile_solidity(sources, app.ledger.fork, toolchain)
+    build = await compile_solidity(sources, app.ledger, toolchain, compiler)
     report("")
     contract = await _choose(app, build, name)
     check_size(contract, app.ledger.max_code_bytes)
-    return NewContract(contract, list_libraries(contract, build.compiled), origin.file)
+    return NewContract(contract, list_libraries(contract, build.compiled), origin.file, build.notes, build.warnings)
+
+
+async def _collect(app: Program, text: str, origin: SourceOrigin, toolchain: Toolchain, report: Report) -> SourceSet:
+    """Return a source with its imports, asking for what they need."""
+    archives = dict[NpmPackage, bytes]()
+    allowed = list[Path]()
+    while True:
+        try:
+            return SourceSet(text, origin, archives, allowed)
+        except NeedsPackage as need:
+            compilers = (SOLC,) if await toolchain.choose_compiler(()) is PINNED else ()  # one question for both
+            await _download(app, toolchain, (*compilers, need.package), report)
+            archives[need.package] = toolchain.read_archive(need.package)
+        except LeavesProject as outside:
+            if not await app.push_screen_wait(_build_import_question(outside.file)):
+                raise
+            allowed.append(outside.file.parent)
+
+
+def _build_import_question(file: Path) -> Dialog:
+    lead = (
+        f"This source imports a file from outside its project:\n\n{clean(str(file), 300)}\n\n"
+        "Allow imports from that folder? If you deploy the contract, everyone who opens the run can read them."
+    )
+    return Dialog(Form(title="Import from another folder", lead=lead, button="Allow", way_back="esc don't read it"))
 
 
 async def _download(app: Program, toolchain: Toolchain, packages: tuple[NpmPackage, ...], report: Report) -> None:

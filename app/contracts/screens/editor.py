@@ -59,7 +59,7 @@ class ContractEditor(Modal[NewContract]):
         width: 1fr; max-width: 30; height: 1; border: none; margin-left: 2; padding: 0 1; background: $panel;
     }
     ContractEditor Button { height: 1; min-width: 9; border: none; margin-left: 2; }
-    ContractEditor #editor-problem { height: auto; max-height: 5; color: $error; }
+    ContractEditor #editor-problem { height: auto; max-height: 6; color: $error; }
     ContractEditor #editor-problem.-progress { color: $muted; }
     """
     BINDINGS = [
@@ -147,7 +147,7 @@ class ContractEditor(Modal[NewContract]):
     def _show_message(self, text: str, *, is_progress: bool = False) -> None:
         line = self.query_one("#editor-problem", Static)
         line.set_class(is_progress, "-progress")
-        line.update("\n".join(clean(row, 300) for row in text.splitlines()[:5]))
+        line.update("\n".join(clean(row, 500) for row in text.splitlines()[:5]))
 
     def on_unmount(self) -> None:
         """Keep what was typed last when the program ends."""

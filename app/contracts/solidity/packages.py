@@ -44,6 +44,11 @@ OPENZEPPELIN: Final = NpmPackage(
     size_mb=0.4,
     licence="MIT",
 )
+OPENZEPPELIN_4: Final = OPENZEPPELIN._replace(
+    version="4.9.6", sha256="32b6b5c684c48ad0260baeffe61105b74f390115dbdc0d8853c6ceca8a8610bb", size_mb=0.2
+)
+SITE_FILES: Final = {OPENZEPPELIN: "openzeppelin.dat", OPENZEPPELIN_4: "openzeppelin-4.dat"}
+"""The names under which the site has the archives."""
 
 
 def read_members(archive: bytes, is_wanted: Callable[[str], bool]) -> dict[str, bytes]:

@@ -35,6 +35,11 @@ class SolidityProject:
             settings = read_toml(read_text(self.root / "foundry.toml", MAX_SETTINGS_BYTES))
             yield from map(str, get_list(settings, "profile", "default", "remappings"))
 
+    def contains(self, file: Path) -> bool:
+        """Return whether a resolved file is in the project, or in the packages that it shares with those around it."""
+        folders = (self.root, *(above / "node_modules" for above in self.root.parents))
+        return any(map(file.is_relative_to, folders))
+
     def locate(self, path: str, importer: str, folder: Path) -> Path | None:
         """Return where an import that isn't relative leads, or None if the project has no such package.
 

@@ -8,21 +8,16 @@ import pytest
 
 from app.contracts.compiler import CompileFailed
 from app.contracts.deployment_size import find_misfit
-from app.contracts.solidity.build import MAX_PLAIN_BYTES, SolidityBuild, check_size, compile_solidity
-from app.contracts.solidity.packages import OPENZEPPELIN, SOLC
+from app.contracts.solidity.build import check_size
+from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SOLC
 from app.contracts.solidity.sources import SourceOrigin, SourceSet
 from app.contracts.solidity.toolchain import get_toolchain
 from app.run.starting import DEFAULT_SCENARIO, read_shipped_scenario
 from app.storage.paths import get_shipped_manual
+from tests.app.contracts.solidity.building import build
 
 pytestmark = [pytest.mark.e2e, pytest.mark.usefixtures("solidity")]
 compiles_twice = pytest.mark.skipif(not os.environ.get("CHAINROOM_FULL"), reason="compiles twice: set CHAINROOM_FULL=1")
-
-
-async def build(folder: Path, source: str, fork: str = "osaka") -> SolidityBuild:
-    toolchain = get_toolchain()
-    sources = SourceSet(source, SourceOrigin(folder / "Main.sol"), toolchain.read_openzeppelin())
-    return await compile_solidity(sources, fork, toolchain)
 
 
 async def test_errors_have_columns_in_characters_and_name_imported_files(tmp_path: Path) -> None:
@@ -41,14 +36,50 @@ async def test_the_manual_names_the_versions_and_its_example_compiles(tmp_path: 
     assert contract.compiler.startswith(f"solc {SOLC.version}")
 
 
-async def test_names_its_version_when_a_pragma_asks_for_another(tmp_path: Path) -> None:
-    with pytest.raises(CompileFailed, match=rf"^line 2, column 1: .* chainroom's solc is {SOLC.version}\. "):
-        await build(tmp_path, "\npragma solidity 0.7.6;\ncontract A {}")
+async def test_compiles_any_pragma_of_its_series_and_says_so(tmp_path: Path) -> None:
+    (tmp_path / "A.sol").write_text("pragma solidity >=0.8.0 <0.8.5;", encoding="utf-8")
+    source = 'pragma solidity /* ä */\n0.8.19; import "./A.sol";\ncontract M { function f() public pure { uint x; } }'
+    built = await build(tmp_path, source)
+    assert built.notes == (f"Compiled with solc {SOLC.version}, although the pragma asks for 0.8.19.",)
+    assert [warning.describe() for warning in built.warnings] == ["line 3, column 41: Unused local variable."]
+    assert built.offered[0].source == source
 
 
-async def test_says_where_openzeppelin_has_moved_a_file(tmp_path: Path) -> None:
-    with pytest.raises(CompileFailed, match=r"has it as utils/Pausable\.sol"):
-        await build(tmp_path, 'import "@openzeppelin/contracts/security/Pausable.sol";')
+LICENSED = "// SPDX-License-Identifier: MIT\npragma solidity ^0.8.0;\n"
+OWNED = 'import "@openzeppelin/contracts/access/Ownable.sol"; contract A is Ownable {}'
+HOOKED = """import "@openzeppelin/contracts/token/ERC20/ERC20.sol";
+contract A is ERC20("A", "A") { function _beforeTokenTransfer(address, address, uint)
+    internal override {} }"""
+
+
+@pytest.mark.parametrize(
+    ("source", "old", "advised"),
+    [
+        ("pragma solidity 0.7.6; contract A {}", "pragma solidity 0.7.6;", "pragma solidity ^0.8.0;"),
+        (OWNED, "Ownable ", "Ownable(msg.sender)"),
+        (HOOKED, "@openzeppelin/contracts/", "@openzeppelin/contracts@4/"),
+        (OWNED.replace("access/Ownable", "GSN/Context").replace("Ownable", "Context"), "GSN/", "utils/"),
+    ],
+    ids=["old pragma", "no owner", "hook", "moved file"],
+)
+async def test_following_the_advice_makes_it_compile(tmp_path: Path, source: str, old: str, advised: str) -> None:
+    with pytest.raises(CompileFailed) as failed:
+        await build(tmp_path, source)
+    assert advised in failed.value.problems[0].message
+    assert (await build(tmp_path, source.replace(old, advised))).offered
+
+
+async def test_a_file_can_be_pasted_in_place_of_its_import(tmp_path: Path) -> None:
+    source = LICENSED + 'import "./Base.sol";\ncontract A is Base {}'
+    with pytest.raises(CompileFailed, match="paste the file's text in place of this import"):
+        await build(tmp_path, source)
+    assert (await build(tmp_path, source.replace('import "./Base.sol";', LICENSED + "interface Base {}"))).offered
+
+
+async def test_takes_all_imports_from_openzeppelin_4_if_one_is_only_there(tmp_path: Path) -> None:
+    link = "https://github.com/OpenZeppelin/openzeppelin-contracts/blob/master/contracts/utils/Counters.sol"
+    [note] = (await build(tmp_path, f'{OWNED} import "{link}";')).notes
+    assert OPENZEPPELIN_4.version in note
 
 
 async def test_tells_files_apart_by_location_and_proposes_the_last_derived_contract(tmp_path: Path) -> None:
@@ -72,20 +103,15 @@ async def test_offers_imported_contracts_if_the_source_defines_none(tmp_path: Pa
 
 async def test_uses_only_the_opcodes_of_the_runs_fork(tmp_path: Path) -> None:
     with pytest.raises(CompileFailed, match=r"(?i)clz.*prague"):
-        await build(tmp_path, "contract A { function f() public { assembly { pop(clz(1)) } } }", "prague")
-
-
-def test_code_that_is_not_optimized_fits_into_the_first_network() -> None:
-    code = b"\x01" * MAX_PLAIN_BYTES
-    assert find_misfit(code, code, read_shipped_scenario(DEFAULT_SCENARIO).ledger.gas_limit) is None
+        await build(tmp_path, "contract A { function f() public { assembly { pop(clz(1)) } } }", fork="prague")
 
 
 @compiles_twice
 async def test_optimizes_large_code(tmp_path: Path) -> None:
     [contract] = (
-        await build(tmp_path, f"contract A {{ uint x; function f() public {{ {'x = 1; ' * 1600} }} }}")
+        await build(tmp_path, f"contract A {{ uint x; function f() public {{ {'x = 1; ' * 1600} }} }}", gas_limit=3_000_000)
     ).offered
-    assert len(contract.runtime) < MAX_PLAIN_BYTES
+    assert find_misfit(contract.bytecode, contract.runtime, 3_000_000) is None
     with pytest.raises(CompileFailed, match="this chain allows 50"):
         check_size(contract, 50)
 

@@ -6,7 +6,7 @@ import pytest
 
 from app.contracts.compiler import CompileFailed
 from app.contracts.solidity.project import SolidityProject
-from app.contracts.solidity.sources import NeedsOpenZeppelin, SourceOrigin, SourceSet
+from app.contracts.solidity.sources import LeavesProject, NeedsPackage, SourceOrigin, SourceSet
 
 OWNABLE = "@openzeppelin/contracts/access/Ownable.sol"
 
@@ -44,7 +44,7 @@ def test_a_projects_own_copy_of_openzeppelin_wins(tmp_path: Path, files: dict[st
 
 
 def test_needs_the_pinned_copy_only_if_the_project_has_none(tmp_path: Path) -> None:
-    with pytest.raises(NeedsOpenZeppelin):
+    with pytest.raises(NeedsPackage):
         collect(tmp_path, f'import "{OWNABLE}";', {})
     with pytest.raises(CompileFailed, match=r"there is no file .*node_modules"):
         collect(tmp_path, f'import "{OWNABLE}";', {"node_modules/@openzeppelin/contracts/Other.sol": ""})
@@ -58,7 +58,8 @@ def test_needs_the_pinned_copy_only_if_the_project_has_none(tmp_path: Path) -> N
         ("./Folder.sol", "cannot be read"),
         ("./a\0.sol", "cannot be imported"),
         ("https://example.org/A.sol", "follows no links"),
-        ("@openzeppelin/contracts@4.9.0/access/Ownable.sol", "Remove @4.9.0"),
+        ("@openzeppelin/contracts@3.4.0/access/Ownable.sol", "versions 4 and 5"),
+("forge-std/Test.sol", "run in Foundry"),
     ],
 )
 def test_explains_an_import_that_leads_nowhere(tmp_path: Path, path: str, reason: str) -> None:
@@ -76,6 +77,35 @@ def test_the_files_of_an_artifact_stand_in_for_missing_ones(tmp_path: Path, monk
     monkeypatch.chdir(tmp_path)
     origin = SourceOrigin(name="src/Main.sol", carried={"src/A.sol": "carried"})
     assert SourceSet('import "./A.sol";', origin).get_texts()["src/A.sol"] == "carried"
+
+
+@pytest.mark.parametrize("path", ["../../project-2/Client.sol", "far/Client.sol", "./Link.sol", "{outside}"])
+def test_leaves_the_project_only_for_an_allowed_folder(tmp_path: Path, path: str) -> None:
+    root = tmp_path / "project"
+    collect(root, "", {"../project-2/Client.sol": "private", "remappings.txt": "far/=../project-2/", "src/A.sol": ""})
+    outside = (tmp_path / "project-2/Client.sol").resolve()
+    (root / "src/Link.sol").symlink_to(outside)
+    source = f'import "{path.format(outside=outside.as_posix())}";'
+    origin = SourceOrigin(root / "src/Main.sol")
+    with pytest.raises(LeavesProject) as refused:
+        SourceSet(source, origin, allowed=[outside.parent.parent])
+    assert refused.value.file == outside
+    assert "private" in SourceSet(source, origin, allowed=[outside.parent]).get_texts().values()
+
+
+def test_refuses_a_link_to_a_file_of_another_type(tmp_path: Path) -> None:
+    (tmp_path / "L.sol").symlink_to(tmp_path / "notes.txt")
+    with pytest.raises(CompileFailed, match=r"only \.sol files can, and this leads to notes\.txt"):
+        collect(tmp_path, 'import "../L.sol";', {"notes.txt": "private"})
+
+
+@pytest.mark.parametrize("modules", ["node_modules", "../node_modules"])
+def test_finds_a_package_where_the_advised_command_puts_it(tmp_path: Path, modules: str) -> None:
+    source = 'import "@feeds/contracts/Feed.sol";'
+    with pytest.raises(CompileFailed, match="npm install @feeds/contracts”"):
+        collect(tmp_path / "inner", source, {})
+    installed = collect(tmp_path / "inner", source, {f"{modules}/@feeds/contracts/Feed.sol": "feed"})
+    assert "feed" in installed.get_texts().values()
 
 
 def test_ignores_a_foundry_toml_that_is_nested_too_deeply(tmp_path: Path) -> None:

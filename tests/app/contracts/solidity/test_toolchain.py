@@ -9,19 +9,23 @@ from pathlib import Path
 import pytest
 
 from app.contracts.compiler import CompileFailed
-from app.contracts.solidity.build import compile_solidity
-from app.contracts.solidity.packages import OPENZEPPELIN, SOLC
+from app.contracts.solidity.build import choose_compiler, compile_solidity
+from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SOLC
 from app.contracts.solidity.sources import SourceOrigin, SourceSet
-from app.contracts.solidity.toolchain import NO_COMPILER, SystemToolchain
+from app.contracts.solidity.toolchain import NO_COMPILER, PINNED, SystemToolchain
+from chain.ledger.parameters import LedgerParameters
 from tests.web_host import serve_folder
 
 pytestmark = [pytest.mark.e2e, pytest.mark.skipif(os.name == "nt", reason="Windows runs no script by its first line")]
-OLD_SOLC = """
+VERSIONED = """
 import json, sys
+if sys.argv[1:] == ["--version"]:
+    sys.exit(print("solc, the solidity compiler commandline interface\\nVersion: 0.8.24+commit.e11b9ed9.Linux.g++"))
+"""
+OLD_SOLC = """
 assert sys.argv[1:] == ["--standard-json"]
-is_unknown = "evmVersion" in json.load(sys.stdin)["settings"]
-mismatch = "Source file requires different compiler version (current compiler is 0.8.10+commit.fc410830.Linux.g++)"
-print(json.dumps({"errors": [{"severity": "error", "message": "Invalid EVM version" if is_unknown else mismatch}]}))
+is_unknown = json.load(sys.stdin)["settings"]["evmVersion"] != "cancun"
+print(json.dumps({"errors": [{"severity": "error", "message": "Invalid EVM version" if is_unknown else "it ran"}]}))
 """
 
 
@@ -38,16 +42,29 @@ def install(program: Path, script: str) -> None:
 
 
 async def compile_anything() -> None:
-    await compile_solidity(SourceSet("contract A {}", SourceOrigin()), "osaka", SystemToolchain())
+    sources = SourceSet("contract A {}", SourceOrigin())
+    toolchain = SystemToolchain()
+    await compile_solidity(sources, LedgerParameters(), toolchain, await choose_compiler(sources, toolchain))
+
+
+@pytest.mark.parametrize(
+    ("script", "imported", "is_used"), [(VERSIONED, "^0.8.24", True), (VERSIONED, "^0.8.25", False), ("exit(1)", "*", False)],
+    ids=["fits", "too old", "broken"],
+)
+async def test_uses_the_solc_on_the_path_only_if_it_fits_every_file(solc: Path, script, imported, is_used) -> None:
+    for name in ("solc", "node", "npm"):
+        install(solc.with_name(name), script)
+    solc.with_name("A.sol").write_text(f"pragma solidity {imported};", encoding="utf-8")
+    sources = SourceSet('pragma solidity ^0.8.0; import "./A.sol";', SourceOrigin(solc.with_name("Main.sol")))
+    assert await choose_compiler(sources, SystemToolchain()) == (("0.8.24", str(solc)) if is_used else PINNED)
 
 
 async def test_uses_the_solc_on_the_path_even_if_it_is_older_than_the_fork(solc: Path) -> None:
     toolchain = SystemToolchain()
     assert toolchain.find_hindrance() == NO_COMPILER
-    install(solc, OLD_SOLC)
+    install(solc, VERSIONED + OLD_SOLC)
     assert not toolchain.find_hindrance()
-    assert not toolchain.is_missing(SOLC)
-    with pytest.raises(CompileFailed, match=r"the solc on your path is 0\.8\.10\. "):
+    with pytest.raises(CompileFailed, match="it ran"):
         await compile_anything()
     with pytest.raises(CompileFailed, match=r"To get OpenZeppelin Contracts, install Node\.js"):
         await toolchain.download(OPENZEPPELIN)
@@ -63,7 +80,7 @@ async def test_reports_a_broken_compiler(solc: Path, script: str, message: str) 
 
 
 async def test_ends_a_compiler_that_takes_too_long(solc: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    install(solc, "import signal; signal.pause()")
+    install(solc, VERSIONED + "import signal; signal.pause()")
     monkeypatch.setattr("app.contracts.solidity.toolchain.TIMEOUT_S", 0.1)
     with pytest.raises(CompileFailed, match="took more than"):
         await compile_anything()
@@ -91,4 +108,4 @@ async def test_refuses_another_archive_from_the_users_registry(tmp_path: Path, m
 
 def test_the_site_has_the_same_packages(request: pytest.FixtureRequest) -> None:
     pins = (request.config.rootpath / "tools/site/packages.txt").read_text(encoding="utf-8").splitlines()
-    assert {f"npm {package.spec} {package.sha256}" for package in (SOLC, OPENZEPPELIN)} <= set(pins)
+    assert {f"npm {package.spec} {package.sha256}" for package in (SOLC, OPENZEPPELIN, OPENZEPPELIN_4)} <= set(pins)
