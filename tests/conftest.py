@@ -328,7 +328,7 @@ def site(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactor
 @pytest.fixture(scope="session")
 def solidity_cache(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> Path:
     """A cache with the Solidity compiler and OpenZeppelin's contracts. The first worker downloads them for all."""
-    from app.contracts.solidity.packages import OPENZEPPELIN, SOLC
+    from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SOLC
     from app.contracts.solidity.toolchain import SystemToolchain
 
     own = tmp_path_factory.getbasetemp()
@@ -339,7 +339,7 @@ def solidity_cache(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> 
     with FileLock(shared / "solidity.lock"), pytest.MonkeyPatch.context() as monkeypatch, ThreadPoolExecutor() as pool:
         monkeypatch.setenv("CHAINROOM_HOME", str(shared / "solidity"))
         if toolchain.is_missing(OPENZEPPELIN):
-            for package in (SOLC, OPENZEPPELIN):
+            for package in (SOLC, OPENZEPPELIN_4, OPENZEPPELIN):
                 pool.submit(asyncio.run, toolchain.download(package)).result()  # this thread's loop belongs to a test
         return toolchain.get_folder().parent
 

@@ -15,7 +15,7 @@ from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from app.contracts.solidity.packages import OPENZEPPELIN, SOLC
+from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SITE_FILES, SOLC
 from tools.site.licences import describe_packages
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -34,7 +34,8 @@ ON_DEMAND = {
 }
 """ZIP files that app/tab/on_demand.py downloads on first use, and a pattern for the folders in each."""
 COMPILER = "soljson.js"
-"""The Solidity compiler. app/tab/solidity.py loads it and OpenZeppelin's archive on first use."""
+"""The Solidity compiler. app/tab/solidity.py loads it and OpenZeppelin's archives on first use."""
+ARCHIVES = {package.spec: file for package, file in SITE_FILES.items()}
 AS_IN_A_TERMINAL = {package.name: package.spec for package in (SOLC, OPENZEPPELIN)}
 """Packages whose versions the program names."""
 SCRIPTS = {
@@ -105,7 +106,7 @@ def pin() -> None:
     with TemporaryDirectory() as temporary:
         folder = Path(temporary)
         (folder / "lock.txt").write_text("\n".join(line for line in locked if ";" not in line), encoding="utf-8")
-        npm = [AS_IN_A_TERMINAL.get(name, name) for name in SCRIPTS]
+        npm = [AS_IN_A_TERMINAL.get(name, name) for name in SCRIPTS] + [OPENZEPPELIN_4.spec]
         download(folder, npm, [*pypi, *OF_THE_SERVER], "--constraint", str(folder / "lock.txt"))
         lines = [f"npm {read_name(path)} {hash_files(path)}" for path in folder.glob("*.tgz")]
         wheels = {path: "==".join(path.name.split("-")[:2]).replace("_", "-") for path in folder.glob("*.whl")}
@@ -176,8 +177,8 @@ def build_packages(target: Path, work: Path) -> None:
         name = read_name(path)
         if hash_files(path) != npm[name]:
             sys.exit(f"{name} differs from its hash in tools/site/packages.txt")
-        if name == OPENZEPPELIN.spec:
-            shutil.copy(path, target / "openzeppelin.dat")
+        if name in ARCHIVES:
+            shutil.copy(path, target / ARCHIVES[name])
         with tarfile.open(path) as archive:
             for file in SCRIPTS[name.rpartition("@")[0]]:
                 with (target / Path(file).name).open("wb") as copy:

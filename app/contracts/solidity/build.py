@@ -11,16 +11,16 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from app.contracts.compiler import CompileFailed, CompilerProblem, fail
+from app.contracts.console_log import get_console_sources
+from app.contracts.deployment_size import find_misfit
 from app.contracts.solidity import toolchain as tools
 from app.contracts.solidity.diagnostics import read_errors, read_warnings
 from app.contracts.solidity.packages import OPENZEPPELIN_4
 from app.contracts.solidity.pragmas import CURRENT_SERIES, Pragma, blank_pragmas
-from app.contracts.console_log import get_console_sources
-from app.contracts.deployment_size import find_misfit
-from chain.ledger.parameters import LedgerParameters
 from app.contracts.solidity.sources import SourceSet
 from chain.contracts.artifact import Artifact, read_build
-from chain.contracts.compiler_output import dig, get_list, get_table
+from chain.contracts.compiler_output import dig, get_list
+from chain.ledger.parameters import LedgerParameters
 
 _CONSTRUCTOR_GAS: Final = 400_000
 """Left free in a block when deciding whether code needs the optimizer: enough to fill about 18 storage slots."""

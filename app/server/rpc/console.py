@@ -4,13 +4,12 @@ Solidity's ``console.log`` calls an address without code. The EVM passes the cal
 """
 
 import asyncio
-import re
 import threading
 from collections.abc import Callable
-from functools import cache, partial
-from itertools import product
+from functools import partial
 from typing import Any, Final, TypeVar
 
+from app.contracts.console_log import read_log
 from app.contracts.project import BuiltProject
 from app.run.engine_thread import run_in_turns
 from app.server.monitor import log
@@ -22,11 +21,8 @@ from app.server.rpc.traces.rerun import rerun_call
 from app.server.rpc.values import RpcError
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
-from chain.contracts.abi_types import decode_value, parse_type
 from chain.contracts.evm.calls import listeners
 from chain.contracts.evm.message import Halt, Result
-from chain.crypto.keccak import compute_keccak
-from chain.errors import InvalidEncoding
 from chain.ledger.block import Receipt
 from chain.wallet.address import encode_ethereum_address
 
@@ -246,39 +242,3 @@ def _list_created(project: BuiltProject, reader: ChainReader, block: BlockRecord
         if artifact is not None and not others and address != receipt.created:
             lines.append(f"{artifact.name} deployed at {encode_ethereum_address(address)}")
     return lines
-
-
-@cache
-def _list_signatures() -> dict[bytes, tuple[str, ...]]:
-    """Return the parameter types of every ``console.log`` overload by selector."""
-    rows = list[tuple[str, tuple[str, ...]]]()
-    for count in range(5):
-        rows += [("log", types) for types in product(("string", "uint256", "bool", "address"), repeat=count)]
-    rows += [("log", ("int256",)), ("log", ("bytes",)), ("logBytes", ("bytes",))]
-    rows += [(f"logBytes{size}", (f"bytes{size}",)) for size in range(1, 33)]
-    rows += [("logInt", ("int256",)), ("logUint", ("uint256",))]
-    return {compute_keccak(f"{name}({','.join(kinds)})".encode())[:4]: kinds for name, kinds in rows}
-
-
-def read_log(data: bytes) -> str:
-    """Decode ``console.log`` data and format it as JavaScript does, with ``%s``, ``%d`` and ``%i`` placeholders."""
-    kinds = _list_signatures().get(data[:4])
-    try:
-        values = decode_value(parse_type(f"({','.join(kinds or ())})"), data[4:]) if kinds else ()
-    except InvalidEncoding:
-        kinds = None
-    if kinds is None:
-        return f"0x{data.hex()}"
-    words = [_write(kind, value) for kind, value in zip(kinds, values, strict=True)]
-    if kinds[:1] == ("string",):
-        text, *words = words
-        words.insert(0, re.sub("%[sdi]", lambda match: words.pop(0) if words else match[0], text))
-    return " ".join(words)
-
-
-def _write(kind: str, value: Any) -> str:
-    if kind == "address":
-        return encode_ethereum_address(value)
-    if isinstance(value, bytes):
-        return f"0x{value.hex()}"
-    return str(value).lower() if kind == "bool" else str(value)

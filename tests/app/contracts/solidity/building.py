@@ -12,6 +12,6 @@ from chain.ledger.parameters import LedgerParameters
 async def build(folder: Path, source: str, fork="osaka", gas_limit: int = 10_000_000) -> SolidityBuild:
     toolchain = get_toolchain()
     archives = {package: toolchain.read_archive(package) for package in (OPENZEPPELIN, OPENZEPPELIN_4)}
-    sources = SourceSet(source, SourceOrigin(folder / "Main.sol"), archives)
+    sources = SourceSet(source, SourceOrigin(folder / "Main.sol"), archives, allowed=[folder.resolve().parent])
     ledger = LedgerParameters(fork=fork, gas_limit=gas_limit)
     return await compile_solidity(sources, ledger, toolchain, await choose_compiler(sources, toolchain))

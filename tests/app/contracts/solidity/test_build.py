@@ -10,9 +10,6 @@ from app.contracts.compiler import CompileFailed
 from app.contracts.deployment_size import find_misfit
 from app.contracts.solidity.build import check_size
 from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SOLC
-from app.contracts.solidity.sources import SourceOrigin, SourceSet
-from app.contracts.solidity.toolchain import get_toolchain
-from app.run.starting import DEFAULT_SCENARIO, read_shipped_scenario
 from app.storage.paths import get_shipped_manual
 from tests.app.contracts.solidity.building import build
 
@@ -109,7 +106,9 @@ async def test_uses_only_the_opcodes_of_the_runs_fork(tmp_path: Path) -> None:
 @compiles_twice
 async def test_optimizes_large_code(tmp_path: Path) -> None:
     [contract] = (
-        await build(tmp_path, f"contract A {{ uint x; function f() public {{ {'x = 1; ' * 1600} }} }}", gas_limit=3_000_000)
+        await build(
+            tmp_path, f"contract A {{ uint x; function f() public {{ {'x = 1; ' * 1600} }} }}", gas_limit=3_000_000
+        )
     ).offered
     assert find_misfit(contract.bytecode, contract.runtime, 3_000_000) is None
     with pytest.raises(CompileFailed, match="this chain allows 50"):

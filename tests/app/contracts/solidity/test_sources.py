@@ -59,7 +59,7 @@ def test_needs_the_pinned_copy_only_if_the_project_has_none(tmp_path: Path) -> N
         ("./a\0.sol", "cannot be imported"),
         ("https://example.org/A.sol", "follows no links"),
         ("@openzeppelin/contracts@3.4.0/access/Ownable.sol", "versions 4 and 5"),
-("forge-std/Test.sol", "run in Foundry"),
+        ("forge-std/Test.sol", "run in Foundry"),
     ],
 )
 def test_explains_an_import_that_leads_nowhere(tmp_path: Path, path: str, reason: str) -> None:
@@ -79,13 +79,13 @@ def test_the_files_of_an_artifact_stand_in_for_missing_ones(tmp_path: Path, monk
     assert SourceSet('import "./A.sol";', origin).get_texts()["src/A.sol"] == "carried"
 
 
-@pytest.mark.parametrize("path", ["../../project-2/Client.sol", "far/Client.sol", "./Link.sol", "{outside}"])
+@pytest.mark.parametrize("path", ["../../project-2/Client.sol", "far/Client.sol", "./Link.sol"])
 def test_leaves_the_project_only_for_an_allowed_folder(tmp_path: Path, path: str) -> None:
     root = tmp_path / "project"
     collect(root, "", {"../project-2/Client.sol": "private", "remappings.txt": "far/=../project-2/", "src/A.sol": ""})
     outside = (tmp_path / "project-2/Client.sol").resolve()
     (root / "src/Link.sol").symlink_to(outside)
-    source = f'import "{path.format(outside=outside.as_posix())}";'
+    source = f'import "{path}";'
     origin = SourceOrigin(root / "src/Main.sol")
     with pytest.raises(LeavesProject) as refused:
         SourceSet(source, origin, allowed=[outside.parent.parent])

@@ -48,7 +48,8 @@ async def compile_anything() -> None:
 
 
 @pytest.mark.parametrize(
-    ("script", "imported", "is_used"), [(VERSIONED, "^0.8.24", True), (VERSIONED, "^0.8.25", False), ("exit(1)", "*", False)],
+    ("script", "imported", "is_used"),
+    [(VERSIONED, "^0.8.24", True), (VERSIONED, "^0.8.25", False), ("exit(1)", "*", False)],
     ids=["fits", "too old", "broken"],
 )
 async def test_uses_the_solc_on_the_path_only_if_it_fits_every_file(solc: Path, script, imported, is_used) -> None:
