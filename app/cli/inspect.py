@@ -1,6 +1,7 @@
 """``chainroom inspect``: check a real block or transaction."""
 
 import sys
+from dataclasses import replace
 from typing import Final
 
 import click
@@ -11,9 +12,13 @@ from app.inspector.blocks import RealBlock
 from app.inspector.checks import CheckOutcome, list_failed
 from app.inspector.esplora import SUGGESTED_SERVER, Esplora, is_query
 from app.inspector.ethereum import RealEthereumTransaction
+from app.inspector.ethereum_review import build_review
 from app.inspector.examples import EXAMPLES, GENESIS, build_example
-from app.inspector.pages import NOUNS, list_facts
-from app.inspector.reading import Specimen, UnreadableData, collect_transactions, is_file, read_given, read_specimen
+from app.inspector.forms import UnreadableData
+from app.inspector.networks import NETWORKS, Network
+from app.inspector.pages import NOUNS, REVIEW, list_facts
+from app.inspector.reading import Specimen, is_file, read_given, read_specimen
+from app.inspector.rules import Rules
 from app.inspector.transactions import RealTransaction
 from app.widgets.text import clean
 
@@ -24,18 +29,26 @@ EPILOG: Final = f"Instead of data, name an example: {', '.join((GENESIS, *EXAMPL
 @click.argument("data", metavar="FILE_OR_HEX")
 @click.option("--spent", multiple=True, metavar="FILE_OR_HEX", help="A transaction or block whose outputs it spends.")
 @click.option("--esplora", metavar="URL", help="Fetch a height, a hash or 'latest' from this server, and verify it.")
+@click.option(
+    "--network", type=click.Choice(NETWORKS), help="Judge Bitcoin data for this network, instead of guessing."
+)
 @json_option
-def inspect_data(data: str, spent: tuple[str, ...], esplora: str | None, as_json: bool) -> None:
+def inspect_data(data: str, spent: tuple[str, ...], esplora: str | None, network: str | None, as_json: bool) -> None:
     """Check a raw Bitcoin block or transaction, or an Ethereum transaction. Exit with 1 if a check fails.
 
-    FILE holds bytes or hexadecimal text; - is standard input. An input whose spent output is unknown is not checked.
+    FILE holds bytes, hex or a node's JSON; - is standard input. An input whose spent output is unknown is not checked.
     """
-    specimen = _find(data, spent, Esplora(esplora) if esplora else None)
+    chosen = Network(network, "as you have chosen") if network else None
+    specimen = _find(data, spent, Esplora(esplora, chosen) if esplora else None, chosen)
     facts = list_facts(specimen)
     is_failed = bool(list_failed(specimen.checks))
     fields = {
         "kind": NOUNS[type(specimen)].lower().replace(" ", "-"),
         "hash": facts["hash"],
+        "network": specimen.chain.name
+        if isinstance(specimen, RealEthereumTransaction)
+        else specimen.rules.network.name,
+        "rules": facts["rules"],
         "failed": is_failed,
         "checks": [{"name": check.name, "result": check.finding, "text": check.text} for check in specimen.checks],
         **_list_values(specimen),
@@ -43,22 +56,33 @@ def inspect_data(data: str, spent: tuple[str, ...], esplora: str | None, as_json
     about = [(label, clean(value, 140)) for label, value in facts.items()]
     checks = [(_write_finding(check.finding), check.name, check.text) for check in specimen.checks]
     heading = f"{NOUNS[type(specimen)]}. {specimen.origin}".strip()
-    paragraphs = (heading, about, "", checks)
+    paragraphs = (heading, about, "", checks, *_write_review(specimen))
     print_result(as_json, fields, *paragraphs)
     if is_failed:
         sys.exit(1)
 
 
-def _find(data: str, spent: tuple[str, ...], server: Esplora | None) -> Specimen:
+def _find(data: str, spent: tuple[str, ...], server: Esplora | None, network: Network | None) -> Specimen:
     if not is_file(data) and data in (GENESIS, *EXAMPLES):
-        return build_example(data)
+        example = build_example(data)
+        if network and isinstance(example, RealTransaction):
+            return replace(example, rules=Rules(network))
+        return replace(example, network=network) if isinstance(example, RealBlock) else example
     if not is_file(data) and is_query(data):
         if server is None:
             raise UnreadableData(f"To look this up, name a server, such as: --esplora {SUGGESTED_SERVER}")
         return server.find(data)
-    known = collect_transactions(read_specimen(read_given(source)) for source in spent)
-    specimen = read_specimen(read_given(data), known)
+    earlier = [read_specimen(read_given(source), network=network) for source in spent]
+    specimen = read_specimen(read_given(data), earlier, network)
     return server.fetch_sources(specimen) if server and isinstance(specimen, RealTransaction) else specimen
+
+
+def _write_review(specimen: Specimen) -> list[str]:
+    if not isinstance(specimen, RealEthereumTransaction):
+        return []
+    review = build_review(specimen)
+    warnings = [line for warning in review.warnings for line in (f"Warning: {warning.text}", *warning.details)]
+    return ["", f"{REVIEW}:", *review.effects, *warnings]
 
 
 def _write_finding(finding: CheckOutcome) -> str:
@@ -66,9 +90,15 @@ def _write_finding(finding: CheckOutcome) -> str:
 
 
 def _list_values(specimen: Specimen) -> dict[str, object]:
-    """Return what programs need as numbers."""
+    """Return what programs need beside the checks."""
     if isinstance(specimen, RealBlock):
         return {"height": specimen.height, "transactions": len(specimen.block.transactions), "bytes": len(specimen.raw)}
     if isinstance(specimen, RealEthereumTransaction):
-        return {"signer": specimen.signer and f"0x{specimen.signer.hex()}", "chain_id": specimen.chain_id}
+        review = build_review(specimen)
+        return {
+            "signer": specimen.signer and f"0x{specimen.signer.hex()}",
+            "chain_id": specimen.chain_id,
+            "effects": review.effects,
+            "warnings": [{"kind": warning.kind, "text": warning.text} for warning in review.warnings],
+        }
     return {"fee_satoshis": specimen.fee, "bytes": len(specimen.raw), "virtual_bytes": specimen.transaction.vsize}

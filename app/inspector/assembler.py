@@ -1,7 +1,8 @@
 """Scripts as people write them, such as ``DUP HASH160 keyhash(Ana) EQUALVERIFY CHECKSIG``.
 
 A word is an opcode, a number, 0x and hexadecimal digits, a 'text', or ``key(NAME)``, ``keyhash(NAME)``, ``sig(NAME)``
-or ``sha256(TEXT)``. Keys are derived from their names, so they protect nothing.
+or ``sha256(TEXT)``. Keys are derived from their names, so they protect nothing. Scripts are also read as Bitcoin Core
+and explorers print them.
 """
 
 import re
@@ -12,13 +13,14 @@ from typing import Final, NamedTuple
 
 from btclib.hashes import hash160
 from btclib.script import sig_hash
-from btclib.script.script import BYTE_FROM_OP_CODE_NAME, serialize
+from btclib.script.script import BYTE_FROM_OP_CODE_NAME, op_code_spans, serialize
 from btclib.tx import OutPoint, Tx, TxIn, TxOut
 from btclib.utils import encode_num
 from ecc.ecc import dsa
 
+from app.inspector.forms import UnreadableData, is_json, unwrap_json
 from app.inspector.narration import Labels
-from app.inspector.stepper import ScriptTrace, trace_input
+from app.inspector.stepper import ScriptTrace, disassemble, trace_input
 from chain.crypto.secp256k1 import compute_public_key
 from chain.errors import InvalidInput
 from chain.schema import suggest
@@ -32,12 +34,30 @@ ALLOWS_LOCK_TIME: Final = 0xFFFF_FFFE
 SIGHASH_ALL: Final = 1
 WORDS: Final = "an opcode, a number, 0x…, a 'text', key(NAME), keyhash(NAME), sig(NAME) or sha256(TEXT)"
 SHOP: Final = "the shop"
-_WORD: Final = re.compile(r"'[^']*'|\w+\([^()]*\)|\S+")
+_PUSH: Final = re.compile(r"OP_PUSH(?:BYTES_([1-9][0-9]?)|DATA[124])\s+(?:0x)?((?:[0-9a-f]{2})+)\b", re.IGNORECASE)
+_WORD: Final = re.compile(rf"{_PUSH.pattern}|'[^']*'|\w+\([^()]*\)|\S+", re.IGNORECASE)
+_NUMBER: Final = re.compile(r"-?[0-9]{1,10}")
+_DATA: Final = re.compile(
+    r"<?(?:0x|(?=\w*[0-9]|\w{8}))((?:[0-9a-fA-F]{2})+)(?:\[(ALL|NONE|SINGLE)(\|ANYONECANPAY)?\])?>?"
+)
+"""Hexadecimal data, perhaps with a signature's hash type. A few letters without 0x are rather a mistyped opcode."""
+_HASH_TYPES: Final = {"ALL": 1, "NONE": 2, "SINGLE": 3}
+_ANYONE_CAN_PAY: Final = 0x80
+_ALIASES: Final = {
+    "FALSE": "0",
+    "TRUE": "1",
+    "PUSHBYTES_0": "0",
+    "PUSHNUM_NEG1": "1NEGATE",
+    **{f"PUSHNUM_{number}": str(number) for number in range(1, 17)},
+    **dict.fromkeys(("CLTV", "NOP2"), "CHECKLOCKTIMEVERIFY"),
+    **dict.fromkeys(("CSV", "NOP3"), "CHECKSEQUENCEVERIFY"),
+}
+_OP_16: Final = 0x60
 
 
 def split_words(text: str) -> list[str]:
     """Return the words of a script. Each becomes one instruction."""
-    return _WORD.findall(text)
+    return [match[0] for match in _WORD.finditer(text)]
 
 
 def make_play_secret(name: str) -> int:
@@ -72,13 +92,20 @@ class Assembler:
         return b"".join(self._assemble_word(word, sign) for word in words)
 
     def _assemble_word(self, word: str, sign: Callable[[str], bytes] | None) -> bytes:
-        name = f"OP_{word.upper().removeprefix('OP_')}"
+        short = word.upper().removeprefix("OP_")
+        name = f"OP_{_ALIASES.get(short, short)}"
         if name in BYTE_FROM_OP_CODE_NAME and not name.startswith("OP_PUSHDATA"):
             return BYTE_FROM_OP_CODE_NAME[name]
-        if re.fullmatch(r"-?[0-9]{1,10}", word):
+        if _NUMBER.fullmatch(word):
             return serialize([encode_num(int(word))])
-        if re.fullmatch(r"0x([0-9a-fA-F]{2})+", word):
-            return serialize([bytes.fromhex(word[2:])])
+        if push := _PUSH.fullmatch(word):
+            item = bytes.fromhex(push[2])
+            if push[1] and int(push[1]) != len(item):
+                raise InvalidInput("word", word, f"{push[1]} bytes after this opcode, not {len(item)}")
+            return serialize([item])
+        if data := _DATA.fullmatch(word):
+            hash_type = [_HASH_TYPES[data[2]] | (_ANYONE_CAN_PAY if data[3] else 0)] if data[2] else []
+            return serialize([bytes.fromhex(data[1]) + bytes(hash_type)])
         return serialize([self.build_item(word, sign)])
 
     def build_item(self, word: str, sign: Callable[[str], bytes] | None = None) -> bytes:
@@ -132,3 +159,23 @@ def run_own(
     message_hash = sig_hash.legacy(script, spending, 0, SIGHASH_ALL)
     spending.vin[0].script_sig = assembler.assemble(unlock, lambda name: sign_ecdsa(message_hash, name))
     return OwnScript(trace_input(funding.vout, spending, 0), assembler.labels)
+
+
+def run_pasted(lock: str, unlock: str, lock_time: int = 0, sequence: int = 0) -> OwnScript:
+    """Like ``run_own``, but a script may also be its bytes in hex, or ``decodescript``'s JSON. Raises InvalidInput."""
+    return run_own(_spell_out(lock, last_opcode=0xFF), _spell_out(unlock, last_opcode=_OP_16), lock_time, sequence)
+
+
+def _spell_out(text: str, last_opcode: int) -> str:
+    """Return a script as words. Bare hex is a whole script if it is one with no later opcode, and else one item."""
+    try:
+        text = unwrap_json(text, ("result", "asm", "scriptPubKey")) if is_json(text) else text.strip()
+    except UnreadableData:
+        raise InvalidInput("script", text, "JSON with a field “asm”, as decodescript prints it") from None
+    is_word = _NUMBER.fullmatch(text) or f"OP_{text.upper()}" in BYTE_FROM_OP_CODE_NAME
+    if is_word or not re.fullmatch(r"(?=.*[0-9])([0-9a-fA-F]{2})+", text):
+        return text
+    script = bytes.fromhex(text)
+    if sum(end - start for opcode, start, end in op_code_spans(script) if opcode <= last_opcode) < len(script):
+        return text
+    return " ".join(f"0x{word.data.hex()}" if word.data else word.name for word in disassemble(script))

@@ -7,33 +7,28 @@ from functools import cached_property
 from typing import Final
 
 from btclib.block import Block, BlockHeader
-from btclib.block.proof_of_work import MAINNET_POW_LIMIT_BITS, target_from_bits
-from btclib.consensus import CONSENSUS_PARAMS, subsidy
-from btclib.script.engine import ScriptFlag
+from btclib.consensus import subsidy
 from btclib.tx import Tx
 
 from app.background import IS_POSSIBLE
 from app.formatting import format_count, plural
-from app.inspector.checks import CheckOutcome, DataCheck, build_check, list_failed, try_check
+from app.inspector.checks import CheckOutcome, DataCheck, build_check, list_failed, skip_check, try_check
 from app.inspector.merkle import build_tree, list_siblings
-from app.inspector.transactions import BlockProof, KnownTransactions, RealTransaction, format_bitcoin
+from app.inspector.networks import Network, compute_target, identify_network
+from app.inspector.rules import Rules
+from app.inspector.time_locks import iter_lock_checks
+from app.inspector.transactions import MATURITY, BlockProof, KnownTransactions, RealTransaction, format_bitcoin
 from chain.work import WORK_PER_S
 
-MAINNET: Final = CONSENSUS_PARAMS["mainnet"]
 HEADER_BYTES: Final = 80
-EASIEST_TARGET: Final = int.from_bytes(target_from_bits(MAINNET_POW_LIMIT_BITS))
+BIP34_YEAR: Final = 2013
+"""Blocks of later years state their height."""
+SMALL_HEIGHTS: Final = {bytes([0x50 + height]): height for height in range(1, 17)}
+"""The first heights are stated as OP_1 to OP_16."""
 MAX_WORK: Final = 20 * WORK_PER_S
 """For the scripts of a block, in the units of chain/work.py."""
 MAX_INPUTS: Final = 20_000 if IS_POSSIBLE else 8
 """Inputs whose scripts are run when a block is opened. In a browser tab, signatures are slow and hold up the page."""
-
-
-def compute_target(header: BlockHeader) -> int:
-    """Return the number that a header's hash must not exceed; 0 if its bits are not a valid target."""
-    size = header.bits[0]
-    digits = int.from_bytes(header.bits[1:])
-    target = (digits << 8 * size) >> 24
-    return 0 if digits >> 23 or target >> 256 else target
 
 
 def compute_work(header: BlockHeader) -> int:
@@ -41,8 +36,8 @@ def compute_work(header: BlockHeader) -> int:
     return 2**256 // (compute_target(header) + 1)
 
 
-def check_work(header: BlockHeader) -> tuple[DataCheck, DataCheck]:
-    """Return whether a header's hash meets its target, and whether Bitcoin allows that target."""
+def check_work(header: BlockHeader, network: Network) -> tuple[DataCheck, DataCheck]:
+    """Return whether a header's hash meets its target, and whether a network allows that target."""
     target = compute_target(header)
     work = build_check(
         "proof of work",
@@ -52,9 +47,9 @@ def check_work(header: BlockHeader) -> tuple[DataCheck, DataCheck]:
     )
     limit = build_check(
         "target",
-        holds=0 < target <= EASIEST_TARGET,
-        good="It is no easier than the easiest that Bitcoin allows.",
-        bad="Bitcoin's main chain never allows this target.",
+        holds=network.allows_target(header),
+        good=f"It is no easier than the easiest that {network.name} allows.",
+        bad=f"No block of {network.name} can have this target at this date.",
     )
     return work, limit
 
@@ -68,6 +63,8 @@ class RealBlock:
     known: KnownTransactions = field(default_factory=dict)
     origin: str = ""
     """Where it comes from, as a sentence."""
+    network: Network | None = None
+    """The network to judge it for, instead of the one that it fits."""
 
     @cached_property
     def id(self) -> bytes:
@@ -85,14 +82,28 @@ class RealBlock:
         if not any(self.block.header.previous_block_hash):
             return 0
         try:
-            height = self.block.height
-        except (ValueError, RuntimeError):
+            opcode = self.block.transactions[0].vin[0].script_sig[:1]
+            is_small = self.block.header.version > 1 and opcode in SMALL_HEIGHTS
+            height = SMALL_HEIGHTS[opcode] if is_small else self.block.height
+        except (ValueError, RuntimeError, IndexError):
             return None
         return height if height is not None and 0 < height < 2**31 else None
 
     @cached_property
-    def _flags(self) -> ScriptFlag:
-        return MAINNET.script_flags_at(self.height or 0, self.id)
+    def rules(self) -> Rules:
+        """Those of its network at the height that it states, or else at its date."""
+        network = self.network or identify_network(self.block, self.height)
+        if self.height is not None:
+            return Rules.at(network, self.height, self.id)
+        if self.block.header.time.year > BIP34_YEAR:
+            return Rules(network)
+        return Rules.at(network, 1, self.id)._replace(height=None)
+
+    @cached_property
+    def _is_stripped(self) -> bool:
+        """Whether its witnesses were taken out. Before SegWit, miners already made commitments without any."""
+        is_due = (self.height or 0) >= self.rules.network.parameters.segwit_height
+        return is_due and self.block.witness_commitment is not None and not self.block.is_segwit
 
     @cached_property
     def transactions(self) -> list[RealTransaction]:
@@ -103,15 +114,27 @@ class RealBlock:
         for position, transaction in enumerate(self.block.transactions):
             inclusion = BlockProof(self.block.header, position, list_siblings(self.tree, position))
             raw = transaction.serialize(include_witness=True, check_validity=False)
-            transactions.append(RealTransaction(raw, transaction, known, self._flags, inclusion))
+            transactions.append(
+                RealTransaction(raw, transaction, known, self.rules, inclusion, is_copy_doubtful=self._is_stripped)
+            )
         return transactions
 
     @cached_property
     def checks(self) -> tuple[DataCheck, ...]:
         """Everything that can be said about it."""
-        chain = "Only the chain before it shows that this target was due, and that its inputs were unspent."
         contents = self._iter_content_checks() if self.block.transactions else ()
-        return (*check_work(self.block.header), *contents, DataCheck("place in the chain", CheckOutcome.UNKNOWN, chain))
+        return (*check_work(self.block.header, self.rules.network), *contents, *self._iter_skipped_checks())
+
+    def _iter_skipped_checks(self) -> Iterator[DataCheck]:
+        if not self.block.transactions:
+            yield skip_check("transactions", "This is only a header.")
+        if self.rules.network.name == "signet":
+            yield skip_check("signet signature", "A signet's blocks must also be signed by those who run it (BIP 325).")
+        if len(self.block.transactions) > 1:
+            yield skip_check("no double spend", "Only the whole chain shows that its inputs were unspent.")
+            yield MATURITY
+            yield skip_check("signature limit", "Signature checks in redeem scripts and witnesses were not counted.")
+        yield skip_check("place in the chain", "Only the chain shows that its target, time, height and version fit.")
 
     def _iter_content_checks(self) -> Iterator[DataCheck]:
         count = plural(len(self.block.transactions), "transaction")
@@ -125,10 +148,28 @@ class RealBlock:
         if self.block.is_segwit:
             good = "The coinbase commits to exactly these witnesses."
             yield try_check("witnesses", self._assert_witnesses, good)
+        elif self._is_stripped:
+            text = "This copy was stripped of the witnesses that its coinbase commits to. The whole block may be valid."
+            yield DataCheck("witnesses", CheckOutcome.FAILED, text)
         yield self._check_spending()
         if len(self.transactions) > 1:
             yield self._check_scripts()
         yield self._check_reward()
+        yield from self._iter_lock_checks()
+
+    def _iter_lock_checks(self) -> Iterator[DataCheck]:
+        """Yield one check for all time locks, if there are any."""
+        findings = Counter[CheckOutcome]()
+        for position, transaction in enumerate(self.block.transactions):
+            for check in iter_lock_checks(transaction, self.rules):
+                if check.finding is CheckOutcome.FAILED:
+                    yield DataCheck("lock times", check.finding, f"Transaction {position}: {check.text}")
+                    return
+                findings[check.finding] += 1
+        if unknown := findings[CheckOutcome.UNKNOWN]:
+            yield skip_check("lock times", f"It takes the chain to judge {plural(unknown, 'time lock')} in it.")
+        elif findings:
+            yield DataCheck("lock times", CheckOutcome.OK, "Its transactions may be mined at its stated height.")
 
     def _assert_form(self) -> None:
         block = self.block
@@ -187,7 +228,10 @@ class RealBlock:
         if passed == len(inputs):
             return DataCheck("scripts", CheckOutcome.OK, f"The scripts of its {plural(passed, 'input')} are valid.")
         has_run_all = len(known) <= MAX_INPUTS and work <= MAX_WORK
-        reason = "spend outputs that are unknown here" if has_run_all else "were not run"
+        lacking = (
+            "lack their witnesses or spent outputs" if self._is_stripped else "spend outputs that are unknown here"
+        )
+        reason = lacking if has_run_all else "were not run"
         text = f"The scripts pass for {format_count(passed)} of {plural(len(inputs), 'input')}. The others {reason}."
         if not known:
             text = "The outputs that its transactions spend are unknown here."
@@ -205,7 +249,9 @@ class RealBlock:
             return DataCheck(
                 "reward", CheckOutcome.UNKNOWN, f"{paid}. What it may pay depends on fees that are unknown."
             )
-        limit = subsidy(self.height or 0) + sum(filter(None, fees))
+        limit = subsidy(self.height or 0, self.rules.network.parameters.subsidy_halving_interval) + sum(
+            filter(None, fees)
+        )
         if self.reward > limit:
             return DataCheck("reward", CheckOutcome.FAILED, f"{paid}, but may pay at most {format_bitcoin(limit)}.")
         if self.height is None:

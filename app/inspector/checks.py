@@ -19,11 +19,23 @@ class DataCheck(NamedTuple):
     name: str
     finding: CheckOutcome
     text: str
+    valid_until: str = ""
+    """The later rule that makes it fail, if honest data of an earlier day fails in this way."""
 
 
 def build_check(name: str, *, holds: bool, good: str, bad: str) -> DataCheck:
     """Return a check with the sentence that fits its finding."""
     return DataCheck(name, CheckOutcome.OK, good) if holds else DataCheck(name, CheckOutcome.FAILED, bad)
+
+
+def skip_check(name: str, text: str) -> DataCheck:
+    """Return a check that can't be made."""
+    return DataCheck(name, CheckOutcome.UNKNOWN, text)
+
+
+def build_outdated(name: str, rule: str, problem: str) -> DataCheck:
+    """Return a check that fails only by a later rule."""
+    return DataCheck(name, CheckOutcome.FAILED, f"Valid until {rule}, but not today: {problem}.", rule)
 
 
 def try_check(name: str, verify: Callable[[], object], good: str) -> DataCheck:

@@ -11,20 +11,12 @@ from btclib.script.script import OP_CODE_NAME_FROM_INT
 from btclib.utils import decode_num
 
 from app.formatting import plural
-from app.inspector.stepper import ScriptTrace, ScriptWord
+from app.inspector.mistakes import explain_failure
+from app.inspector.stepper import ScriptTrace, ScriptWord, is_public_key, is_signature
 
 Labels = Mapping[bytes, str]
 """Names for the keys, signatures and hashes that an author has written by name."""
 DISABLED: Final = frozenset(OP_CODE_NAME_FROM_INT.get(opcode) for opcode in DISABLED_OP_CODES)
-_ERRORS: Final = {
-    "EVAL_FALSE": "the script ends without a true item on top",
-    "EQUALVERIFY": "the two items differ",
-    "VERIFY": "the top item is false",
-    "CHECKSIGVERIFY": "the signature is not that of this key for this transaction",
-    "SCHNORR_SIG": "the signature is not that of this key for this transaction",
-    "INVALID_STACK_OPERATION": "the stack has too few items",
-    "UNSATISFIED_LOCKTIME": "the time lock has not expired",
-}
 
 
 @cache
@@ -44,9 +36,9 @@ def name_item(item: bytes, labels: Labels) -> str:
 
 
 def _guess_kind(item: bytes) -> str:
-    if (len(item), item[0]) in ((33, 2), (33, 3), (65, 4)):
+    if is_public_key(item):
         return "key"
-    if item[0] == 0x30 and item[1] == len(item) - 3:
+    if is_signature(item):
         return "signature"
     return f"{len(item)} bytes"
 
@@ -83,4 +75,4 @@ def describe_verdict(trace: ScriptTrace) -> str:
 
 def describe_error(trace: ScriptTrace) -> str:
     """Return why the input may not spend the output, as part of a sentence; empty if it may."""
-    return _ERRORS.get(trace.code, trace.error)
+    return explain_failure(trace) if trace.error else ""

@@ -12,16 +12,21 @@ from app.entities import Entity
 from app.explorer import raw
 from app.explorer.model import Page
 from app.formatting import count_zeros, format_count, plural
-from app.inspector.blocks import RealBlock, compute_target, compute_work
+from app.inspector.blocks import RealBlock, compute_work
 from app.inspector.checks import CheckOutcome, DataCheck, list_failed
-from app.inspector.ethereum import TYPES, RealEthereumTransaction
+from app.inspector.ethereum import RULES, TYPES, RealEthereumTransaction
+from app.inspector.ethereum_review import build_review
 from app.inspector.layout import describe_ethereum_item, list_parts
 from app.inspector.merkle import climb
 from app.inspector.narration import name_instruction
+from app.inspector.networks import compute_target
 from app.inspector.reading import Specimen
 from app.inspector.stepper import disassemble
+from app.inspector.time_locks import describe_lock_time
 from app.inspector.transactions import BlockProof, RealTransaction, format_bitcoin
+from app.wallet.signing_warnings import Preview
 from app.widgets.models import Cell, Column, Explanation, NamedValue, Table, Tone
+from app.widgets.text import wrap
 
 MERKLE_TREE: Final = "Merkle tree"
 MERKLE_PROOF: Final = "Merkle proof"
@@ -36,6 +41,8 @@ NOUNS: Final = {
     RealEthereumTransaction: "Ethereum transaction",
 }
 _LOCKS: Final = {"p2ms": "multisig", "nulldata": "data", "unknown": "script", "witness_unknown": "script"}
+REVIEW: Final = "What a wallet would tell its signer"
+REVIEW_CELLS: Final = 72
 MAX_LEVEL_HASHES: Final = 8
 
 
@@ -60,7 +67,11 @@ def build_entity(specimen: Specimen, index: int | None = None) -> Entity:
 
 def summarize(checks: Sequence[DataCheck]) -> tuple[str, Tone]:
     """Return how many checks have passed and how many couldn't be made, or which have failed."""
-    if failed := list_failed(checks):
+    failed = list_failed(checks)
+    if failed and all(check.valid_until for check in failed):
+        rules = dict.fromkeys(check.valid_until for check in failed)
+        return f"fails only since {' and '.join(rules)}", "warning"
+    if failed:
         return f"✗ fails: {', '.join(check.name for check in failed[:4])}", "bad"
     unknown = sum(check.finding is CheckOutcome.UNKNOWN for check in checks)
     return f"✓ {len(checks) - unknown} passed, {unknown} not checked", "good"
@@ -74,6 +85,8 @@ def list_facts(specimen: Specimen) -> dict[str, str]:
         return _list_transaction_facts(specimen)
     return {
         "hash": f"0x{specimen.id.hex()}",
+        "network": specimen.chain.name,
+        "rules": RULES,
         "signer": f"0x{specimen.signer.hex()}" if specimen.signer else "nobody",
         "type": f"{specimen.type} ({TYPES[specimen.type]})",
         "chain id": str(specimen.chain_id or "any"),
@@ -87,6 +100,8 @@ def _list_block_facts(block: RealBlock) -> dict[str, str]:
     facts = {
         "hash": block.id.hex(),
         "target": f"{compute_target(header):064x}",
+        "network": block.rules.network.describe(),
+        "rules": block.rules.describe(),
         "work": f"{compute_work(header):.3g} hashes on average",
         "time": f"{header.time:%Y-%m-%d %H:%M:%S} UTC",
         "previous block": header.previous_block_hash.hex(),
@@ -105,11 +120,13 @@ def _list_transaction_facts(payment: RealTransaction) -> dict[str, str]:
     transaction = payment.transaction
     facts = {
         "hash": payment.id.hex(),
+        "network": payment.rules.network.describe(),
+        "rules": payment.rules.describe(),
         "inputs": str(len(transaction.vin)),
         "outputs": f"{len(transaction.vout)}, of {format_bitcoin(sum(output.value for output in transaction.vout))}",
         "fee": "unknown",
         "size": f"{len(payment.raw)} bytes, {transaction.vsize} virtual",
-        "lock time": str(transaction.lock_time or "none"),
+        "lock time": describe_lock_time(transaction.lock_time) if transaction.lock_time else "none",
     }
     if transaction.is_coinbase:
         facts["fee"] = "none: it is a coinbase"
@@ -128,7 +145,13 @@ def _build_page(specimen: Specimen) -> Page:
     elif isinstance(specimen, RealTransaction):
         tables.insert(len(list_failed(specimen.checks)[:1]), _build_flow(specimen))
         tables += [_build_proof(specimen, specimen.inclusion)] if specimen.inclusion else []
-    meaning = specimen.origin or "Real data, checked on this computer. It is not a part of the simulation."
+    elif isinstance(specimen, RealEthereumTransaction):
+        review = build_review(specimen)
+        tables.insert(len(list_failed(specimen.checks)[:1]), _build_review(review))
+        if review.warnings and tone == "good":
+            state = f"{plural(len(review.warnings), 'warning')}; {state}"
+            tone = "warning"
+    meaning = f"{_describe_basis(specimen)} {specimen.origin}".strip()
     return Page(
         title=noun,
         state=state,
@@ -139,6 +162,19 @@ def _build_page(specimen: Specimen) -> Page:
         copy=(list_facts(specimen)["hash"], f"the hash of the {noun}"),
         explain=lambda: Explanation(noun, text=f"{meaning} {' '.join(check.text for check in specimen.checks[:8])}"),
     )
+
+
+def _describe_basis(specimen: Specimen) -> str:
+    if isinstance(specimen, RealEthereumTransaction):
+        return f"For {specimen.chain.name}, under {RULES}."
+    return f"Judged for {specimen.rules.network.name}, under {specimen.rules.describe()}."
+
+
+def _build_review(review: Preview) -> Table[Cell]:
+    cells = [*map(Cell, review.effects)]
+    cells += [Cell(text, "warning") for warning in review.warnings for text in (warning.text, *warning.details)]
+    lines = [Cell(line, cell.tone) for cell in cells for line in wrap(cell.text, REVIEW_CELLS)]
+    return Table("Review", (Column(REVIEW, 20, is_flexible=True),), lines, lambda line: (line,))
 
 
 def _build_bytes(specimen: Specimen) -> Table[Any]:
@@ -223,11 +259,11 @@ class _FlowRow(NamedTuple):
     input: int | None = None
 
 
-def _describe_lock(script: bytes) -> tuple[str, Cell]:
+def _describe_lock(script: bytes, network: str) -> tuple[str, Cell]:
     """Return the kind of a locking script, and its address or else its instructions."""
     kind = type_and_payload(script)[0]
     if kind in ("p2pkh", "p2sh", "p2wpkh", "p2wsh", "p2tr"):
-        return kind.upper(), Cell(address(script))
+        return kind.upper(), Cell(address(script, network))
     return _LOCKS.get(kind, kind.upper()), Cell(_write_script(script))
 
 
@@ -247,7 +283,7 @@ def _build_input_row(payment: RealTransaction, index: int) -> _FlowRow:
         party = Cell(f"? not checked: output {source.vout} of {source.tx_id.hex()}", "warning")
         return _FlowRow(joint, Cell("unknown", "muted"), "", party, input=index)
     script = output.script_pub_key.script
-    kind, party = _describe_lock(script)
+    kind, party = _describe_lock(script, payment.rules.network.name)
     mark = MARKS[payment.input_checks[index].finding]
     marked = Cell(f"{mark.text} {party.text}", mark.tone)
     return _FlowRow(joint, Cell(format_bitcoin(output.value)), kind, marked, script, input=index)
@@ -257,9 +293,8 @@ def _build_flow(payment: RealTransaction) -> Table[_FlowRow]:
     rows = [_build_input_row(payment, index) for index in range(len(payment.spent))]
     for output in payment.transaction.vout:
         script = output.script_pub_key.script
-        rows.append(
-            _FlowRow("    ├▸ out", Cell(format_bitcoin(output.value), "accent"), *_describe_lock(script), script)
-        )
+        kind, party = _describe_lock(script, payment.rules.network.name)
+        rows.append(_FlowRow("    ├▸ out", Cell(format_bitcoin(output.value), "accent"), kind, party, script))
     if not payment.transaction.is_coinbase:
         fee = "unknown" if payment.fee is None else format_bitcoin(payment.fee)
         rows.append(_FlowRow("    ├▸ fee", Cell(fee, "muted"), "", Cell("the rest, for the miner", "muted")))

@@ -14,7 +14,7 @@ from btclib.exceptions import ScriptError
 from btclib.script.engine import ALL_FLAGS, ScriptFlag, script_op_codes, verify_input
 from btclib.script.script import OP_CODE_NAME_FROM_INT, op_code_spans
 from btclib.script.script_pub_key import is_p2sh, is_p2tr, is_segwit
-from btclib.tx import Tx, TxOut
+from btclib.tx import Tx, TxIn, TxOut
 
 MAX_MULTISIG_KEYS: Final = 20
 MAX_STEPS: Final = 10_000
@@ -38,6 +38,7 @@ class ScriptPhase(NamedTuple):
     title: str
     meaning: str
     instructions: tuple[ScriptWord, ...]
+    script: bytes = b""
 
 
 class ScriptStep(NamedTuple):
@@ -51,6 +52,19 @@ class ScriptStep(NamedTuple):
     """Whether the instruction is in a branch that isn't taken."""
 
 
+class Spending(NamedTuple):
+    """An input in its transaction, with the output that each input spends."""
+
+    spent: Sequence[TxOut]
+    transaction: Tx
+    position: int
+
+    @property
+    def input(self) -> TxIn:
+        """The input itself."""
+        return self.transaction.vin[self.position]
+
+
 class ScriptTrace(NamedTuple):
     """Everything that has happened in the scripts of an input."""
 
@@ -60,6 +74,17 @@ class ScriptTrace(NamedTuple):
     """Why the input is invalid; empty if it is valid."""
     code: str
     """Bitcoin Core's name for the error, or OK."""
+    spending: Spending
+
+
+def is_public_key(item: bytes) -> bool:
+    """Return whether an item has the form of an ECDSA public key."""
+    return (len(item), item[:1]) in ((33, b"\2"), (33, b"\3"), (65, b"\4"))
+
+
+def is_signature(item: bytes) -> bool:
+    """Return whether an item has the form of an ECDSA signature."""
+    return [*item[:2]] == [0x30, len(item) - 3]
 
 
 def disassemble(script: bytes) -> tuple[ScriptWord, ...]:
@@ -148,7 +173,10 @@ def trace_input(spent: Sequence[TxOut], transaction: Tx, index: int, flags: Scri
         _recorder.reset(token)
     lock = spent[index].script_pub_key.script
     titles = _name_phases(lock, recorder.scripts)
-    phases = [ScriptPhase(*title, disassemble(script)) for title, script in zip(titles, recorder.scripts, strict=False)]
+    phases = [
+        ScriptPhase(*title, disassemble(script), script)
+        for title, script in zip(titles, recorder.scripts, strict=False)
+    ]
     steps = recorder.steps
     witness = transaction.vin[index].script_witness.stack
     is_key_path = is_p2tr(lock) and len(witness) - _count_annexes(witness) == 1
@@ -156,9 +184,10 @@ def trace_input(spent: Sequence[TxOut], transaction: Tx, index: int, flags: Scri
         phases.append(ScriptPhase(*_KEY_PATH, (ScriptWord("check Schnorr signature"),)))
         steps.append(ScriptStep(len(phases) - 1, 0, (witness[0], lock[2:]), ()))
         steps += [] if error else [ScriptStep(len(phases) - 1, 1, (b"\x01",), ())]
+    spending = Spending(spent, transaction, index)
     if not steps:
-        return ScriptTrace((ScriptPhase(*_UNLOCKING, ()),), (ScriptStep(0, 0, (), ()),), error, code)
-    return ScriptTrace(tuple(phases), tuple(steps), error, code)
+        return ScriptTrace((ScriptPhase(*_UNLOCKING, ()),), (ScriptStep(0, 0, (), ()),), error, code, spending)
+    return ScriptTrace(tuple(phases), tuple(steps), error, code, spending)
 
 
 def _count_annexes(witness: Sequence[bytes]) -> int:

@@ -1,20 +1,24 @@
 """A Bitcoin transaction, and what can be checked about it with the outputs that are known."""
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Final, NamedTuple
 
 from btclib.block import BlockHeader
-from btclib.script.engine import ALL_FLAGS, ScriptFlag
-from btclib.script.script_pub_key import is_p2sh, is_p2tr, is_p2wsh
+from btclib.script.engine import ScriptFlag
+from btclib.script.script_pub_key import is_p2sh, is_p2tr, is_p2wsh, is_segwit
 from btclib.tx import Tx, TxOut
+from btclib.tx.limits import COINBASE_MATURITY
 
 from app.formatting import plural
-from app.inspector.checks import CheckOutcome, DataCheck, build_check, try_check
+from app.inspector.checks import CheckOutcome, DataCheck, build_check, build_outdated, skip_check, try_check
 from app.inspector.merkle import climb
-from app.inspector.narration import Labels, describe_verdict
+from app.inspector.mistakes import explain_failure, read_errors
+from app.inspector.narration import Labels
+from app.inspector.rules import SOFT_FORKS, TODAY, Rules, find_ending_fork
 from app.inspector.stepper import ScriptTrace, count_signature_checks, disassemble, judge_input, trace_input
+from app.inspector.time_locks import iter_lock_checks
 from chain.work import WORK_PER_S
 
 SATOSHIS: Final = 10**8
@@ -22,7 +26,10 @@ MAX_WORK: Final = 3 * WORK_PER_S
 """For the scripts of a transaction, in the units of chain/work.py."""
 SIGNATURE_WORK: Final = 200
 BYTES_PER_WORK: Final = 2
+EXPLAINING_RUNS: Final = len(SOFT_FORKS) + 2
+"""How often the scripts of a failed input may run again, to find out why and since when they fail."""
 TOO_MUCH: Final = "Its scripts were not run, since those of so large a transaction would take too long."
+MATURITY: Final = skip_check("maturity", f"A coinbase's outputs can be spent only after {COINBASE_MATURITY} blocks.")
 KnownTransactions = Mapping[bytes, Tx]
 """Transactions by their ID, whose outputs others may spend."""
 
@@ -49,12 +56,15 @@ class RealTransaction:
     raw: bytes
     transaction: Tx
     known: KnownTransactions = field(default_factory=dict)
-    flags: ScriptFlag = ALL_FLAGS
-    """The rules for its scripts: those of its block, or else today's."""
+    rules: Rules = TODAY
     inclusion: BlockProof | None = None
     labels: Labels = field(default_factory=dict)
     origin: str = ""
     """Where it comes from, as a sentence."""
+    gaps: Mapping[bytes, str] = field(default_factory=dict)
+    """Why a server's answer is missing: an earlier transaction under its ID, the Merkle proof under this one's."""
+    is_copy_doubtful: bool = False
+    """Whether only its ID vouches for these bytes. The ID doesn't cover the witnesses."""
 
     @cached_property
     def id(self) -> bytes:
@@ -90,22 +100,26 @@ class RealTransaction:
 
     def trace(self, index: int) -> ScriptTrace:
         """Run the scripts of an input for which ``can_run`` is true."""
-        return trace_input(self._spent_or_blank, self.transaction, index, self.flags)
+        return trace_input(self._spent_or_blank, self.transaction, index, self.rules.flags)
+
+    def _list_locks(self, index: int) -> list[bytes]:
+        """Return the lock of the output that an input spends, and the redeem script behind it, if any."""
+        lock = self._spent_or_blank[index].script_pub_key.script
+        pushes = disassemble(self.transaction.vin[index].script_sig) if is_p2sh(lock) else ()
+        return [lock, *(word.data or b"" for word in pushes[-1:])]
 
     def estimate_work(self, index: int) -> int:
         """Return what checking an input costs. Each signature in it may cover the whole transaction."""
-        output = self.spent[index]
-        if output is None:
+        if self.spent[index] is None:
             return 0
         spending = self.transaction.vin[index]
         witness = spending.script_witness.stack
-        scripts = [output.script_pub_key.script]
-        if is_p2sh(scripts[0]):
-            scripts += [word.data or b"" for word in disassemble(spending.script_sig)[-1:]]
+        scripts = self._list_locks(index)
         if is_p2wsh(scripts[-1]):
             scripts += witness[-1:]
         elif is_p2tr(scripts[0]):
             scripts += witness[-3:-1]  # before the control block, and perhaps an annex
+        scripts.append(spending.script_sig)
         signatures = max(1, sum(map(count_signature_checks, scripts)))
         return sum(map(len, scripts)) + signatures * (SIGNATURE_WORK + len(self.raw) // BYTES_PER_WORK)
 
@@ -116,14 +130,33 @@ class RealTransaction:
         if self.spent[index] is None and source.tx_id in self.known:
             return DataCheck(name, CheckOutcome.FAILED, f"The transaction that it names has no output {source.vout}.")
         if self.spent[index] is None:
-            return DataCheck(name, CheckOutcome.UNKNOWN, "The output that it spends is unknown.")
+            return skip_check(name, f"The output that it spends is unknown. {self.gaps.get(source.tx_id, '')}".strip())
         if not self.can_run(index):
-            return DataCheck(
-                name, CheckOutcome.UNKNOWN, "Its signature covers all spent outputs, and some are unknown."
-            )
-        error, code = judge_input(self._spent_or_blank, self.transaction, index, self.flags)
-        bad = describe_verdict(ScriptTrace((), (), error, code))
-        return build_check(name, holds=not error, good="Its scripts unlock the output that it spends.", bad=bad)
+            return skip_check(name, "Its signature covers all spent outputs, and some are unknown.")
+        error, code = self._judge(index, self.rules.flags)
+        if not error:
+            return DataCheck(name, CheckOutcome.OK, "Its scripts unlock the output that it spends.")
+        if self.is_copy_doubtful and (code == "WITNESS_UNEXPECTED" or is_segwit(self._list_locks(index)[-1])):
+            return skip_check(name, "Its witness is missing or wrong in this copy. Another with the same ID may pass.")
+        if EXPLAINING_RUNS * self.estimate_work(index) > MAX_WORK:
+            text = f"Invalid under {self.rules.describe()}: {read_errors().get(code, error)}."
+            return DataCheck(name, CheckOutcome.FAILED, text)
+        return self._explain_input(name, index)
+
+    def _judge(self, index: int, flags: ScriptFlag) -> tuple[str, str]:
+        return judge_input(self._spent_or_blank, self.transaction, index, flags)
+
+    def _explain_input(self, name: str, index: int) -> DataCheck:
+        """Return why an input fails and, if it may be from mainnet's past, until when it would have passed."""
+        problem = explain_failure(self.trace(index))
+        fork = None
+        if self.inclusion is None and self.rules.network.name == "mainnet":
+            has_witness = self.transaction.is_segwit
+            fork = find_ending_fork(lambda flags: not self._judge(index, flags)[0], has_witness=has_witness)
+        if fork and fork.is_formality:
+            return build_outdated(name, fork.describe(), problem)
+        history = f" Until {fork.describe()}, nodes didn't check this." if fork else ""
+        return DataCheck(name, CheckOutcome.FAILED, f"Invalid: {problem}.{history}")
 
     @cached_property
     def input_checks(self) -> tuple[DataCheck, ...]:
@@ -131,11 +164,12 @@ class RealTransaction:
         checks = []
         work = 0
         for index in range(0 if self.transaction.is_coinbase else len(self.spent)):
-            if work <= MAX_WORK:
-                work += self.estimate_work(index)
+            cost = self.estimate_work(index) if work <= MAX_WORK else 0
+            work += cost
             is_skipped = work > MAX_WORK and self.can_run(index)
-            skipped = DataCheck(f"input {index}", CheckOutcome.UNKNOWN, TOO_MUCH)
-            checks.append(skipped if is_skipped else self.check_input(index))
+            checks.append(skip_check(f"input {index}", TOO_MUCH) if is_skipped else self.check_input(index))
+            if checks[-1].finding is CheckOutcome.FAILED:
+                work += EXPLAINING_RUNS * cost
         return tuple(checks)
 
     def check_amounts(self) -> DataCheck:
@@ -150,16 +184,29 @@ class RealTransaction:
     @cached_property
     def checks(self) -> tuple[DataCheck, ...]:
         """Everything that can be said about it."""
-        checks = [try_check("form", self.transaction.assert_valid, "It follows the rules for any transaction.")]
+        return tuple(self._iter_checks())
+
+    def _iter_checks(self) -> Iterator[DataCheck]:
+        yield try_check("form", self.transaction.assert_valid, "It follows the rules for any transaction.")
         if self.inclusion is not None:
             header, position, siblings = self.inclusion
             is_proven = climb(self.id, position, siblings)[-1] == header.merkle_root
             good = f"A Merkle proof leads from its ID to the root of block {header.hash.hex()}."
             bad = "Its ID doesn't lead to the block's Merkle root."
-            checks.append(build_check("in its block", holds=is_proven, good=good, bad=bad))
+            yield build_check("in its block", holds=is_proven, good=good, bad=bad)
         if self.transaction.is_coinbase:
-            return tuple(checks)
-        unspent = DataCheck(
-            "no double spend", CheckOutcome.UNKNOWN, "Only the whole chain shows that its inputs were unspent."
-        )
-        return (*checks, self.check_amounts(), *self.input_checks, unspent)
+            yield skip_check("reward", "What a coinbase may pay depends on its whole block.")
+        else:
+            yield self.check_amounts()
+            yield from self.input_checks
+            yield from self._iter_source_checks()
+        yield from iter_lock_checks(self.transaction, self.rules)
+        yield skip_check("confirmation", self.gaps.get(self.id, "Only the chain shows whether it is confirmed."))
+        if self.inclusion is None and not self.transaction.is_coinbase:
+            yield skip_check("relay policy", "Nodes may refuse to relay a valid transaction, as for a low fee or dust.")
+
+    def _iter_source_checks(self) -> Iterator[DataCheck]:
+        yield skip_check("no double spend", "Only the whole chain shows that its inputs were unspent.")
+        sources = (self.known.get(spending.prev_out.tx_id) for spending in self.transaction.vin)
+        if any(source is None or source.is_coinbase for source in sources):
+            yield MATURITY

@@ -13,7 +13,8 @@ from btclib.script.script import serialize
 from btclib.script.witness import Witness
 from btclib.tx import OutPoint, Tx, TxIn, TxOut
 
-from app.inspector.blocks import RealBlock, compute_target
+from app.inspector.blocks import RealBlock
+from app.inspector.networks import ASSUMED, compute_target
 from chain.errors import InvalidInput
 
 DUST: Final = 294
@@ -79,7 +80,7 @@ def edit_genesis(*, headline: str, root: str, bits: str, nonce: int) -> RealBloc
     block.header.merkle_root = _read_hex("Merkle root", root, 32)
     block.header.bits = _read_hex("bits", bits, 4)
     block.header.nonce = nonce
-    return RealBlock(block.serialize(check_validity=False), block)
+    return RealBlock(block.serialize(check_validity=False), block, network=ASSUMED)
 
 
 def search_nonce(block: RealBlock) -> int:

@@ -4,9 +4,10 @@ import re
 from typing import Final
 
 from app.formatting import plural
-from app.inspector.assembler import OwnScript, run_own
-from app.inspector.blocks import RealBlock, compute_target
+from app.inspector.assembler import OwnScript, run_pasted
+from app.inspector.blocks import RealBlock
 from app.inspector.narration import describe_verdict, name_instruction, name_item
+from app.inspector.networks import compute_target
 from app.inspector.pages import MARKS
 from app.inspector.workbench import CoinChoice, choose_coins, edit_genesis, search_nonce
 from app.playgrounds.fields import OutputLine, Values, read_number
@@ -33,7 +34,8 @@ def read_choice(values: Values) -> CoinChoice:
 
 def read_script(values: Values) -> OwnScript:
     """Return the run of the scripts in the fields of their playground. Raises InvalidInput."""
-    return run_own(values["lock"], values["unlock"], read_number(values["height"], 0, 499_999_999))
+    lock_time, sequence = (read_number(values.get(key, "0"), 0, 2**32 - 1) for key in ("height", "sequence"))
+    return run_pasted(values["lock"], values["unlock"], lock_time, sequence)
 
 
 def read_block(values: Values) -> RealBlock:

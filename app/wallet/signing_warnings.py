@@ -4,10 +4,10 @@ Addresses are compared only with those that the user knows, or the warnings woul
 makes an address trusted, because anyone can write into a history.
 """
 
-from collections.abc import Collection, Iterator
-from typing import Final, Literal, NamedTuple
+from collections.abc import Collection, Iterator, Mapping
+from typing import Final, Literal, NamedTuple, Protocol
 
-from app.run.address_holders import Holders
+from app.run.address_holders import Holder
 from app.run.index import get_index
 from app.run.lookalikes import are_lookalikes, mark_difference
 from app.run.token_approvals import NOBODY
@@ -40,6 +40,18 @@ class Preview(NamedTuple):
 
     effects: tuple[str, ...]
     warnings: tuple[SigningWarning, ...]
+
+
+class AddressNames(Protocol):
+    """What the warnings need of ``Holders``, which exist only in a run."""
+
+    labels: Mapping[Address, str]
+
+    def get(self, address: Address) -> Holder | None: ...
+
+    def describe(self, address: Address) -> str: ...
+
+    def write(self, address: Address) -> str: ...
 
 
 class Acquaintances(NamedTuple):
@@ -89,7 +101,7 @@ def _read_address_argument(action: Action, beginning: bytes) -> list[Address]:
 
 
 def find_warnings(
-    action: Action, effects: Effects, known: Acquaintances, own: Collection[Address], holders: Holders
+    action: Action, effects: Effects, known: Acquaintances, own: Collection[Address], holders: AddressNames
 ) -> tuple[SigningWarning, ...]:
     """Return the warnings about an action of one of the user's ``own`` accounts, the gravest first."""
     payees = [payment.recipient for payment in action.get_payments()]
@@ -118,7 +130,7 @@ def find_warnings(
     return tuple(warnings)
 
 
-def _describe_dead_ends(payees: list[Address], effects: Effects, holders: Holders) -> dict[Address, str]:
+def _describe_dead_ends(payees: list[Address], effects: Effects, holders: AddressNames) -> dict[Address, str]:
     """Return a sentence for each recipient from which nothing may ever come back."""
     texts = {
         contract: f"{holders.describe(contract)} is a contract. It gives you nothing for a plain payment, and the "
@@ -131,7 +143,7 @@ def _describe_dead_ends(payees: list[Address], effects: Effects, holders: Holder
 
 
 def _iter_lookalikes(
-    parties: list[Address], known: Acquaintances, own: Collection[Address], holders: Holders
+    parties: list[Address], known: Acquaintances, own: Collection[Address], holders: AddressNames
 ) -> Iterator[SigningWarning]:
     trusted = {*known.paid, *known.approved, *own, *holders.labels}
     trusted_texts = {holders.write(address): address for address in sorted(trusted)}

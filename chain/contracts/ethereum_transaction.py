@@ -61,6 +61,7 @@ _FORMS: Final[dict[str, Any]] = {
     "to": (0, 20),
     "data": (),
     "access_list": [[(20,), [(32,)]]],
+    "blob_hashes": [(32,)],
     "authorizations": [[32, (20,), 8, 1, 32, 32]],
 }
 """Field formats for ``_read``; all other fields are numbers of up to 32 bytes."""
@@ -84,6 +85,11 @@ def _read(item: Any, form: Any) -> Any:
     if not isinstance(item, list) or len(item) != len(forms):
         raise ValueError(f"a list of {len(forms)} items is needed" if len(form) > 1 else "a list is needed")
     return tuple(map(_read, item, forms))
+
+
+def read_field(name: str, item: Any) -> Any:
+    """Return the value of a field's RLP item. Raises ValueError."""
+    return _read(item, _FORMS.get(name, 32))
 
 
 def is_envelope(data: bytes) -> bool:
@@ -110,7 +116,7 @@ def read_envelope(raw: bytes) -> EthereumEnvelope:
         if not isinstance(items, list) or len(items) != len(names):
             raise ValueError(f"a list of {len(names)} items is needed")
         for name, item in zip(names, items, strict=True):
-            fields[name] = _read(item, _FORMS.get(name, 32))
+            fields[name] = read_field(name, item)
             if not fields[name] and (name in ("chain_id", "authorizations") or (name, type_) == ("to", 4)):
                 raise ValueError("it must not be empty or 0")
     except (InvalidEncoding, ValueError) as error:

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 from app.background import IS_POSSIBLE, run_beside
-from app.inspector.esplora import SUGGESTED_SERVER, Esplora
+from app.inspector.esplora import SUGGESTED_SERVER, Esplora, ServerProblem
 from app.inspector.pages import RealItem
 from app.inspector.reading import Specimen
 from app.inspector.transactions import RealTransaction
@@ -24,6 +24,17 @@ async def prepare(source: Specimen | Callable[[], Specimen]) -> RealItem:
     return await run_beside(build)
 
 
+def _fetch_some_sources(server: Esplora, payment: RealTransaction) -> RealTransaction:
+    """Raises ServerProblem if none arrives, so that the dialog stays open with the reason."""
+    fetched = server.fetch_sources(payment)
+    problems = [
+        problem for source, problem in fetched.gaps.items() if source != payment.id and source not in fetched.known
+    ]
+    if problems and fetched.spent == payment.spent:
+        raise ServerProblem(problems[0])
+    return fetched
+
+
 class Fetching:
     """The dialogs that contact a server."""
 
@@ -42,7 +53,7 @@ class Fetching:
         """Offer to fetch the outputs that a transaction spends."""
         lead = "A transaction doesn't contain the outputs that it spends, so its scripts can't be run without them. "
         if IS_POSSIBLE:
-            self._ask(lead, [], lambda server, _: server.fetch_sources(payment), show)
+            self._ask(lead, [], lambda server, _: _fetch_some_sources(server, payment), show)
         else:
             self._app.show_notice(f"{lead}Paste the earlier transaction first, then this one again.")
 

@@ -1,16 +1,18 @@
 """Choosing real data to open: an example, pasted text, a file, something on the live chain, or one's own script."""
 
+import re
 from collections import deque
 from functools import partial
 from typing import Final
 
 from app.background import IS_POSSIBLE
 from app.entities import Entity
-from app.inspector.assembler import WORDS, run_own
+from app.inspector.assembler import WORDS, run_pasted
 from app.inspector.esplora import LANDMARKS, is_query
 from app.inspector.examples import EXAMPLES, GENESIS, PAY_TO_KEY_HASH, build_example
 from app.inspector.pages import RealItem
-from app.inspector.reading import Specimen, collect_transactions, read_given, read_specimen
+from app.inspector.reading import Specimen, read_given, read_specimen
+from app.inspector.rules import TODAY
 from app.inspector.screens.fetching import Fetching, prepare
 from app.inspector.screens.page import RealPage
 from app.inspector.screens.script import ScriptScreen
@@ -67,7 +69,7 @@ async def _open_example(app: Program, name: str) -> None:
 
 
 def _read(text: str) -> Specimen:
-    specimen = read_specimen(read_given(text), collect_transactions(_recent))
+    specimen = read_specimen(read_given(text), [*_recent])
     _recent.append(specimen)
     return specimen
 
@@ -100,21 +102,32 @@ class _GivenForm(Form):
         return True
 
 
+def _read_32_bits(values: Values, name: str, advice: str) -> int:
+    text = values[name].lower()
+    is_number = re.fullmatch(r"[0-9]{1,10}|0x[0-9a-f]{1,8}", text)
+    if not is_number or (number := int(text, 16 if "x" in text else 10)) >> 32:
+        raise Refused(advice, name)
+    return number
+
+
 def _ask_script(app: Program) -> None:
     def step_through(values: Values) -> None:
-        height = values["height"]
-        if not (height.isascii() and height.isdecimal() and len(height) <= 9):
-            raise Refused("The lock time is a block height, such as 900000, or 0.", "height")
-        app.push_screen(ScriptScreen("Your script", *run_own(values["lock"], values["unlock"], int(height))))
+        lock_time = _read_32_bits(values, "height", "The lock time is a block height or a Unix time, below 2³².")
+        sequence = _read_32_bits(values, "sequence", "The sequence is a number below 2³², such as 144 for 144 blocks.")
+        trace, labels = run_pasted(values["lock"], values["unlock"], lock_time, sequence)
+        app.push_screen(ScriptScreen("Your script", trace, labels, TODAY))
 
     fields = [
         Field("lock", "locking script", PAY_TO_KEY_HASH),
         Field("unlock", "unlocking script", "sig(Ana) key(Ana)", is_optional=True),
         Field("height", "lock time", "0"),
+        Field("sequence", "sequence", "0"),
     ]
-    app.push_screen(
-        Dialog(_ScriptForm("A script of your own", f"Each word is {WORDS}.", fields, "Step through", step_through))
+    lead = (
+        f"Each word is {WORDS}. CHECKLOCKTIMEVERIFY reads the lock time, and CHECKSEQUENCEVERIFY the sequence, "
+        "which is the number of blocks waited."
     )
+    app.push_screen(Dialog(_ScriptForm("A script of your own", lead, fields, "Step through", step_through)))
 
 
 class _ScriptForm(Form):

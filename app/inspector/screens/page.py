@@ -76,9 +76,10 @@ class RealPage(EntityPage):
         elif not isinstance(payment, RealTransaction) or payment.transaction.is_coinbase:
             self.app.show_notice("Only the inputs of a Bitcoin transaction run scripts, and a coinbase has none.")
         elif payment.can_run(index := exhibit.input or 0):
-            self.app.push_screen(
-                ScriptScreen(f"Input {index} of {payment.id.hex()[:16]}…", payment.trace(index), payment.labels)
-            )
+            title = f"Input {index} of {payment.id.hex()[:16]}…"
+            trace = payment.trace(index)
+            verdict = payment.check_input(index).text if trace.error else ""
+            self.app.push_screen(ScriptScreen(title, trace, payment.labels, payment.rules, verdict))
         else:
             Fetching(self.app).ask_sources(payment, self.show_exhibit)
 

@@ -11,6 +11,7 @@ from textual.widgets import Static
 
 from app.commands import name_key
 from app.inspector.narration import Labels, describe_verdict, explain_instruction, name_instruction, name_item
+from app.inspector.rules import Rules
 from app.inspector.stepper import MAX_STEPS, ScriptStep, ScriptTrace, ScriptWord
 from app.shell.bindings import get_bindings
 from app.widgets.keys import bind, build_key_link
@@ -33,13 +34,13 @@ class ScriptScreen(Screen[None]):
     """Step through the scripts of one input, forward and back."""
 
     DEFAULT_CSS = """
-    ScriptScreen #script-title { height: 3; padding: 0 1; }
+    ScriptScreen #script-title { height: 4; padding: 0 1; }
     ScriptScreen Horizontal { height: 1fr; }
     ScriptScreen Horizontal Static {
         width: 1fr; height: 1fr; padding: 0 1; text-wrap: nowrap; text-overflow: ellipsis;
         border: round $line; border-title-color: $primary;
     }
-    ScriptScreen #script-sentence { height: 3; padding: 0 1; }
+    ScriptScreen #script-sentence { height: 4; padding: 0 1; }
     ScriptScreen #script-keys { height: 1; padding: 0 1; color: $muted; }
     """
     BINDINGS = [
@@ -47,8 +48,10 @@ class ScriptScreen(Screen[None]):
         bind("escape", "app.pop_screen", "script.close", "Leave the stepper"),
     ]
 
-    def __init__(self, title: str, trace: ScriptTrace, labels: Labels) -> None:
+    def __init__(self, title: str, trace: ScriptTrace, labels: Labels, rules: Rules, verdict: str = "") -> None:
         super().__init__()
+        self._rules = rules
+        self._verdict = verdict or describe_verdict(trace)
         self._title = title
         self._trace = trace
         self._labels = labels
@@ -98,6 +101,7 @@ class ScriptScreen(Screen[None]):
         title = Content.assemble(
             (clean(self._title, 60), "bold"),
             (f"   step {self._index + 1} of {len(self._steps)}\n", "$accent"),
+            (f"On {self._rules.network.name}, under {self._rules.describe()}.\n", "$muted"),
             (self._trace.phases[step.phase].meaning, "$muted"),
         )
         self.query_one("#script-title", Static).update(title)
@@ -118,7 +122,7 @@ class ScriptScreen(Screen[None]):
                     rows.append((f"▸ {text}", "bold reverse"))
                 else:
                     rows.append((f"  {text}", "$muted" if (number, position) < (step.phase, step.position) else ""))
-        height = max(1, self.size.height - 9)
+        height = max(1, self.size.height - 11)
         first = max(0, min(current - height // 2, len(rows) - height))
         return Content("\n").join(Content.styled(text, style) for text, style in rows[first : first + height])
 
@@ -146,5 +150,5 @@ class ScriptScreen(Screen[None]):
         if self._index == len(self._steps) - 1:
             cut = f" Only the first {MAX_STEPS} steps are shown." if len(self._trace.steps) >= MAX_STEPS else ""
             mark, style = ("✗", "bold $error") if self._trace.error else ("✓", "bold $success")
-            lines.append(Content.styled(f"{mark} {clean(describe_verdict(self._trace), 200)}{cut}", style))
+            lines.append(Content.styled(f"{mark} {clean(self._verdict, 200)}{cut}", style))
         return Content("\n").join(lines)

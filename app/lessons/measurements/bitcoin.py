@@ -64,7 +64,9 @@ def measure_can_spend(probe: Probe, names: str, height: int) -> bool:
     signatures += (f"sig({one}) sig({other})" for one in people for other in people)
     for words in product(("", "0"), signatures, ("", "0", "1")):
         with suppress(InvalidInput):
-            if not read_script({**probe.fields, "unlock": " ".join(words), "height": str(height)}).trace.error:
+            if not read_script(
+                {"lock": probe.fields["lock"], "unlock": " ".join(words), "height": str(height)}
+            ).trace.error:
                 return True
     return False
 

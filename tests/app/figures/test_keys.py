@@ -4,7 +4,7 @@ import pytest
 from btclib.block.genesis import genesis_block
 
 from app.figures.screens.layout import import_painter
-from app.inspector.blocks import compute_target
+from app.inspector.networks import compute_target
 from app.lessons.conditions import evaluate
 from app.lessons.gestures import build_moment, commit, touch
 from app.lessons.measurements.headers import HEADLINE, forge_block, read_header

@@ -27,6 +27,9 @@ class StandIn(ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), _Handler)
         self.bodies: dict[str, bytes] = {}
         self.failures: list[tuple[int, dict[str, str]]] = []
+        self.once: dict[str, bytes] = {}
+        """Bodies that are sent the first time instead."""
+        self.statuses: dict[str, int] = {}
         self.asked: list[str] = []
         self.url = f"http://127.0.0.1:{self.server_port}/api"
 
@@ -37,13 +40,13 @@ class _Handler(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         route = self.path.removeprefix("/api/")
         self.server.asked.append(route)
-        status = 200 if route in self.server.bodies else 404
+        status = self.server.statuses.get(route, 200 if route in self.server.bodies else 404)
         status, headers = self.server.failures.pop(0) if self.server.failures else (status, {})
         self.send_response(status)
         for name, value in headers.items():
             self.send_header(name, value)
         self.end_headers()
-        self.wfile.write(self.server.bodies[route] if status == 200 else b"Not now")
+        self.wfile.write(self.server.once.pop(route, self.server.bodies[route]) if status == 200 else b"<p>Not now</p>")
 
     def log_message(self, *_: object) -> None:
         pass

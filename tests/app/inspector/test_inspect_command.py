@@ -10,9 +10,10 @@ from click.testing import CliRunner, Result
 
 from app.cli.root import cli
 from app.inspector.examples import EXAMPLES, build_example
+from app.inspector.forms import UnreadableData
 from app.inspector.layout import list_parts
 from app.inspector.pages import RealItem
-from app.inspector.reading import UnreadableData, flip_bit, read_specimen
+from app.inspector.reading import flip_bit, read_specimen
 from chain.contracts.ethereum_transaction import EthereumEnvelope, sign_ethereum
 from chain.contracts.rlp import decode_rlp, encode_rlp
 from chain.crypto.secp256k1 import compute_address
@@ -66,7 +67,8 @@ def test_the_genesis_block_has_its_published_hash() -> None:
 @pytest.mark.parametrize("height", HASHES)
 def test_real_blocks_have_their_published_hashes(real_block, height: int) -> None:
     result = inspect(real_block(height))
-    assert result.exit_code == 0
+    assert result.exit_code == ("stripped of the witnesses" in result.stdout)
+    assert "mainnet" in result.stdout
     assert HASHES[height] in result.stdout
     assert height == 1 or "not checked  scripts" in result.stdout
 
@@ -166,7 +168,7 @@ def test_damaged_data_is_refused_or_gets_a_page(name: str) -> None:
         except UnreadableData:
             continue
         assert all(table.get_row(index) for table in page.tables for index in range(table.count))
-        assert page.tone == "bad" or "3 not checked" in page.state, "a changed source is unknown"
+        assert page.tone == "bad" or "1 passed" in page.state, "a changed source is unknown"
 
 
 def test_contacts_no_server_unasked(esplora) -> None:
@@ -222,7 +224,7 @@ def test_a_servers_proof_is_verified(esplora, siblings: list[str], is_accepted: 
         f"block/{GENESIS}/header": genesis.raw[:80].hex().encode(),
     }
     result = inspect(route[3:], "--esplora", esplora.url)
-    assert ("A Merkle proof leads" in result.stdout, "false proof" in result.stderr) == (is_accepted, not is_accepted)
+    assert ("A Merkle proof leads" in result.stdout, "false proof" in result.stdout) == (is_accepted, not is_accepted)
 
 
 @pytest.mark.parametrize(("lock", "checked"), [(b"\x51", range(1, 100)), (b"\xae" * 201, range(1))])

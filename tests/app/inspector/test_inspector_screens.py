@@ -94,3 +94,17 @@ async def test_a_simulated_bitcoin_block_says_that_it_is_on_an_account_ledger(st
     async with start_still(size=(80, 24), seconds=0, run=run) as (app, pilot):
         await pilot.press("slash", "0", "enter")
         await see(app, "network and mining on an account ledger")
+
+
+async def test_the_sequence_of_a_script_of_ones_own_meets_a_relative_time_lock(start_still) -> None:
+    async with start_still(size=(80, 24), seconds=0) as (app, pilot):
+        await app.run_command("go.real")
+        await see(app, "A plain payment")
+        await pilot.press(*"your own", "enter", *"9 CSV", "tab", "tab", "tab", "8", "enter")
+        await see(app, "today's consensus rules")
+        await pilot.press("end")
+        await see(app, "a wait of 9 blocks")
+        await pilot.press("escape", "end", "backspace", "9", "enter")
+        await see(app, "Your script")
+        await pilot.press("end")
+        await see(app, "✓ Valid")
