@@ -408,6 +408,7 @@ def build(
         # the caller may have read the scenario with the current defaults
         ledger=_get_ledger(scenario, rules_version),
         allocations=allocations,
+        scenario_name=scenario.name,
         proposers=accounts,
         build_consensus=partial(protocol.build, parameters, context),
         build_actors=partial(_build_actors, scenario, seed, signers, members, rules_version),

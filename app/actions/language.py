@@ -39,7 +39,7 @@ from app.contracts.tokens import get_token
 from app.contracts.values import parse_value
 from app.formatting import read_amount
 from app.lab.attacks import NETWORK_ATTACKS
-from app.run.address_holders import MARK, Holders
+from app.run.address_holders import Holders, is_lesson
 from app.run.faults import parse_fault
 from app.wallet.payments import FAUCET_AMOUNT
 from app.wallet.signing import sign_action
@@ -343,12 +343,16 @@ def find_account(world: World, name: str, sender: Address | None = None) -> tupl
     if role := list_roles(world).get(name):
         return role.signer.address, Abi()
     holders = Holders(world)
-    if address := holders.find(name) or holders.find(name + MARK):  # lessons also run in a class
+    if not is_lesson(world) and (address := holders.find(name)):
+        return address, Abi()
+    if address := holders.find_simulated(name):
         return address, Abi()
     if contract := _list_aliases(world, world.now_us).get(name):
         return contract
     if account := find_lesson_account(world, name):
         return account.address, Abi()
+    if address := holders.find(name):  # in a lesson, students come last
+        return address, Abi()
     with suppress(InvalidAddress):
         return decode_address(name.replace(" ", "")), Abi()
     raise InvalidInput("name", name, f"{_describe_contracts(world)}, {describe_accounts(world)}")

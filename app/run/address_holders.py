@@ -16,6 +16,7 @@ from app.formatting import FULL_CELLS, name_node
 from app.run.cache import per_world
 from app.run.index import get_index
 from app.run.lookalikes import shorten_apart
+from app.run.session import LESSON
 from app.widgets.text import clean
 from chain.errors import InvalidInput
 from chain.ledger.actions import Call, Create
@@ -63,6 +64,11 @@ def write_short_address(address: Address, ledger: LedgerParameters) -> str:
     return f"{text[:6]}…{text[-4:]}" if ledger.is_for_tests else shorten_address(address)
 
 
+def is_lesson(world: World) -> bool:
+    """Return whether a run is a lesson's, whose names mean its own people and contracts, whoever has joined."""
+    return world.setup.scenario_name.startswith(LESSON)
+
+
 _known = per_world(list[tuple[object, dict[Address, Holder]]])
 
 
@@ -73,9 +79,7 @@ def _get_simulated(world: World) -> dict[Address, Holder]:
     if owners is not world.tables.owners:
         from chain.economy.application import Application  # slow import
 
-        holders = {
-            proposer: Holder(name_node(world, node), "miner") for node, proposer in enumerate(world.setup.proposers)
-        }
+        holders = {proposer: Holder(f"n{node:02d}", "miner") for node, proposer in enumerate(world.setup.proposers)}
         for actor in world.actors:
             if isinstance(actor, Application):
                 holders |= {
@@ -94,7 +98,7 @@ def _get_simulated(world: World) -> dict[Address, Holder]:
         for address, (name, kind) in holders.items():
             if taken and kind == "person":
                 holders[address] = Holder(name + MARK, kind)
-            elif fold_name(name) in taken:
+            elif fold_name(name) in taken and not is_lesson(world):  # a lesson finds its contracts by name
                 holders[address] = Holder(f"{name} ({kind})", kind)
         people = world.tables.owners.values()
         holders |= {person.address: Holder(clean(person.name, FULL_CELLS), "participant") for person in people}
@@ -205,6 +209,12 @@ class Holders:
                 if found:
                     return found[0]
         return None
+
+    def find_simulated(self, name: str) -> Address | None:
+        """Find an address by the name that it would have without any participants."""
+        wanted = fold_name(name), fold_name(name + MARK)
+        others = (entry for entry in self._simulated.items() if entry[1].kind != "participant")
+        return next((address for address, holder in others if fold_name(holder.name) in wanted), None)
 
     def suggest(self, name: str) -> list[str]:
         """Return the participants whom a partial or mistyped name may mean. Empty if it is somebody's full name."""

@@ -109,6 +109,8 @@ class WorldSetup:
     """Bytecode of contracts in the genesis block. Each must have an allocation."""
     is_storable: bool = True
     """Whether the run can have a snapshot (chain/snapshot.py). That of ``History``."""
+    scenario_name: str = ""
+    """For those who show the run. The engine doesn't read it."""
 
 
 class World(WorldBase):

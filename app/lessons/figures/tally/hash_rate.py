@@ -9,7 +9,7 @@ from msgspec import Meta
 from app.actions.language import TERAHASH, parse_actions
 from app.figures.model import Pick, State
 from app.figures.tally import Column, Gauge, Line, Member, Segment, TallyFigure
-from app.formatting import name_node, plural
+from app.formatting import plural
 from app.lessons.conditions import evaluate, format_value
 from app.lessons.figures.picking import list_picked
 from app.lessons.figures.subject import BaseSubject, Moment
@@ -77,14 +77,14 @@ class Subject(BaseSubject, frozen=True):
             raise InvalidInput("figure", "hash_rate", "a run in which somebody mines")
         height = total / max(total, sum(before.values()))  # the columns shrink when miners leave
         made = Counter(int(record.origin) for record in moment.probe.iter_new_blocks() if not moment.is_open)
-        segments = _stack(moment, "rate", rates, side, total / height)
+        segments = _stack("rate", rates, side, total / height)
         power = Column("rate", "Hash rate, in TH/s", "plain", f"{side.name}: {_format_share(side, rates)}", segments)
         blocks = Column(
             id="blocks",
             label="Blocks in the chain",
             state="plain" if made else "pending",
             note=f"{side.name}: {side.add(made)} of {made.total()}" if made else f"the next {self.blocks}",
-            segments=_stack(moment, "blocks", made, side, max(self.blocks, made.total()) / height),
+            segments=_stack("blocks", made, side, max(self.blocks, made.total()) / height),
         )
         members, picks = self._offer(moment, before, planned) if self.pick else ([], [])
         sliders = [build_slider(moment, key) for key in self.drag]
@@ -167,12 +167,12 @@ def _plan_rates(moment: Moment, before: Rates) -> Rates:
     return rates
 
 
-def _stack(moment: Moment, column: str, amounts: Mapping[int, float], own: _Side, full: float) -> tuple[Segment, ...]:
+def _stack(column: str, amounts: Mapping[int, float], own: _Side, full: float) -> tuple[Segment, ...]:
     """Return a segment for each miner, with those of the counted side at the foot."""
     segments = []
     for side in (own, _Side("Others", "plain", set(amounts) - own.nodes)):
         nodes = sorted(side.nodes.intersection(amounts))
-        shares = [(str(node), name_node(moment.world, node), amounts[node]) for node in nodes]
+        shares = [(str(node), f"n{node:02d}", amounts[node]) for node in nodes]
         if len(shares) > MAX_SEGMENTS:
             shares = [(side.name, side.name, side.add(amounts))]
         for key, name, amount in shares:

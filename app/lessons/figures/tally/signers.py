@@ -5,7 +5,7 @@ from typing import Final
 
 from app.figures.model import State
 from app.figures.tally import Column, Line, Segment, TallyFigure
-from app.formatting import name_node, plural
+from app.formatting import plural
 from app.lessons.figures.planning import list_planned
 from app.lessons.figures.subject import BaseSubject, Moment
 from app.lessons.figures.tally._controls import build_slider, find_focus
@@ -44,8 +44,8 @@ class Subject(BaseSubject, frozen=True):
         everyone = signers | waiting
         room = max(LEAST_ROOM, len(everyone & own), len(everyone - own))
         columns = (
-            _build_column(moment, "Your keys", "yours", everyone & own, waiting=waiting, room=room),
-            _build_column(moment, "Honest members", "plain", everyone - own, waiting=waiting, room=room),
+            _build_column("Your keys", "yours", everyone & own, waiting=waiting, room=room),
+            _build_column("Honest members", "plain", everyone - own, waiting=waiting, room=room),
         )
         needed = len(everyone) // 2 + 1
         sliders = [build_slider(moment, key) for key in self.iter_inputs()]
@@ -67,9 +67,9 @@ def _list_signers(probe: Probe) -> set[int]:
     return set(map(int, consensus.rules.get_holdings(probe.head.state, consensus.agents).nodes))
 
 
-def _build_column(moment: Moment, label: str, state: State, nodes: set[int], waiting: set[int], room: int) -> Column:
+def _build_column(label: str, state: State, nodes: set[int], waiting: set[int], room: int) -> Column:
     segments = (
-        Segment(f"signer-{node}", name_node(moment.world, node), "pending" if node in waiting else state, 1 / room, "")
+        Segment(f"signer-{node}", f"n{node:02d}", "pending" if node in waiting else state, 1 / room, "")
         for node in sorted(nodes)
     )
     note = plural(len(nodes - waiting), "vote")

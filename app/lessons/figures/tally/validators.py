@@ -8,7 +8,7 @@ from msgspec import Meta
 
 from app.figures.model import COMMIT, Pick, State
 from app.figures.tally import Column, Gauge, Line, Member, Segment, TallyFigure
-from app.formatting import join_names, name_node, plural
+from app.formatting import join_names, plural
 from app.lessons.figures.picking import NodeInput, toggle
 from app.lessons.figures.subject import BaseSubject, Moment
 from app.lessons.lesson import StepInput
@@ -72,7 +72,7 @@ class Subject(BaseSubject, frozen=True):
             segments = (
                 Segment(
                     id=f"{side}-{node}",
-                    label=name_node(moment.world, node),
+                    label=f"n{node:02d}",
                     state="broken" if node in bribed else "plain",
                     size=powers[node] / full,
                     amount=str(powers[node]),
@@ -81,7 +81,7 @@ class Subject(BaseSubject, frozen=True):
             )
             label, verdict, note = _describe_ballot(moment, side, ballot, sum(powers[node] for node in ballot.voters))
             columns.append(Column(id=side, label=label, state=verdict, note=note, segments=tuple(segments), side=side))
-        names = [name_node(moment.world, node) for node in bribed]
+        names = [f"n{node:02d}" for node in bribed]
         is_over = moment.phase in ("failed", "done")
         return TallyFigure(
             sentence=_describe_end(ballots, height, spent) if is_over and fault else self._describe(names, spent),
