@@ -96,8 +96,9 @@ def _find_actor(session: Session, index: int) -> str:
     if not _is_class(session):
         return YOU
     world = session.simulation.world
+    is_released = world.setup.rules_version < 6  # a student's block had no template yet
     match world.history.commands[index]:
-        case c.MineBlock(node) if node in world.tables.owners:
+        case c.MineBlock(node, template) if node in world.tables.owners and (template is not None or is_released):
             return name_nodes(world)(node)
         case c.TurnByzantine(node) if node in world.tables.owners:  # by its participant or by the teacher
             return NOBODY

@@ -98,11 +98,13 @@ def _list_secret(world: World, node: NodeId) -> list[ClassBlockModel]:
         return []
     record = world.tree[agent.base]
     ids = [get_block_id(record), *(f"secret {number}" for number in range(len(agent.found_us)))]
-    name = name_node(world, node, FULL_CELLS)
-    return [
-        ClassBlockModel(id=own, parent=parent, height=height, name=name, payments=0, state="secret", is_own=True)
-        for height, (parent, own) in enumerate(pairwise(ids), record.height + 1)
-    ]
+    blocks = []
+    for number, (parent, block_id) in enumerate(pairwise(ids)):
+        is_own = node in world.tables.owned_since_us or (node, agent.found_us[number]) in world.tables.templates
+        name = name_node(world, node, FULL_CELLS) if is_own else f"n{node:02d}"
+        height = record.height + 1 + number
+        blocks.append(ClassBlockModel(block_id, parent, height, name, payments=0, state="secret", is_own=is_own))
+    return blocks
 
 
 def get_block_id(record: BlockRecord) -> str:

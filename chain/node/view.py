@@ -8,7 +8,7 @@ message delays between all nodes.
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from itertools import takewhile
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 
@@ -29,6 +29,13 @@ from chain.node.transaction_records import TransactionRecord
 from chain.node.transactions import TransactionTable
 from chain.randomness import draw_below, draw_exponential
 from chain.units import NEVER, Address, Hash, NodeId, TimeUs
+
+
+class Template(NamedTuple):
+    """A block that somebody has worked for in a class's race."""
+
+    owner: Address | None
+    transactions: frozenset[bytes]
 
 
 @dataclass(slots=True)
@@ -58,11 +65,23 @@ class Tables:
     limits: dict[int, tuple[tuple[int, int], ...]] = field(default_factory=dict)
     """(first height, gas limit) for nodes whose gas limit differs from the ledger's parameters."""
     owned_since_us: dict[int, TimeUs] = field(default_factory=dict)
-    """When participants took over their nodes. Renaming one doesn't change it."""
+    """Before rules version 6, when participants took over their nodes: all later blocks were theirs."""
+    templates: dict[tuple[int, int], Template] = field(default_factory=dict)
+    """By node and time of the find, because a secret block is built later. Copies of the run share it."""
+
+    def set_template(self, node: int, now_us: int, transactions: tuple[bytes, ...] | None) -> None:
+        """Note what the block that a node finds now consists of; with None, it is like any other."""
+        self.templates = {key: known for key, known in self.templates.items() if key != (node, now_us)}
+        if transactions is not None:
+            owner = self.owners.get(node)
+            self.templates[node, now_us] = Template(owner.address if owner else None, frozenset(transactions))
 
     def is_by_owner(self, block: BlockRecord) -> bool:
-        """Return whether a block was made by a participant's node, after they had taken it over."""
-        return block.height > 0 and block.published_us >= self.owned_since_us.get(block.origin, NEVER)
+        """Return whether a block counts as that of the participant who runs its node."""
+        if block.origin not in self.owners or not block.height:
+            return False
+        is_paid: bool = block.block.header.proposer == self.owners[block.origin].address
+        return is_paid or block.published_us >= self.owned_since_us.get(block.origin, NEVER)
 
     def get_limit(self, node: int, height: int) -> int:
         """Return the gas limit that a node applies to blocks at a height."""
@@ -174,6 +193,9 @@ class NodeView:
         tables = self._tables
         record = self._tables.tree[parent]
         pending = instead if is_empty else self.compute_mempool(record).pending
+        if template := tables.templates.get((self.node, self.now_us + later_us)):
+            pending = tuple(signed for signed in pending if signed.id in template.transactions)
+            proposer = proposer or template.owner
         proposer = proposer or tables.proposers[self.node]
         time_us = max(self.now_us, record.block.header.time_us + 1) + later_us
         parameters = tables.ledger.parameters

@@ -133,6 +133,8 @@ def _(command: c.TakeNode, world: World) -> None:
         raise CommandRefused("command/name", f"the owner of another node is called {command.name}")
     world.record_command(command)
     tables.owners = {**tables.owners, command.node: command}
+    if world.setup.rules_version >= 6:  # what a node mines by itself is not its owner's doing
+        return
     if owner is None:
         tables.owned_since_us = {**tables.owned_since_us, command.node: world.now_us}
     if world.consensus.find(HashingAgent, command.node):  # a miner's blocks need no key
@@ -164,17 +166,19 @@ def _(command: c.MineBlock, world: World) -> None:
     _check_online(world, node)
     if node not in world.consensus.agents:
         raise NodeRefused("command/proposer", "{} does not propose blocks", node)
-    effects = _request_block(world, node)
+    effects = _request_block(world, node, command.template)
     world.record_command(command)
     world.apply_effects(node, effects)
 
 
-def _request_block(world: World, node: NodeId) -> Effects:
+def _request_block(world: World, node: NodeId, template: tuple[bytes, ...] | None = None) -> Effects:
     """Return all effects of asking an agent for a block. Raises CommandRefused, and then undoes what the agent did."""
     agents = world.consensus.agents
     tables = world.tables
     agent_before = agents[node].copy()
     draws_before = tables.draw_counts.copy()
+    templates_before = tables.templates
+    tables.set_template(node, world.now_us, template)
     effects = None
     try:
         effects = agents[node].on_demand(world.view(node))
@@ -182,6 +186,7 @@ def _request_block(world: World, node: NodeId) -> Effects:
     except ChainroomError as error:
         agents[node] = agent_before
         tables.draw_counts = draws_before
+        tables.templates = templates_before
         if effects is None or not isinstance(error, CommandRefused):
             raise
         raise _LazyRefusal(error.rule, error.message) from None

@@ -69,15 +69,19 @@ class TakeNode(AtNode, frozen=True):
 
     name: str
     address: bytes
-    """The address that receives its block rewards, unless the protocol ties them to the node's own key."""
+    """The address that is paid for the blocks which its owner finds; before rules version 6, for all that it mines."""
 
 
 class LeaveNode(AtNode, frozen=True):
     """Release a node from its participant, who keeps all coins at that address."""
 
 
-class MineBlock(AtNode, frozen=True):
+class MineBlock(AtNode, frozen=True, omit_defaults=True):
     """Make a node propose a block now."""
+
+    template: tuple[bytes, ...] | None = None
+    """In a class's race, the ids of the transactions that were hashed. The block has only these, and pays the
+    node's owner."""
 
 
 class StopNode(AtNode, frozen=True):

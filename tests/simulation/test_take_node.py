@@ -5,7 +5,7 @@ import pytest
 from app.run.starting import read_shipped_scenario
 from chain.errors import CommandRefused
 from chain.scenario import apply_settings, build
-from chain.simulation.commands import MineBlock, TakeNode
+from chain.simulation.commands import MineBlock, TakeNode, TurnByzantine
 from chain.simulation.simulation import Simulation
 from chain.units import SECOND, Address, TimeUs
 
@@ -22,11 +22,24 @@ def start(protocol: str = "proof-of-work") -> Simulation:
 def test_a_miner_pays_its_owner_only_after_the_takeover_and_in_this_run() -> None:
     simulation = start()
     branch = simulation.copy()
-    simulation.submit(MineBlock(3))
+    simulation.submit(MineBlock(3, template=()))
     assert simulation.world.tree.records[-1].block.header.proposer == ANA
     assert branch.world.tables.owners[3].name == "Ana"
     branch.submit(TakeNode(4, "Ben", ANA))
     assert 4 not in simulation.world.tables.owners
+
+
+def test_only_a_block_with_a_template_is_the_owners_even_if_it_was_secret() -> None:
+    simulation = start()
+    world = simulation.world
+    simulation.submit(TurnByzantine(3, "selfish"))
+    for template in None, (), None:
+        simulation.submit(MineBlock(3, template))
+        simulation.run_until(TimeUs(world.now_us + 1000))
+    simulation.run_until(TimeUs(600 * SECOND))
+    is_owners = [world.tables.is_by_owner(block) for block in world.tree.records if block.origin == 3]
+    assert is_owners[:3] == [False, True, False]
+    assert sum(is_owners) == 1
 
 
 def test_a_validator_keeps_its_own_key() -> None:

@@ -1,13 +1,14 @@
 """The mining game of a class: taps become tries in the race, and its winner's node makes the next block.
 
 The race decides who may make a block. The block itself is built by the engine, which searches its own nonce. The
-simulated miners go on all the while, so blocks keep coming whether or not anybody taps.
+simulated miners go on all the while, so blocks keep coming whether or not anybody taps. Theirs pay no student.
 """
 
 from dataclasses import dataclass
 from time import monotonic
 from typing import Final
 
+from app.server.classroom.block_text import write_block, write_parent
 from app.server.classroom.members import Members
 from app.server.classroom.pace import check_secret_blocks
 from app.server.classroom.pools import PoolNotes, Pools
@@ -41,16 +42,31 @@ class MiningGame:
 
     def __init__(self, host: SessionHost, members: Members, notes: PoolNotes) -> None:
         self._host = host
-        self.race = HashRace(self._get_seed())
+        self.race = HashRace()
         self.pools = Pools(host, members, notes)
         self.win: Win | None = None
         self._served_s: dict[int, float] = {}  # when the server last did a node's work
 
-    def _get_seed(self) -> bytes:
-        return self._host.world.tree.records[-1].hash
+    def deal(self, node: int, *, has_tapped: bool = False) -> None:
+        """Bring the block that a node hashes up to date, just before its page gets to see it."""
+        if self._is_stale(node) or self.race.round.is_job_old(node, has_tapped=has_tapped):
+            self._renew(node)
+
+    def _is_stale(self, node: int) -> bool:
+        job = self.race.round.jobs.get(node)
+        return job is None or job.block.parent != write_parent(self._host.world, node)
+
+    def _renew(self, node: int) -> None:
+        self.race.round.deal(node, write_block(self._host.world, node))
+
+    def find_class_node(self) -> int | None:
+        """Return the node at which the teacher taps for the whole class: a running one that is nobody's."""
+        world = self._host.world
+        free = (node for node in world.consensus.agents if node not in world.tables.owners)
+        return max(filter(world.network.links.is_online_now, free), default=None)
 
     def _begin_round(self) -> None:
-        self.race.begin_round(self._get_seed())
+        self.race.begin_round()
         self.pools.apply_choices()
 
     def restart(self) -> None:
@@ -70,6 +86,7 @@ class MiningGame:
         """Drop a student who has left."""
         self.pools.forget(node)
         self.race.round.runners.pop(node, None)
+        self.race.round.jobs.pop(node, None)
         if self.win is not None and self.win.node == node:
             self.win = None
 
@@ -89,10 +106,14 @@ class MiningGame:
         self.race.measure(node, counted)
         if self._get_pool(node):
             self.pools.credit(node, counted)
+        if self._is_stale(node):
+            self._renew(node)
         made = self.race.round.search(node, counted * HASHES_PER_TAP)
         has_won = self.race.round.wins(made[-1])
         if has_won:
             await self._make_block(node, made[-1])
+        else:
+            self.deal(node, has_tapped=True)
         return made, has_won
 
     async def work(self, node: int) -> Try:
@@ -110,12 +131,12 @@ class MiningGame:
                 return made[-1]
             if not made:
                 raise Refusal("moment", "The class is racing for a block. Wait a second before your next tries.")
-            best = min(found.hash for found in made)
-            text = f"No luck in the class's race: the lowest of your {len(made)} hashes is {best[:12]}…"
-            raise Refusal("moment", f"{text} It has to be below {target}… Try again.")
+            text = f"No luck in the class's race: none of your {len(made)} hashes is below {target}…"
+            raise Refusal("moment", f"{text} Try again.")
         if now_s < self._served_s.get(node, -MINE_EVERY_S) + MINE_EVERY_S:
             raise Refusal("moment", f"You have just found a block. You can find one every {MINE_EVERY_S} seconds.")
         self.follow()
+        self._renew(node)
         while not self.race.round.wins(found := self.race.round.search(node, MIN_ODDS)[-1]):
             continue
         self._served_s[node] = now_s
@@ -130,8 +151,10 @@ class MiningGame:
         records = host.world.tree.records
         known = len(records)
         win = Win(self.race.round, node, found, self._get_pool(node), monotonic())
+        has_templates = host.world.setup.rules_version >= 6  # released terminals can still follow earlier runs
+        template = win.round.jobs[node].block.transactions if has_templates else None
         try:
-            host.session.submit(MineBlock(node))
+            host.session.submit(MineBlock(node, template))
         finally:
             self._begin_round()
         self.win = win

@@ -1,14 +1,17 @@
 """The race in which students mine by tapping: its rounds, their difficulty, and how many taps count.
 
-A try is the SHA-256 of a short text: the round's puzzle, the node and a counter. The first hash below the target wins
-the round. The server computes all hashes and sets their order, so a faster computer or finger gains nothing.
+A try is the SHA-256 of a short text: the student's block, the round and a counter. The first hash below the target
+wins the round. The server computes all hashes and sets their order, so a faster computer gains nothing.
 """
 
 from collections import deque
 from dataclasses import dataclass, field
 from hashlib import sha256
+from math import inf
 from time import monotonic
 from typing import Final, NamedTuple
+
+from app.server.classroom.block_text import BlockText
 
 HASHES_PER_TAP: Final = 4
 TAPS_PER_S: Final = 4
@@ -17,6 +20,8 @@ BURST_TAPS: Final = 12
 """Taps that count at once, as pages send them in batches."""
 START_TAPS: Final = 2
 """Taps that count at the very beginning of a round. Nobody can save up more for it."""
+JOB_S: Final = 2
+"""The least time before a student's block takes in new payments."""
 ROUND_S: Final = 10
 """The average length of a round that the difficulty aims at."""
 MIN_ODDS: Final = 80
@@ -43,6 +48,18 @@ class Runner:
     tries: int = 0
     best: str = ""
     """The lowest hash."""
+    latest: Try | None = None
+    tapped_s: float = -inf
+
+
+@dataclass
+class Job:
+    """The block that a student has been given to hash."""
+
+    block: BlockText
+    dealt_s: float
+    hashes: dict[int, str] = field(default_factory=dict)
+    """Those computed so far, by the number of the try."""
 
 
 @dataclass
@@ -50,29 +67,48 @@ class Round:
     """The search for one block."""
 
     number: int
-    puzzle: str
     odds: int
     """One of so many hashes wins."""
     began_s: float
     runners: dict[int, Runner] = field(default_factory=dict)
-    _hashes: dict[int, list[str]] = field(default_factory=dict)
+    jobs: dict[int, Job] = field(default_factory=dict)
 
     @property
     def target(self) -> str:
         """A hash wins if its first digits are below these."""
         return f"{min(16**DIGITS - 1, 16**DIGITS // self.odds):0{DIGITS}x}"
 
-    def write_text(self, node: int, nonce: int) -> str:
-        """Return what is hashed in a node's try with this number."""
-        return f"{self.puzzle} n{node:02d} {nonce}"
+    def deal(self, node: int, block: BlockText) -> None:
+        """Give a node a block to hash. Taps saved up for another one lapse, or a script could wait for a lucky text."""
+        now_s = monotonic()
+        job = self.jobs.get(node)
+        if job is not None and job.block == block:
+            job.dealt_s = now_s
+            return
+        self.jobs[node] = Job(block, now_s)
+        if job is not None:
+            runner = self.runners[node] = self.get_runner(node)
+            runner.spent_until_s = max(runner.spent_until_s, now_s - START_TAPS / TAPS_PER_S)
+
+    def is_job_old(self, node: int, *, has_tapped: bool) -> bool:
+        """Return whether a node's block may take in new payments: not while its phone may have unsent taps."""
+        now_s = monotonic()
+        is_idle = now_s - self.get_runner(node).tapped_s > BURST_TAPS / TAPS_PER_S
+        return now_s - self.jobs[node].dealt_s >= JOB_S and (has_tapped or is_idle)
+
+    def write_prefix(self, node: int) -> str:
+        """Return what a node hashes, without the number of the try."""
+        return f"{self.jobs[node].block.text}\nRound {self.number}, try "
 
     def list_upcoming(self, node: int, count: int) -> list[str]:
         """Return the hashes of a node's next tries."""
-        tries = self.get_runner(node).tries
-        known = self._hashes.setdefault(node, [])
-        texts = (self.write_text(node, nonce) for nonce in range(len(known), tries + count))
-        known += [sha256(text.encode()).hexdigest() for text in texts]
-        return known[tries : tries + count]
+        first = self.get_runner(node).tries + 1
+        known = self.jobs[node].hashes
+        prefix = self.write_prefix(node)
+        for nonce in range(first, first + count):
+            if nonce not in known:
+                known[nonce] = sha256(f"{prefix}{nonce}".encode()).hexdigest()
+        return [known[nonce] for nonce in range(first, first + count)]
 
     def get_runner(self, node: int) -> Runner:
         """Return what a node has done, without entering it in the round."""
@@ -81,11 +117,13 @@ class Round:
     def search(self, node: int, count: int) -> list[Try]:
         """Make a node's next tries, and return them. They end early with one that wins."""
         runner = self.runners[node] = self.get_runner(node)
+        runner.tapped_s = monotonic()
         target = self.target
         made = []
         for digits in self.list_upcoming(node, count):
-            made.append(Try(self.write_text(node, runner.tries), digits))
             runner.tries += 1
+            runner.latest = Try(f"{self.write_prefix(node)}{runner.tries}", digits)
+            made.append(runner.latest)
             runner.best = min(runner.best or digits, digits)
             if digits < target:
                 break
@@ -99,17 +137,14 @@ class Round:
 class HashRace:
     """The rounds of a class. They run in real time, whatever the speed of the network, and are not saved."""
 
-    def __init__(self, seed: bytes) -> None:
+    def __init__(self) -> None:
         self._recent = deque[tuple[float, int, int]]()  # time, node and number of taps
         self._recent_taps = 0
-        self.round = Round(0, "", MIN_ODDS, monotonic())
-        self.begin_round(seed)
+        self.round = Round(1, MIN_ODDS, monotonic())
 
-    def begin_round(self, seed: bytes) -> None:
-        """Begin a round whose difficulty suits the class's present hash rate. ``seed`` is the newest block's hash."""
-        number = self.round.number + 1
-        puzzle = sha256(seed + self.round.puzzle.encode()).hexdigest()[:8]
-        self.round = Round(number, puzzle, self._compute_odds(), monotonic())
+    def begin_round(self) -> None:
+        """Begin a round whose difficulty suits the class's present hash rate."""
+        self.round = Round(self.round.number + 1, self._compute_odds(), monotonic())
 
     def _compute_odds(self) -> int:
         return max(MIN_ODDS, self.compute_hash_rate() * ROUND_S)

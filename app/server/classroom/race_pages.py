@@ -10,8 +10,9 @@ from app.run.heads import get_canonical
 from app.run.index import get_index
 from app.server.classroom.pace import check_pace
 from app.server.classroom.pools import POOLS, Find
-from app.server.classroom.race import BURST_TAPS, HASHES_PER_TAP, TAPS_PER_S
+from app.server.classroom.race import BURST_TAPS, HASHES_PER_TAP, TAPS_PER_S, Try
 from app.server.classroom.room import Classroom
+from app.server.classroom.stage import check_control
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import CommandRefused
 from chain.simulation.commands import MineBlock
@@ -28,6 +29,7 @@ class RunnerModel(BaseModel):
     name: str
     node: int
     hash: str = Field(description="This student's lowest hash so far.")
+    latest: str = Field(description="The hash of this student's latest try.")
     tries: int
     pool: str
 
@@ -39,7 +41,7 @@ class WinnerModel(BaseModel):
     node: int
     round: int
     hash: str
-    text: str = Field(examples=["5f0c21aa n07 41"], description="`hash` is the SHA-256 of this text.")
+    text: str = Field(description="`hash` is the SHA-256 of this text.")
     target: str = Field(description="The target of that round.")
     tries: int = Field(description="Hashes that the whole class tried in that round.")
     height: int | None = Field(description="Of the block; null if it is kept secret.")
@@ -78,6 +80,9 @@ class RaceModel(RoundModel):
     hashes_per_s: int
     tries: int = Field(description="Hashes that the class has tried in this round.")
     leaders: list[RunnerModel] = Field(description="The students with the lowest hashes, lowest first.")
+    busiest: list[RunnerModel] = Field(description="Those with the most tries, the most first.")
+    text: str = Field(description="What was hashed last in this round, or else what the teacher would hash.")
+    hash: str = Field(description="The SHA-256 of `text`; empty before the round's first try.")
 
 
 class MiningModel(RoundModel):
@@ -86,6 +91,7 @@ class MiningModel(RoundModel):
     taps_per_s: int = Field(description="The rate up to which taps count.")
     hashes_per_tap: int
     tries: int = Field(description="Hashes that you have tried in this round.")
+    prefix: str = Field(description="What you hash: this text, and then the number of the try, from 1.")
     upcoming: list[str] = Field(description="How your next hashes begin, so that a page can show them with each tap.")
     pool: str = Field(description="The pool that you have chosen, or empty.")
     is_changing: bool = Field(description="Whether that choice only takes effect in the next round.")
@@ -106,6 +112,7 @@ def explain_closed(room: Classroom) -> str:
     if not room.host.session.is_playing and room.get_progress() is None:  # a lesson may ask for blocks at one moment
         return PAUSED
     try:
+        check_control(room, "mining")
         room.check_order(MineBlock(0))
         check_pace(room.host.world, MineBlock(0))
     except CommandRefused as refusal:
@@ -118,12 +125,17 @@ def _is_overtaken(room: Classroom, block: BlockRecord) -> bool:
     return head.height > block.height and not get_index(room.host.world).is_on_branch(block, head)
 
 
+def _name_runner(room: Classroom, node: int) -> str:
+    owner = room.host.world.tables.owners.get(node)
+    return owner.name if owner else f"The class (n{node:02d})"
+
+
 def _describe_winner(room: Classroom) -> WinnerModel | None:
     win = room.mining.win
-    if win is None or win.node not in room.host.world.tables.owners:
+    if win is None:
         return None
     return WinnerModel(
-        name=room.host.world.tables.owners[win.node].name,
+        name=_name_runner(room, win.node),
         node=win.node,
         round=win.round.number,
         hash=win.found.hash,
@@ -180,17 +192,38 @@ def describe_race(room: Classroom) -> RaceModel | None:
     if not has_game(room):
         return None
     race = room.mining.race
-    owners = room.host.world.tables.owners
-    pools = room.mining.pools.active
-    runners = sorted(race.round.runners.items(), key=lambda entry: entry[1].best)
-    leaders = [
-        RunnerModel(name=owners[node].name, node=node, hash=runner.best, tries=runner.tries, pool=pools.get(node, ""))
-        for node, runner in runners[:LEADERS]
-        if node in owners
+    runners = [
+        RunnerModel(
+            name=_name_runner(room, node),
+            node=node,
+            hash=runner.best,
+            latest=runner.latest.hash,
+            tries=runner.tries,
+            pool=room.mining.pools.active.get(node, ""),
+        )
+        for node, runner in race.round.runners.items()
+        if runner.latest
     ]
     shared, _ = _describe_round(room)
-    tries = sum(runner.tries for _, runner in runners)
-    return RaceModel(**vars(shared), hashes_per_s=race.compute_hash_rate(), tries=tries, leaders=leaders)
+    return RaceModel(
+        **vars(shared),
+        **_find_latest_try(room)._asdict(),
+        hashes_per_s=race.compute_hash_rate(),
+        tries=sum(runner.tries for runner in runners),
+        leaders=sorted(runners, key=lambda runner: runner.hash)[:LEADERS],
+        busiest=sorted(runners, key=lambda runner: -runner.tries)[:LEADERS],
+    )
+
+
+def _find_latest_try(room: Classroom) -> Try:
+    present = room.mining.race.round
+    runner = max(present.runners.values(), key=lambda runner: runner.tapped_s, default=None)
+    if runner is not None and runner.latest is not None:
+        return runner.latest
+    if (node := room.mining.find_class_node()) is None:
+        return Try("", "")
+    room.mining.deal(node)
+    return Try(f"{present.write_prefix(node)}1", "")
 
 
 def describe_mining(room: Classroom, node: int) -> MiningModel | None:
@@ -200,6 +233,7 @@ def describe_mining(room: Classroom, node: int) -> MiningModel | None:
     shared, finds = room.share(_describe_round)
     present = room.mining.race.round
     tries = present.get_runner(node).tries
+    room.mining.deal(node)
     upcoming = present.list_upcoming(node, UPCOMING_TAPS * HASHES_PER_TAP)
     pools = room.mining.pools
     pool = pools.notes.chosen.get(node, "")
@@ -210,6 +244,7 @@ def describe_mining(room: Classroom, node: int) -> MiningModel | None:
         taps_per_s=TAPS_PER_S,
         hashes_per_tap=HASHES_PER_TAP,
         tries=tries,
+        prefix=present.write_prefix(node),
         upcoming=[digits[:SHOWN_DIGITS] for digits in upcoming],
         pool=pool,
         is_changing=shared.is_running and pool != pools.active.get(node, ""),

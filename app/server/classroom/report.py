@@ -10,10 +10,11 @@ from app.run.index import get_index
 from app.server.classroom.pages import find_game_end
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
-from app.server.classroom.stage import get_plan
+from app.server.classroom.stage import get_plan, get_stage
 from app.server.classroom.steps import load_own_run
 from app.storage.errors import MissingFile
 from chain.simulation.world import World
+from chain.units import TimeUs
 
 LETTERS: Final = "ABCD"
 STYLE: Final = """
@@ -37,17 +38,26 @@ class PersonResult(NamedTuple):
     coins: str
 
 
-def list_results(room: Classroom, world: World) -> list[PersonResult]:
-    """Return the results by name. Blocks and coins are those of the best chain in ``world``."""
-    head = world.get_canonical(world.now_us)
-    state = world.ledger.state(head.hash)
+def list_marked(room: Classroom) -> list[ClassQuestion]:
+    """Return the questions whose right answer has been revealed; of repeated ones, the last."""
     revealed = {question.ask: question for question in room.questions.list_all() if question.right not in (None, -1)}
+    return [*revealed.values()]
+
+
+def list_results(room: Classroom, world: World) -> list[PersonResult]:
+    """Return the results by name. Blocks and coins are those of the best chain in ``world``.
+
+    While the podium is shown, they stay as they were when it appeared.
+    """
+    head = world.get_canonical(TimeUs(min(world.now_us, get_stage(room).podium_us or world.now_us)))
+    state = world.ledger.state(head.hash)
+    marked = list_marked(room)
     results = []
     for node, owner in room.host.world.tables.owners.items():
         result = PersonResult(
             name=owner.name,
             node=node,
-            right=sum(question.votes.get(node) == question.right for question in revealed.values()),
+            right=sum(question.votes.get(node) == question.right for question in marked),
             blocks=get_index(world).get_earnings(owner.address, head)[0],
             coins=format_number(state.get_account(owner.address).balance, world.setup.ledger),
         )

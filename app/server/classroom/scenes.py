@@ -10,10 +10,19 @@ from app.lab.attacks.purchase import Purchase, find_purchase
 from app.lab.attacks.race import build_race_figure, measure_race
 from app.lab.war_game import compute_scores, describe_winner, get_team, is_off
 from app.run.given_commands import iter_commands
+from app.server.classroom.ledger import LedgerBoxModel, describe_ledger
 from app.server.classroom.pages import find_game_end
-from app.server.classroom.report import list_results
+from app.server.classroom.plans import ControlName
+from app.server.classroom.podium import (
+    PODIUM_STEPS,
+    RankModel,
+    StandingModel,
+    describe_class_score,
+    describe_standing,
+    list_ranks,
+)
 from app.server.classroom.room import Classroom
-from app.server.classroom.stage import SCENE_TITLES, get_part, get_stage
+from app.server.classroom.stage import SCENE_TITLES, get_part, get_stage, list_controls
 from app.server.classroom.steps import is_guess_in_background
 from chain.simulation.commands import DoubleSpend
 from chain.simulation.faults import find_faults
@@ -23,7 +32,6 @@ from chain.units import SECOND, TimeUs
 SceneName = Literal["lobby", "chain", "mining", "thief", "war-game", "podium", "question", "lesson", "bait", "heading"]
 OUTCOME_S: Final = 30
 """Real time for which the end of a robbery is shown, outside lessons and plans."""
-PODIUM_STEPS: Final = 3
 
 
 class RobberyModel(BaseModel):
@@ -49,26 +57,21 @@ class TeamModel(BaseModel):
     hit: list[str] = Field(description="The members whose nodes are off the best chain.")
 
 
-class RankModel(BaseModel):
-    """A step of the podium. People with the same result share it."""
-
-    names: list[str]
-    right: int = Field(description="Right answers.")
-    blocks: int
-
-
 class StageModel(BaseModel):
     """The projector's scene."""
 
     scene: SceneName
     title: str
-    text: str = Field(default="", description="What stands below a heading.")
+    text: str = Field(default="", description="What stands below a heading or the podium.")
     names: list[str] = Field(default=[], description="In the lobby: all participants, in the order of joining.")
     is_locked: bool = Field(default=False, description="In the lobby: whether nobody new can join.")
     robbery: RobberyModel | None = None
     teams: list[TeamModel] = []
     winner: str = Field(default="", description="The result of the war game, once it is over.")
     podium: list[RankModel] = Field(default=[], description="The best first: by right answers, then by blocks.")
+    standing: StandingModel | None = Field(default=None, description="With the podium: your own result.")
+    ledger: list[LedgerBoxModel] = Field(default=[], description="With the chain: what waits, then the newest blocks.")
+    controls: list[ControlName] = Field(default=[], description="What the plan lets students do now.")
 
 
 def find_scene(room: Classroom) -> SceneName:
@@ -100,11 +103,11 @@ def find_scene(room: Classroom) -> SceneName:
     return "chain" if chosen in ("thief", "war-game") or (chosen == "lobby" and is_eventful) else chosen
 
 
-def describe_stage(room: Classroom) -> StageModel:
-    """Return the projector's scene with its data."""
+def describe_stage(room: Classroom, node: int | None = None) -> StageModel:
+    """Return the scene with its data, for the projector or for a node's owner."""
     world = room.host.world
     now_us = room.host.now_us
-    stage = StageModel(scene=find_scene(room), title="")
+    stage = StageModel(scene=find_scene(room), title="", controls=[*list_controls(room)])
     stage.title = _name_scene(room, stage.scene)
     ended_us = find_game_end(world)
     if stage.scene == "lobby":
@@ -117,8 +120,12 @@ def describe_stage(room: Classroom) -> StageModel:
     elif stage.scene == "heading" and (part := get_part(room)) is not None:
         stage.title = part.heading or ""
         stage.text = part.text or ""
+    elif stage.scene == "chain":
+        stage.ledger = describe_ledger(world, now_us, node)
     elif stage.scene == "podium":
-        stage.podium = _build_podium(room)
+        stage.standing = None if node is None else describe_standing(room, node)
+        stage.podium = list_ranks(room)[:PODIUM_STEPS]
+        stage.text = describe_class_score(room)
     if ended_us is not None and stage.scene in ("war-game", "podium"):
         stage.winner = describe_winner(world, ended_us)
     return stage
@@ -167,12 +174,3 @@ def _list_teams(world: World, at_us: TimeUs) -> list[TeamModel]:
         )
         teams.append(team)
     return teams
-
-
-def _build_podium(room: Classroom) -> list[RankModel]:
-    ranks: dict[tuple[int, int], list[str]] = {}
-    for result in list_results(room, room.host.world):
-        if result.right or result.blocks:
-            ranks.setdefault((result.right, result.blocks), []).append(result.name)
-    best = sorted(ranks, reverse=True)[:PODIUM_STEPS]
-    return [RankModel(names=ranks[right, blocks], right=right, blocks=blocks) for right, blocks in best]

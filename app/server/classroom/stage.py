@@ -1,11 +1,12 @@
 """Where a class is in its plan, and going from one part of it to another."""
 
+from collections import Counter
 from contextlib import suppress
 from typing import Final, Literal, get_args
 
 from pydantic import BaseModel, Field
 
-from app.lab.war_game import compute_scores
+from app.lab.war_game import PRICES, compute_scores, get_team
 from app.lessons.catalogue import find_lesson
 from app.lessons.lesson import get_lesson_name
 from app.server.actions import HEAL, perform_action
@@ -24,7 +25,9 @@ from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
 from app.server.classroom.steps import end_lesson, start_lesson
 from app.server.errors import Refusal
-from chain.errors import ChainroomError
+from chain.adversary.selfish_mining import Selfish
+from chain.errors import ChainroomError, CommandRefused
+from chain.simulation.commands import TurnByzantine
 
 Backdrop = Literal["lobby", "chain", "mining", "podium"]
 """The scenes that the projector can show at any time. The others follow from what the class does."""
@@ -39,6 +42,14 @@ SCENE_TITLES: Final[dict[str, str]] = {
     "bait": "A request to sign",
 }
 TEAM_COINS: Final = 20
+"""The budget of a small team in the war game."""
+MAX_TEAM_COINS: Final = 1000
+COINS_PER_PLAYER: Final = 2 * max(PRICES.values())
+NOT_NOW: Final = {
+    "mining": "The mining race isn't on now.",
+    "pools": "There are no pools in this part of the plan.",
+    "secret-blocks": "Blocks can't be kept secret in this part of the plan.",
+}
 
 
 class StageState(BaseModel):
@@ -52,6 +63,8 @@ class StageState(BaseModel):
     questions: dict[int, int] = {}
     """The numbers of the questions that parts have asked, by position."""
     scene: PlanScene | Literal["heading"] = "lobby"
+    podium_us: int | None = None
+    """While the podium is the scene, the moment whose blocks and coins count."""
 
 
 class OutlinePartModel(BaseModel):
@@ -93,17 +106,45 @@ def get_part(room: Classroom) -> PlanPart | None:
 
 
 def list_controls(room: Classroom) -> tuple[ControlName, ...]:
-    """Return what the plan lets students do now. Without a plan, and in a lesson, it sets no limits."""
+    """Return what students may do now. A lesson sets its own limits, and without a plan only the podium sets any."""
     part = get_part(room)
-    if part is None or get_lesson_name(room.host.session.simulation):
-        return get_args(ControlName)
-    if room.question is not None or room.bait is not None:
-        return ()
     scene = get_stage(room).scene
+    if get_lesson_name(room.host.session.simulation) or (part is None and scene != "podium"):
+        return get_args(ControlName)
+    if part is None or room.question is not None or room.bait is not None:
+        return ()
     if scene != part.scene or part.controls is None:  # the teacher may have chosen another scene
         return SCENE_CONTROLS.get(scene, ())
     is_implied = scene == "mining" and "mining" not in part.controls and bool(part.controls)
     return ("mining", *part.controls) if is_implied else part.controls
+
+
+def check_control(room: Classroom, control: Literal["mining", "pools", "secret-blocks"]) -> None:
+    """Refuse a move in the mining game that the plan doesn't offer now. Raises CommandRefused."""
+    if control not in list_controls(room):
+        raise CommandRefused("command/moment", NOT_NOW[control])
+
+
+def set_scene(room: Classroom, scene: PlanScene | Literal["heading"]) -> None:
+    """Choose what is shown while there is no question, lesson or drill."""
+    stage = get_stage(room)
+    stage.scene = scene
+    stage.podium_us = room.host.now_us if scene == "podium" else None
+    room.forget_shared()
+
+
+async def _withdraw_controls(room: Classroom) -> None:
+    """End secrecy and pools where a part has no buttons to end them."""
+    part = get_part(room)
+    controls = list_controls(room) if part and part.scene == "mining" else ()
+    if "mining" in controls and "pools" not in controls:
+        room.mining.pools.notes.chosen.clear()
+    if "secret-blocks" not in controls:
+        world = room.host.world
+        for node, agent in [*world.consensus.agents.items()]:
+            if node in world.tables.owners and isinstance(agent, Selfish):
+                with suppress(CommandRefused):  # the plan must go on
+                    await room.host.submit(TurnByzantine(node, "honest"))
 
 
 def _get_kind(part: PlanPart) -> PartKind:
@@ -188,7 +229,8 @@ async def _begin_part(room: Classroom, position: int) -> None:
     stage.has_begun = False
     part = get_part(room)
     assert part is not None
-    stage.scene = part.scene or "chain"
+    set_scene(room, "heading" if part.heading else part.scene or "chain")
+    await _withdraw_controls(room)
     if part.lesson:
         await start_lesson(room, part.lesson)
     elif part.ask:
@@ -197,8 +239,6 @@ async def _begin_part(room: Classroom, position: int) -> None:
         room.drill.bait = Bait(name=part.drill, text=part.text or "", why=part.reveal or "")
     elif part.scene:
         await _begin_scene(room, part.scene)
-    else:
-        stage.scene = "heading"
     stage.has_begun = True
     await room.host.store()
 
@@ -224,11 +264,19 @@ async def _begin_scene(room: Classroom, scene: PlanScene) -> None:
     if scene == "thief":
         await perform_action(room.host, "attack double-spend")
     elif scene == "war-game":
-        await perform_action(room.host, f"play-war-game coins={TEAM_COINS} teams=2")
+        await begin_war_game(room)
+
+
+async def begin_war_game(room: Classroom) -> None:
+    """Begin a war game with a budget that lets every student strike twice, whatever the strike."""
+    world = room.host.world
+    sizes = Counter(get_team(world, 2, node) for node in world.tables.owners)
+    coins = max(TEAM_COINS, COINS_PER_PLAYER * max(sizes.values(), default=0))
+    await perform_action(room.host, f"play-war-game coins={min(coins, MAX_TEAM_COINS)} teams=2")
 
 
 async def end_war_game(room: Classroom) -> None:
     """End the war game, and the strikes that are still active. The projector keeps the result."""
-    get_stage(room).scene = "war-game"
+    set_scene(room, "war-game")
     await perform_action(room.host, f"play-war-game coins={TEAM_COINS} teams=0")
     await perform_action(room.host, HEAL)

@@ -12,7 +12,6 @@ from app.server.routes.base import build_router
 from app.server.routes.classroom import Own, Room
 
 bait = build_router("class")
-Hands = Annotated[int, Body(strict=True, ge=0, le=999)]
 
 
 @bait.put("/bait", dependencies=is_teacher)
@@ -25,9 +24,13 @@ async def send_bait(
 
 
 @bait.put("/bait/hands", dependencies=is_teacher)
-async def count_hands_for_bait(room: Room, signed: Hands, rejected: Hands) -> None:
-    """Enter the answers of those who have no phone."""
-    room.drill.get_open().hands = signed, rejected
+async def count_hands_for_bait(
+    room: Room, signs: Annotated[bool, Body(strict=True)], count: Annotated[int, Body(strict=True, ge=0, le=999)]
+) -> None:
+    """Enter how many without a phone would sign, or how many would not."""
+    request = room.drill.get_open()
+    signed, rejected = request.hands
+    request.hands = (count, rejected) if signs else (signed, count)
     await room.host.store()
 
 

@@ -5,7 +5,9 @@ from typing import Annotated
 from fastapi import Body
 from pydantic import BaseModel, Field
 
+from app.server.authentication import is_teacher
 from app.server.classroom.race_pages import SHOWN_DIGITS, MiningModel, describe_mining, explain_closed
+from app.server.classroom.stage import check_control
 from app.server.routes.base import build_router
 from app.server.routes.classroom import Own, Room
 from app.server.routes.participants import check_online
@@ -27,11 +29,22 @@ async def tap(room: Room, node: Own, count: Annotated[int, Body(embed=True, ge=1
     """Try hashes for the next block. Taps beyond `mining.taps_per_s` don't count."""
     await room.host.settle()
     check_online(room, node)
-    if reason := room.share(explain_closed):
+    if reason := explain_closed(room):
         raise CommandRefused("command/moment", reason)
     made, has_won = await room.mining.tap(node, count)
     hashes = [found.hash[:SHOWN_DIGITS] for found in made]
     return TapsModel(hashes=hashes, has_won=has_won, mining=describe_mining(room, node))
+
+
+@mining.post("/taps", dependencies=is_teacher)
+async def tap_for_class(room: Room) -> None:
+    """Tap once for a class without phones. Its blocks pay no student."""
+    await room.host.settle()
+    if reason := explain_closed(room):
+        raise CommandRefused("command/moment", reason)
+    if (node := room.mining.find_class_node()) is None:
+        raise CommandRefused("command/node", "Every running node belongs to a student, so let them tap.")
+    await room.mining.tap(node, 1)
 
 
 @mining.put("/me/pool")
@@ -40,6 +53,8 @@ async def choose_pool(room: Room, node: Own, name: Annotated[str, Body(embed=Tru
 
     During a race, this takes effect in the next round.
     """
+    if name:
+        check_control(room, "pools")
     room.mining.pools.choose(node, name)
     room.forget_shared()
     await room.host.store()

@@ -26,7 +26,7 @@ from app.server.classroom.race import Try
 from app.server.classroom.race_pages import MiningModel, describe_mining, has_game
 from app.server.classroom.room import Classroom
 from app.server.classroom.scenes import StageModel, describe_stage
-from app.server.classroom.stage import get_plan
+from app.server.classroom.stage import check_control, get_plan
 from app.server.classroom.steps import GONE_ON, find_own_step
 from app.server.errors import Problem, Refusal
 from app.server.routes.base import ERRORS, AddressText, build_router
@@ -230,7 +230,7 @@ def _describe_own(room: Classroom, node: int, shared: dict[str, Any], *, has_mes
     return OwnModel(
         **describe_person(room, node),
         **shared | {"lesson": list_lines(words), "lesson_words": words},
-        stage=describe_stage(room),
+        stage=describe_stage(room, node),
         has_plan=get_plan(room) is not None,
         is_shown=node == room.shown,
         notice=room.get_notice(),
@@ -284,7 +284,7 @@ def _is_done(room: Classroom, node: int, since: int | None, order: Command | Act
     world = room.host.world
     log = room.host.session.simulation.log
     for command in (entry.command for entry in log[since:] if since is not None):
-        if command == order:
+        if (MineBlock(command.node) if isinstance(command, MineBlock) else command) == order:  # whatever its template
             return True
         if isinstance(command, SubmitTransaction) and command.node == node:
             signed = decode_transaction(command.transaction)
@@ -423,6 +423,7 @@ async def mine(room: Room, node: Own, since: Since = None) -> None:
 async def order_block(room: Classroom, node: int) -> Try:
     """Mine for a participant without a button to tap, and return the winning try. Raises ChainroomError."""
     await room.host.settle()
+    check_control(room, "mining")
     room.check_order(MineBlock(node))  # no trouble of this person, so the teacher needn't know
     check_pace(room.host.world, MineBlock(node))
     check_online(room, node)
@@ -433,6 +434,8 @@ async def order_block(room: Classroom, node: int) -> Try:
 async def withhold(room: Room, node: Own, is_on: Annotated[bool, Body(embed=True, strict=True)]) -> None:
     """Start or stop withholding your node's blocks, as selfish miners do."""
     order = TurnByzantine(node, "selfish" if is_on else "honest")
+    if is_on:
+        check_control(room, "secret-blocks")
     room.check_order(order)  # a lesson's reason comes first
     check_pace(room.host.world, order)
     await room.order(order)

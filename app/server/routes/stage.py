@@ -16,7 +16,15 @@ from app.server.classroom.next import press_next
 from app.server.classroom.plans import MAX_PLAN_BYTES, check_plan, find_plans, read_plan_text
 from app.server.classroom.report import build_report_csv, build_report_page
 from app.server.classroom.room import Classroom
-from app.server.classroom.stage import Backdrop, begin_plan, end_plan, end_war_game, get_stage, go_to_part
+from app.server.classroom.stage import (
+    Backdrop,
+    begin_plan,
+    begin_war_game,
+    end_plan,
+    end_war_game,
+    go_to_part,
+    set_scene,
+)
 from app.server.routes.base import build_router
 from app.server.routes.classroom import Room
 from chain.errors import ChainroomError
@@ -103,8 +111,15 @@ async def go_on(
 @stage.put("/scene", dependencies=is_teacher)
 async def choose_scene(room: Room, scene: Annotated[Backdrop, Body(embed=True)]) -> None:
     """Choose what the projector shows while there is no question, lesson, war game or thief."""
-    get_stage(room).scene = scene
+    set_scene(room, scene)
     await room.host.store()
+
+
+@stage.put("/war-game", dependencies=is_teacher)
+async def start_war_game(room: Room) -> None:
+    """Begin a war game of two teams, whose budget grows with their size."""
+    async with _take_turn(room):
+        await begin_war_game(room)
 
 
 @stage.delete("/war-game", dependencies=is_teacher)

@@ -17,6 +17,7 @@ from app.run.session import Answer, Asked
 from app.server.authentication import Grant, allow, find_grant
 from app.server.classroom.pace import check_pace
 from app.server.classroom.room import Classroom
+from app.server.classroom.stage import check_control
 from app.server.routes.base import Run
 from app.server.routes.classroom import Own, Room
 from app.server.routes.participants import order_block, order_strike
@@ -94,6 +95,8 @@ async def _order(socket: WebSocket, room: Classroom, node: int, command: Command
         return
     if isinstance(command, SubmitTransaction) and not room.controls.has_messages:
         room.controls.check_message(decode_transaction(command.transaction).transaction.action)
+    if isinstance(command, TurnByzantine) and command.behaviour != "honest":
+        check_control(room, "secret-blocks")
     check_pace(room.host.world, command)
     await room.order(command)
 

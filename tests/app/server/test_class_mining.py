@@ -116,8 +116,8 @@ async def test_a_pool_pays_its_members_once_across_a_restart_and_going_back(room
     assert sum(find.pool == "Otters" for find in finds) >= 2, wins
     for name, node in room.nodes.items():
         me = await room.do(name, "GET", "/class/me")
-        by_itself = me["blocks"] - sum(find.node == node for find in finds)
-        due = (100 + 5 * by_itself) * COIN + sum(find.compute_share(node) for find in finds)
+        assert me["blocks"] == sum(find.node == node for find in finds)
+        due = 100 * COIN + sum(find.compute_share(node) for find in finds)
         assert state.get_account(world.tables.owners[node].address).balance == pytest.approx(due, abs=COIN // 20)
         assert me["mining"]["pool"] == ("Otters" if name in members else "")
         shared = [part for part, find in zip(me["mining"]["income"], finds, strict=True) if find.pool]

@@ -68,13 +68,13 @@ def test_a_multiway_fork_caption_names_the_miners_and_counts_each_branch() -> No
     for node, name in enumerate(("Leyla", "Tom", "Priya", "Jonas", "Ida"), 8):
         session.submit(c.TakeNode(node, name, bytes([node]) * 20))
     for node in (8, 9, 10):
-        session.submit(c.MineBlock(node))
+        session.submit(c.MineBlock(node, template=()))
     assert play(session, 0).startswith("A fork: Leyla, Tom and Priya all found a block ")
     while not (caption := play(session, 1)).startswith("The fork is over"):
         assert session.now_us < 600 * SECOND, caption
     assert re.search(r"build on Leyla's block \d+, and those of Tom and Priya are lost", caption)
     for node in range(8, 13):
-        session.submit(c.MineBlock(node))
+        session.submit(c.MineBlock(node, template=()))
     assert "A fork: Leyla, Tom, Priya and 2 others all found" in play(session, 0)
 
 

@@ -1,0 +1,61 @@
+"""What a student hashes in the race: the previous block, the waiting payments, and who gets the reward.
+
+The winner's block is built from the same template, so it has exactly the payments that were hashed.
+"""
+
+from hashlib import sha256
+from typing import Final, NamedTuple
+
+from app.formatting import FULL_CELLS, name_node
+from app.run.address_holders import Holders
+from app.run.block_projection import iter_fillings
+from app.run.transaction_view import TransactionViews
+from app.server.classroom.ledger import describe_entry
+from chain.adversary.selfish_mining import SecretMiner
+from chain.simulation.world import World
+from chain.units import Hash, NodeId
+
+NAMED_PAYMENTS: Final = 3
+"""Lines for payments. If there are more, the last one has the hash of the rest."""
+
+
+class BlockText(NamedTuple):
+    """The block that a node is working on."""
+
+    parent: str
+    """The first line."""
+    text: str
+    """All lines but the last one, which counts the tries."""
+    transactions: tuple[Hash, ...]
+
+
+def _list_secret_finds(world: World, node: int) -> tuple[int, ...]:
+    agent = world.consensus.agents.get(NodeId(node))
+    return agent.found_us if isinstance(agent, SecretMiner) else ()
+
+
+def write_parent(world: World, node: int) -> str:
+    """Return the line that says which block a node builds on."""
+    if secret := _list_secret_finds(world, node):
+        return f"After secret block {len(secret)}"
+    head = world.view(node).get_head()
+    return f"After block {head.height} ({head.hash.hex()[:8]})"
+
+
+def write_block(world: World, node: int) -> BlockText:
+    """Return a node's next block, as it would be now."""
+    views = TransactionViews(world, world.now_us, NodeId(node))
+    secret = filter(None, (world.tables.templates.get((node, at_us)) for at_us in _list_secret_finds(world, node)))
+    taken = {known for template in secret for known in template.transactions}
+    pending = [signed for signed in world.view(node).compute_mempool(views.head).pending if signed.id not in taken]
+    filling = next(iter_fillings(pending, views.base_fee, world.ledger.parameters.gas_limit), None)
+    ids = tuple(signed.id for signed in filling.transactions) if filling else ()
+    holders = Holders(world)
+    entries = [describe_entry(views.get(record), holders) for record in map(world.transactions.get, ids) if record]
+    entries.sort(key=lambda entry: not entry.is_by_student)
+    named = entries if len(entries) <= NAMED_PAYMENTS else entries[: NAMED_PAYMENTS - 1]
+    lines = [f"{entry.sender} pays {entry.recipient} {entry.amount}" for entry in named] or ["No payments"]
+    if rest := [entry.id for entry in entries[len(named) :]]:
+        lines.append(f"{len(rest)} more payments ({sha256(''.join(rest).encode()).hexdigest()[:8]})")
+    parent = write_parent(world, node)
+    return BlockText(parent, "\n".join([parent, *lines, f"Reward to {name_node(world, node, FULL_CELLS)}"]), ids)

@@ -1,0 +1,89 @@
+"""The payments that wait, and those in the newest blocks, with names. Their messages are never shown here."""
+
+from collections.abc import Iterable
+from itertools import islice
+from typing import Final
+
+from pydantic import BaseModel, Field
+
+from app.formatting import FULL_CELLS, format_coins, name_maker, plural
+from app.run.address_holders import Holders
+from app.run.transaction_view import TransactionView, TransactionViews
+from chain.node.transaction_records import TransactionRecord
+from chain.simulation.world import World
+from chain.units import NodeId, TimeUs
+
+SHOWN_BLOCKS: Final = 2
+MAX_ENTRIES: Final = 8
+
+
+class LedgerEntryModel(BaseModel):
+    """A payment. It keeps its id when it enters a block."""
+
+    id: str
+    sender: str
+    recipient: str
+    amount: str = Field(examples=["2.5 CR"])
+    is_by_student: bool
+    is_own: bool = Field(default=False, description="Whether you send or receive it.")
+
+
+class LedgerBoxModel(BaseModel):
+    """A block, or the payments that wait for one."""
+
+    height: int | None = Field(default=None, description="Null for those that wait.")
+    maker: str = ""
+    is_by_student: bool = False
+    count: int
+    entries: list[LedgerEntryModel] = Field(description="The first few: yours, then students', the newest first.")
+
+
+def describe_entry(view: TransactionView, holders: Holders) -> LedgerEntryModel:
+    """Return who pays whom how much."""
+    names = [holders.describe(recipient) for recipient in view.recipients] or ["the network"]
+    is_gift = view.sender == view.observer.world.faucet.address
+    return LedgerEntryModel(
+        id=view.id.hex(),
+        sender="The network" if is_gift else holders.describe(view.sender),
+        recipient=names[0] if len(names) == 1 else plural(len(names), "person", "people"),
+        amount=format_coins(view.action.amount, holders.ledger, 3),
+        is_by_student=view.sender in holders.participants,
+    )
+
+
+def describe_ledger(world: World, now_us: TimeUs, node: int | None = None) -> list[LedgerBoxModel]:
+    """Return the waiting payments and then the newest blocks, as a participant's node or the best chain has them."""
+    views = TransactionViews(world, now_us, None if node is None else NodeId(node))
+    known = (
+        record
+        for record in (*world.transactions.open.values(), *world.transactions.iter_above(views.head, world.tree))
+        if (record.submitted_us if views.node is None else record.spread.arrival_us(views.node)) <= now_us
+    )
+    boxes = [_fill_box(views, (record for record in known if views.get(record).is_waiting))]
+    for block in islice(world.tree.iter_branch(views.head), min(SHOWN_BLOCKS, views.head.height)):
+        box = _fill_box(views, filter(None, (world.transactions.get(signed.id) for signed in block.block.transactions)))
+        box.height = block.height
+        box.maker = name_maker(world, block, FULL_CELLS)
+        box.is_by_student = world.tables.is_by_owner(block)
+        boxes.append(box)
+    return boxes
+
+
+def _fill_box(views: TransactionViews, records: Iterable[TransactionRecord]) -> LedgerBoxModel:
+    holders = Holders(views.world)
+    own = None if views.node is None else views.world.tables.owners[views.node].address
+
+    def is_own(record: TransactionRecord) -> bool:
+        payments = record.signed.transaction.action.get_payments()
+        return own in (record.signed.sender, *(payment.recipient for payment in payments))
+
+    def weigh(record: TransactionRecord) -> tuple[bool, bool, int]:
+        return is_own(record), record.signed.sender in holders.participants, record.index
+
+    ranked = sorted(records, key=weigh, reverse=True)
+    entries = []
+    for record in ranked[:MAX_ENTRIES]:
+        entry = describe_entry(views.get(record), holders)
+        entry.is_own = is_own(record)
+        entries.append(entry)
+    return LedgerBoxModel(count=len(ranked), entries=entries)

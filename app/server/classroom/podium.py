@@ -1,0 +1,59 @@
+"""The class's ranking: by right answers, then by blocks. Whoever has neither has no place."""
+
+from typing import Final
+
+from pydantic import BaseModel, Field
+
+from app.formatting import plural
+from app.server.classroom.report import list_marked, list_results
+from app.server.classroom.room import Classroom
+
+PODIUM_STEPS: Final = 3
+
+
+class RankModel(BaseModel):
+    """A step of the podium. People with the same result share it."""
+
+    names: list[str]
+    right: int = Field(description="Right answers.")
+    blocks: int
+
+
+class StandingModel(BaseModel):
+    """A student's own result."""
+
+    place: int | None = Field(default=None, description="From 1; null without a right answer or a block.")
+    tied: int = Field(default=0, description="How many others share it.")
+    right: int = 0
+    blocks: int = 0
+    questions: int = Field(description="How many had a right answer.")
+
+
+def list_ranks(room: Classroom) -> list[RankModel]:
+    """Return all places, the best first."""
+    ranks: dict[tuple[int, int], list[str]] = {}
+    for result in list_results(room, room.host.world):
+        if result.right or result.blocks:
+            ranks.setdefault((result.right, result.blocks), []).append(result.name)
+    best_first = sorted(ranks.items(), reverse=True)
+    return [RankModel(names=names, right=right, blocks=blocks) for (right, blocks), names in best_first]
+
+
+def describe_standing(room: Classroom, node: int) -> StandingModel:
+    """Return a student's place and score."""
+    name = room.host.world.tables.owners[node].name
+    questions = len(list_marked(room))
+    for place, rank in enumerate(list_ranks(room), 1):
+        if name in rank.names:
+            tied = len(rank.names) - 1
+            return StandingModel(place=place, tied=tied, right=rank.right, blocks=rank.blocks, questions=questions)
+    return StandingModel(questions=questions)
+
+
+def describe_class_score(room: Classroom) -> str:
+    """Return how the class did as a whole, raised hands included. Empty if it has answered nothing."""
+    votes = [(question.count_votes(), question.right or 0) for question in list_marked(room)]
+    majorities = [2 * counts[right] > sum(counts) for counts, right in votes if any(counts)]
+    if not majorities:
+        return ""
+    return f"The majority was right on {sum(majorities)} of {plural(len(majorities), 'question')}."
