@@ -96,6 +96,11 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "{node} no longer votes on {other}",
         "Have {node} stop voting on {other}",
     ),
+    c.StartTwin: Sentences(
+        "{who} started a twin of {other} beside {node}",
+        "A twin of {other} was started beside {node}",
+        "Start a twin of {other} beside {node}",
+    ),
     c.DepositStake: Sentences(
         "{who} had the faucet send a stake of {coins} for {node}",
         "The faucet sent a stake of {coins} for {node}",

@@ -238,6 +238,8 @@ class Rules(ABC, Generic[S]):
     """Validity, state transition and fork choice. All nodes share one object."""
 
     finality: Finality
+    tolerates_liars = True
+    """Whether finality holds against nodes that lie, and not only against those that crash."""
     takes_stake = False
     """Whether the protocol supports deposits and exits by transaction."""
     proposes_on_demand = False

@@ -361,6 +361,10 @@ class CliqueSigner(RunningAgent):
         head = view.heaviest()
         return self._sign(view, head) if self.rules.rules_version < 3 or head.hash == self._armed else ()
 
+    def on_refused(self, view: LocalView) -> Effects:
+        """Try again after an interval. If no other signer may sign, no new head will ever wake this one."""
+        return self._arm(view, view.heaviest(), pause_us=self.rules.parameters.interval)
+
     def _sign(self, view: LocalView, head: BlockRecord) -> Effects:
         snapshot: Snapshot = head.state.snapshot
         is_checkpoint = (snapshot.number + 1) % self.rules.parameters.epoch_blocks == 0
@@ -375,13 +379,13 @@ class CliqueSigner(RunningAgent):
         others = {candidate: vote for candidate, vote in self.proposals.items() if candidate != account}
         self.proposals = others if authorize is None else others | {account: authorize}
 
-    def _arm(self, view: LocalView, head: BlockRecord) -> Effects:
+    def _arm(self, view: LocalView, head: BlockRecord, pause_us: int = 0) -> Effects:
         self._armed = head.hash
         parameters = self.rules.parameters
         snapshot: Snapshot = head.state.snapshot
         if not snapshot.may_sign(self.address):
             return [CancelTimer(_SEAL)]
-        at_us = max(view.now_us, head.state.time_us + parameters.interval)
+        at_us = max(view.now_us + pause_us, head.state.time_us + parameters.interval)
         if snapshot.get_difficulty(self.address) == DIFF_NOTURN:
             at_us += view.draw_below(max(1, len(snapshot.signers) * parameters.wiggle), "wiggle")
         return [SetTimer(_SEAL, TimeUs(at_us))]

@@ -93,6 +93,7 @@ class RaftRules(Rules[RaftState]):
     """Checks entries and messages. One object serves every node."""
 
     finality = Finality.INSTANT
+    tolerates_liars = False
 
     def __init__(self, keyring: Keyring, interval_us: int, rules_version: int = RULES_VERSION) -> None:
         self.keyring = keyring

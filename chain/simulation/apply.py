@@ -17,10 +17,11 @@ from chain.errors import ChainroomError, CommandRefused, InvalidEncoding, Invali
 from chain.ledger.actions import Deposit, Exit, SetBalance
 from chain.ledger.parameters import MAINNET, MAX_UNITS
 from chain.ledger.transaction import SignedTransaction, decode_transaction
+from chain.node.twin import Twin
 from chain.randomness import draw
 from chain.simulation import commands as c
 from chain.simulation.access_commands import apply_access, apply_payload, apply_sending
-from chain.simulation.admission import check_joined, get_joined_links
+from chain.simulation.admission import check_joined, get_joined_links, is_active
 from chain.simulation.agent_changes import replace_agent
 from chain.simulation.double_spend_attack import start_double_spend
 from chain.simulation.facts import is_heaviest_followed
@@ -28,6 +29,7 @@ from chain.simulation.faucet import request_coins, send_from_faucet
 from chain.simulation.faults import begin_fault, end_faults, find_faults, get_payers
 from chain.simulation.world import World
 from chain.units import COIN, DAY, Address, Hash, NodeId
+from chain.work import KEY_WORK, spend
 
 DEPOSIT_LIMIT = 1_000_000 * COIN
 """Maximum amount per deposit, in 10⁻⁹ coins."""
@@ -332,6 +334,8 @@ def _(command: c.Heal, world: World) -> None:
     world.record_command(command)
     end_faults(world, command.fault)
     if not command.fault:
+        for host in list(world.twins):
+            world.end_twin(host)
         every_link = get_joined_links(world, range(len(world.network.topology.links)))
         world.refresh_arrivals(world.network.open_links(every_link, world.now_us))
 
@@ -418,6 +422,21 @@ def _(command: c.TurnByzantine, world: World) -> None:
         raise CommandRefused("command/byzantine", reason)
     world.record_command(command)
     replace_agent(world, node, turn(agent, command.behaviour, command.accounts))
+
+
+@_apply.register
+def _(command: c.StartTwin, world: World) -> None:
+    host = NodeId(command.node)
+    original = NodeId(command.other)
+    for node in (host, original):
+        if node not in world.consensus.agents or not is_active(world, node):
+            raise NodeRefused("command/byzantine", "{} takes no part in the protocol", node)
+    if host == original or host in world.twins:
+        raise NodeRefused("command/byzantine", "{} can host only one twin, and not its own", host)
+    spend(KEY_WORK * world.node_count)
+    world.record_command(command)
+    world.twins[host] = Twin(original, host, world.setup.build_consensus().agents[original])
+    world.call_twin(host, lambda agent, view: agent.start(view))
 
 
 @_apply.register

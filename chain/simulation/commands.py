@@ -162,6 +162,10 @@ class TurnByzantine(AtNode, frozen=True, omit_defaults=True):
     """A sanctions list: ``censoring`` and ``boycotting`` then concern only transactions from or to these addresses."""
 
 
+class StartTwin(_BetweenNodes, frozen=True):
+    """Run a second copy of another node, with its key, beside a node, until that stops or everything is healed."""
+
+
 class DoubleSpend(AtNode, frozen=True, omit_defaults=True):
     """Make the person at a node pay a merchant, and its miner reverse the payment with a secret branch."""
 

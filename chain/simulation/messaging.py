@@ -17,6 +17,7 @@ from chain.errors import InvalidMessage
 from chain.network.propagation import Spread
 from chain.node.message_records import MessageRecord
 from chain.node.messages import Watch
+from chain.node.twin import TWIN_PREFIX
 from chain.node.view import NodeView
 from chain.simulation.admission import is_active
 from chain.simulation.event_queue import LANE_ARRIVAL, ScheduledEvent
@@ -38,25 +39,26 @@ def broadcast(world: WorldBase, node: NodeId, effect: Broadcast) -> None:
         return
     network = world.network
     now_us = world.now_us
+    target = None if world.twins and world.list_hosts(effect.target) else effect.target  # it is in several places
     if effect.block is not None and effect.block.hash not in world.tree:
         if publish_block(world, node, effect.block, len(encoded)) is None:
             if world.consensus.rules_version >= 4:
-                world.apply_effects(node, world.consensus.agents[node].on_refused(world.view(node)))
+                world.report_refusal(node, effect.block)
             return
         spread = world.spreads[effect.block.hash]
     else:
-        spread = network.publish_later(key, node, now_us, len(encoded), kind="message", target=effect.target)
+        spread = network.publish_later(key, node, now_us, len(encoded), kind="message", target=target)
     is_plain = world.messages.is_plain(about)
     if not is_plain:
         settle_quorums(world)
     record = world.messages.add(key, effect, about, node, now_us, spread)
     world.history.note(encoded, spread)
     if record.wakes:
-        if effect.target is None:
+        if target is None:
             _schedule(world, record, np.arange(world.node_count))
         else:
             world.sent.append((record, world.kernel.reserve()))
-            world.sent_us = min(world.sent_us, now_us + network.get_least_us(node, effect.target))
+            world.sent_us = min(world.sent_us, now_us + network.get_least_us(node, target))
     for watch in world.messages.update(record, world.kernel.reserve if is_plain else None):
         _schedule_quorum(world, watch)
     if world.messages.quiet_us <= now_us:
@@ -101,10 +103,14 @@ def on_message(world: WorldBase, event: ScheduledEvent) -> None:
     message = world.tables.messages.records.get(number)
     if message is None or message.spread.arrival.item(node) != time_us:
         return  # forgotten, or the arrival time has changed
-    if is_active(world, node):
+    if not is_active(world, node):
+        return
+    if message.target is None or message.target == node:
         effects = world.consensus.agents[node].on_message(NodeView(world.tables, node, time_us), message.message)
         if effects:  # most heartbeats have none
             world.apply_effects(node, effects)
+    if node in world.twins and message.target in (None, world.twins[node].original):
+        world.call_twin(node, lambda agent, view: agent.on_message(view, message.message))
 
 
 def repeat_messages(world: WorldBase, until_us: int, last_step: int) -> None:
@@ -113,7 +119,7 @@ def repeat_messages(world: WorldBase, until_us: int, last_step: int) -> None:
     agents = world.consensus.agents
     number, group = kernel.peek()
     record = world.tables.messages.records.get(number) if group else None
-    if record is None or not record.summary or agents[group[-1][2]].agreed != record.summary:
+    if record is None or not record.summary or world.twins or agents[group[-1][2]].agreed != record.summary:
         return
     end_us = min(kernel.get_other_us(), until_us + 1, world.sent_us, world.messages.quiet_us)
     count = 0
@@ -135,9 +141,11 @@ def on_quorum(world: WorldBase, event: ScheduledEvent) -> None:
     if watch is None or watch.due_us != event.time_us:
         return  # forgotten or rescheduled
     watch.due_us = NEVER
-    awaited = Await(watch.name, watch.topic, watch.value, watch.threshold)
+    awaited = Await(watch.name.removeprefix(TWIN_PREFIX), watch.topic, watch.value, watch.threshold)
     for node in map(NodeId, watch.pop_due(event.time_us)):
-        if is_active(world, node):
+        if awaited.name != watch.name:
+            world.call_twin(node, lambda agent, view: agent.on_quorum(view, awaited))
+        elif is_active(world, node):
             world.apply_effects(node, world.consensus.agents[node].on_quorum(world.view(node), awaited))
     if watch.number in world.messages.watches:
         _schedule_quorum(world, watch)
@@ -166,9 +174,9 @@ def _schedule(world: WorldBase, record: MessageRecord, nodes: npt.NDArray[np.int
     """Pass a message to the agents of nodes that it is for, and will reach. Rounding can move past arrivals."""
     agents = world.consensus.agents
     now_us = world.now_us
-    one = record.target
+    recipients = agents if record.target is None else {record.target, *world.list_hosts(record.target)} & agents.keys()
     times = zip(nodes.tolist(), record.spread.arrival.take(nodes).tolist(), strict=True)
-    due = [(node, at_us) for node, at_us in times if now_us <= at_us < NEVER and node in agents and one in (None, node)]
+    due = [(node, at_us) for node, at_us in times if now_us <= at_us < NEVER and node in recipients]
     world.kernel.schedule_many(due, LANE_ARRIVAL, "message", record.number)
 
 

@@ -61,8 +61,8 @@ def publish_block(world: WorldBase, node: NodeId, block: Block, message_bytes: i
     world.transactions.include(record, tree, world.now_us - world.ledger.parameters.expiry_us)
     world.record("block", node, block.hash, "", spread.arrival.tobytes())
     woken = rules.wakes_agents(parent.state, state)
-    if woken is not True and world.listeners:
-        woken = sorted({*world.listeners, *(woken or ())})
+    if woken is not True and (world.listeners or world.twins):
+        woken = sorted({*world.listeners, *world.twins, *(woken or ())})
     if woken:
         world.awaited[record.index] = set()
         _await_arrivals(world, record, range(world.node_count) if woken is True else woken)
@@ -91,7 +91,21 @@ def on_block(world: WorldBase, event: ScheduledEvent) -> None:
     waiting.discard(node)
     if not waiting:
         del world.awaited[record.index]
-    wake_with(world, node, record)
+    if node in world.twins:
+        _wake_host(world, node, record)
+    else:
+        wake_with(world, node, record)
+
+
+def _wake_host(world: WorldBase, host: NodeId, record: BlockRecord) -> None:
+    """Pass a block to a node's own agent and to the twin that it hosts, as far as it concerns them."""
+    assert record.parent is not None
+    woken = world.consensus.rules.wakes_agents(record.parent.state, record.state)
+    concerned = range(world.node_count) if woken is True else (*world.listeners, *(woken or ()))
+    if host in concerned:
+        wake_with(world, host, record)
+    if world.twins[host].original in concerned:
+        world.call_twin(host, lambda agent, view: agent.on_block(view, record))
 
 
 def wake_with(world: WorldBase, node: NodeId, record: BlockRecord) -> None:

@@ -45,6 +45,7 @@ from chain.node.messages import MessageTable
 from chain.node.payloads import PayloadTable
 from chain.node.transaction_records import TransactionRecord
 from chain.node.transactions import TransactionTable
+from chain.node.twin import TWIN_PREFIX
 from chain.node.view import Tables
 from chain.rules_version import RULES_VERSION
 from chain.simulation import publishing
@@ -196,6 +197,10 @@ class World(WorldBase):
             assert self.consensus.ensemble is not None
             self.apply_effects(node, self.consensus.ensemble.on_timer(self.stage(), event.name, event.data))
             return
+        if event.name.startswith(TWIN_PREFIX):
+            name = event.name.removeprefix(TWIN_PREFIX)
+            self.call_twin(node, lambda agent, view: agent.on_timer(view, name, event.data))
+            return
         self.apply_effects(node, self.consensus.agents[node].on_timer(self.view(node), event.name, event.data))
 
     def _on_actor(self, event: ScheduledEvent) -> None:
@@ -217,8 +222,22 @@ class World(WorldBase):
     def silence(self, node: NodeId) -> None:
         """Cancel all timers of a node that goes offline."""
         self.consensus.agents[node].stop(self.view(node))
+        self.end_twin(node)
         for key in [key for key in self._timers if key[0] == node]:
             del self._timers[key]
+
+    def end_twin(self, host: int) -> None:
+        """End the twin that a node hosts, if any, with its timers and the quorums that it awaits."""
+        if self.twins.pop(host, None) is None:
+            return
+        for node, name in list(self._timers):
+            if node == host and name.startswith(TWIN_PREFIX):
+                del self._timers[node, name]
+        settle_quorums(self)
+        for watch in self.messages.watches.values():
+            if watch.name.startswith(TWIN_PREFIX):
+                watch.is_waiting[host] = False
+                watch.waiting_us = None
 
     def switch_node(self, node: int, is_online: bool) -> None:
         """Switch a node on or off. Does nothing if it already is."""
@@ -243,7 +262,7 @@ class World(WorldBase):
                 case CancelTimer(name):
                     self._timers.pop((node, name), None)
                 case Publish(block):
-                    self.publish_block(node, block)
+                    self._propose(node, block)
                 case Submit(signed):
                     self.add_transaction(node, signed)
                 case Broadcast():
@@ -261,6 +280,10 @@ class World(WorldBase):
                     self.history.note(b"prefer" + parent + choices.astype(np.int64).tobytes())
                 case Wake(block_hash, nodes):
                     self._wake_with(nodes.tolist(), block_hash)
+
+    def _propose(self, node: NodeId, block: Block) -> None:
+        if self.publish_block(node, block) is None and self.setup.rules_version >= 6:
+            self.report_refusal(node, block)
 
     def _wake_with(self, nodes: list[int], block_hash: Hash) -> None:
         for node in nodes:
@@ -418,6 +441,7 @@ class World(WorldBase):
         )
         other.network.compute_opened = other.access.compute_opened
         other.consensus = self.consensus.copy()
+        other.twins = {host: twin.copy() for host, twin in self.twins.items()}
         other.actors = tuple(actor.copy() for actor in self.actors)
         other.refusals = self.refusals.copy()
         other.spreads = self.spreads.copy()

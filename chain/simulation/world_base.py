@@ -5,13 +5,16 @@ effects on to ``apply_effects``, which ``World`` implements with their help.
 """
 
 from abc import ABC, abstractmethod
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from operator import attrgetter
 from typing import Any
 
 from chain.access import Access
 from chain.consensus.base import (
+    Agent,
     Effects,
+    LocalView,
     Setup,
 )
 from chain.consensus.block_tree import BlockRecord, BlockTree
@@ -23,6 +26,7 @@ from chain.network.propagation import Spread
 from chain.node.message_records import MessageRecord
 from chain.node.messages import MessageTable
 from chain.node.transactions import TransactionTable
+from chain.node.twin import Twin
 from chain.node.view import NodeView, ObserverView, Tables, WorldView
 from chain.simulation.event_queue import Kernel
 from chain.simulation.history import History, Record
@@ -84,6 +88,8 @@ class WorldBase(ABC):
         """Until when they can wait."""
         self.listeners: tuple[int, ...] = ()
         """Nodes whose agents are woken by every block, regardless of the rules."""
+        self.twins: dict[int, Twin] = {}
+        """Twins by their hosts."""
         self.is_mesh = network.parameters.topology == "complete"
         """Whether all nodes are directly connected, so that nothing is relayed."""
 
@@ -123,6 +129,23 @@ class WorldBase(ABC):
     def record(self, kind: str, node: int, subject: bytes, detail: str, evidence: bytes = b"") -> None:
         """Append a record to the history at the current time."""
         self.history.append(Record(self.now_us, kind, node, subject, detail), evidence)
+
+    def list_hosts(self, original: int | None) -> list[int]:
+        """Return the nodes that host a twin of a node."""
+        return [host for host, twin in self.twins.items() if twin.original == original]
+
+    def call_twin(self, host: NodeId, handle: Callable[[Agent, LocalView], Effects]) -> None:
+        """Call a handler of the twin that a node hosts, if there is one."""
+        if twin := self.twins.get(host):
+            self.apply_effects(host, twin.act(self.tables, self.now_us, handle))
+
+    def report_refusal(self, node: NodeId, block: Block) -> None:
+        """Tell the agent that has sent a block from a node that it is invalid."""
+        twin = self.twins.get(node)
+        if twin is not None and block.header.proposer == self.tables.proposers[twin.original]:
+            self.call_twin(node, lambda agent, view: agent.on_refused(view))
+        elif node in self.consensus.agents:
+            self.apply_effects(node, self.consensus.agents[node].on_refused(self.view(node)))
 
     @abstractmethod
     def apply_effects(self, node: NodeId, effects: Effects) -> None:

@@ -54,6 +54,7 @@ EXAMPLES = [
     c.SetNextBlock(3),
     c.PublishContract(3, b""),
     c.DropTransactions(),
+    c.StartTwin(3, 4),
     c.GrantSending(b""),
 ]
 
