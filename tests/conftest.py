@@ -234,7 +234,7 @@ def serve(tmp_path: Path) -> Iterator[Serve]:
             stack.callback(process.kill)
             until_s = time.monotonic() + 300
             while process.poll() is None and time.monotonic() < until_s:
-                link = re.search(r"private\): (https?://127\.0\.0\.1:\d+)", output.read_text())
+                link = re.search(r"(?:Listening on|private\):) (https?://127\.0\.0\.1:\d+)", output.read_text())
                 with suppress(httpx2.TransportError):
                     if link and httpx2.get(link[1], verify=False):
                         return Served(process, output, link[1])

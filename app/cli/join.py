@@ -2,6 +2,7 @@
 
 import json
 import sys
+import time
 from contextlib import suppress
 from urllib.error import HTTPError
 from urllib.request import ProxyHandler, Request, build_opener
@@ -13,6 +14,11 @@ from app.cli.root import cli
 from chain.errors import InvalidInput
 
 TIMEOUT_S = 10
+RETRY_S = 2
+
+
+class _NotYetApproved(click.ClickException):
+    """The teacher has yet to approve the name."""
 
 
 @cli.command("join")
@@ -49,12 +55,23 @@ def join(address: str, code: str, name: str) -> None:
         connection = Connection(url, token)
     except (OSError, ValueError, WebSocketException):
         entry = {"code": code, "name": name, "address": account.address_text, "device": get_device(keystore)}
-        token = _join(f"{base}/api/v1/join", entry)
+        token = _join_when_approved(f"{base}/api/v1/join", entry)
         connection = Connection(url, token)
         write_whole(kept, token.encode())
     app = Joined(connection, int(token.split(".")[1].partition("-")[0]), ascii_glyphs=get_state().ascii)
     app.run()
     click.get_current_context().exit(app.return_code or 0)
+
+
+def _join_when_approved(url: str, body: dict[str, str]) -> str:
+    try:
+        return _join(url, body)
+    except _NotYetApproved as waiting:
+        note(waiting.message)
+    while True:
+        time.sleep(RETRY_S)
+        with suppress(_NotYetApproved):
+            return _join(url, body)
 
 
 def _join(url: str, body: dict[str, str]) -> str:
@@ -64,7 +81,9 @@ def _join(url: str, body: dict[str, str]) -> str:
             return str(json.load(answer))
     except HTTPError as error:
         with suppress(ValueError, KeyError, TypeError):  # the response isn't from chainroom
-            raise click.ClickException(str(json.load(error)["detail"])) from None
+            problem = json.load(error)
+            kind = _NotYetApproved if problem["rule"] == "command/approval" else click.ClickException
+            raise kind(str(problem["detail"])) from None
         raise click.ClickException(f"{url}: This is not a chainroom class. Check the address.") from None
     except (OSError, ValueError) as error:
         raise click.ClickException(

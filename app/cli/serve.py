@@ -5,6 +5,7 @@ import logging
 import signal
 import sys
 from collections.abc import Callable
+from contextlib import suppress
 from ipaddress import ip_network
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
@@ -16,6 +17,7 @@ from app.cli.completion import offer
 from app.cli.root import cli
 from app.formatting import plural
 from app.server.public_url import PublicUrl, read_public_url
+from app.storage.errors import StorageError
 from app.storage.paths import get_home
 
 if TYPE_CHECKING:
@@ -79,14 +81,19 @@ def invite(url: str, code: str) -> None:
     print_text(f"Join at {url} with the code {code}")
 
 
-def _begin_class(room: "Classroom", url: str, link: str) -> None:
+def _begin_class(room: "Classroom", url: str) -> None:
     """Print how to join. A terminal may be on the projector, so the teacher's link goes into a file."""
     from app.storage.atomic import write_whole
 
     room.url = url
+    link = f"{url}/#token={room.members.issue_teacher_token()}"
+    if room.controls.name:
+        print_text(f"Class: {room.controls.name}")
     invite(url, room.codes.compute())
-    print_text("To end the class, press Ctrl+C. It will be saved.")
-    if people := len(room.host.world.tables.owners):
+    print_text("To stop the server, press Ctrl+C. The class will be saved.")
+    if room.controls.is_ended:
+        print_text("This class has ended. On your page, you can continue it, delete it, or begin a new one.")
+    elif people := len(room.host.world.tables.owners):
         print_text(f"The class continues with {plural(people, 'person', 'people')}. For a new one, use --class --new.")
     if not sys.stdout.isatty():
         print_text(f"Teacher's link (keep it private): {link}")
@@ -96,16 +103,25 @@ def _begin_class(room: "Classroom", url: str, link: str) -> None:
     print_text(f"Teacher's page (keep it private): {path.as_uri()}")
 
 
-def _print_welcome(request: "ServeRequest", room: "Classroom", url: str, *, token: str) -> None:
+def _announce_class(room: "Classroom", url: str) -> None:
+    """Print how to join the class that the teacher's page has begun. The page must get its token in any case."""
+    with suppress(OSError, StorageError):
+        print_text("A new class has begun.")
+        _begin_class(room, url)
+
+
+def _print_welcome(request: "ServeRequest", room: "Classroom", url: str) -> None:
     """Print how to reach the server."""
     from app.server.class_api import PREFIX
     from app.server.rpc.chains import describe_chain
 
     if missing := room.members.explain_missing_keys():
         note(missing)
+    room.on_new_class = lambda: _announce_class(room, url)
     if request.is_class:
-        _begin_class(room, url, f"{url}/#token={token}")
+        _begin_class(room, url)
     else:
+        token = room.members.issue_teacher_token()
         print_text(f"Teacher's link (keep it private): {url}{PREFIX}/run?token={token}")
     if request.is_dev:
         for line in describe_chain(room.host, url):
@@ -188,7 +204,9 @@ async def serve_until_signal(
 @click.option("--key", "ssl_keyfile", type=FILE, metavar="FILE", help="Key of the certificate.")
 @click.option("--class", "is_class", is_flag=True, help="Let a class join from other machines with a code.")
 @click.option("--new", "is_new", is_flag=True, help="With --class: start a new class. The previous one stays saved.")
-@click.option("--resume", "class_id", default="", metavar="ID", help="With --class: continue the class with this id.")
+@click.option(
+    "--resume", "class_id", default="", metavar="ID", help="With --class: continue the class with this id or name."
+)
 @click.option("--dev", "is_dev", is_flag=True, help="Run a development chain, as a replacement for Anvil.")
 @click.option("--quiet", "is_quiet", is_flag=True, help="With --dev: don't print transactions and calls.")
 @click.option("--log", "has_log", is_flag=True, help="Log requests and errors to standard error as JSON lines.")
@@ -218,6 +236,7 @@ def serve(
     from app.cli.served_run import ServeRequest, open_served
     from app.server.api import LOOPBACK, Server, build_api, listen
     from app.server.authentication import Authenticator, read_secret
+    from app.server.classroom.lifecycle import invite_class
     from app.server.classroom.room import Classroom
     from app.server.host import SessionHost
 
@@ -240,6 +259,8 @@ def serve(
             advance(100)  # a new run has nothing to report
         room = Classroom(host, access)
         room.options = _list_options(port)
+        if is_class:
+            invite_class(room, is_resumed=bool(class_id))
         print_line = print_text if is_dev and not is_quiet else None
         api = build_api(
             host,
@@ -254,6 +275,6 @@ def serve(
         server = Server(api, proxies, timeout_keep_alive=keep_alive_s, **tls)
         if public_url is not None:
             print_text(f"Listening on {endpoint.scheme}://{endpoint.names[-1]}:{port}")
-        _print_welcome(request, room, endpoint.build_url(port), token=access.issue("teacher", "teacher"))
+        _print_welcome(request, room, endpoint.build_url(port))
         problem = asyncio.run(serve_until_signal(server, host, [listener]))
     _print_farewell(request, room, problem)

@@ -72,7 +72,7 @@ def open_served(
     if request.is_class:
         assert wanted is not None
         for other in killed:
-            if other is not resumed and other["commands"] and not to_class_run(other).has_people:
+            if other is not resumed and other["commands"] and not to_class_run(other).has_begun:
                 _report_kept(saves, other, _KILLED)
         return _open_class(request, saves, resumed or wanted, on_progress)
     if resumed is not None:
@@ -136,9 +136,9 @@ def _open_class(request: ServeRequest, saves: Saves, wanted: Scenario | SaveDocu
         )
     else:
         session = continue_class(saves, wanted, on_progress)
-        if not to_class_run(wanted).has_people:  # each class that begins from it is another one
+        if not to_class_run(wanted).has_begun:  # each class that begins from it is another one
             session.notes = ""
-    _report_class(saves, session, [run for run in runs if run.has_people], is_chosen=bool(request.class_id))
+    _report_class(saves, session, [run for run in runs if run.has_begun], is_chosen=bool(request.class_id))
     return session
 
 
@@ -161,7 +161,7 @@ def _report_class(saves: Saves, session: Session, runs: Sequence[ClassRun], *, i
 
 def _report_kept(saves: Saves, document: SaveDocument, what: str, class_id: str = "") -> None:
     """Say where a run that is not continued is kept."""
-    if not (document["commands"] or document["bookmarks"]):
+    if not (document["commands"] or document["bookmarks"] or to_class_run(document).has_begun):
         note(f"{what} is not continued. Nothing was done in it.")
         return
     try:
@@ -170,7 +170,7 @@ def _report_kept(saves: Saves, document: SaveDocument, what: str, class_id: str 
         note(f"{what} is not continued, and could not be saved under its own name: {error}")
         return
     words = [name]
-    if to_class_run(document).has_people:
+    if to_class_run(document).has_begun:
         words = ["--class", "--resume", class_id] if class_id else ["--class", name]
     elif _is_dev_chain(document):
         words = ["--dev", name]

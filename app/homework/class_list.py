@@ -56,14 +56,18 @@ class ClassList(NamedTuple):
 
 def read_class_list(path: Path, encoding: str = "") -> ClassList:
     """Return the students in a file. Raises MissingFile, StorageError, and InvalidInput for an unknown encoding."""
-    table = read_table(path, encoding)
+    return find_students(read_table(path, encoding), path.name)
+
+
+def find_students(table: ListTable, file_name: str) -> ClassList:
+    """Return the students in the table of a file. Raises StorageError if there are none."""
     notes = list(table.notes)
     rows = [row for row in table.rows if any(row.cells)]
     heading = _find_heading(rows) if rows else None
     names = _find_names(rows, heading, to_plain_lines(table.text), notes)
     if not names:
         details = "".join(f". {note}" for note in notes[:5])
-        raise StorageError(f"{path.name} has no names. A class list needs one student per row{details}")
+        raise StorageError(f"{file_name} has no names. A class list needs one student per row{details}")
     students: dict[str, str] = {}
     for _, listed in names:
         printed = "".join(letter if letter.isprintable() else " " for letter in listed)

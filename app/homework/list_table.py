@@ -74,20 +74,22 @@ class ListTable(NamedTuple):
 def read_table(path: Path, encoding: str = "") -> ListTable:
     """Read a file. Raises MissingFile, StorageError, and InvalidInput for an unknown encoding."""
     found = find_path(str(path))
-    data = read_whole(found, LIMIT_BYTES)
+    return parse_table(read_whole(found, LIMIT_BYTES), found.name, encoding)
+
+
+def parse_table(data: bytes, name: str, encoding: str = "") -> ListTable:
+    """Read the content of a file with this name. Raises StorageError, and InvalidInput for an unknown encoding."""
     if data.startswith(DOCUMENTS):
-        raise StorageError(
-            f"{found.name} is not plain text. Open it in your spreadsheet, save it as CSV, and use that file"
-        )
+        raise StorageError(f"{name} is not plain text. Open it in your spreadsheet, save it as CSV, and use that file")
     notes: list[str] = []
     if not encoding:
-        encoding, notes = _detect_encoding(data, found.name)
-    text = _decode(data, encoding, found.name)
+        encoding, notes = _detect_encoding(data, name)
+    text = _decode(data, encoding, name)
     try:
         delimiter, rows = _split(unicodedata.normalize("NFC", to_plain_lines(text)))
     except csv.Error:
         raise StorageError(
-            f"{found.name} has a cell of more than {csv.field_size_limit():,} characters. Remove that column"
+            f"{name} has a cell of more than {csv.field_size_limit():,} characters. Remove that column"
         ) from None
     return ListTable(text, encoding, delimiter, rows, notes)
 

@@ -30,10 +30,15 @@ def erase_save(saves: Saves, name: str) -> Path:
         if document is not None:
             _delete_backups(saves, document)
             delete_abandoned(saves.directory, lambda other: _is_part(other, document))
-        keep_only(_iter_runs(saves))
+        erase_snapshots(saves)
     except StorageError as error:
         saves.on_notice(f"The save is deleted, but a copy of its run may remain. {error}")
     return path
+
+
+def erase_snapshots(saves: Saves) -> None:
+    """Delete the snapshots that no save passes through. Raises StorageError."""
+    keep_only(_iter_runs(saves))
 
 
 def _iter_runs(saves: Saves) -> Iterator[RunDocument]:

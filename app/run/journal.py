@@ -284,17 +284,22 @@ def _repair(path: Path, intact: _JournalContent) -> tuple[_JournalContent, str]:
 def delete_abandoned(directory: Path, is_unwanted: Callable[[SaveDocument], bool]) -> None:
     """Delete the journals of some runs, also damaged ones, unless a program is writing them. Raises StorageError."""
     for path in directory.glob(f"*{SUFFIX}"):
-        try:
-            lock = _lock(path)
-        except StorageBusy:
-            continue
-        try:
-            with explain_errors(path, "cannot be deleted: %s"), suppress(FileNotFoundError, NewerFile):
-                if is_unwanted(_read(path).document):
-                    path.unlink()
-                    _delete(_get_mark(path))
-        finally:
-            _release(lock)
+        delete_unless_open(path, lambda journal: is_unwanted(_read(journal).document))
+
+
+def delete_unless_open(path: Path, is_unwanted: Callable[[Path], bool] = lambda _: True) -> None:
+    """Delete a journal, unless a program is writing it. Raises StorageError."""
+    try:
+        lock = _lock(path)
+    except StorageBusy:
+        return
+    try:
+        with explain_errors(path, "cannot be deleted: %s"), suppress(FileNotFoundError, NewerFile):
+            if is_unwanted(path):
+                path.unlink()
+                _delete(_get_mark(path))
+    finally:
+        _release(lock)
 
 
 def _get_mark(path: Path) -> Path:

@@ -17,6 +17,7 @@ from typing import Any, Final
 import msgspec
 
 from app.commands import name_key
+from app.run.class_stamp import read_stamp
 from app.run.journal import NOTES, PAUSED, Abandoned, list_pauses, take_abandoned
 from app.run.run_cache import skip_ahead
 from app.run.session import Session
@@ -141,7 +142,8 @@ def _keep_aside(
     With ``is_way_back``, a network that was only watched is saved too, for the key that leads back to it.
     """
     is_watched = is_way_back and not is_experiment(document["scenario"]["name"])
-    if document.get("commands") or document.get("bookmarks") or is_watched:
+    is_class = read_stamp(get_notes(document)).is_prepared
+    if document.get("commands") or document.get("bookmarks") or is_watched or is_class:
         _save_aside(saves, document, left_s, names)
 
 
@@ -158,7 +160,7 @@ def _save_aside(saves: Saves, document: SaveDocument, left_s: float, names: Sequ
                 return entry.name
             if is_left(entry.name) and continues(document, other):
                 outdated.append((entry.name, other))
-    name = saves.propose_name(document, left_s)
+    name = saves.propose_name(document, left_s, read_stamp(get_notes(document)).name)
     saves.write(name, document)
     for old_name, old in outdated:
         with saves.lock(old_name), suppress(MissingFile):

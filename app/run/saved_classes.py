@@ -9,9 +9,9 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
-import msgspec
 from msgspec.structs import replace
 
+from app.run.class_stamp import ClassStamp, read_stamp
 from app.run.last_run import CLASS_NODES, get_notes, open_session, read_run, save_killed
 from app.run.session import LESSON, Session
 from app.storage.errors import MissingFile, StorageError
@@ -25,20 +25,21 @@ from chain.simulation.simulation import Simulation
 from chain.units import Span
 
 
-class _Stamp(msgspec.Struct):
-    """The part of a class's notes that identifies and orders its runs."""
-
-    id: str = ""
-    opened_s: float = 0.0
-
-
 class ClassRun(NamedTuple):
     """A saved run of a class."""
 
     document: SaveDocument
-    class_id: str
-    """Empty for classes of earlier releases."""
-    opened_s: float
+    stamp: ClassStamp
+
+    @property
+    def class_id(self) -> str:
+        """Empty for classes of earlier releases."""
+        return self.stamp.id
+
+    @property
+    def has_begun(self) -> bool:
+        """Whether anyone has joined, or the teacher has prepared the class."""
+        return self.stamp.is_prepared or self.has_people
 
     @property
     def is_lesson(self) -> bool:
@@ -52,11 +53,7 @@ class ClassRun(NamedTuple):
 
 def to_class_run(document: SaveDocument) -> ClassRun:
     """Return a valid run with what its notes say about its class."""
-    try:
-        stamp = msgspec.json.decode(get_notes(document), type=_Stamp)
-    except msgspec.DecodeError:  # none, or damaged
-        stamp = _Stamp()
-    return ClassRun(document, stamp.id, stamp.opened_s)
+    return ClassRun(document, read_stamp(get_notes(document)))
 
 
 def list_class_runs(saves: Saves) -> list[ClassRun]:
@@ -72,7 +69,7 @@ def list_class_runs(saves: Saves) -> list[ClassRun]:
             continue
         if run.class_id or run.has_people:
             end_us = run.document["end_us"] if run.class_id else 0  # copies of one run may have been saved later
-            ranked.append(((run.opened_s, entry.name == LAST, end_us, entry.changed_at), run))
+            ranked.append(((run.stamp.opened_s, entry.name == LAST, end_us, entry.changed_at), run))
     return [run for _, run in sorted(ranked, key=lambda pair: pair[0], reverse=True)]
 
 
@@ -124,6 +121,14 @@ def _resize(scenario: Scenario, other: Scenario) -> Scenario:
     return replace(scenario, network=replace(scenario.network, nodes=other.network.nodes))
 
 
+def _find_id(runs: Sequence[ClassRun], wanted: str) -> str:
+    """Return the id of the latest class with this id or name, or else the text itself."""
+    names = {run.class_id: run.stamp.name.casefold() for run in reversed(runs)}  # a class may have been renamed
+    if not wanted or wanted in names:
+        return wanted
+    return next((run.class_id for run in runs if names[run.class_id] == wanted.casefold()), wanted)
+
+
 def find_class(runs: Sequence[ClassRun], request: ClassRequest) -> tuple[ClassRun, int] | None:
     """Return the latest run of the latest class that matches a request, and the nodes that it needs.
 
@@ -131,7 +136,7 @@ def find_class(runs: Sequence[ClassRun], request: ClassRequest) -> tuple[ClassRu
     """
     passed: set[str] = set()
     for run in runs:
-        is_candidate = run.class_id == request.class_id if request.class_id else run.has_people
+        is_candidate = run.class_id == request.class_id if request.class_id else run.has_begun
         if not is_candidate or run.class_id in passed:
             continue
         network = find_own_network(runs, run.class_id) if run.is_lesson else run
@@ -207,7 +212,7 @@ def open_class(
     if runs is None:
         save_killed(saves)
         runs = list_class_runs(saves)
-    request = ClassRequest(class_id, wanted if is_named else None, seed, settings)
+    request = ClassRequest(_find_id(runs, class_id), wanted if is_named else None, seed, settings)
     found = None if is_new else find_class(runs, request)
     if found is None:
         return open_session(saves, size_for_class(wanted, settings), seed, on_progress, is_class=True)

@@ -28,7 +28,9 @@ from app.server.monitor import Monitor
 from app.server.public_url import PublicUrl
 from app.server.routes.analytics import analytics
 from app.server.routes.jobs import jobs
+from app.server.routes.joining import joining
 from app.server.routes.ledger import addresses, blocks, contracts, transactions
+from app.server.routes.lifecycle import classes
 from app.server.routes.network import nodes
 from app.server.routes.participants import page
 from app.server.routes.websockets import live
@@ -76,7 +78,7 @@ def build_api(
         about |= {"servers": [{"url": str(public_url)}], "redirect_slashes": False}
     max_body_bytes = DEV_BODY_LIMIT_BYTES if is_dev else BODY_LIMIT_BYTES
     api = build_class_api(room or Classroom(host, access), access, max_body_size=max_body_bytes, **about)
-    for router in (nodes, blocks, transactions, addresses, contracts, live, jobs, analytics):
+    for router in (nodes, blocks, transactions, addresses, contracts, live, jobs, analytics, joining, classes):
         api.include_router(router, prefix=PREFIX)
     api.state.service = service or Service(
         host, access, list_accounts() if is_dev else {}, console=Console(print_line) if print_line else None

@@ -92,16 +92,12 @@ def _read_key_file(path: Path) -> bytes:
 
 
 def read_grant(connection: HTTPConnection) -> Grant | None:
-    """Return the grant of a request's or WebSocket's token, or None if it has no valid one.
-
-    Someone who is no longer in the class can only read.
-    """
+    """Return the grant of a request's or WebSocket's token, or None if it has no valid one for this class."""
     access: Authenticator = connection.app.state.access
     scheme, _, token = connection.headers.get("authorization", "").partition(" ")
     grant = access.read(token.strip()) if scheme.lower() == "bearer" else None
-    if grant is not None and grant.role == "participant" and connection.app.state.is_former(grant.name):
-        return Grant("reader", grant.name)
-    return grant
+    limited: Grant | None = grant and connection.app.state.classroom.members.limit_grant(grant)
+    return limited
 
 
 async def find_grant(connection: HTTPConnection) -> Grant:

@@ -29,7 +29,6 @@ def build_class_api(room: Classroom, access: Authenticator, **options: Any) -> F
     api.state.host = room.host
     api.state.access = access
     api.state.classroom = room
-    api.state.is_former = room.members.is_former
     for router in ROUTERS:
         api.include_router(router, prefix=PREFIX)
     return api

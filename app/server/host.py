@@ -206,6 +206,15 @@ class SessionHost:
         if self._waiting:
             self._note()
 
+    async def finish_writing(self) -> None:
+        """Wait until no line of the journal is being written."""
+        while (writing := self._writing) is not None:
+            await writing
+
+    def discard_journal(self) -> None:
+        """Delete the journal without saving the run. ``finish_writing`` must come right before, and ``open`` after."""
+        self._journal.close()
+
     async def leave(self) -> Session:
         """Stop, save and return the run, so that ``open`` can replace it.
 
@@ -216,8 +225,7 @@ class SessionHost:
             raise CommandRefused("session/past", "Another run is being prepared. Try again in a moment.")
         left.is_playing = False
         left.seek(left.now_us - 1)  # refuses commands from now on
-        while self._writing is not None:
-            await self._writing
+        await self.finish_writing()
         if problem := await asyncio.to_thread(keep_run, self.saves, build_document(left) or {}):
             left.go_live()
             raise StorageError(problem)
@@ -230,8 +238,7 @@ class SessionHost:
 
     async def close(self) -> str:
         """Save the run for the next start. Return an error message or an empty string. An error keeps the journal."""
-        while self._writing is not None:
-            await self._writing
+        await self.finish_writing()
         document = build_document(self.session)
         problem = await asyncio.to_thread(keep_run, self.saves, document) if document is not None else ""
         if problem:

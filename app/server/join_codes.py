@@ -26,10 +26,22 @@ class JoinCodes:
         self._salt = salt
         self._wrong = defaultdict[str, deque[float]](lambda: deque(maxlen=WRONG_A_MINUTE))  # times by machine
 
-    def compute(self, name: str = "", days_ago: int = 0) -> str:
-        """Return the day's code to join the class, or with a name, for this participant to return."""
+    def compute(self, name: str = "") -> str:
+        """Return the day's code to join the class or, with a name, this participant's lasting code to return."""
+        if not name:
+            return self._compute_daily("", days_ago=0)
+        return self._spell(f"own code{self._salt}/{self._controls.own_code_changes.get(name, 0)} {name}")
+
+    def withdraw(self, name: str) -> None:
+        """End a personal code, so that it doesn't open the account of the next person with this name."""
+        self._controls.own_code_changes[name] = self._controls.own_code_changes.get(name, 0) + 1
+
+    def _compute_daily(self, name: str, days_ago: int) -> str:
+        """Up to 0.4.0, personal codes changed daily, too."""
         changes = "" if name or not self._controls.code_changes else f"/{self._controls.code_changes}"
-        purpose = f"code{self._salt}{changes} {date.today() - timedelta(days_ago)} {name}"
+        return self._spell(f"code{self._salt}{changes} {date.today() - timedelta(days_ago)} {name}")
+
+    def _spell(self, purpose: str) -> str:
         number = int.from_bytes(self._access.derive(purpose))
         return "".join(LETTERS[number // len(LETTERS) ** position % len(LETTERS)] for position in range(CODE_LENGTH))
 
@@ -39,8 +51,8 @@ class JoinCodes:
         So are yesterday's and tomorrow's, since a lesson may span midnight on the server, or its time zone may change.
         """
         typed = "".join(typed.upper().split())  # pages show the letters apart
-        codes = [self.compute(name, days_ago).encode() for days_ago in (0, 1, -1)]
-        return any(hmac.compare_digest(code, typed.encode(errors="replace")) for code in codes)
+        codes = {self.compute(name), *(self._compute_daily(name, days_ago) for days_ago in (0, 1, -1))}
+        return any(hmac.compare_digest(code.encode(), typed.encode(errors="replace")) for code in codes)
 
     def check_guesses(self, machine: str) -> None:
         """Raise Refusal if a machine has sent too many wrong codes."""

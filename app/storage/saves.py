@@ -59,6 +59,7 @@ BEFORE = "before"
 IMPORT_LIMIT_BYTES = LIMIT_BYTES
 CLASS_TABLE = "class"
 """Table of an exported class that holds its encrypted keys. It is never copied into a save."""
+_CLASS_LETTERS = 20  # of the name of a class, in those of its saves
 _TABLE = "run"
 _TIME_TABLE = "saved"
 _LATEST_S = 2**34  # a time that every system can convert
@@ -229,11 +230,11 @@ class Saves:
             self.write(new_name, self.read(name), other_tables=self.read_other_tables(name))
             self.delete(name)
 
-    def propose_name(self, document: SaveDocument, left_s: float) -> str:
+    def propose_name(self, document: SaveDocument, left_s: float, class_name: str = "") -> str:
         """Return an unused name for a run that was left at a given time: ``classroom 22 Dec, 3 payments, 1 attack``."""
         left = datetime.fromtimestamp(left_s).astimezone()
         summary = _get_summary(document)
-        stem = build_stem(summary.get("scenario", ""))
+        stem = build_stem(f"{class_name[:_CLASS_LETTERS]} {summary.get('scenario', '')}")
         done = summary.get("done", "only watched")
         day = f"{left.day} {left:%b}"
         days = chain((day, f"{day} {left:%H.%M}"), (f"{day} {left:%H.%M} {number}" for number in count(2)))

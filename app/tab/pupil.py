@@ -118,6 +118,10 @@ class Pupil(Joined):
             address = self.wallets.accounts[0].address_text
             device = get_device(self.wallets.keystore)
             status, answer = await post("join", address=address, device=device)
+            while status == 409 and answer["rule"] == "command/approval":
+                self.home.query_one("#starting", Static).update(answer["detail"])
+                await asyncio.sleep(RETRY_S)
+                status, answer = await post("join", address=address, device=device)
         if status != 201:
             self.home.query_one("#starting", Static).update(answer["detail"])
         return str(answer) if status == 201 else ""

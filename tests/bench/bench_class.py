@@ -16,7 +16,6 @@ from pathlib import Path
 
 import httpx2
 
-from app.server.authentication import Authenticator, read_secret
 from app.server.classroom.pools import POOLS
 from app.server.classroom.race import TAPS_PER_S
 
@@ -113,8 +112,8 @@ def main() -> None:
             lines = iter(server.stdout.readline, "")
             found = next(filter(None, (re.search(r"Join at (\S+) with the code (\w+)", line) for line in lines)))
             try:
-                access = Authenticator(read_secret(Path(home) / "server.key"))
-                teacher = Page(found[1], access.issue("teacher", "teacher"))
+                link = next(line for line in lines if "token=" in line)
+                teacher = Page(found[1], link.partition("token=")[2].strip())
                 result = asyncio.run(measure(join(found[1], found[2], people), teacher, seconds, server.pid))
             finally:
                 server.terminate()

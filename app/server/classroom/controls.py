@@ -1,6 +1,6 @@
 """The teacher's settings for a class, and limits on what one student can do to the others."""
 
-from typing import Final
+from typing import Final, Literal
 
 from pydantic import BaseModel
 
@@ -11,6 +11,22 @@ from chain.ledger.actions import Action
 from chain.simulation.world import World
 
 NO_MESSAGES: Final = "Your teacher has switched messages off. Send the payment without one."
+MAX_CLASS_NAME: Final = 40
+Naming = Literal["typed", "approved", "generated", "listed"]
+
+
+def tidy_class_name(name: str) -> str:
+    """Return the name of a class as one printable line."""
+    return " ".join("".join(letter if letter.isprintable() else " " for letter in name).split())
+
+
+class SavedClass(BaseModel):
+    """Another class on this computer."""
+
+    name: str
+    opened_s: float
+    command: str
+    """Continues it."""
 
 
 class Absentee(BaseModel):
@@ -25,9 +41,17 @@ class Absentee(BaseModel):
 class Controls(BaseModel):
     """The saved part of who may join a class, and of what its students may do."""
 
+    name: str = ""
+    is_ended: bool = False
+    has_own_tokens: bool = False
+    """Whether the teacher's and the students' tokens name this class. Not so if it began in release 0.4.0 or before."""
+    naming: Naming = "typed"
+    class_list: list[str] = []
     is_locked: bool = False
     has_messages: bool = True
     code_changes: int = 0
+    own_code_changes: dict[str, int] = {}
+    """How often the personal code of each name has been withdrawn."""
     banned: list[Absentee] = []
     left: list[Absentee] = []
     """Those who have left by themselves. Their accounts wait for them."""

@@ -5,7 +5,7 @@ holds its keys under a password. After an import, they are in ``class-keys.json`
 """
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
@@ -73,6 +73,17 @@ class ClassKeys:
                 if address not in self._imported:
                     database.table(_TABLE).insert({"box": bytes(self._box.encrypt(key)).hex()})
                     self._imported[address] = key
+
+    def remove(self, addresses: Collection[bytes]) -> None:
+        """Delete the stored keys of these addresses, also from the file's backup. Raises StorageError."""
+        if self._imported.keys().isdisjoint(addresses):
+            return
+        with change_database(self._path, KEYS, on_notice=self._on_notice, forget_previous=True) as database:
+            table = database.table(_TABLE)
+            for row in table.all():
+                with suppress(CryptoError, KeyError, TypeError, ValueError):
+                    if Signer(self._box.decrypt(bytes.fromhex(row["box"]))).address in addresses:
+                        table.remove(doc_ids=[row.doc_id])
 
 
 def export_class(

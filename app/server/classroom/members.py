@@ -7,7 +7,7 @@ records who owns which node. For keys, see keys.py.
 import hmac
 import re
 from contextlib import suppress
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
 
@@ -15,11 +15,12 @@ from app.formatting import plural
 from app.run.index import get_index
 from app.run.journal import NotStored
 from app.run.session import Session
-from app.server.authentication import Authenticator
+from app.server.authentication import Authenticator, Grant
 from app.server.classroom.controls import Absentee, Controls
 from app.server.classroom.keys import ClassKeys
 from app.server.classroom.lessons import has_staged_blocks
-from app.server.classroom.names import are_confusable, check_name, tidy_name
+from app.server.classroom.names import are_confusable, check_name, check_scripts, tidy_name
+from app.server.classroom.naming import WaitingRoom, generate_name
 from app.server.classroom.notes import Notes
 from app.server.host import SessionHost
 from app.server.join_codes import JoinCodes
@@ -34,6 +35,16 @@ from chain.units import COIN, Address, NodeId
 WELCOME: Final = 100 * COIN
 NAMES_PER_DEVICE: Final = 5
 """Enough for a shared tablet. Each new name gets coins, so leaving and joining must not go on forever."""
+_IN_CLASS: Final = "~"
+"""In a token's name, it comes before the class that the token is for. ``POST /run/tokens`` can't make such a name."""
+
+
+class Seat(NamedTuple):
+    """The node and the name with which someone can join."""
+
+    node: int
+    name: str
+    is_new: bool = False
 
 
 def _find_informed(world: World, node: int) -> int:
@@ -61,37 +72,74 @@ class Members:
         self.host = host
         self._controls = controls
         self._access = access
-        self._keys = ClassKeys(access, host.saves.on_notice)
+        self.keys = ClassKeys(access, host.saves.on_notice)
         self._salt = notes.salt
         self._devices = notes.devices
         """Identifies the device from which each owner joined. It can join again if the response was lost."""
         self._names: tuple[object, dict[bytes, str]] = (None, {})
         self._wallets = self._guess_wallets() if notes.wallets is None else set(notes.wallets)
         self.codes = JoinCodes(access, controls, self._salt)
+        self.waiting = WaitingRoom()
+        self.is_early = not self._salt
+        """Whether the class began in a release that gave it no id."""
 
     def build_notes(self) -> dict[str, Any]:
         """Return the fields of ``Notes`` that are about the participants."""
         return {"devices": self._devices, "salt": self._salt, "wallets": sorted(self._wallets)}
 
-    def find_node(self, code: str, name: str, machine: str = "", device: str = "") -> int:
-        """Return a participant's node, or a free one for a new name. Raises CommandRefused and InvalidInput."""
+    def find_seat(self, code: str, name: str, machine: str = "", device: str = "") -> Seat:
+        """Return a participant's own seat, or a free one for a newcomer. Raises CommandRefused and InvalidInput."""
+        self._check_open(machine)
         world = self.host.world
         name = tidy_name(name, world.setup.rules_version)
         device = self._identify(device)
-        self.codes.check_guesses(machine)
-        owners = world.tables.owners
+        is_generated = self._controls.naming == "generated"
 
         def is_back(known_name: str, known_device: str | None) -> bool:
             is_same_device = bool(device) and device == known_device
             return self.codes.fits(code, known_name) or (is_same_device and self.codes.fits(code))
 
-        for owner in owners.values():
-            if are_confusable(owner.name, name) and is_back(owner.name, self._devices.get(owner.node)):
-                return int(owner.node)
-        absent = _find_absentee(self._controls.left, name)
-        if absent is None or not is_back(absent.name, absent.device):
-            self.codes.check(code, machine)
-            self._check_newcomer(name, device)
+        for owner in world.tables.owners.values():
+            is_meant = is_generated or not name or are_confusable(owner.name, name)
+            if is_meant and is_back(owner.name, self._devices.get(owner.node)):
+                return Seat(int(owner.node), owner.name)
+        for person in self._controls.left:
+            is_named = _find_absentee([person], name) is not None
+            if is_named or is_generated or not name:
+                own_device = person.device if is_named else None  # otherwise it is the next student on a shared tablet
+                if is_back(person.name, own_device):
+                    return Seat(self._find_free_node(), person.name)
+        self.codes.check(code, machine)
+        if is_generated:
+            name = generate_name(self._list_used_names())
+        self._check_newcomer(name, device)
+        return Seat(self._find_free_node(), name, is_new=True)
+
+    def offer_names(self, code: str, machine: str) -> list[str]:
+        """Return the names of the class list that nobody present has. Raises CommandRefused and Refusal."""
+        self._check_open(machine)
+        self.codes.check(code, machine)
+        if self._controls.naming != "listed":
+            return []
+        owners = self.host.world.tables.owners.values()
+        taken = {name for owner in owners for name in (owner.name, self.get_first_names()[owner.address])}
+        return [name for name in self._controls.class_list if name not in taken]
+
+    def _check_open(self, machine: str) -> None:
+        if self._controls.is_ended:
+            raise CommandRefused("command/lock", "This class has ended.")
+        self.codes.check_guesses(machine)
+
+    def _list_used_names(self) -> set[str]:
+        """Return the names that have an account or a ban."""
+        log = self.host.session.simulation.log
+        joined = {entry.command.name for entry in log if isinstance(entry.command, TakeNode)}
+        absent = {person.name for person in (*self._controls.left, *self._controls.banned)}
+        return joined | absent | self._controls.departures.keys()
+
+    def _find_free_node(self) -> int:
+        world = self.host.world
+        owners = world.tables.owners
         simulated = len(get_people(world))  # people with nodes of their own, who attack the network, so those come last
         running = (
             candidate for candidate in range(world.node_count) if world.network.links.is_online(candidate, world.now_us)
@@ -110,40 +158,45 @@ class Members:
         banned = self._controls.banned
         if _find_absentee(banned, name) or any(device and device == person.device for person in banned):
             raise CommandRefused("command/ban", "Your teacher has banned this name or device from the class.")
+        is_listed = self._controls.naming == "listed"
+        if is_listed and name not in self._controls.class_list:
+            raise CommandRefused("command/name", "Choose your name as it is on the class list.")
         check_name(name, self.host.world.setup.rules_version)
         if taken := self._find_namesake(name):
             verb = "has been in this class" if _find_absentee(self._controls.left, name) else "has already joined"
-            advice = "If that is you, ask your teacher for your own code. If not, add a letter."
-            raise CommandRefused("command/name", f"{taken} {verb}. {advice}")
+            advice = "If that is you, enter your own code instead. It is on your earlier page, and your teacher has it."
+            ending = "" if is_listed else " If not, add a letter to your name."
+            raise CommandRefused("command/name", f"{taken} {verb}. {advice}{ending}")
+        if not is_listed:
+            check_scripts(name)
         if device and sum(person.device == device for person in self._controls.left) >= NAMES_PER_DEVICE:
             text = f"{NAMES_PER_DEVICE} people have joined on this device. Return as one of them, or use another one."
             raise CommandRefused("command/device", text)
-        if self._controls.is_locked:
+        if self._controls.is_locked and not self.waiting.is_approved(name, device):
             raise CommandRefused("command/lock", "The class is locked. Ask your teacher to let you in.")
 
     async def join(self, code: str, name: str, own: Address | None = None, machine: str = "", device: str = "") -> int:
-        """Take the node that ``find_node`` returns, with coins if it is new. ``own`` is the participant's address."""
+        """Take the seat that ``find_seat`` returns, with coins if it is new. ``own`` is the participant's address."""
         await self.host.settle()  # no await from here to TakeNode, or two participants could get the same node
-        node = self.find_node(code, name, machine, device)
+        node, name, is_new = self.find_seat(code, name, machine, device)
+        if is_new and self._controls.naming == "approved":
+            self.waiting.admit(name, self._identify(device))
         world = self.host.world
-        name = tidy_name(name, world.setup.rules_version)
         owner = world.tables.owners.get(node)
         if owner is not None and own == owner.address:
             self._wallets.add(owner.address.hex())
+        if device:  # at a new address, a browser is a new device
+            self._devices[node] = self._identify(device)
         if owner is not None and not self.lacks_key(owner):
             return node
-        if device:
-            self._devices[node] = self._identify(device)
         if own:
             self._wallets.add(own.hex())
         if owner is not None:  # a new account replaces the one whose key is missing
-            name = owner.name
             self.host.session.submit(LeaveNode(node))
         absent = _find_absentee(self._controls.left, name) if owner is None else None
         address = own or self._find_address(absent.first_name if absent else name)
         if absent is not None:
             self._controls.left.remove(absent)
-            name = absent.name
             if address not in self.get_first_names():  # left before this run began; the key derives from this name
                 self.host.session.submit(TakeNode(node, absent.first_name, address))
         with suppress(NotStored):  # the journal catches up, and no one must be left without coins or a token
@@ -170,25 +223,38 @@ class Members:
         name = self.get_first_names()[self.host.world.tables.owners[node].address]
         departures = self._controls.departures.get(name, 0)
         purpose = f"ticket{self._salt}/{departures} {name}" if departures else f"ticket{self._salt} {name}"
-        return f"{node}-{self._access.derive(purpose).hex()[:16]}"
+        return self._add_class(f"{node}-{self._access.derive(purpose).hex()[:16]}")
+
+    def issue_teacher_token(self) -> str:
+        """Return the token of the teacher's link."""
+        return self._access.issue("teacher", self._add_class("teacher"))
+
+    def _add_class(self, name: str) -> str:
+        return f"{name}{_IN_CLASS}{self._salt}" if self._controls.has_own_tokens else name
 
     def is_owner(self, node: int, ticket: str) -> bool:
-        """Return whether a ticket belongs to a node's present owner."""
-        return node in self.host.world.tables.owners and self.get_ticket(node) == ticket
+        """Return whether a ticket belongs to a node's present owner, in a class that has not ended."""
+        return not self._controls.is_ended and node in self.host.world.tables.owners and self.get_ticket(node) == ticket
 
-    def is_former(self, ticket: str) -> bool:
-        """Return whether the name in a token is the ticket of someone who has left, or of another class."""
-        found = re.fullmatch(r"([0-9]+)-[0-9a-f]{16}", ticket)
-        return found is not None and not self.is_owner(int(found[1]), ticket)
+    def limit_grant(self, grant: Grant) -> Grant | None:
+        """Return what a token is worth here: nothing if it is another class's. Someone who has left can only read."""
+        name = grant.name.partition(_IN_CLASS)[0]
+        ticket = re.fullmatch(r"([0-9]+)-[0-9a-f]{16}", name) if grant.role == "participant" else None
+        is_of_class = ticket is not None or grant.role == name == "teacher"
+        if is_of_class and grant.name != self._add_class(name):
+            return None
+        if ticket is not None and not self.is_owner(int(ticket[1]), grant.name):
+            return Grant("reader", grant.name)
+        return grant
 
     def get_signer(self, name: str) -> Signer:
         """Return the signer of a participant without a wallet, by the name they joined with."""
-        return Signer(self._keys.derive(name))
+        return Signer(self.keys.derive(name))
 
     def get_owner_signer(self, node: int) -> Signer:
         """Return the signer of a node's owner."""
         address = self.host.world.tables.owners[node].address
-        return Signer(self._find_key(address) or self._keys.derive(self.get_first_names()[address]))
+        return Signer(self._find_key(address) or self.keys.derive(self.get_first_names()[address]))
 
     def find_signer(self, address: bytes) -> Signer | None:
         """Return the signer of a present or former participant, or None if the key is not on this computer."""
@@ -196,7 +262,7 @@ class Members:
         return None if key is None else Signer(key)
 
     def _find_key(self, address: bytes) -> bytes | None:
-        return self._keys.find(self.get_first_names()[address], address)
+        return self.keys.find(self.get_first_names()[address], address)
 
     def lacks_key(self, owner: TakeNode) -> bool:
         """Return whether a participant's key should be on this computer but is not."""
@@ -260,7 +326,10 @@ class Members:
         check_name(name, rules_version)
         if taken := self._find_namesake(name, node):
             raise CommandRefused("command/name", f"Another person is called {taken}, or has joined with this name.")
-        await self.host.submit(replace(self._get_owner(node), name=name))
+        owner = self._get_owner(node)
+        if name != owner.name:
+            self.codes.withdraw(owner.name)
+        await self.host.submit(replace(owner, name=name))
 
     def remove(self, node: int) -> Absentee:
         """Remove a participant, whose node keeps running. The host must have settled. Raises CommandRefused."""

@@ -20,7 +20,7 @@ from app.run.saved_classes import find_notes, grow
 from app.run.session import Session
 from app.server.authentication import Authenticator
 from app.server.classroom.bait import Bait, Drill
-from app.server.classroom.controls import Absentee, Controls
+from app.server.classroom.controls import Absentee, Controls, SavedClass
 from app.server.classroom.lessons import LessonFollower, LessonNotes
 from app.server.classroom.members import Members
 from app.server.classroom.mining import MiningGame
@@ -70,6 +70,15 @@ class Classroom:
         """Address at which phones reach the class; empty to use the address that the teacher has opened."""
         self.options: list[str] = []
         """The options of ``serve`` with which open pages find the server again."""
+        self.other_classes: list[SavedClass] = []
+        self.on_new_class: Callable[[], None] = lambda: None
+        """Called when the teacher has replaced the class."""
+        self._access = access
+        self._load()
+
+    def _load(self) -> None:
+        """Set all that belongs to one class, from the notes of the host's run."""
+        host = self.host
         self.shown: int | None = None
         """Node of the participant whose page the projector shows."""
         self._notice = "", 0.0  # for all participants, and the time until which it is shown
@@ -95,7 +104,7 @@ class Classroom:
         self._parts: dict[str, BaseModel] = {}
         self.controls = self.keep("controls", Controls)
         self.drill = self.keep("drill", Drill)
-        self.members = Members(host, access, notes, self.controls)
+        self.members = Members(host, self._access, notes, self.controls)
         self.mining = MiningGame(host, self.members, self.keep("pools", PoolNotes))
         self.codes = self.members.codes
         self.lessons = LessonFollower(host, self.keep("lesson", LessonNotes))
@@ -138,6 +147,17 @@ class Classroom:
         """Make a run the class's latest one, even if this computer's clock is behind."""
         self._opened_s = max(time.time(), self._opened_s + 0.001)
         session.notes = self
+
+    def rank_after(self, opened_s: float) -> None:
+        """Make this class later than one that was opened at a time."""
+        self._opened_s = max(self._opened_s, opened_s + 0.001)
+
+    def replace_class(self, session: Session) -> None:
+        """Continue with the class of another run. Nothing of the present one carries over."""
+        self.host.session.notes = self.build_notes()
+        self.controls.is_ended = True  # for requests that are under way
+        self.host.open(session)
+        self._load()
 
     def build_notes(self) -> str:
         """Return the state of the class that is not part of the run, as JSON."""
@@ -198,6 +218,8 @@ class Classroom:
         person = self.members.remove(node)
         if listed_in is not None:
             listed_in.append(person)
+        if listed_in is not self.controls.left:
+            self.codes.withdraw(person.name)
         self.questions.forget(node)
         self.mining.forget(node)
         for known in (self.seen_s, self.refused):

@@ -85,6 +85,7 @@ class SharedModel(BaseModel):
     """State that all pages show."""
 
     is_playing: bool
+    is_ended: bool = Field(default=False, description="Whether the teacher has ended the class.")
     speed: float = Field(description="Virtual seconds per second.")
     best_height: int
     lesson: list[str] = Field(description="The values of `lesson_words`.")
@@ -120,6 +121,7 @@ def describe_all(room: Classroom, node: int | None = None, *, is_teacher: bool =
     session = room.host.session
     about: dict[str, Any] = {"is_playing": session.is_playing, "speed": session.speed, "question": question}
     progress = room.get_progress()
+    about["is_ended"] = room.controls.is_ended
     about["setback"] = (progress.setback or progress.objection) if progress else ""
     about["decision_form"] = find_teacher_form(room)
     about["decision"] = describe_decision(about["decision_form"])
@@ -205,7 +207,7 @@ is_projector: Final = [Depends(_check_projector)]
 
 
 @lru_cache(maxsize=4)  # the projector keeps asking, and the whole class would wait each time
-def _draw_code(link: str) -> str:
+def draw_code(link: str) -> str:
     return str(segno.make(link, micro=False).svg_data_uri(border=2, light="white"))
 
 
@@ -216,7 +218,7 @@ async def get_screen(room: Room, connection: HTTPConnection) -> ScreenModel:
     now_us = room.host.now_us
     url = get_url(room, connection)
     code = room.codes.compute()
-    picture = _draw_code(f"{url}/#code={code}")
+    picture = draw_code(f"{url}/#code={code}")
     teams = pages.list_teams(world, now_us).items()
     people = {node: " · ".join(filter(None, (world.tables.owners[node].name, team))) for node, team in teams}
     people |= pages.name_robbery(world, now_us)

@@ -1,17 +1,27 @@
-"""Routes with which the teacher keeps order: lock the class, change its code, ban, and read or stop messages."""
+"""Routes with which the teacher keeps order: who joins under which name, codes, bans, and messages."""
 
+import asyncio
 from itertools import islice
 from typing import Annotated, Final
+from urllib.parse import urlencode
 
 from fastapi import Body, Path
-from pydantic import BaseModel, Field
+from pydantic import Base64Bytes, BaseModel, Field
+from starlette.requests import HTTPConnection
 
 from app.formatting import format_coins
+from app.homework.class_list import find_students
+from app.homework.list_table import parse_table
 from app.run.address_holders import Holders
 from app.server.authentication import is_teacher
+from app.server.classroom.controls import MAX_CLASS_NAME, Naming, SavedClass, tidy_class_name
+from app.server.classroom.lifecycle import set_ended
+from app.server.classroom.naming import MAX_WAITING, fit_names
 from app.server.classroom.room import Classroom
+from app.server.errors import Refusal
 from app.server.routes.base import build_router
-from app.server.routes.classroom import Room, Short
+from app.server.routes.classroom import Own, Room, Short, draw_code, get_url
+from app.storage.errors import StorageError
 from app.web.payments import is_payout
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import decode_transaction
@@ -35,6 +45,13 @@ class MessageModel(BaseModel):
 class ControlsModel(BaseModel):
     """The teacher's settings. They are saved with the class."""
 
+    id: str = Field(description="Identifies the class.")
+    name: str
+    is_ended: bool = Field(description="Whether the class is closed to all students.")
+    naming: Naming = Field(description="How newcomers get their names.")
+    class_list: list[str]
+    waiting: list[str] = Field(description="Names that wait for approval.")
+    other_classes: list[SavedClass]
     is_locked: bool = Field(description="Whether nobody new can join.")
     has_messages: bool = Field(description="Whether payments can have messages.")
     code: str
@@ -42,9 +59,24 @@ class ControlsModel(BaseModel):
     left: dict[str, str] = Field(description="The personal codes of those who have left by themselves, by name.")
 
 
+class SlipModel(BaseModel):
+    """What a student needs to return on another device, or at another address."""
+
+    name: str
+    code: str
+    picture: str = Field(description="QR code of a link with both, as a data URI.")
+
+
 def _describe(room: Classroom) -> ControlsModel:
     settings = room.controls
     return ControlsModel(
+        id=room.id,
+        name=settings.name,
+        is_ended=settings.is_ended,
+        naming=settings.naming,
+        class_list=settings.class_list,
+        waiting=room.members.waiting.list_names() if settings.naming == "approved" else [],
+        other_classes=room.other_classes,
         is_locked=settings.is_locked,
         has_messages=settings.has_messages,
         code=room.codes.compute(),
@@ -60,14 +92,73 @@ async def get_controls(room: Room) -> ControlsModel:
 
 
 @controls.patch("/controls", dependencies=is_teacher)
-async def set_controls(room: Room, is_locked: Switch = None, has_messages: Switch = None) -> ControlsModel:
-    """Lock or unlock the class, and switch messages on or off. Those who have joined can always return."""
+async def set_controls(
+    room: Room,
+    is_locked: Switch = None,
+    has_messages: Switch = None,
+    is_ended: Switch = None,
+    name: Annotated[str | None, Body(max_length=MAX_CLASS_NAME)] = None,
+    naming: Annotated[Naming | None, Body()] = None,
+) -> ControlsModel:
+    """Change some of the settings. Those who have joined can return to a locked class, but not to an ended one."""
+    if is_ended is not None:
+        set_ended(room, is_ended)
+    if name is not None:
+        room.controls.name = tidy_class_name(name)
+    if naming is not None:
+        room.controls.naming = naming
+        if naming != "listed":  # names that aren't needed aren't kept
+            room.controls.class_list = []
     if is_locked is not None:
         room.controls.is_locked = is_locked
     if has_messages is not None:
         room.controls.has_messages = has_messages
     await room.host.store()
     return _describe(room)
+
+
+@controls.put("/list", dependencies=is_teacher)
+async def set_class_list(room: Room, name: Short, content: Annotated[Base64Bytes, Body()]) -> list[str]:
+    """Let students pick their names from a file, of which only the names are kept. Return notes on how it was read."""
+    settings = room.controls
+    try:
+        found = await asyncio.to_thread(lambda: find_students(parse_table(content, name), name))
+    except StorageError as error:
+        raise Refusal("content", f"{error}.") from None
+    settings.class_list, notes = fit_names(found.students, room.host.world.setup.rules_version)
+    settings.naming = "listed"
+    await room.host.store()
+    return [*found.notes, *notes]
+
+
+@controls.post("/approvals", dependencies=is_teacher)
+async def decide_names(
+    room: Room,
+    names: Annotated[list[str], Body(max_length=MAX_WAITING)],
+    is_approved: Annotated[bool, Body(strict=True)],
+) -> ControlsModel:
+    """Approve or refuse some of the names that are `waiting`."""
+    room.members.waiting.decide(names, is_approved)
+    return _describe(room)
+
+
+@controls.get("/codes", dependencies=is_teacher)
+async def list_slips(room: Room, connection: HTTPConnection) -> list[SlipModel]:
+    """Return the personal codes of all students, also of those who have left by themselves."""
+    people = (*room.host.world.tables.owners.values(), *room.controls.left)
+    slips = []
+    for name in sorted((person.name for person in people), key=str.casefold):
+        code = room.codes.compute(name)
+        link = f"{get_url(room, connection)}/#{urlencode({'code': code, 'name': name})}"
+        slips.append(SlipModel(name=name, code=code, picture=draw_code(link)))
+        await asyncio.sleep(0)  # the class goes on meanwhile
+    return slips
+
+
+@controls.get("/me/code")
+async def get_own_code(room: Room, node: Own) -> str:
+    """Return your personal code, with which you can join again on another device or at another address."""
+    return room.codes.compute(room.host.world.tables.owners[node].name)
 
 
 @controls.post("/code", dependencies=is_teacher)

@@ -8,7 +8,6 @@ from fastapi import APIRouter, Body, HTTPException, Request
 from fastapi.responses import HTMLResponse, JSONResponse
 from msgspec.structs import replace
 from pydantic import BaseModel, Field
-from starlette.requests import HTTPConnection
 
 from app.actions.language import build_contract_action, parse_timed
 from app.formatting import format_coins, plural, read_amount
@@ -18,7 +17,6 @@ from app.run.address_holders import Holders, find_people
 from app.run.command_words import describe_command
 from app.run.faults import parse_fault, write_fault
 from app.run.heads import get_node_head
-from app.server.authentication import Authenticator
 from app.server.classroom import pages
 from app.server.classroom.lesson_words import describe_own_lesson, list_lines
 from app.server.classroom.pace import check_pace
@@ -65,7 +63,6 @@ MAX_UNDER_WAY: Final = 64
 SINCE: Final = (
     "If a response is lost, repeat the request with the number of `commands` from before it: it takes effect only once."
 )
-Device = Annotated[str, Body(max_length=120)]
 Since = Annotated[int | None, Body(ge=0, embed=True, description=SINCE)]
 _STEP_MARKS = {-1: "✗", 0: "◌", 1: "✓", 2: "✓"}
 
@@ -159,31 +156,6 @@ async def get_page(request: Request) -> HTMLResponse:
     name = "dev" if request.app.state.service.keys else "class"
     has_site = get_shipped_site().is_dir()
     return HTMLResponse(build_page(name, has_site), headers={"Content-Security-Policy": POLICY})
-
-
-@page.post("/api/v1/join", status_code=201, tags=["class"])
-async def join(
-    room: Room,
-    connection: HTTPConnection,
-    code: Short,
-    name: Short,
-    address: Annotated[str, Body()] = "",
-    device: Device = "",
-) -> str:
-    """Join the class and return a token, which stays valid. `address` is your own wallet's, if you have one.
-
-    If the response is lost, repeat the request with the same `device`, a random text that nobody else knows.
-    """
-    access: Authenticator = connection.app.state.access
-    own = decode_address(address) if address else None
-    node = await room.members.join(code, name, own, connection.client.host if connection.client else "", device)
-    return access.issue("participant", room.members.get_ticket(node))
-
-
-@page.post("/api/v1/join/check", tags=["class"])
-async def check(room: Room, connection: HTTPConnection, code: Short, name: Short, device: Device = "") -> None:
-    """Check a code and a name without joining."""
-    room.members.find_node(code, name, connection.client.host if connection.client else "", device)
 
 
 @participants.get("/me")

@@ -43,7 +43,7 @@ class PlanChoiceModel(BaseModel):
 
 
 @asynccontextmanager
-async def _take_turn(room: Classroom) -> AsyncIterator[None]:
+async def take_turn(room: Classroom) -> AsyncIterator[None]:
     """Let one change of the stage finish before the next: starting a lesson takes several turns of the event loop."""
     async with _TURNS.setdefault(room, asyncio.Lock()):
         yield
@@ -76,7 +76,7 @@ async def choose_plan(
     text: Annotated[str | None, Body(max_length=MAX_PLAN_BYTES)] = None,
 ) -> None:
     """Begin one of `/class/plans` or, with `text`, the plan in a file of this name."""
-    async with _take_turn(room):
+    async with take_turn(room):
         if text is None:
             await begin_plan(room, read_plan_text(name), f"{name}.toml")
         else:
@@ -86,14 +86,14 @@ async def choose_plan(
 @stage.delete("/plan", dependencies=is_teacher)
 async def leave_plan(room: Room) -> None:
     """Go on without a plan. Questions and votes are kept."""
-    async with _take_turn(room):
+    async with take_turn(room):
         await end_plan(room)
 
 
 @stage.put("/plan/position", dependencies=is_teacher)
 async def jump(room: Room, position: Annotated[int, Body(embed=True, strict=True)]) -> None:
     """Go to a part of the plan. This ends a lesson or a war game."""
-    async with _take_turn(room):
+    async with take_turn(room):
         await go_to_part(room, position)
 
 
@@ -104,7 +104,7 @@ async def go_on(
     values: Annotated[dict[str, Annotated[str, Field(max_length=120)]] | None, Body()] = None,
 ) -> None:
     """Press the button `next` of the teacher's state, with the values of its inputs."""
-    async with _take_turn(room):
+    async with take_turn(room):
         await press_next(room, key, values or {})
 
 
@@ -125,7 +125,7 @@ async def start_war_game(room: Room) -> None:
 @stage.delete("/war-game", dependencies=is_teacher)
 async def finish_war_game(room: Room) -> None:
     """End the war game and its strikes, and show the result on the projector."""
-    async with _take_turn(room):
+    async with take_turn(room):
         if compute_scores(room.host.world, room.host.now_us):
             await end_war_game(room)
 

@@ -1,7 +1,6 @@
 """Let a class join the open run from within the program."""
 
 import asyncio
-from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 from weakref import WeakKeyDictionary
 
@@ -23,8 +22,8 @@ PORT = 8000
 """The port of ``chainroom serve``, so that open pages find a class that continues here."""
 DIALOG_ROWS = 9
 """Rows that the dialog needs in addition to the QR code."""
-_serving: "WeakKeyDictionary[Program, tuple[Any, str, Callable[[], str], str]]" = WeakKeyDictionary()
-"""Server, address, what computes the join code, which the teacher can change, and teacher's link, by program."""
+_serving: "WeakKeyDictionary[Program, tuple[Any, Classroom]]" = WeakKeyDictionary()
+"""The server and its class, by program."""
 
 
 def ask_serve(app: "Program") -> None:
@@ -33,8 +32,10 @@ def ask_serve(app: "Program") -> None:
         raise Refused("A browser tab can't run a server. Install chainroom to let your class join.")
     if app not in _serving:
         _start(app)
-    server, url, compute_code, link = _serving[app]
-    code = compute_code()
+    server, room = _serving[app]
+    url = room.url
+    code = room.codes.compute()
+    link = f"{url}/#token={room.members.issue_teacher_token()}"
 
     def stop(_: object) -> bool:
         server.should_exit = True
@@ -71,6 +72,11 @@ class _SessionLink:
             await self._move_class(opened)
         host.follow()
 
+    def drop_class(self) -> None:
+        """Let go of the runs of a class that has been replaced, or the program would save them again."""
+        self._app.session = self._shared = self._room.host.session
+        self._app.futures = [self._shared]
+
     async def _move_class(self, opened: Session) -> None:
         try:
             larger = await self._room.enlarge(opened)
@@ -87,6 +93,7 @@ class _SessionLink:
 def _start(app: "Program") -> None:
     from app.server.api import LOOPBACK, Server, build_api, listen
     from app.server.authentication import Authenticator, read_secret
+    from app.server.classroom.lifecycle import invite_class
     from app.server.classroom.room import Classroom
     from app.server.host import TICKS_PER_S, SessionHost
 
@@ -102,10 +109,12 @@ def _start(app: "Program") -> None:
     url = f"http://{names[0]}:{listener.getsockname()[1]}"
     room.url = url
     room.options = ["--port", str(listener.getsockname()[1])]
+    invite_class(room)
     if missing := room.members.explain_missing_keys():
         app.show_notice(missing, "warning")
     server = Server(build_api(host, access, {*LOOPBACK, *names}, room))
     link = _SessionLink(app, room)
+    room.on_new_class = link.drop_class
 
     async def serve() -> None:
         clock = app.set_interval(1 / TICKS_PER_S, link.follow)
@@ -120,5 +129,5 @@ def _start(app: "Program") -> None:
             listener.close()
             await host.close()
 
-    _serving[app] = server, url, room.codes.compute, f"{url}/#token={access.issue('teacher', 'teacher')}"
+    _serving[app] = server, room
     app.run_worker(serve(), group="serve")

@@ -13,6 +13,7 @@ from app.server.api import build_api
 from app.server.authentication import Authenticator, Role
 from app.server.host import SessionHost
 from app.storage.saves import Saves
+from tests.app.server.nginx import Proxy, run_nginx
 
 Ask = Callable[..., httpx2.AsyncClient]
 
@@ -27,6 +28,12 @@ def patient_server() -> Iterator[None]:
         monkeypatch.setattr("app.server.rpc.caller.PATIENCE_S", 3600)
         monkeypatch.setattr("app.server.rpc.transport.PATIENCE_S", 3600)
         yield
+
+
+@pytest.fixture
+def proxy(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Proxy]:
+    with run_nginx(tmp_path_factory.mktemp("nginx")) as running:
+        yield running
 
 
 @pytest.fixture

@@ -9,9 +9,8 @@ from conftest import get_text
 from quiet_pilot import in_menu, wait_until
 
 from app.app import ChainroomApp
-from app.server.authentication import Authenticator, read_secret
 from app.shell.forms import Dialog
-from app.storage.paths import get_home, get_shipped_saves
+from app.storage.paths import get_shipped_saves
 from app.storage.saves import Saves
 
 
@@ -31,6 +30,7 @@ async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest
             joined = await client.post("/join", json={"code": code, "name": "Ana"})
             assert joined.status_code == 201
             assert "Ana" in [owner.name for owner in program.session.simulation.world.tables.owners.values()]
+            room = program.session.notes
             await pilot.press("escape")
             await wait_until(lambda: "Ana" in get_text(program))
             await pilot.press("f")  # from the list, where faults refer to nodes as users type them
@@ -48,7 +48,7 @@ async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest
             await wait_until(lambda: "n00 · " in get_text(program))
             assert "Ana" not in get_text(program)
             left = program.session
-            token = Authenticator(read_secret(get_home() / "server.key")).issue("teacher", "teacher")
+            token = room.members.issue_teacher_token()
             client.headers["Authorization"] = f"Bearer {token}"
             assert (await client.post("/class/past", json={"span": "1s"})).status_code == 200
             await wait_until(lambda: program.session is not left)  # the screen goes back with the class

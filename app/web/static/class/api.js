@@ -49,7 +49,8 @@ async function load() {
   latestLoad += 1;
   const number = latestLoad;
   const seen = await request("GET", PATHS[role]);
-  let { geography, choices } = store.state;
+  let { geography, choices, ownCode } = store.state;
+  if (role === "participant" && seen.name !== store.state.seen?.name) ownCode = await request("GET", "/class/me/code");
   const isNewRun = geography?.run !== seen.run;
   if (isNewRun && role !== "teacher") {
     const [land, positions] = await request("GET", "/class/map");
@@ -66,7 +67,16 @@ async function load() {
   const { message } = store.state;
   const isOver = { node: seen.is_online, coins: seen.coins !== "0 CR" }[message?.field ?? ""];
   const isOutdated = role === "participant" && (isNewRun || isOver);
-  store.update({ seen, geography, choices, shown, connection: "", isOut: false, message: isOutdated ? null : message });
+  store.update({
+    seen,
+    geography,
+    choices,
+    ownCode,
+    shown,
+    connection: "",
+    isOut: false,
+    message: isOutdated ? null : message,
+  });
 }
 
 function explainLoss(error) {
@@ -79,14 +89,22 @@ function explainLoss(error) {
   return `The connection to the class is lost. This page reconnects by itself.${advice}`;
 }
 
+function showLoss(error) {
+  const isRefused = [401, 403].includes(error.status);
+  if (isRefused) store.update({ seen: null, slips: null, ownCode: "" }); // the class may have been deleted
+  const isOut = isRefused && getRole() === "participant";
+  store.update(isOut ? { isOut, connection: "" } : { connection: explainLoss(error) });
+}
+
+async function loadEntrance() {
+  store.update({ entrance: await request("GET", "/join"), connection: "" });
+}
+
 export async function refresh() {
-  if (!(getRole() in PATHS)) return;
-  try {
-    await load();
-  } catch (error) {
-    const isOut = [401, 403].includes(error.status) && getRole() === "participant";
-    store.update(isOut ? { isOut, seen: null, connection: "" } : { connection: explainLoss(error) });
-  }
+  const { token } = store.state;
+  const onLoss = (error) => token === store.state.token && showLoss(error);
+  if (getRole() in PATHS) await load().catch(onLoss);
+  if (store.state.isOut || !(getRole() in PATHS)) await loadEntrance().catch(onLoss);
 }
 
 /** @param {import("../components/models.js").Message} message */

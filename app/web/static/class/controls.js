@@ -1,10 +1,12 @@
 // How the teacher keeps order: lock the class, change its code, lift bans, and read or stop payment messages.
 import { h } from "../components/dom.js";
 import { refresh, request } from "./api.js";
+import { NamingChoice } from "./naming.js";
+import { openSlips } from "./rejoining.js";
 import { Action } from "./sections.js";
 import { confirmFirst } from "./state.js";
 
-const change = (settings) => request("PATCH", "/class/controls", settings);
+export const changeControls = (settings) => request("PATCH", "/class/controls", settings);
 
 async function changeCode() {
   const text = "Change the code? The present one stops working at once. Those who have joined stay in the class.";
@@ -26,14 +28,6 @@ function Message({ sender, recipient, amount, text }) {
   return h("li", null, h("small", { class: "weak" }, parties), h("p", { dir: "auto" }, text));
 }
 
-function Absentees(left) {
-  const entries = Object.entries(left);
-  if (!entries.length) return null;
-  const drawEntry = ([name, code]) => h("li", { key: name }, h("bdi", null, name), `: ${code}`);
-  const summary = h("summary", null, "Codes to rejoin for those who have left");
-  return h("details", { id: "left" }, summary, h("ul", null, entries.map(drawEntry)));
-}
-
 /** The list is closed at first, as the teacher's screen may be in view. `load` fetches it only while it is open. */
 function Messages(messages) {
   return h(
@@ -46,7 +40,8 @@ function Messages(messages) {
 }
 
 /** @param {import("./state.js").State} state */
-export function Controls({ seen: { controls, messages } }) {
+export function Controls(state) {
+  const { controls, messages } = state.seen;
   const { is_locked: isLocked, has_messages: hasMessages, banned } = controls;
   const door = isLocked ? "The class is locked: nobody new can join." : "Anyone with the code can join.";
   const chat = hasMessages ? "Payments can carry messages." : "Messages are off, and phones hide earlier ones.";
@@ -57,13 +52,16 @@ export function Controls({ seen: { controls, messages } }) {
     h("p", { id: "door", class: isLocked ? "locked" : "weak" }, `${door} ${chat}`),
     h(
       "div",
-      { class: "row" },
-      Action("lock", isLocked ? "Unlock the class" : "Lock the class", () => change({ is_locked: !isLocked })),
+      { class: "pairs" },
+      Action("lock", isLocked ? "Unlock the class" : "Lock the class", () => changeControls({ is_locked: !isLocked })),
       Action("recode", "Change the code", changeCode),
-      Action("mute", `Switch messages ${hasMessages ? "off" : "on"}`, () => change({ has_messages: !hasMessages })),
+      Action("mute", `Switch messages ${hasMessages ? "off" : "on"}`, () =>
+        changeControls({ has_messages: !hasMessages }),
+      ),
+      Action("open-slips", "Print codes to rejoin", openSlips),
     ),
+    NamingChoice(state),
     h("ul", { id: "banned" }, banned.map(Ban)),
     Messages(messages),
-    Absentees(controls.left),
   );
 }

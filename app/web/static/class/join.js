@@ -2,15 +2,60 @@
 import { byId, h } from "../components/dom.js";
 import { Form } from "../components/form.js";
 import { AGAIN, act, request } from "./api.js";
-import { confirmFirst, keepToken } from "./state.js";
+import { confirmFirst, keepToken, store } from "./state.js";
+
+/** @import {State} from "./state.js" */
+
+const RETRY_MS = 2000;
+const KEPT = [
+  "The teacher's server keeps your name, key, payments, messages and answers until your teacher deletes the class.",
+  "The class can see your name, payments and messages. Opinion polls are anonymous.",
+].join(" ");
 
 function getDevice() {
   localStorage.device ||= crypto.getRandomValues(new Uint32Array(4)).join("-");
   return localStorage.device;
 }
 
+/** Keep asking while the name waits for the teacher's approval. */
+async function requestToken(values) {
+  for (;;) {
+    try {
+      return await request("POST", "/join", { ...values, device: getDevice() }, AGAIN);
+    } catch (error) {
+      if (error.rule !== "command/approval" && !(error.isLost && store.state.isWaiting)) throw error;
+    }
+    store.update({ isWaiting: true });
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+  }
+}
+
+async function loadNames(code) {
+  store.update({ freeNames: await request("POST", "/join/names", { code }) });
+}
+
 async function join(values) {
-  keepToken(await request("POST", "/join", { ...values, device: getDevice() }, AGAIN));
+  try {
+    keepToken(await requestToken(values));
+    store.update({ freeNames: null, name: "" });
+  } catch (error) {
+    const needsList = store.state.entrance?.naming === "listed" && error.field === "name";
+    if (needsList) await loadNames(values.code);
+    if (!needsList || "name" in values) throw error; // otherwise the code was only the first step
+  } finally {
+    store.update({ isWaiting: false });
+  }
+}
+
+/**
+ * With the class's code in the link, offer the class list at once.
+ * @param {State} state
+ * @param {State} before
+ */
+export function watchEntrance({ entrance, code, name }, before) {
+  if (entrance?.naming === before.entrance?.naming) return;
+  store.update({ freeNames: null });
+  if (entrance?.naming === "listed" && code && !name) loadNames(code).catch(() => {}); // “Join” says what is wrong
 }
 
 /** Leave the class, so that someone else can join on this device. */
@@ -24,13 +69,29 @@ export async function leave(name) {
 }
 
 async function openProgram() {
-  const { code, name } = byId("join").elements;
+  const { code, name = { value: "" } } = byId("join").elements;
   await request("POST", "/join/check", { code: code.value, name: name.value, device: getDevice() });
   location.href = `try/#${new URLSearchParams({ join: code.value, name: name.value })}`;
 }
 
-/** @param {import("./state.js").State} state */
+/** @param {State} state */
+function listNameFields({ entrance, freeNames, name, isWaiting }) {
+  const field = { name: "name", label: "Your name" };
+  if (entrance?.naming === "generated") return [];
+  if (entrance?.naming === "listed") {
+    return freeNames ? [{ ...field, options: [["", "Choose…"], ...freeNames.map((free) => [free, free])] }] : [];
+  }
+  return [{ ...field, value: name, autocomplete: "name", maxlength: 24, required: true, readonly: isWaiting }];
+}
+
+/** @param {State} state */
 export function JoinPage(state) {
+  if (!state.entrance) return null;
+  if (state.entrance.is_ended) {
+    const text = "If your teacher continues it, this page opens again by itself.";
+    return h("main", { id: "ended" }, h("section", null, h("h1", null, "This class has ended"), h("p", null, text)));
+  }
+  const gift = state.entrance.naming === "generated" ? "a made-up name, a node" : "a node";
   const program = h(
     "div",
     { id: "whole" },
@@ -51,16 +112,15 @@ export function JoinPage(state) {
       ],
       fields: [
         { name: "code", label: "Code", value: state.code, autocapitalize: "characters", maxlength: 20, required: true },
-        { name: "name", label: "Your name", autocomplete: "name", maxlength: 24, required: true },
+        ...listNameFields(state),
       ],
       button: "Join",
       onSubmit: (values) => act("join", () => join(values)),
     },
-    h(
-      "p",
-      { class: "weak" },
-      "You get a node, a key and 100 coins (CR) to play with. The computer that runs the network stores your key.",
-    ),
+    state.isWaiting && h("p", { id: "notice", role: "status" }, "Waiting for your teacher to let you in."),
+    h("p", { class: "weak" }, `You get ${gift}, a key and 100 coins (CR) to play with.`),
+    h("p", { class: "weak" }, "Been here before? Enter your own code to rejoin, and you get your account back."),
+    h("p", { id: "kept", class: "weak" }, h("b", null, "What is kept. "), KEPT),
     document.documentElement.dataset.hasSite === "true" && program,
   );
   return h("main", { id: "entrance" }, h("section", null, form));

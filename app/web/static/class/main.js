@@ -2,10 +2,12 @@
 import { byId, h, render } from "../components/dom.js";
 import { Notice } from "../components/form.js";
 import { refresh, TOP } from "./api.js";
-import { JoinPage } from "./join.js";
+import { JoinPage, watchEntrance } from "./join.js";
+import { EndedPage } from "./lifecycle.js";
 import { watchPresses } from "./presses.js";
 import { ProjectorPage } from "./projector.js";
 import { chooseOwnScene, PupilPage } from "./pupil.js";
+import { OwnCode, SlipsPage } from "./rejoining.js";
 import { fitTexts } from "./scenes/fit.js";
 import { getRole, store } from "./state.js";
 import { TeacherPage } from "./teacher.js";
@@ -22,6 +24,8 @@ const FIGURE_POLL_MS = 400;
 function Page(state) {
   const page = PAGES[getRole()];
   if (!page || state.isOut) return JoinPage(state);
+  if (state.seen?.is_ended) return EndedPage(state);
+  if (state.slips) return SlipsPage(state);
   return state.seen && page(state);
 }
 
@@ -58,6 +62,7 @@ function draw(state, before) {
   render(
     byId("page"),
     h("p", { id: "connection", role: "status" }, state.connection),
+    state.connection && OwnCode(state, "Has the class moved to a new address?"),
     Notice(state, TOP, message?.field),
     Page(state),
     state.dialog && Confirmation(state.dialog),
@@ -90,4 +95,5 @@ addEventListener("invalid", onInvalid, true);
 addEventListener("input", () => store.state.message?.isGood && store.update({ message: null }));
 addEventListener("resize", fitTexts);
 store.subscribe(draw);
+store.subscribe(watchEntrance);
 follow();

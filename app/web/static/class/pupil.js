@@ -12,6 +12,7 @@ import { OwnQuestion } from "./phone/question.js";
 import { OwnThief } from "./phone/thief.js";
 import { LookUp, OwnLobby } from "./phone/waiting.js";
 import { OwnWarGame } from "./phone/war-game.js";
+import { OwnCode } from "./rejoining.js";
 import { Action } from "./sections.js";
 
 /** @import {State} from "./state.js" */
@@ -53,6 +54,7 @@ export function PupilPage(state) {
     ),
     h("p", { id: "notice", role: "status" }, notice),
     (SCENES[scene] ?? LookUp)(state),
+    ["lobby", "free"].includes(scene) && OwnCode(state, "Your code to rejoin"),
   );
 }
 

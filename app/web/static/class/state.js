@@ -6,16 +6,31 @@ import { createStore } from "../components/dom.js";
 /** Whether this is the static site, where no phone can join. */
 export const IS_ALONE = "isAlone" in document.documentElement.dataset;
 const TOKEN = "chainroom";
+const NEWS = "chainroom news";
 const given = new URLSearchParams(location.hash.slice(1));
-if (given.has("token")) {
-  sessionStorage.setItem(TOKEN, String(given.get("token")));
-  history.replaceState(null, "", location.pathname); // keeps the token off the projector
-}
+if (given.has("token")) sessionStorage.setItem(TOKEN, String(given.get("token")));
+const isSecret = given.has("token") || given.has("name"); // a name comes with its personal code
+if (isSecret) history.replaceState(null, "", location.pathname);
+const news = sessionStorage.getItem(NEWS);
+sessionStorage.removeItem(NEWS);
 
 export const store = createStore({
   token: sessionStorage.getItem(TOKEN) || localStorage.getItem(TOKEN) || "",
   /** The code to join, from the link. */
   code: given.get("code") ?? "",
+  name: given.get("name") ?? "",
+  /** @type {{naming: string, is_ended: boolean} | null} How the class can be joined. */
+  entrance: null,
+  /** @type {string[] | null} The names of the class list that can be picked. */
+  freeNames: null,
+  /** Whether the student's name waits for the teacher. */
+  isWaiting: false,
+  /** The student's code to rejoin. */
+  ownCode: "",
+  /** @type {{name: string, code: string, picture: string}[] | null} Those of all, while the teacher prints them. */
+  slips: null,
+  /** @type {string[]} How the class list was read. */
+  listNotes: [],
   /** Whether the server has refused a student's token. */
   isOut: false,
   /** @type {any} The server's latest answer for this role. */
@@ -37,7 +52,7 @@ export const store = createStore({
   /** @type {string[]} */
   busy: [],
   /** @type {Message | null} */
-  message: null,
+  message: news ? { text: news, near: "top", isGood: true } : null,
   /** @type {{text: string, yes: string, name?: string, answer: (text: string) => void} | null} */
   dialog: null,
   /** @type {string[]} What the payment in the form would do. */
@@ -51,6 +66,14 @@ export const getRole = () => store.state.token.split(".")[0];
 export function keepToken(token) {
   localStorage.setItem(TOKEN, token);
   store.update({ token, isOut: false });
+}
+
+/** Load the teacher's page for another class, so that nothing of this one remains on it. */
+export function restartWith(token, news) {
+  sessionStorage.setItem(TOKEN, token);
+  sessionStorage.setItem(NEWS, news);
+  history.scrollRestoration = "manual"; // the news is at the top
+  location.reload();
 }
 
 /**

@@ -4,6 +4,8 @@ import { Field, Form, Notice } from "../components/form.js";
 import { act, request } from "./api.js";
 import { BaitControls } from "./bait.js";
 import { Controls } from "./controls.js";
+import { ClassCard } from "./lifecycle.js";
+import { WaitingNames } from "./naming.js";
 import { Participants } from "./participants.js";
 import { Backdrops, Conductor } from "./plan.js";
 import { AskedQuestions } from "./report.js";
@@ -71,7 +73,7 @@ export function TeacherPage(state) {
       WarGame(room),
       BaitControls(room),
     ),
-    h("div", null, Room(state), Controls(state), Participants(state)),
+    h("div", null, WaitingNames(state), Room(state), ClassCard(state), Controls(state), Participants(state)),
   );
 }
 

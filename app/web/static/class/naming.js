@@ -1,0 +1,95 @@
+// How newcomers get their names: typed, approved by the teacher, generated, or picked from the class list.
+import { h, plural } from "../components/dom.js";
+import { Field, Notice } from "../components/form.js";
+import { act, request } from "./api.js";
+import { Action } from "./sections.js";
+import { store } from "./state.js";
+
+/** @import {State} from "./state.js" */
+
+/** In base 64, it has to fit into one request. */
+const MAX_LIST_KB = 190;
+/** @type {[string, string][]} */
+const NAMINGS = [
+  ["typed", "Students type any name"],
+  ["approved", "I approve each name first"],
+  ["generated", "Generated, such as “Swift Heron”"],
+  ["listed", "Students pick from my class list"],
+];
+
+async function sendList(file) {
+  if (file.size > 1000 * MAX_LIST_KB) throw new Error(`${file.name} is larger than ${MAX_LIST_KB} kB. Remove columns.`);
+  const bytes = new Uint8Array(await file.arrayBuffer()); // the server detects their encoding
+  const content = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+  store.update({ listNotes: await request("PUT", "/class/list", { name: file.name, content }) });
+}
+
+/** @param {State} state */
+function ClassList(state) {
+  const names = state.seen.controls.class_list;
+  const onchange = async ({ target }) => {
+    if (target.files.length) await act("class-list", () => sendList(target.files[0]));
+    target.value = ""; // so that the same file can be chosen again
+  };
+  const found = h(
+    "details",
+    { id: "listed", open: state.listNotes.length > 0 },
+    h("summary", null, `${plural(names.length, "name")} on the list`),
+    h("p", null, names.join(" · ")),
+    state.listNotes.map((note) => h("p", { class: "weak" }, note)),
+  );
+  return [
+    h(
+      "label",
+      { key: "list" },
+      "Class list (CSV or text)",
+      h("input", { type: "file", accept: ".csv,.tsv,.txt", onchange }),
+    ),
+    Notice(state, "class-list"),
+    names.length ? found : h("p", { class: "locked" }, "Nobody new can join until you choose a file."),
+  ];
+}
+
+/** @param {State} state */
+export function NamingChoice(state) {
+  const value = state.seen.controls.naming;
+  const onchange = ({ target }) => {
+    const naming = target.value;
+    act("naming", () => request("PATCH", "/class/controls", { naming }), { canRepeat: true });
+  };
+  return [
+    Field({
+      form: "naming",
+      feedback: state,
+      name: "naming",
+      label: "How students are named",
+      value,
+      options: NAMINGS,
+      onchange,
+    }),
+    Notice(state, "naming"),
+    value === "listed" && ClassList(state),
+  ];
+}
+
+/** @param {State} state */
+export function WaitingNames({ seen }) {
+  const { waiting } = seen.controls;
+  if (!waiting.length) return null;
+  const decide = (names, isApproved) => () => request("POST", "/class/approvals", { names, is_approved: isApproved });
+  const drawName = (name) =>
+    h(
+      "li",
+      { key: name },
+      h("bdi", null, name),
+      Action(`approve ${name}`, "Let in", decide([name], true), { "aria-label": `Let in ${name}` }),
+      Action(`refuse ${name}`, "Refuse", decide([name], false), { "aria-label": `Refuse ${name}` }),
+    );
+  return h(
+    "section",
+    { id: "applicants" },
+    h("h2", null, `${plural(waiting.length, "name is", "names are")} waiting`),
+    h("ul", null, waiting.map(drawName)),
+    waiting.length > 1 && Action("approve-all", "Let them all in", decide(waiting, true)),
+  );
+}

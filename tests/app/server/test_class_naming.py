@@ -1,0 +1,129 @@
+"""Names that are approved, generated or picked from a list, and names that only look new."""
+
+import unicodedata
+from base64 import b64encode
+from collections.abc import AsyncIterator
+
+import pytest
+import pytest_asyncio
+from confusable_homoglyphs.confusables import confusables_data
+from playwright.async_api import expect
+
+from app.server.classroom.names import are_confusable, check_scripts, tidy_name
+from app.server.classroom.naming import ANIMALS, MAX_WAITING, WaitingRoom
+from chain.errors import CommandRefused
+from chain.rules_version import RULES_VERSION
+from tests.app.server.test_class_controls import refuse_join
+from tests.class_client import SmallClass, open_class
+
+LIST = "First name;Last name;Email\nZoë;Müller;zm@school.example\nMaria del Carmen;Fernández Ruiz;mf@school.example\n"
+
+
+@pytest_asyncio.fixture
+async def room(saves, access, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[SmallClass]:
+    async with open_class(saves, access, monkeypatch, ("Carla", "Lucas", "Paul")) as opened:
+        yield opened
+
+
+def test_all_pairs_of_the_table_are_confusable() -> None:
+    for letter, entries in confusables_data.items():
+        for entry in entries:
+            pair = [tidy_name(f"x{text}x", RULES_VERSION) for text in (letter, entry["c"])]
+            is_reached = all(unicodedata.is_normalized("NFD", text) for text in pair)  # the standard decomposes first
+            assert are_confusable(*pair) or not is_reached, ascii(pair)
+
+
+async def test_refuses_look_alikes_and_mixed_scripts(room: SmallClass) -> None:
+    for name in ("\u03f9arla", "\u03f9ARLA", "Lu\u03f2as", "Pau\u04cf"):
+        assert "has already joined" in await refuse_join(room, name), ascii(name)
+    assert "mixes Cyrillic and Latin" in await refuse_join(room, "M\u0430x")
+    for name in ("Ivan Жуков", "山田たろうA", "Kim민준", "Ka\u02bbiulani"):
+        check_scripts(name)
+
+
+async def test_a_name_waits_for_approval_and_a_refused_one_is_never_stored(room: SmallClass) -> None:
+    await room.do("teacher", "PATCH", "/class/controls", naming="approved")
+    for name, device in ("Eve", "phone of Eve"), ("Polite", "other"), ("Insult", "other"):
+        assert "Waiting" in await refuse_join(room, name, device=device)
+    assert "role teacher" in await room.refuse("Paul", "POST", "/class/approvals", names=["Eve"], is_approved=True)
+    controls = await room.do("teacher", "POST", "/class/approvals", names=["Eve", "Polite"], is_approved=True)
+    assert controls["waiting"] == ["Insult"]
+    await room.do("teacher", "POST", "/class/approvals", names=["Insult"], is_approved=False)
+    assert "not accepted" in await refuse_join(room, "Insult", device="other")
+    await room.do("teacher", "PATCH", "/class/controls", is_locked=True)
+    assert "locked" in await refuse_join(room, "Eve", device="other")
+    await room.join("Eve")
+    await room.restart()
+    await room.join("Eve")
+    assert not any(b"Insult" in path.read_bytes() for path in room.saves.directory.iterdir())
+
+
+def test_the_waiting_room_has_a_limit() -> None:
+    waiting = WaitingRoom()
+    for number in range(MAX_WAITING + 1):
+        with pytest.raises(CommandRefused, match="Waiting" if number < MAX_WAITING else "Too many"):
+            waiting.admit(f"Student {number}", "")
+
+
+async def test_a_generated_name_stays_with_its_device_and_its_code(room: SmallClass) -> None:
+    async def join(**more: str) -> str:
+        await room.join("Insult", **more)
+        return (await room.do("Insult", "GET", "/class/me"))["name"]
+
+    await room.do("teacher", "PATCH", "/class/controls", naming="generated")
+    name = await join()
+    assert name.split()[1] in ANIMALS
+    assert await join() == name, "the response was lost"
+    code = await room.do("Insult", "DELETE", "/class/me")
+    assert await join() != name, "the next student on a shared tablet"
+    assert await join(code=code, device="another") == name
+
+
+async def test_whoever_took_a_listed_name_loses_its_code_on_removal(room: SmallClass) -> None:
+    await room.do("teacher", "PUT", "/class/list", name="9b.csv", content=b64encode(LIST.encode("utf-16")).decode())
+    assert "no names" in await room.refuse("teacher", "PUT", "/class/list", name="empty.csv", content="")
+    await room.restart()
+    assert "school.example" not in room.classroom.build_notes()
+    assert "wrong" in await room.refuse("", "POST", "/join/names", code="WRONG1")
+    assert "class list" in await refuse_join(room, "Eve")
+    await room.join("Zoë Müller", device="impostor")
+    assert await room.do("", "POST", "/join/names", code=await room.read_code()) == ["Maria d. C. F. Ruiz"]
+    code = await room.do("Zoë Müller", "GET", "/class/me/code")
+    await room.do("teacher", "DELETE", f"/class/participants/{room.nodes['Zoë Müller']}")
+    await room.join("Zoë Müller")
+    assert "wrong" in await refuse_join(room, "Zoë Müller", code=code, device="impostor")
+
+
+async def test_phones_join_in_each_way(serve, open_page, desktop) -> None:
+    served = serve("--class")
+    await desktop.goto(served.teacher)
+
+    async def open_phone(naming: str):
+        async with desktop.expect_response(lambda response: response.request.method == "PATCH"):
+            await desktop.get_by_label("How students are named").select_option(naming)
+        phone = await open_page()
+        await phone.goto(served.url)
+        await phone.get_by_label("Code").fill(served.code)
+        return phone
+
+    phone = await open_phone("approved")
+    await phone.get_by_label("Your name").fill("W" * 24)
+    await phone.get_by_role("button", name="Join").tap()
+    await expect(phone.locator("#join")).to_contain_text("Waiting for your teacher")
+    await desktop.get_by_role("button", name="Let in WWW").click()
+    await expect(phone.locator("#name")).to_have_text("W" * 24)
+    for box in (phone.locator("html"), desktop.locator("section:has(#participants td)")):
+        assert await box.evaluate("box => box.scrollWidth <= box.clientWidth")
+
+    phone = await open_phone("generated")
+    await phone.get_by_role("button", name="Join").tap()
+    assert (await phone.locator("#name").inner_text()).split()[1] in ANIMALS
+
+    phone = await open_phone("listed")
+    file = {"name": "9b.csv", "mimeType": "text/csv", "buffer": LIST.encode()}
+    await desktop.get_by_label("Class list (CSV").set_input_files(file)
+    await expect(desktop.locator("#listed")).to_contain_text("2 names")
+    await phone.get_by_role("button", name="Join").tap()
+    await phone.get_by_label("Your name").select_option("Zoë Müller")
+    await phone.get_by_role("button", name="Join").press("Enter")
+    await expect(phone.locator("#name")).to_have_text("Zoë Müller")
