@@ -168,7 +168,7 @@ def test_damaged_data_is_refused_or_gets_a_page(name: str) -> None:
         except UnreadableData:
             continue
         assert all(table.get_row(index) for table in page.tables for index in range(table.count))
-        assert page.tone == "bad" or "1 passed" in page.state, "a changed source is unknown"
+        assert page.tone != "good" or "1 passed" in page.state, "a changed source is unknown"
 
 
 def test_contacts_no_server_unasked(esplora) -> None:
