@@ -72,12 +72,12 @@ class Controls(BaseModel):
     def compute_allowance(self, world: World, node: int) -> int:
         """Return how many of the team's coins a student may still spend in the present war game.
 
-        Each has an equal part, but enough for one strike of any kind. Only a team of one has all.
+        Each has an equal part, rounded down, so that the quickest can't spend anybody else's.
         """
         since_us, game = world.tables.games[-1]
         team = get_team(world, game.teams, node)
         size = sum(get_team(world, game.teams, other) == team for other in world.tables.owners)
-        part: int = max(-(-game.coins // size), min(max(PRICES.values()), game.coins // 2))
+        part: int = max(1, game.coins // size)
         faults = (fault for fault in world.faults if fault.since_us >= since_us)
         own = (fault for fault in faults if self.strikers.get(f"{fault.number} {fault.since_us}") == node)
         return max(0, part - sum(compute_price(fault.command, len(fault.nodes)) for fault in own))

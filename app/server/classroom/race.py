@@ -35,8 +35,14 @@ DIGITS: Final = 6
 class Try(NamedTuple):
     """A text and its hash."""
 
-    text: str
+    prefix: str
+    nonce: int
     hash: str
+
+    @property
+    def text(self) -> str:
+        """What is hashed."""
+        return f"{self.prefix}{self.nonce}"
 
 
 @dataclass
@@ -122,7 +128,7 @@ class Round:
         made = []
         for digits in self.list_upcoming(node, count):
             runner.tries += 1
-            runner.latest = Try(f"{self.write_prefix(node)}{runner.tries}", digits)
+            runner.latest = Try(self.write_prefix(node), runner.tries, digits)
             made.append(runner.latest)
             runner.best = min(runner.best or digits, digits)
             if digits < target:

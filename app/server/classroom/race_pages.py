@@ -29,7 +29,6 @@ class RunnerModel(BaseModel):
     name: str
     node: int
     hash: str = Field(description="This student's lowest hash so far.")
-    latest: str = Field(description="The hash of this student's latest try.")
     tries: int
     pool: str
 
@@ -42,6 +41,8 @@ class WinnerModel(BaseModel):
     round: int
     hash: str
     text: str = Field(description="`hash` is the SHA-256 of this text.")
+    prefix: str = Field(description="`text` without the `nonce` at its end.")
+    nonce: int
     target: str = Field(description="The target of that round.")
     tries: int = Field(description="Hashes that the whole class tried in that round.")
     height: int | None = Field(description="Of the block; null if it is kept secret.")
@@ -81,8 +82,9 @@ class RaceModel(RoundModel):
     tries: int = Field(description="Hashes that the class has tried in this round.")
     leaders: list[RunnerModel] = Field(description="The students with the lowest hashes, lowest first.")
     busiest: list[RunnerModel] = Field(description="Those with the most tries, the most first.")
-    text: str = Field(description="What was hashed last in this round, or else what the teacher would hash.")
-    hash: str = Field(description="The SHA-256 of `text`; empty before the round's first try.")
+    prefix: str = Field(description="With `nonce`, what was hashed last in this round, or what the teacher would hash.")
+    nonce: int
+    hash: str = Field(description="The SHA-256 of these two; empty before the round's first try.")
 
 
 class MiningModel(RoundModel):
@@ -138,7 +140,7 @@ def _describe_winner(room: Classroom) -> WinnerModel | None:
         name=_name_runner(room, win.node),
         node=win.node,
         round=win.round.number,
-        hash=win.found.hash,
+        **win.found._asdict(),
         text=win.found.text,
         target=win.round.target,
         tries=sum(runner.tries for runner in win.round.runners.values()),
@@ -197,7 +199,6 @@ def describe_race(room: Classroom) -> RaceModel | None:
             name=_name_runner(room, node),
             node=node,
             hash=runner.best,
-            latest=runner.latest.hash,
             tries=runner.tries,
             pool=room.mining.pools.active.get(node, ""),
         )
@@ -221,9 +222,9 @@ def _find_latest_try(room: Classroom) -> Try:
     if runner is not None and runner.latest is not None:
         return runner.latest
     if (node := room.mining.find_class_node()) is None:
-        return Try("", "")
+        return Try("", 1, "")
     room.mining.deal(node)
-    return Try(f"{present.write_prefix(node)}1", "")
+    return Try(present.write_prefix(node), 1, "")
 
 
 def describe_mining(room: Classroom, node: int) -> MiningModel | None:

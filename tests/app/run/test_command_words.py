@@ -179,6 +179,6 @@ def test_a_class_names_its_teacher_and_its_participants():
     assert act(session, "stop 3 japan") == "The teacher switched off asia and Japan."
     assert describe_fault(parse_fault("stop n3"), name_nodes(world)) == "asia: switched off"
     assert act(session, "heal") == "The teacher healed the network."
-    act(session, "mine-block node=3")
+    session.submit(c.MineBlock(3, template=()))
     events = [event.text for event in build_events(session, 3, session.now_us)]
     assert "Asia had their own node mine a block." in events

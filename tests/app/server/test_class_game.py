@@ -133,3 +133,17 @@ async def test_a_planned_drill_counts_hands_and_saves_no_answer(room: SmallClass
     assert "closed" in await room.refuse("Ben", "POST", "/class/me/bait", signs=True)
     await press_next(room)
     assert (await room.do("Ana", "GET", "/class/me"))["bait"]["preview"][0] == "You pay 3 CR to School café."
+
+
+@pytest.mark.parametrize("coins", [None, 5])
+async def test_the_quickest_leave_the_others_their_part_of_the_budget(room: SmallClass, coins: int | None) -> None:
+    for name in "Eli", "Femi", "Gus", "Hui":
+        await room.join(name)
+    if coins is None:
+        await room.do("teacher", "PUT", "/class/war-game")
+    else:
+        await room.do("teacher", "POST", "/run/actions", text=f"play-war-game coins={coins} teams=2")
+    for name in room.nodes:
+        game = (await room.do(name, "GET", "/class/me"))["game"]
+        assert game["allowance"] == (1 if coins else 6)
+        await room.do(name, "POST", "/class/me/strikes", text=f"lag @{game['rivals'][0]} 10s for {game['allowance']}m")

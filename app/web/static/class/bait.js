@@ -1,57 +1,84 @@
-// The bait: a fraudulent request on all phones, and how many have signed it.
+// The scam drill: a request to sign on the phones and the projector, and how many have signed it.
 import { h } from "../components/dom.js";
-import { AGAIN, request } from "./api.js";
-import { Action } from "./sections.js";
+import { Figures } from "../components/figures/index.js";
+import { Form, Notice } from "../components/form.js";
+import { AGAIN, act, request } from "./api.js";
+import { HandCount } from "./hands.js";
+import { Action, describeTurnout } from "./sections.js";
 
-function describeCounts({ bait, count }) {
-  if (bait.signed === null) return `${bait.answered} of ${count} have answered the request on their phones.`;
-  return `${bait.signed} of ${count} signed, and ${bait.answered - bait.signed} rejected it.`;
+/** @import {State} from "./state.js" */
+
+const BAITS = [
+  ["bonus", "A bonus that takes 20 CR"],
+  ["doubling", "Send 40 CR, get 80 back"],
+  ["approval", "A gift with an unlimited approval"],
+  ["honest", "An honest bill of 3 CR"],
+];
+
+function describeCounts({ bait: { signed, answered }, count }) {
+  return signed === null ? describeTurnout(answered, count) : `${signed} signed, and ${answered - signed} rejected it.`;
 }
 
 function Answers({ has_signed: hasSigned, moral }) {
-  if (hasSigned !== null) return h("p", { role: "status" }, hasSigned ? "You have signed." : "You have rejected it.");
+  if (hasSigned !== null) return h("h2", { role: "status" }, hasSigned ? "You signed." : "You rejected it.");
   if (moral) return null;
   const answer = (signs) => () => request("POST", "/class/me/bait", { signs }, AGAIN);
   return h(
     "div",
     { class: "row" },
-    Action("bait-sign", "Sign", answer(true), { class: "main" }),
+    Action("bait-sign", "Sign", answer(true)),
     Action("bait-reject", "Reject", answer(false)),
   );
 }
 
 export function OwnBait({ bait }) {
-  if (!bait) return null;
-  return h(
-    "section",
-    { id: "bait" },
-    h("h2", null, "A request to sign"),
-    h("p", null, bait.story),
-    h("p", { class: "weak" }, `If you sign: ${bait.preview.join(" ")}`),
-    Answers(bait),
-    bait.moral && h("p", null, bait.moral),
-  );
+  return h("div", { id: "bait" }, Figures({ figures: [bait.figure] }), Answers(bait), h("p", null, bait.moral));
 }
 
+/** @param {State} state */
 export function BaitScene({ seen }) {
-  const { bait } = seen;
-  return bait && h("section", { id: "bait" }, h("h2", null, describeCounts(seen)), h("p", null, bait.moral));
+  const { figure, moral } = seen.bait;
+  const [title, text] = moral ? [describeCounts(seen), moral] : ["Sign or reject?", describeCounts(seen)];
+  return [
+    Figures({ figures: [figure] }),
+    h("div", { id: "bait", class: "fit" }, h("h2", null, title), h("p", null, text)),
+  ];
 }
 
-export function BaitControls(room) {
-  const { bait } = room;
-  const about = "All phones get a fraudulent request. No coins move, and nobody sees who signed.";
-  return h(
-    "section",
-    { id: "bait" },
-    h("h2", null, "Scam drill"),
-    h("p", null, bait ? describeCounts(room) : about),
+/** @param {State} state */
+export function BaitHands(state) {
+  const { bait, count } = state.seen;
+  if (!bait || bait.moral) return null;
+  const drawAnswer = (label, index) =>
     h(
-      "div",
-      { class: "row" },
-      !bait && Action("bait-send", "Send the bait", () => request("PUT", "/class/bait")),
-      bait?.signed === null && Action("bait-show", "Show how many signed", () => request("POST", "/class/bait/result")),
-      bait && Action("bait-close", "End the drill", () => request("DELETE", "/class/bait")),
-    ),
+      "li",
+      null,
+      h("span", { class: "text" }, label),
+      HandCount({ label, hands: bait.hands[index], path: "/class/bait/hands", body: { signs: index === 0 } }),
+    );
+  return h(
+    "details",
+    { id: "hands", open: count === 0 },
+    h("summary", null, count ? "Add a show of hands" : "Show of hands"),
+    h("ul", { class: "hand-counts" }, ["Sign", "Reject"].map(drawAnswer)),
+    Notice(state, "hands"),
   );
+}
+
+/** @param {State} state */
+export function BaitControls(state) {
+  const form = Form({
+    id: "bait-send",
+    feedback: state,
+    lead: [h("p", null, "The class gets a request to sign. No coins move, and nobody sees who signed.")],
+    fields: [
+      { name: "name", label: "Bait", options: BAITS },
+      { name: "text", label: "Your own wording (optional)", maxlength: 180 },
+    ],
+    button: "Send the bait",
+    onSubmit: (values) => act("bait-send", () => request("PUT", "/class/bait", values)),
+  });
+  const close = Action("bait-close", "End the drill", () => request("DELETE", "/class/bait"));
+  const content = state.seen.bait ? [h("p", null, describeCounts(state.seen)), close] : form;
+  return h("section", { id: "bait" }, h("h2", null, "Scam drill"), content);
 }

@@ -2,7 +2,7 @@
 // batches, and only the server says who has won.
 import { classes, h, plural } from "../components/dom.js";
 import { Notice } from "../components/form.js";
-import { refresh, request, showMessage } from "./api.js";
+import { act, refresh, request, showMessage } from "./api.js";
 import { Action } from "./sections.js";
 import { store } from "./state.js";
 
@@ -14,8 +14,8 @@ const SPARE_TAPS = 2;
 const NEWS_S = 6;
 
 const taps = {
-  /** The round, and the number of hashes in it that taps have shown. */
-  round: 0,
+  /** The text that is being hashed, and the number of the last try that a tap has shown. */
+  prefix: "",
   tries: 0,
   unsent: 0,
   /** The time up to which the allowance of taps is used, counted as the server does. */
@@ -23,8 +23,8 @@ const taps = {
   /** @type {string[]} The hashes of the latest tap, and their target. */
   hashes: [],
   target: "",
-  /** The lowest hash in this round. */
-  best: "",
+  /** What the last of them is the hash of. */
+  shown: { prefix: "", nonce: 0 },
   remark: "",
   isSending: false,
   batchTimer: 0,
@@ -50,12 +50,21 @@ function tap() {
   const everyMs = 1000 / mining.taps_per_s;
   const spentUntilMs = Math.max(taps.spentUntilMs, nowMs - SPARE_TAPS * everyMs) + everyMs;
   if (spentUntilMs > nowMs) return; // it would not count
-  const first = taps.round === mining.round ? Math.max(0, taps.tries - mining.tries) : 0;
+  if (taps.prefix !== mining.prefix) Object.assign(taps, { tries: 0, unsent: 0 }); // those were misses on an old text
+  const first = Math.max(0, taps.tries - mining.tries);
   const hashes = mining.upcoming.slice(first, first + mining.hashes_per_tap);
   const tries = mining.tries + first + hashes.length;
-  const { round, target } = mining;
-  const [best] = [...hashes, ...(round === taps.round && taps.best ? [taps.best] : [])].sort();
-  show({ round, target, best, tries, hashes, spentUntilMs, unsent: taps.unsent + 1, remark: "" });
+  const { prefix, target } = mining;
+  show({
+    prefix,
+    target,
+    shown: { prefix, nonce: tries },
+    tries,
+    hashes,
+    spentUntilMs,
+    unsent: taps.unsent + 1,
+    remark: "",
+  });
   if (hashes.some(wins) || !hashes.length) send();
   else taps.batchTimer ||= setTimeout(send, BATCH_MS);
 }
@@ -70,7 +79,7 @@ async function send() {
   try {
     await receive(await request("POST", "/class/me/taps", { count }, "tap again"), isHopeful);
   } catch (error) {
-    show({ hashes: [], round: 0 });
+    show({ hashes: [], prefix: "" });
     showMessage({ text: error.message, near: "mine", field: error.field === "node" ? "node" : "" });
   }
   taps.isSending = false;
@@ -79,24 +88,34 @@ async function send() {
 
 async function receive({ hashes, has_won: hasWon, mining }, isHopeful) {
   if (!store.state.seen || !mining) return;
-  const isSameRound = mining.round === taps.round;
+  const isSameText = mining.prefix === taps.prefix;
   taps.tries = mining.tries + taps.unsent * mining.hashes_per_tap;
-  taps.round = mining.round;
-  if (!isSameRound) taps.best = "";
+  taps.prefix = mining.prefix;
   store.update({ seen: { ...store.state.seen, mining } });
   if (hasWon) {
-    show({ hashes: hashes.slice(-mining.hashes_per_tap), target: mining.winner.target, remark: "" });
+    const { prefix, nonce, target } = mining.winner;
+    show({ hashes: hashes.slice(-mining.hashes_per_tap), target, shown: { prefix, nonce }, remark: "" });
     navigator.vibrate?.(200);
     await refresh();
   } else if (isHopeful) {
-    show({ hashes: [], remark: isSameRound ? "That tap came too fast to count." : "Too late: a new round had begun." });
+    show({ hashes: [], remark: isSameText ? "That tap came too fast to count." : "Too late: the text had changed." });
   }
 }
 
-/** Its leading zeros stand out, as they make a hash low. */
+/** A near miss looks like any other. */
 function Hash(digits, isWinner = false) {
-  const [, zeros, rest] = digits.match(/^(0*)(.*)$/);
-  return h("code", { class: classes("digits", isWinner && "wins") }, h("b", null, zeros), `${rest}…`);
+  return h("code", { class: classes("digits", isWinner && "wins") }, `${digits}…`);
+}
+
+/** Exactly what is hashed. */
+export function HashedText(prefix, nonce) {
+  return h("code", { class: "hashed" }, prefix, h("b", null, nonce));
+}
+
+function Try(hash, index) {
+  const nonce = taps.shown.nonce - taps.hashes.length + index + 1;
+  const mark = h("b", { class: wins(hash) ? "sent" : "missed" }, wins(hash) ? " ✓" : " ✗");
+  return h("li", null, h("small", null, `try ${nonce} `), Hash(hash.slice(0, taps.target.length), wins(hash)), mark);
 }
 
 function describeWinner({ mining: { winner }, node }) {
@@ -112,14 +131,12 @@ export function Tries(me) {
   const isNews = mining.winner && mining.winner.age_s < NEWS_S;
   const isOwn = isNews && mining.winner.node === me.node;
   const news = taps.remark || (isNews && [describeWinner(me), isOwn ? "!" : "."]);
-  const best = taps.best && [" Your best: ", Hash(taps.best.slice(0, taps.target.length))];
-  const hashes = taps.hashes.map((hash) => h("li", null, Hash(hash, wins(hash))));
   return h(
     "div",
     { id: "tries" },
     h("p", { class: classes(isOwn && "sent"), role: "status" }, news),
-    h("p", { class: "weak" }, "Get below ", Hash(taps.target), best),
-    h("ul", null, hashes),
+    h("p", { class: "weak" }, "Get below ", Hash(taps.target), " Close doesn't count."),
+    h("ul", null, taps.hashes.map(Try)),
   );
 }
 
@@ -176,14 +193,37 @@ export function Mining(me) {
   const { mining } = me;
   if (!mining) return null;
   const { winner } = mining;
+  const { prefix, nonce } = taps.hashes.length ? taps.shown : { prefix: mining.prefix, nonce: mining.tries + 1 };
   return h(
     "section",
     { id: "mining" },
-    h("h2", null, mining.pool ? `Mining with the ${mining.pool}` : "Mining"),
+    h("h2", null, mining.pool ? `Mining with the ${mining.pool}` : "The text that you hash"),
+    HashedText(prefix, nonce),
     h("p", { id: "odds", class: "weak" }, describeRound(mining)),
     winner && h("p", { id: "found" }, describeWinner(me), " with ", Hash(winner.hash.slice(0, 12))),
     winner?.is_lost && h("p", null, "A longer chain has replaced this block, so it earns nothing."),
     Income(mining),
-    Pools(mining),
+    me.stage.controls.includes("pools") && Pools(mining),
   );
+}
+
+export function Withholding({ can_find_blocks: canFindBlocks, is_withholding: isOn }) {
+  if (!canFindBlocks && !isOn) return null;
+  const toggle = () => request("POST", "/class/me/withholding", { is_on: !isOn });
+  const text = "Your node publishes secret blocks when the others have nearly caught up. Their work is then lost.";
+  return [
+    Action("withhold", isOn ? "Stop withholding blocks" : "Keep my blocks secret", toggle, { "aria-pressed": isOn }),
+    h("p", { id: "secret", class: "weak" }, text),
+  ];
+}
+
+/**
+ * The teacher's button, for a class without phones.
+ * @param {State} state
+ */
+export function TapForClass(state) {
+  if (state.seen.scene !== "mining") return null;
+  const onclick = () => act("class-tap", () => request("POST", "/class/taps"), { canRepeat: true });
+  const props = { id: "class-tap", type: "button", "data-repeats": true, onclick };
+  return [h("button", props, "Tap for the class"), Notice(state, "class-tap")];
 }

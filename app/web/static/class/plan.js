@@ -3,8 +3,10 @@ import { h, plural } from "../components/dom.js";
 import { Form, Notice } from "../components/form.js";
 import { toFields } from "../components/lesson.js";
 import { act, request } from "./api.js";
+import { BaitHands } from "./bait.js";
 import { flushGestures, TeacherBoard } from "./board.js";
 import { flushHands, ShowOfHands } from "./hands.js";
+import { TapForClass } from "./mining.js";
 import { download, ReportButtons } from "./report.js";
 import { Action } from "./sections.js";
 import { confirmFirst, store } from "./state.js";
@@ -34,6 +36,8 @@ export function Conductor(state) {
     plan && Position(plan),
     state.seen.scene === "lesson" && state.seen.board && TeacherBoard(state),
     ShowOfHands(state),
+    BaitHands(state),
+    TapForClass(state),
     next && NextButton(state),
     isOver && [h("p", null, "This is the end of the plan."), ReportButtons("end", "main")],
     plan ? Outline(state) : !next && PlanChoice(state),

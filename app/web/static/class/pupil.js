@@ -7,6 +7,7 @@ import { OwnLesson } from "./phone/lesson.js";
 import { OwnMining } from "./phone/mining.js";
 import { Network } from "./phone/network.js";
 import { OwnPaying, OwnPayments } from "./phone/paying.js";
+import { OwnPodium } from "./phone/podium.js";
 import { Purse } from "./phone/purse.js";
 import { OwnQuestion } from "./phone/question.js";
 import { OwnThief } from "./phone/thief.js";
@@ -25,6 +26,7 @@ const SCENES = {
   lesson: OwnLesson,
   thief: OwnThief,
   "war-game": OwnWarGame,
+  podium: OwnPodium,
   question: OwnQuestion,
   bait: (/** @type {State} */ { seen }) => OwnBait(seen),
 };

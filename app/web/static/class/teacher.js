@@ -71,7 +71,7 @@ export function TeacherPage(state) {
       LessonForm(state),
       FaultForm(state),
       WarGame(room),
-      BaitControls(room),
+      BaitControls(state),
     ),
     h("div", null, WaitingNames(state), Room(state), ClassCard(state), Controls(state), Participants(state)),
   );
@@ -219,7 +219,7 @@ function QuestionForm(state) {
 }
 
 function WarGame({ score, result }) {
-  const start = () => request("POST", "/run/actions", { text: "play-war-game coins=20 teams=2" });
+  const start = () => request("PUT", "/class/war-game");
   return h(
     "section",
     { key: "game" },

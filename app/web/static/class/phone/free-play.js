@@ -1,8 +1,6 @@
 // All controls on one page, for a class without a plan.
 import { byId, h, plural } from "../../components/dom.js";
-import { request } from "../api.js";
-import { Mining } from "../mining.js";
-import { Action } from "../sections.js";
+import { Mining, Withholding } from "../mining.js";
 import { MiningBar } from "./mining.js";
 import { Network } from "./network.js";
 import { canPay, OwnPayments, PayForm } from "./paying.js";
@@ -29,16 +27,6 @@ export function FreePlay(state) {
 function OwnBlocks(me) {
   const text = `You have ${plural(me.blocks, "block")} on the chain, each with new coins.`;
   return h("section", { key: "blocks" }, h("h2", null, "Your blocks"), h("p", { id: "blocks" }, text), Withholding(me));
-}
-
-function Withholding({ can_find_blocks: canFindBlocks, is_withholding: isOn }) {
-  if (!canFindBlocks && !isOn) return null;
-  const toggle = () => request("POST", "/class/me/withholding", { is_on: !isOn });
-  const text = "Your node publishes secret blocks when the others have nearly caught up. Their work is then lost.";
-  return [
-    Action("withhold", isOn ? "Stop withholding blocks" : "Keep my blocks secret", toggle, { "aria-pressed": isOn }),
-    h("p", { id: "secret", class: "weak" }, text),
-  ];
 }
 
 function goToPayment() {

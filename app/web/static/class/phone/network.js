@@ -9,8 +9,7 @@ const MAX_WIDTH_PX = 672;
 const WORDS = {
   Node: "a computer in the network, with its own copy of the chain. Those with a number, such as n07, run without a person.",
   Block: "a list of payments. The chain contains all blocks in order, and shows who owns what.",
-  "Finding a block":
-    "takes many tries, the work. The finder gets new coins. Nodes also try by themselves, without taps.",
+  "Finding a block": "takes many tries, the work. The finder gets new coins. Simulated miners, such as n07, try too.",
   Hash: "a number computed from a text, written with 0 to 9 and a to f. Nobody can predict it, so finding a low one takes luck.",
   Confirmations: "the block with a payment, and those after it. The more there are, the harder it is to reverse.",
   CR: "the coins of this network. They are worth nothing outside it.",

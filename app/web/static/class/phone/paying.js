@@ -3,7 +3,9 @@ import { byId, h } from "../../components/dom.js";
 import { Form } from "../../components/form.js";
 import { Payments } from "../../components/payment.js";
 import { act, order, showMessage } from "../api.js";
+import { Ledger } from "../ledger.js";
 import { checkBeforeSigning, clearPreview, Preview, updatePreview } from "../preview.js";
+import { isTroubled } from "../scenes/chain.js";
 import { store } from "../state.js";
 import { Network } from "./network.js";
 import { Purse } from "./purse.js";
@@ -15,7 +17,13 @@ export const canPay = (me) => me.coins !== "0 CR";
 /** @param {State} state */
 export function OwnPaying(state) {
   const me = state.seen;
-  return [Purse(me), PayForm(state), OwnPayments(me), Network(state, me)];
+  return [
+    Purse(me),
+    Ledger({ ledger: me.stage.ledger, columns: 2, rows: 3 }),
+    me.stage.controls.includes("paying") && PayForm(state),
+    OwnPayments(me),
+    isTroubled(me) && Network(state, me),
+  ];
 }
 
 async function pay(values) {
@@ -23,6 +31,7 @@ async function pay(values) {
   const { recipient } = await order("payments", values);
   clearPreview();
   byId("pay")?.reset();
+  byId("ledger")?.scrollIntoView({ block: "nearest" });
   showMessage({ text: `Sent: ${values.amount} CR to ${recipient}`, near: "pay", isGood: true });
 }
 

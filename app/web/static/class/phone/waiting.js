@@ -11,7 +11,7 @@ export function OwnLobby({ seen: me }) {
 
 /** @param {State} state */
 export function LookUp({ seen: me }) {
-  return Waiting(me.stage.title, "Look at the projector.");
+  return Waiting(me.stage.title, me.stage.text || "Look at the projector.");
 }
 
 function Waiting(title, text) {

@@ -1,7 +1,8 @@
-// The live network: what has just happened, the map, and the chain at its newest block. In a lesson, also the task.
+// The live network: what has just happened, and the payments or, in times of trouble, the map. In a lesson, the task.
 import { Chain } from "../../components/chain.js";
 import { h } from "../../components/dom.js";
 import { Legend, WorldMap } from "../../components/map.js";
+import { Ledger } from "../ledger.js";
 import { describeFaults } from "../sections.js";
 
 /** @import {State} from "../state.js" */
@@ -14,12 +15,20 @@ const MAX_BRANCHES = 3;
 /** A column with more letters than this needs the whole height. */
 const WORDY = 380;
 
+/** A single lost block is everyday life. More of them tell of an attack, or of a split that has just ended. */
+export function isTroubled({ broken, chain }) {
+  return broken.length > 0 || chain.filter((block) => ["rival", "lost"].includes(block.state)).length > 1;
+}
+
 /** @param {State} state */
 export function ChainScene(state) {
   const { seen } = state;
+  const told = h("p", { id: "told", class: "fit", role: "status" }, seen.caption);
+  const { ledger } = seen.stage;
+  if (ledger.length && !isTroubled(seen)) return [told, Ledger({ ledger, columns: 3, rows: 6 })];
   const faults = describeFaults(seen.broken, 2).map((text) => h("p", null, text));
   return [
-    h("p", { id: "told", class: "fit", role: "status" }, seen.caption),
+    told,
     StageMap(state, chooseNames(seen)),
     faults.length > 0 && h("div", { id: "broken", class: "fit card" }, faults),
     StageChain(seen),

@@ -6,8 +6,12 @@ const MAX_NAMES = 5;
 
 /** @param {import("../state.js").State} state */
 export function PodiumScene({ seen }) {
-  const { podium, winner } = seen.stage;
-  if (!podium.length) return h("p", { id: "told", class: "fit" }, "Nobody has a right answer or a block yet.");
+  const { podium, winner, text } = seen.stage;
+  if (!podium.length) {
+    const summary = h("h2", null, text || "Nobody has a right answer or a block yet.");
+    return h("div", { id: "heading", class: "fit" }, summary, h("p", null, winner));
+  }
+  const hasBlocks = podium.some((rank) => rank.blocks > 0);
   const hasAnswers = podium[0].right > 0;
   const drawRank = ({ names, right, blocks }, index) =>
     h(
@@ -18,8 +22,12 @@ export function PodiumScene({ seen }) {
         "div",
         { class: "step" },
         h("b", null, index + 1),
-        h("p", null, hasAnswers && `${right} right · `, plural(blocks, "block")),
+        h(
+          "p",
+          null,
+          [hasAnswers && `${right} right`, hasBlocks && plural(blocks, "block")].filter(Boolean).join(" · "),
+        ),
       ),
     );
-  return [h("ol", { id: "podium" }, podium.map(drawRank)), h("p", { id: "told", class: "fit" }, winner)];
+  return [h("ol", { id: "podium" }, podium.map(drawRank)), h("p", { id: "told", class: "fit" }, winner || text)];
 }
