@@ -5,7 +5,7 @@ from typing import Final, Literal
 from pydantic import BaseModel
 
 from app.formatting import plural
-from app.lab.war_game import PRICES, compute_price, get_team
+from app.lab.war_game import compute_price, get_team
 from app.server.errors import Refusal
 from chain.ledger.actions import Action
 from chain.simulation.world import World

@@ -118,7 +118,7 @@ async def choose_scene(room: Room, scene: Annotated[Backdrop, Body(embed=True)])
 @stage.put("/war-game", dependencies=is_teacher)
 async def start_war_game(room: Room) -> None:
     """Begin a war game of two teams, whose budget grows with their size."""
-    async with _take_turn(room):
+    async with take_turn(room):
         await begin_war_game(room)
 
 
