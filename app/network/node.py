@@ -151,7 +151,8 @@ def _build_peers(simulation: Simulation, node: int, at_us: TimeUs) -> NamedValue
 
 
 def _build_rewards(world: World, node: int, head: BlockRecord) -> NamedValue:
-    proposer = world.tables.proposers[node]
+    owner = world.tables.owners.get(node)
+    proposer = owner.address if owner else world.tables.proposers[node]
     index = get_index(world)
     count, _ = index.get_earnings(proposer, head)
     balance = world.ledger.state(head.hash).get_account(proposer).balance

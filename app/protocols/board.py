@@ -35,6 +35,11 @@ class Member(NamedTuple):
     """Shown only in the explanation (``?``)."""
 
 
+def _name_row(node: int) -> str:
+    """A row counts all that a node does by itself, so it doesn't bear the name of a student who runs it."""
+    return f"n{node:02d}"
+
+
 class Board:
     """A view of the run and the page content built from it."""
 
@@ -152,7 +157,7 @@ class Board:
             state = "○ off"
             tone = "warning"
         self.titles = ("node", "state", *cells)
-        shown = (Cell(name_node(self.world, node), "strong"), Cell(state, tone), *map(_build_cell, cells.values()))
+        shown = (Cell(_name_row(node), "strong"), Cell(state, tone), *map(_build_cell, cells.values()))
         self.members.append(Member(node, shown, numbers))
 
     def explain_member(self, index: int) -> Explanation:
@@ -188,7 +193,7 @@ class Board:
         """
         shown = []
         for row, spots in rows.items():
-            name = name_node(self.world, row) if isinstance(row, int) else str(row)
+            name = _name_row(row) if isinstance(row, int) else str(row)
             shown.append(GridRow(("▸" if row == current else " ") + name, tuple(spots), row == current))
         self.grid_rule = rule
         self._rows = list(rows.items())

@@ -67,7 +67,7 @@ async def test_a_payment_waits_is_hashed_and_wins_a_place(serve, phone, desktop,
     await expect_legible(screen, "mining")
 
     await press_next(teacher, "A request to sign")
-    await expect(phone.locator("#bait")).to_contain_text("Unlimited approval")
+    await expect(phone.get_by_text("Unlimited approval")).to_be_in_viewport(ratio=0.9)
     await phone.get_by_role("button", name="Sign", exact=True).tap()
     await expect(phone.locator("#bait")).to_contain_text("You signed.")
     await teacher.get_by_text("Add a show of hands").click()

@@ -132,13 +132,19 @@ def list_extremes() -> list[tuple[str, dict, dict]]:
     teams = [
         {"name": name, "points": 12345, "coins": 100, "members": NAMES, "hit": NAMES[:3]} for name in ("Red", "Blue")
     ]
-    runners = [{"name": name, "node": node, "hash": "00ab" * 16} for node, name in enumerate(NAMES[:8])]
+    runners = [{"name": name, "node": node, "hash": "00ab" * 16, "tries": 12345} for node, name in enumerate(NAMES[:8])]
     race = {"closed": "", "is_running": True, "target": "00000f", "odds": 1_000_000, "miners": 200}
-    race |= {"hashes_per_s": 3200, "leaders": runners, "recent_blocks": 10}
+    race |= {"tries": 123456, "busiest": runners, "recent_blocks": 10, "nonce": 12345, "hash": "ab" * 32}
+    payment = f"{NAMES[0]} pays Ines (simulated) 12.345 CR\n"
+    race["prefix"] = f"After block 1007 (00ab00ab)\n{payment * 3}Reward to {NAMES[0]}\nRound 100, try "
+    entries = [{"id": name, "sender": name, "recipient": name, "amount": "1234.567 CR"} for name in NAMES[:8]]
+    ledger = [{"height": height, "maker": NAMES[0], "count": 999, "entries": entries} for height in (None, 1007)]
     race["winner"] = runners[0] | {"round": 9, "height": 1007, "target": "00000f", "age_s": 9}
     race["pools"] = [{"name": name, "members": 100, "paid": 100} for name in ("Penguins", "Otters", "Foxes", "")]
     return [
         ("chain", {}, network),
+        ("chain", {"ledger": ledger}, {"caption": write(170), "broken": [], "chain": []}),
+        ("heading", {"text": write(180)}, {}),
         ("lesson", {}, lesson),
         ("lesson", {}, network | build_words(99, 180, 100) | {"is_playing": True}),
         ("lesson", {}, lesson | {"setback": write(400)} | build_decision(write(400), write(100), [write(200)])),

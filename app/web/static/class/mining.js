@@ -197,13 +197,13 @@ export function Mining(me) {
   return h(
     "section",
     { id: "mining" },
+    me.stage.controls.includes("pools") && Pools(mining), // first, so that a longer text doesn't move its buttons
     h("h2", null, mining.pool ? `Mining with the ${mining.pool}` : "The text that you hash"),
     HashedText(prefix, nonce),
-    h("p", { id: "odds", class: "weak" }, describeRound(mining)),
     winner && h("p", { id: "found" }, describeWinner(me), " with ", Hash(winner.hash.slice(0, 12))),
     winner?.is_lost && h("p", null, "A longer chain has replaced this block, so it earns nothing."),
     Income(mining),
-    me.stage.controls.includes("pools") && Pools(mining),
+    h("p", { id: "odds", class: "weak" }, describeRound(mining)),
   );
 }
 
