@@ -11,6 +11,7 @@ from app.run.address_holders import Holder
 from app.run.index import get_index
 from app.run.lookalikes import are_lookalikes, mark_difference
 from app.run.token_approvals import NOBODY
+from app.run.transaction_view import TransactionViews
 from app.wallet.effects import Effects
 from chain.ledger.actions import Action, Call
 from chain.simulation.world import World
@@ -66,14 +67,14 @@ class Acquaintances(NamedTuple):
 def find_acquaintances(world: World, accounts: Collection[Address], at_us: TimeUs) -> Acquaintances:
     """Return whom the accounts have dealt with. Payments that were replaced or have expired don't count."""
     known = Acquaintances(set(), set(), set())
-    waiting = {record.index for record in world.transactions.open.values()}
+    views = TransactionViews(world, at_us)
     for account in accounts:
         for record in get_index(world).get_payments(account, at_us):
             signed = record.signed
             action = signed.transaction.action
             if signed.sender != account:
                 known.payers.add(signed.sender)
-            elif record.blocks or record.index in waiting:
+            elif not views.get(record).is_void:
                 known.paid.update(payment.recipient for payment in action.get_payments())
                 known.paid.update(_read_address_argument(action, _TOKEN_TRANSFER))
                 known.approved.update(_read_address_argument(action, _TOKEN_APPROVAL))
