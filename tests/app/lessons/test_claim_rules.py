@@ -107,6 +107,10 @@ def test_the_control_leaves_out_what_was_done_last(keys, online, in_control):
     assert not examine(f"online == {in_control}", given=True, **keys).find_empty_claims()
 
 
+def test_the_control_waits_as_long_as_the_actions_would_take():
+    assert examine("seconds == 9", do=("9s stop n03",), lasts="0s").find_empty_claims()
+
+
 def test_only_a_control_may_have_nothing_to_measure():
     assert not examine("height_at('n08') == 0", after=0, settings=("network.nodes=9",)).find_empty_claims()
     with pytest.raises(InvalidInput, match="nodes of this run"):
