@@ -184,6 +184,10 @@ class Progress:
             self._reach(replace(self.build_mark(at_us, outcome), fields=fields))
         return bool(outcome)
 
+    def solves(self, world: World, at_us: TimeUs, fields: Values) -> bool:
+        """Return whether an answer is right, without giving it. Raises InvalidInput."""
+        return bool(self._judge(world, at_us, fields))
+
     def _judge(self, world: World, at_us: TimeUs, fields: Values) -> str:
         if self.step.is_puzzle:
             return probe_goal(self.step.goal, self.build_probe(world, at_us, self.step.read_values(fields)))

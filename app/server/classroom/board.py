@@ -1,14 +1,16 @@
 """The figures of a class's step: the teacher acts on them, and the projector shows them."""
 
+from contextlib import nullcontext
 from typing import Any
 
 import msgspec
 from pydantic import BaseModel, Field
 
-from app.lessons.gestures import touch
+from app.lessons.gestures import commits, find_control, list_figures, use
 from app.lessons.view import ButtonView, describe_step
 from app.server.classroom.room import Classroom
 from app.server.classroom.steps import GONE_ON
+from app.server.classroom.voting import ending_vote
 from app.server.errors import Refusal
 from chain.errors import ChainroomError
 
@@ -61,7 +63,10 @@ async def touch_board(room: Classroom, number: int, control: str, value: str) ->
     marks = session.bookmarks
     progress.is_watched = True
     room.lessons.notes.is_demonstrated = progress.is_demonstrated
-    touch(progress.get_driver(session), control, value)
+    driver = progress.get_driver(session)
+    if (touched := find_control(list_figures(driver), control)) is not None:  # it has gone after a double tap
+        with ending_vote(room) if commits(touched) else nullcontext():
+            use(driver, touched, value)
     room.forget_shared()
     if session.bookmarks != marks:
         await room.host.store()

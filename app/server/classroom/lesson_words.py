@@ -1,5 +1,8 @@
 """What the pages of a class say about its lesson."""
 
+from contextlib import suppress
+
+from chain.errors import ChainroomError
 from pydantic import BaseModel, Field
 
 from app.lab.attacks import describe_attack
@@ -79,3 +82,26 @@ def describe_own_lesson(room: Classroom, node: int, shared: LessonWords | None) 
     if not progress.is_done and step is progress.step and not progress.is_personal:
         return shared
     return LessonWords(title=shared.title, happened=happened, text=step.text, task=step.task)
+
+
+def list_solution(room: Classroom) -> list[str]:
+    """Return the author's solution of the step that the class sees, an input a line. Only for the teacher."""
+    progress = room.get_progress()
+    if progress is None or progress.is_done or progress.shows_outcome(room.host.session) or not progress.step.input:
+        return []
+    memo = progress.get_driver(room.host.session).memo
+    if list_solution not in memo:  # it may take a search
+        memo[list_solution] = []
+        with suppress(ChainroomError):  # a draft may have none
+            values = progress.build_solution(room.host.world, progress.since_us)
+            labels = {field.label: field.get_label(values[field.key]) for field in progress.step.input}
+            memo[list_solution] = [f"{name}: {label or 'none'}" for name, label in labels.items()]
+    return [*memo[list_solution]]
+
+
+def list_hints(room: Classroom) -> list[str]:
+    """Return the hints of the step that the class sees. Only for the teacher."""
+    progress = room.get_progress()
+    if progress is None or progress.is_done or progress.shows_outcome(room.host.session):
+        return []
+    return [*progress.step.hints]

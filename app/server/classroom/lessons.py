@@ -12,6 +12,7 @@ from app.lessons.lesson import Lesson, get_lesson_name
 from app.lessons.marks import find_first
 from app.lessons.wording import PHONE, list_commands
 from app.run.session import Session
+from app.server.classroom.ballots import StepVote
 from app.server.classroom.progress import ClassProgress
 from app.server.host import SessionHost
 from chain.consensus.mining import HashingRules
@@ -39,6 +40,29 @@ class LessonNotes(BaseModel):
 
     is_demonstrated: bool = False
     """Whether the teacher has begun its personal steps without participants. Those who join later only watch them."""
+    vote: StepVote = StepVote()
+    first_votes: dict[str, list[int] | None] = {}
+    """The nodes that were right in the first vote on a step, by lesson and step; None if it was not judged."""
+
+    def begin_lesson(self) -> None:
+        """Forget what belongs to the lesson before."""
+        self.is_demonstrated = False
+        self.vote = StepVote(number=self.vote.number)
+
+    def list_judged(self) -> list[list[int]]:
+        """Return who was right, for each step that counts."""
+        return [nodes for nodes in self.first_votes.values() if nodes is not None]
+
+    def count_right(self, node: int) -> int:
+        """Return in how many steps the first vote of a node's owner was right."""
+        return sum(node in nodes for nodes in self.list_judged())
+
+    def forget(self, node: int) -> None:
+        """Drop the ballots of a participant who has left."""
+        self.vote.ballots.pop(node, None)
+        for nodes in self.list_judged():
+            if node in nodes:
+                nodes.remove(node)
 
 
 class LessonFollower:

@@ -25,9 +25,10 @@ from app.server.classroom.steps import (
     find_teacher_form,
     is_guess,
     is_guess_in_background,
-    press_for_class,
     retry_step,
 )
+from app.server.classroom.vote_pages import is_shown, name_option
+from app.server.classroom.voting import Decision, draw_lots, find_decision, play_choice, play_entries, show_votes
 from app.web.page_run import Values
 from chain.errors import CommandRefused
 
@@ -44,6 +45,7 @@ class NextMove(NamedTuple):
     inputs: tuple[InputModel, ...] = ()
     name: str = ""
     """What identifies it, if its label changes with each gesture on a figure."""
+    is_commit: bool = False
 
 
 class NextModel(BaseModel):
@@ -53,6 +55,7 @@ class NextModel(BaseModel):
     label: str = Field(examples=["Show the votes"])
     inputs: list[InputModel] = Field(description="What to fill in first, in a step of a lesson.")
     is_waiting: bool = Field(description="Whether it can't be pressed at the moment.")
+    is_commit: bool = Field(default=False, description="Whether it plays what the teacher has entered.")
 
 
 def describe_next(room: Classroom) -> NextModel | None:
@@ -60,7 +63,7 @@ def describe_next(room: Classroom) -> NextModel | None:
     move = _find_move(room, {})
     if move is None:
         return None
-    return NextModel(key=_identify(room, move), label=move.label, inputs=[*move.inputs], is_waiting=not move.perform)
+    return NextModel(key=_identify(room, move), label=move.label, inputs=[*move.inputs], is_waiting=not move.perform, is_commit=move.is_commit)
 
 
 async def press_next(room: Classroom, key: str, values: Values) -> None:
@@ -70,6 +73,7 @@ async def press_next(room: Classroom, key: str, values: Values) -> None:
     if move is None or move.perform is None or key != _identify(room, move):
         raise CommandRefused("command/next", "The class has just gone on. Read the button again.")
     await move.perform()
+    room.forget_shared()
     await room.host.store()
 
 
@@ -187,8 +191,14 @@ async def _leave_outcome(room: Classroom, progress: ClassProgress) -> None:
 def _find_step_move(room: Classroom, progress: ClassProgress, values: Values) -> NextMove:
     if progress.setback and progress.attempt is not None:
         return NextMove("Go back in time", partial(retry_step, room))
+    vote = room.lessons.notes.vote
+    if progress.objection and vote.step == progress.number and vote.count():
+        return NextMove("Vote again", partial(_vote_again, progress))
+    if (decision := find_decision(room)) is not None and (decision.vote.count() or decision.vote.ruling):
+        return _find_vote_move(room, decision)
     if (form := find_teacher_form(room)) is not None:
-        return NextMove(form.label, partial(press_for_class, room, values), tuple(form.inputs), progress.step.button)
+        play = partial(play_entries, room, values)
+        return NextMove(form.label, play, tuple(form.inputs), progress.step.button, is_commit=True)
     if not room.host.session.is_playing:
         return NextMove("Let the clock run", partial(_resume, room))
     if progress.is_personal:
@@ -200,6 +210,26 @@ def _find_step_move(room: Classroom, progress: ClassProgress, values: Values) ->
     if is_alone and progress.step.show and progress.attempt is None:
         return NextMove("Do this step for the class", partial(demonstrate_step, room, progress))
     return NextMove("Watch what happens")
+
+
+def _find_vote_move(room: Classroom, decision: Decision) -> NextMove:
+    async def show() -> None:
+        show_votes(room, decision)
+
+    async def break_tie() -> None:
+        show_votes(room, decision, draw_lots(decision))
+
+    if not is_shown(room, decision):
+        return NextMove("Show the votes", show)
+    choice = decision.vote.find_choice(decision.step)
+    if choice is None:
+        return NextMove("Draw lots", break_tie)
+    label = f"Play “{name_option(decision, choice.answer)}”"
+    return NextMove(label, partial(play_choice, room, decision, choice.answer), name="play")
+
+
+async def _vote_again(progress: ClassProgress) -> None:
+    progress.objection = ""
 
 
 async def _go_on(room: Classroom) -> None:

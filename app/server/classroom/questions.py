@@ -1,4 +1,8 @@
-"""Questions for a class, with the answers of its participants. Closed questions are kept with their votes."""
+"""Questions for a class, with the answers of its participants. Closed questions are kept with their votes.
+
+Who chose what in an anonymous question is known only in memory, so that people can change their answers. Files get the
+counts, and poll_voters.py who has voted.
+"""
 
 import time
 from collections.abc import Iterable
@@ -6,6 +10,7 @@ from typing import Any
 
 from pydantic import BaseModel, Field
 
+from app.server.classroom.poll_voters import Voters
 from chain.errors import CommandRefused
 
 
@@ -28,16 +33,32 @@ class ClassQuestion(BaseModel):
     before: list[int] | None = Field(default=None, description="With `counts`: those of the last time it was asked.")
     changed: int | None = Field(default=None, description="With `before`: how many chose another answer than then.")
     hands: dict[int, int] = Field(default={}, description="With `counts`: the raised hands among them, by answer.")
+    is_poll: bool | None = Field(default=None, description="Whether it is anonymous; null: until an answer is right.")
+    is_counted: bool = Field(default=False, description="Whether your anonymous answer can no longer be changed.")
     votes: dict[int | None, int] = Field(default={}, exclude=True)
     """Answers by node."""
     former_votes: list[int] = Field(default=[], exclude=True)
-    """The answers of people who left after the question was closed."""
+    """The answers of people who have left, and anonymous ones from before a restart."""
+    former_voters: list[int] = Field(default=[], exclude=True)
+    """The nodes behind anonymous ``former_votes``, which can't vote again."""
+    voter_count: int = Field(default=0, exclude=True)
+    """How many ``former_voters`` there should be. With fewer, their file is lost."""
     expected: int | None = Field(default=None, exclude=True)
     """Index of the right answer, if it was known beforehand."""
     ends_s: float | None = Field(default=None, exclude=True)
     """Deadline on the server's monotonic clock; None without a limit."""
     why: str = Field(default="", exclude=True)
     """The text for ``reveal``."""
+
+    @property
+    def is_anonymous(self) -> bool:
+        """Whether no file and no report may say who chose what."""
+        has_right_answer = self.expected is not None or self.right not in (None, -1)
+        return not has_right_answer if self.is_poll is None else self.is_poll
+
+    def list_voters(self) -> list[int]:
+        """Return the nodes that have voted, in an order that doesn't tell when."""
+        return sorted(node for node in (*self.votes, *self.former_voters) if node is not None)
 
     def get_left_s(self) -> int | None:
         """Return the seconds left to answer, or None without a limit."""
@@ -57,6 +78,8 @@ class ClassQuestion(BaseModel):
             "voted": sum(self.count_votes()),
             "hands": self.hands if is_teacher or not is_open else {},
             "own": self.votes.get(node),
+            "is_counted": node in self.former_voters,
+            "changed": None,
             "reveal": "" if is_open else self.why,
         }
         if is_open:
@@ -72,6 +95,8 @@ class ClassQuestion(BaseModel):
         """Return how many chose another answer than before; None if that can't be known."""
         if any((*self.hands.values(), *earlier.hands.values())):
             return None
+        if self.voter_count or earlier.voter_count:  # some votes have lost their voters in a restart
+            return self.changed
         return sum(earlier.votes.get(voter, vote) != vote for voter, vote in self.votes.items())
 
     def set_hands(self, answer: int, count: int) -> None:
@@ -86,6 +111,10 @@ class ClassQuestion(BaseModel):
             raise CommandRefused("command/question", "The question is over.")
         if self.ends_s is not None and time.monotonic() > self.ends_s:
             raise CommandRefused("command/question", "Time is up.")
+        if node in self.former_voters:
+            raise CommandRefused("command/question", "Your node's vote is already counted, and can't be changed.")
+        if len(self.former_voters) < self.voter_count:
+            raise CommandRefused("command/question", "This poll takes no more votes. Your teacher can ask it again.")
         self.votes[node] = answer
 
 
@@ -104,8 +133,30 @@ class ClassQuestions:
 
     def build_notes(self) -> dict[str, Any]:
         """Return the questions as they are saved."""
-        current = self.current and dict(self.current) | {"left_s": self.current.get_left_s()}
-        return {"question": current, "closed_questions": [dict(question) for question in self._closed]}
+        current = self.current and self._build_note(self.current) | {"left_s": self.current.get_left_s()}
+        return {"question": current, "closed_questions": [*map(self._build_note, self._closed)]}
+
+    def _build_note(self, question: ClassQuestion) -> dict[str, Any]:
+        earlier = self.find_earlier(question)
+        note = dict(question) | {"former_voters": []}
+        if earlier is not None and question.right is not None:  # vote by vote, it would tell who has changed
+            note["changed"] = question.count_changes(earlier)
+        if question.is_anonymous:
+            note["votes"] = {}
+            note["former_votes"] = sorted((*question.votes.values(), *question.former_votes))
+            note["voter_count"] = max(question.voter_count, len(question.list_voters()))
+        return note
+
+    def list_poll_voters(self) -> Voters:
+        """Return who has voted in the anonymous questions that can still take votes."""
+        polls = (question for question in self.list_all() if question.is_anonymous and question.right is None)
+        return {poll.number: voters for poll in polls if (voters := poll.list_voters())}
+
+    def restore_poll_voters(self, voters: Voters) -> None:
+        """Take what ``list_poll_voters`` returned before a restart."""
+        for question in self.list_all():
+            if question.voter_count:
+                question.former_voters = voters.get(question.number, [])
 
     def list_all(self) -> list[ClassQuestion]:
         """Return the questions in the order in which they were asked."""
@@ -147,7 +198,9 @@ class ClassQuestions:
         """Let the class vote afresh on an earlier question. Raises CommandRefused."""
         old = self.get(number)
         expected = old.expected if old.right in (None, -1) else old.right
-        self.ask(ClassQuestion(ask=old.ask, answers=old.answers, why=old.why, limit_s=old.limit_s, expected=expected))
+        again = ClassQuestion(ask=old.ask, answers=old.answers, why=old.why, limit_s=old.limit_s, expected=expected)
+        again.is_poll = old.is_poll
+        self.ask(again)
 
     def reopen(self, number: int) -> ClassQuestion:
         """Show an earlier question with the votes that it has, and return it. Raises CommandRefused."""
@@ -172,9 +225,13 @@ class ClassQuestions:
         self.current.vote(node, answer)
 
     def forget(self, node: int) -> None:
-        """Drop the open answer of a participant who has left. Earlier ones still count, but belong to nobody."""
-        if self.current is not None:
-            self.current.votes.pop(node, None)
-        for question in self._closed:
-            if node in question.votes:
-                question.former_votes.append(question.votes.pop(node))
+        """Drop the open answer of a participant who has left. Earlier ones still count, but belong to nobody.
+
+        So does one in a poll: the count that fell would give it away.
+        """
+        for question in self.list_all():
+            answer = question.votes.pop(node, None)
+            if answer is not None and (question.is_poll or question is not self.current):
+                question.former_votes.append(answer)
+                if question.is_poll:
+                    question.former_voters = [*question.former_voters, node]

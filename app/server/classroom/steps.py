@@ -79,7 +79,7 @@ async def start_lesson(room: Classroom, name: str) -> None:
     session = Session(simulation, speed, is_playing=False)
     session.go_live()
     coins = "in which you need no coins" if has_staged_blocks(simulation) else "with new coins"
-    room.lessons.notes.is_demonstrated = False
+    room.lessons.notes.begin_lesson()
     room.open(session, f"A lesson has started, {coins}. You get your own back when it ends.")
     room.lessons.own = left if is_own else room.lessons.own
     if guess := fill_lesson(lesson, simulation.seed, Reader.CLASS).question:
@@ -159,7 +159,7 @@ def find_teacher_form(room: Classroom) -> StepFormModel | None:
 
 
 def describe_decision(form: StepFormModel | None) -> list[str]:
-    """Return what the teacher's form asks, so that the students can advise."""
+    """Return what the teacher's form asks, in words."""
     lines = []
     for field in form.inputs if form else ():
         options = " · ".join(field.choices) or ("" if field.min is None else f"{field.min} to {field.max}")
@@ -167,16 +167,14 @@ def describe_decision(form: StepFormModel | None) -> list[str]:
     return lines
 
 
-async def press_for_class(room: Classroom, values: Values) -> None:
+def press_for_class(room: Classroom, values: Values) -> None:
     """Judge the class's decision, or begin an attempt at the step. Raises ChainroomError."""
-    await room.host.settle()
     session = room.host.session
     progress = room.get_progress()
     if progress is None or find_teacher_form(room) is None or not session.is_at_work:
         raise Refusal("", GONE_ON)
     room.lessons.notes.is_demonstrated = progress.is_demonstrated
     progress.begin_attempt(session, dict(values))
-    await room.host.store()
 
 
 async def demonstrate_step(room: Classroom, progress: ClassProgress) -> None:

@@ -22,6 +22,8 @@ from app.server.classroom.stage import (
     begin_war_game,
     end_plan,
     end_war_game,
+    get_plan,
+    get_stage,
     go_to_part,
     set_scene,
 )
@@ -95,6 +97,14 @@ async def jump(room: Room, position: Annotated[int, Body(embed=True, strict=True
     """Go to a part of the plan. This ends a lesson or a war game."""
     async with take_turn(room):
         await go_to_part(room, position)
+
+
+@stage.delete("/plan/time", dependencies=is_teacher)
+async def restart_clock(room: Room) -> None:
+    """Let the current part begin now and on time, as after a break."""
+    if (plan := get_plan(room)) is not None:
+        get_stage(room).timetable.restart(plan, get_stage(room).position)
+        await room.host.store()
 
 
 @stage.post("/next", dependencies=is_teacher)

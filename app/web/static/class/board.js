@@ -1,34 +1,37 @@
-// A lesson's step on its figures: the teacher acts on them, and the projector shows them.
+// A lesson's step on its figures: students vote on their own copies, and the projector shows the teacher's.
 import { h } from "../components/dom.js";
 import { anticipate, enqueue } from "../components/figures/gestures.js";
 import { FigureBar, Figures } from "../components/figures/index.js";
 import { discardLoads, refresh, request, showMessage, TOP } from "./api.js";
-import { store } from "./state.js";
+import { VoteTally, VoteTurnout } from "./scenes/vote.js";
+import { getRole, store } from "./state.js";
 
 /** @import {State} from "./state.js" */
 
 /** The server takes 20 requests a second from one client, and the page needs some for itself. */
-const GAP_MS = 90;
+const TEACHER = { path: "/class/lesson/gesture", gapMs: 90 };
+const STUDENT = { path: "/class/me/gesture", gapMs: 150 };
 let sending = Promise.resolve();
 
 /** Wait until the class has all gestures so far. */
 export const flushGestures = () => sending;
 
-function touch(/** @type {string} */ id, value = "") {
+export function touch(/** @type {string} */ id, value = "") {
   const { gestures, seen } = store.state;
   store.update({ gestures: enqueue(gestures, seen.board.figures, id, value), message: null });
-  if (gestures.length === 0) sending = sendGestures(seen.board.number);
+  if (gestures.length > 0) return;
+  sending = getRole() === "teacher" ? sendGestures(TEACHER, seen.board) : sendGestures(STUDENT, seen.vote);
 }
 
-async function sendGestures(/** @type {number} */ number) {
+async function sendGestures({ path, gapMs }, { number }) {
   try {
     while (store.state.gestures.length > 0) {
-      const [{ id, value }] = store.state.gestures;
-      const gap = new Promise((resolve) => setTimeout(resolve, GAP_MS));
-      const board = await request("POST", "/class/lesson/gesture", { number, control: id, value });
+      const [{ id, value, commits }] = store.state.gestures;
+      const gap = new Promise((resolve) => setTimeout(resolve, gapMs));
+      const board = await request("POST", path, { number, control: id, value });
       discardLoads();
       store.update({ seen: { ...store.state.seen, board } });
-      await gap;
+      if (!commits) await gap;
       store.update({ gestures: store.state.gestures.slice(1) });
     }
   } catch (error) {
@@ -39,7 +42,7 @@ async function sendGestures(/** @type {number} */ number) {
 }
 
 /** The outcome takes the place of the task. */
-function Words({ text, task, happened, setback }, props = {}) {
+export function Words({ text, task, happened, setback }, props = {}) {
   const asked = h("p", { key: "asked" }, text, " ", h("b", null, task));
   const outcome = happened && h("p", { key: "happened", class: "happened" }, `✓ ${happened}`);
   const failure = setback && h("p", { key: "setback", class: "setback" }, `✗ ${setback}`);
@@ -59,11 +62,15 @@ export function TeacherBoard({ seen: { board, is_playing: isBusy }, gestures }) 
 }
 
 /** @param {State} state */
-export function BoardScene({ seen: { board } }) {
+export function BoardScene({ seen: { board, vote, count } }) {
+  const { figures } = board;
+  const counts = vote?.is_shown ? vote.counts : undefined;
+  const onTouch = vote ? () => {} : undefined; // some parts are drawn only while they can be picked
   return h(
     "div",
     { id: "board", key: `board ${board.number}` },
-    Words(board, { class: "fit" }),
-    Figures({ figures: board.figures, isBusy: true }),
+    counts ? VoteTally(vote) : Words(board, { class: "fit" }),
+    h("div", { class: "unreachable", inert: Boolean(vote) }, Figures({ figures, onTouch, counts, isBusy: true })),
+    vote && !counts && VoteTurnout(vote, count),
   );
 }

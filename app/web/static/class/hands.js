@@ -1,7 +1,9 @@
 // A show of hands: the teacher enters how many are raised for each answer.
 import { h } from "../components/dom.js";
-import { Notice } from "../components/form.js";
+import { Form, Notice } from "../components/form.js";
 import { act, request } from "./api.js";
+import { Action, describeTurnout } from "./sections.js";
+import { toFields } from "../components/lesson.js";
 
 /** @import {State} from "./state.js" */
 
@@ -50,8 +52,8 @@ export function HandCount({ label, hands, path, body }) {
 
 /** @param {State} state */
 export function ShowOfHands(state) {
-  const { question, scene, count } = state.seen;
-  if (scene !== "question") return null;
+  const { question, vote, scene, count } = state.seen;
+  if (scene !== "question") return vote && scene !== "bait" && StepVotes(state);
   const path = `/class/questions/${question.number}/hands`;
   const drawAnswer = (label, answer) =>
     h(
@@ -67,4 +69,50 @@ export function ShowOfHands(state) {
     h("ul", { class: "hand-counts" }, question.answers.map(drawAnswer)),
     Notice(state, "hands"),
   );
+}
+
+/**
+ * The answers to a lesson's step with their votes. The teacher can add hands to each, or overrule the class with it.
+ * @param {State} state
+ */
+function StepVotes(state) {
+  const { vote, count, board } = state.seen;
+  const { number } = vote;
+  const drawOption = ({ label, values, count: total, hands, is_chosen: isChosen }, index) => {
+    const choose = () => request("PUT", "/class/lesson/choice", { number, values });
+    return h(
+      "li",
+      { key: JSON.stringify(values) },
+      h("b", { class: isChosen ? "count chosen" : "count" }, total),
+      h("span", { class: "text" }, label),
+      HandCount({ label, hands, path: "/class/lesson/hands", body: { number, values } }),
+      Action(`choose-${index}`, "Choose", choose, { "aria-label": `Choose ${label}`, class: "overrule" }),
+    );
+  };
+  const advice = "Enter raised hands, or choose an answer yourself.";
+  return h(
+    "details",
+    { id: "hands", key: "votes", open: true },
+    h("summary", null, describeTurnout(vote.voted, count), " ", h("b", null, vote.result)),
+    h("ul", { class: "hand-counts" }, vote.options.map(drawOption)),
+    Notice(state, "hands"),
+    h("p", { class: "weak" }, advice, board && " To list another one, set it on the figure."),
+    !board && Proposal(state),
+  );
+}
+
+/**
+ * Hands for an answer of a form that isn't listed yet.
+ * @param {State} state
+ */
+function Proposal(state) {
+  const { vote, decision_form: form } = state.seen;
+  if (form.inputs.length === 1 && form.inputs[0].choices.length > 0) return null;
+  const send = ({ "raised-hands": hands, ...values }) =>
+    request("PUT", "/class/lesson/hands", { number: vote.number, values, count: Number(hands) });
+  const hands = { name: "raised-hands", label: "Hands", type: "number", min: 1, max: MAX_HANDS, required: true };
+  const onSubmit = (values) => act("proposal", () => send(values));
+  const fields = [...toFields(form.inputs), hands];
+  const proposal = Form({ id: "proposal", feedback: state, button: "Count them", fields, onSubmit });
+  return h("details", null, h("summary", null, "Hands for another answer"), proposal);
 }

@@ -35,19 +35,45 @@ export function Conductor(state) {
     { id: "conductor" },
     plan && Position(plan),
     state.seen.scene === "lesson" && state.seen.board && TeacherBoard(state),
+    next && NextButton(state),
     ShowOfHands(state),
     BaitHands(state),
     TapForClass(state),
-    next && NextButton(state),
+    state.seen.guide && state.seen.scene !== "question" && Solution(state.seen.guide),
     isOver && [h("p", null, "This is the end of the plan."), ReportButtons("end", "main")],
     plan ? Outline(state) : !next && PlanChoice(state),
   );
 }
 
-function Position({ parts, position, notes }) {
+function Solution({ solution, hints }) {
+  const drawLine = (name) => (text) => h("p", { class: "note" }, h("b", null, `${name}. `), text);
+  const lines = [...hints.map(drawLine("Hint")), ...solution.map(drawLine("Solution"))];
+  return lines.length > 0 && h("details", { id: "solution" }, h("summary", null, "Hints and solution"), lines);
+}
+
+function describePace(behindS) {
+  const minutes = Math.trunc(behindS / 60);
+  if (minutes === 0) return "on time";
+  return `${Math.abs(minutes)} min ${minutes > 0 ? "behind" : "ahead of"} the plan`;
+}
+
+function Clock({ part_s: partS, planned_s: plannedS, behind_s: behindS }) {
+  const passed = `${Math.floor(partS / 60)}:${String(partS % 60).padStart(2, "0")}`;
+  const isOver = plannedS > 0 && partS > plannedS;
+  return h(
+    "div",
+    { id: "timetable", role: "timer", class: isOver && "is-over" },
+    h("b", null, passed, plannedS > 0 && ` of ${plannedS / 60} min`),
+    h("span", null, behindS !== null && describePace(behindS)),
+    Action("on-time", "Restart the clock", () => request("DELETE", "/class/plan/time")),
+  );
+}
+
+function Position({ parts, position, notes, time }) {
   const { title, minute } = parts[position];
   return [
     h("p", { class: "weak" }, `Part ${position + 1} of ${parts.length} · from minute ${minute}`),
+    Clock(time),
     h("h2", { id: "part" }, title),
     notes.map((note) => h("p", { class: "note" }, note)),
   ];
@@ -55,10 +81,10 @@ function Position({ parts, position, notes }) {
 
 /** @param {State} state */
 export function NextButton(state) {
-  const { next, board, guide, scene } = state.seen;
+  const { next, board, scene } = state.seen;
   const { key } = next;
   if (next.is_waiting) return h("p", { id: "waiting", role: "status" }, next.label);
-  const isCommit = scene === "lesson" && board && !board.happened && guide.step_form;
+  const isCommit = scene === "lesson" && board && next.is_commit;
   if (isCommit && !board.button?.is_ready) return h("p", { id: "waiting", role: "status" }, "Choose on the figure.");
   const press = async (values) => {
     await flushGestures();

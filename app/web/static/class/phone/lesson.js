@@ -8,6 +8,7 @@ import { MiningBar } from "./mining.js";
 import { Network } from "./network.js";
 import { OwnPayments, PayForm } from "./paying.js";
 import { Purse } from "./purse.js";
+import { BallotForm, OwnBoard } from "./vote.js";
 import { WarGame } from "./war-game.js";
 
 /** @import {State} from "../state.js" */
@@ -15,8 +16,11 @@ import { WarGame } from "./war-game.js";
 /** @param {State} state */
 export function OwnLesson(state) {
   const me = state.seen;
+  if (me.board) return OwnBoard(state);
+  if (me.vote) return Lesson(me, BallotForm(state));
+  if (me.decision_form || me.setback) return [Lesson(me), Network(state, me)];
   return [
-    Lesson(me, Decision(me.decision), OwnStep(state)),
+    Lesson(me, OwnStep(state)),
     me.game && WarGame(state),
     Purse(me),
     !me.step_form && PayForm(state),
@@ -24,14 +28,6 @@ export function OwnLesson(state) {
     Network(state, me),
     MiningBar(state),
   ];
-}
-
-/** What the teacher's form asks. */
-function Decision(fields) {
-  if (!fields.length) return null;
-  const advice = h("p", { class: "weak" }, "Decide together. Your teacher enters the class's choice.");
-  const lines = fields.map((field) => h("p", null, field));
-  return h("div", { id: "decision" }, lines, advice);
 }
 
 /** @param {State} state */

@@ -10,7 +10,7 @@ import { describeTurnout } from "../sections.js";
 /** @param {State} state */
 export function OwnQuestion(state) {
   const { question, count } = state.seen;
-  const isOpen = question.right === null && question.left_s !== 0;
+  const isOpen = question.right === null && question.left_s !== 0 && !question.is_counted;
   const drawAnswer = (answer, index) =>
     Answer(question, answer, index, "button", {
       type: "button",
@@ -18,7 +18,11 @@ export function OwnQuestion(state) {
       "aria-pressed": index === question.own,
       onclick: () => vote(question, index),
     });
-  const remark = question.left_s === 0 && " Time is up.";
+  const remark = [
+    question.left_s === 0 && " Time is up.",
+    question.is_counted && " Your node's vote is counted.",
+    question.is_poll && " This poll is anonymous.",
+  ];
   return h(
     "div",
     { id: "question", key: question.number },
@@ -30,8 +34,8 @@ export function OwnQuestion(state) {
   );
 }
 
-function Verdict({ own, right }) {
-  if (right === null || right < 0) return null;
+function Verdict({ own, right, is_counted: isCounted }) {
+  if (right === null || right < 0 || isCounted) return null;
   const otherwise = own === null ? "You did not answer." : "Not this time.";
   const props = { id: "verdict", class: classes(own === right && "right"), role: "status" };
   return h("p", props, own === right ? "You were right!" : otherwise);

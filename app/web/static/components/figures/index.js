@@ -3,6 +3,7 @@ import { classes, h } from "../dom.js";
 import { Blocks } from "./blocks.js";
 import { Chart } from "./chart.js";
 import { Code } from "./code.js";
+import { Counts } from "./counts.js";
 import { Flows } from "./flows.js";
 import { COMMIT } from "./gestures.js";
 import { Hash } from "./hash.js";
@@ -49,9 +50,10 @@ function createHands(controls, onTouch) {
 /**
  * The figure, the small one beside it, and their sentence. They fill the height that their parent gives them.
  * Without `onTouch`, they can only be read. While `isBusy`, a screen reader doesn't announce each new sentence.
- * @param {{figures: Figure[], onTouch?: OnTouch, isBusy?: boolean}} props
+ * `counts` are the votes of a class, which `placeCounts` then moves to their controls.
+ * @param {{figures: Figure[], onTouch?: OnTouch, isBusy?: boolean, counts?: import("./counts.js").Count[]}} props
  */
-export function Figures({ figures, onTouch, isBusy = false }) {
+export function Figures({ figures, onTouch, isBusy = false, counts }) {
   const drawFigure = (figure, index) =>
     h(
       "div",
@@ -66,7 +68,7 @@ export function Figures({ figures, onTouch, isBusy = false }) {
   return h(
     "div",
     { key: "figures", class: "figures" },
-    h("div", { class: "figure-area" }, h("div", { class: "figure-boxes" }, figures.map(drawFigure))),
+    h("div", { class: "figure-area" }, h("div", { class: "figure-boxes" }, figures.map(drawFigure)), counts && Counts(figures, counts)),
     h(
       "p",
       { class: "figure-caption", "aria-live": isBusy ? "off" : "polite", "aria-atomic": true },

@@ -36,7 +36,7 @@ export function locate(/** @type {{value: number, least: number, most: number}} 
  */
 export function Part(hands, { id, state = "plain" }, props, ...children) {
   const control = hands.find(id);
-  const shared = { key: id, ...props, class: classes("part", `state-${state}`, props?.class) };
+  const shared = { key: id, "data-part": id, ...props, class: classes("part", `state-${state}`, props?.class) };
   if (control?.gesture !== "pick") return h("div", shared, children);
   return h("button", { ...describePick(hands, control), "aria-label": control.label, ...shared }, children);
 }

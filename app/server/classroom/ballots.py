@@ -1,0 +1,95 @@
+"""The vote of a class on a step of a lesson, and how it is counted.
+
+A ballot fills all inputs of the step, and is counted whole. So the class's choice is always one that somebody has made:
+the most popular parts of different answers need not fit together.
+"""
+
+from collections import Counter
+from statistics import median_low
+from typing import Final, Literal, NamedTuple
+
+from pydantic import BaseModel
+
+from app.lessons.gestures import is_complete
+from app.lessons.lesson import Step, Values
+from app.server.errors import Refusal
+
+Answer = tuple[str, ...]
+"""An entry for each input of a step, in their order."""
+Rule = Literal["most", "middle", "lot", "teacher"]
+SHORT_SCALE: Final = 10
+"""Numbers within such a span are counted like choices."""
+
+
+class ClassChoice(NamedTuple):
+    """The answer to play, and how it was found."""
+
+    answer: Answer
+    rule: Rule
+
+
+class StepVote(BaseModel):
+    """One vote. Each new attempt at a step has another."""
+
+    number: int = 0
+    """Counts the votes of the class."""
+    step: int = 0
+    """The step's number; 0 before a lesson's first vote."""
+    ballots: dict[int, Answer] = {}
+    """By node."""
+    hands: list[tuple[Answer, int]] = []
+    is_closed: bool = False
+    is_played: bool = False
+    ruling: ClassChoice | None = None
+    """What the teacher or the lot has decided."""
+
+    def count(self) -> Counter[Answer]:
+        """Return the votes for each answer that has any."""
+        return Counter(self.ballots.values()) + Counter(dict(self.hands))
+
+    def list_leaders(self) -> list[Answer]:
+        """Return the answers with the most votes."""
+        counts = self.count()
+        most = max(counts.values(), default=0)
+        return [answer for answer, count in counts.items() if count == most]
+
+    def find_choice(self, step: Step) -> ClassChoice | None:
+        """Return the class's choice; None without votes, or at a tie."""
+        counts = self.count()
+        if self.ruling is not None or not counts:
+            return self.ruling
+        is_scattered = 3 * max(counts.values()) <= counts.total()
+        if is_scattered and _is_estimate(step):  # or two who drag to the end of the scale would outvote all others
+            middle = median_low(int(number) for (number,) in counts.elements())
+            return ClassChoice((str(middle),), "middle")
+        leaders = self.list_leaders()
+        return ClassChoice(leaders[0], "most") if len(leaders) == 1 else None
+
+
+def _is_estimate(step: Step) -> bool:
+    field, *others = step.input
+    return not (others or field.choices or field.letters) and field.max - field.min > SHORT_SCALE
+
+
+def read_answer(step: Step, entries: Values) -> Answer:
+    """Return the answer among some entries. Raises InvalidInput."""
+    parsed = step.parse_entries(entries)
+    answer = tuple(parsed[field.key] for field in step.input)
+    if not (is_complete(step, entries) and all(entry.isprintable() for entry in answer)):
+        raise Refusal("", "This is not a whole answer yet.")
+    return answer
+
+
+def to_entries(step: Step, answer: Answer) -> Values:
+    """Return an answer by the keys of its inputs."""
+    return {field.key: entry for field, entry in zip(step.input, answer, strict=False)}
+
+
+def name_answer(step: Step, answer: Answer) -> str:
+    """Return an answer in the words of its step. Among several entries, a number needs its label."""
+    names = []
+    for field, entry in zip(step.input, answer, strict=True):
+        name = field.get_label(entry) or "none"
+        is_clear = len(answer) == 1 or (entry and not name.isdecimal())
+        names.append(name if is_clear else f"{field.label}: {name}")
+    return " · ".join(names)

@@ -1,0 +1,45 @@
+"""The teacher's clock: how long a part of the plan has lasted, and how that compares with the plan."""
+
+from time import time
+
+from pydantic import BaseModel, Field
+
+from app.server.classroom.plans import ClassPlan
+
+
+class TimeModel(BaseModel):
+    """The clock of a plan."""
+
+    part_s: int = Field(description="Time since the current part began.")
+    planned_s: int = Field(description="Time that the plan gives it.")
+    behind_s: int | None = Field(description="Negative if the class is ahead; null if the plan has no minutes.")
+
+
+class Timetable(BaseModel):
+    """Times in seconds since 1970, because a period goes on while the server restarts. Earlier releases saved none."""
+
+    plan_began_s: float = 0.0
+    part_began_s: float = 0.0
+
+    def begin_part(self) -> None:
+        """Start the clock of a part."""
+        self.part_began_s = time()
+
+    def restart(self, plan: ClassPlan, position: int) -> None:
+        """Let a part begin now, and on time."""
+        self.begin_part()
+        self.plan_began_s = self.part_began_s - _compute_due_s(plan, position)
+
+    def describe(self, plan: ClassPlan, position: int) -> TimeModel:
+        """Return the clock. A part is expected to take its minutes, until it has taken more."""
+        if not self.plan_began_s:
+            self.restart(plan, position)
+        part_s = max(0, int(time() - self.part_began_s))
+        planned_s = 60 * plan.part[position].minutes
+        late_s = round(self.part_began_s - self.plan_began_s) - _compute_due_s(plan, position)
+        behind_s = late_s + max(0, part_s - planned_s) if any(part.minutes for part in plan.part) else None
+        return TimeModel(part_s=part_s, planned_s=planned_s, behind_s=behind_s)
+
+
+def _compute_due_s(plan: ClassPlan, position: int) -> int:
+    return 60 * sum(part.minutes for part in plan.part[:position])

@@ -1,0 +1,164 @@
+"""What phones, the projector and the teacher's page show of the vote on a step.
+
+Counts find their parts through the controls of the figure, which say what they enter. No painter knows of votes.
+"""
+
+from collections import Counter
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Final
+
+from pydantic import BaseModel, Field
+
+from app.figures.model import Control, Drag, Pick
+from app.lessons.gestures import list_figures
+from app.lessons.lesson import StepInput, Values
+from app.server.classroom.ballots import Answer, Rule, name_answer, read_answer, to_entries
+from app.server.classroom.room import Classroom
+from app.server.classroom.voting import Decision, find_decision, list_blank_controls
+from chain.errors import ChainroomError
+
+MAX_OFFERED: Final = 6
+"""Up to this many choices are listed before they have votes."""
+RULES: Final[dict[Rule, str]] = {
+    "most": "Most votes: {answer}",
+    "middle": "The middle of all votes: {answer}",
+    "lot": "A tie, decided by lot: {answer}",
+    "teacher": "The teacher's choice: {answer}",
+}
+
+
+class OptionModel(BaseModel):
+    """A whole answer to a step."""
+
+    values: Values
+    label: str
+    count: int
+    hands: int = Field(description="The raised hands in `count`.")
+    is_chosen: bool
+
+
+class CountModel(BaseModel):
+    """The votes for a part of the figure, or for a value of a slider."""
+
+    control: str
+    value: int | None = None
+    count: int
+    is_chosen: bool
+
+
+class VoteModel(BaseModel):
+    """The vote on a step. Until it `is_shown`, only the teacher gets `options`, `counts` and `result`."""
+
+    number: int = Field(description="Send it with each ballot, gesture and show of hands.")
+    voted: int
+    is_shown: bool
+    own: str = Field(default="", description="Your answer, in words.")
+    options: list[OptionModel] = []
+    counts: list[CountModel] = []
+    result: str = Field(default="", examples=["Most votes: Reject"], description="Empty without votes.")
+
+
+def is_shown(room: Classroom, decision: Decision) -> bool:
+    """Return whether the class sees the votes. Raised hands are no secret."""
+    return decision.vote.is_closed or (bool(decision.vote.hands) and not room.host.world.tables.owners)
+
+
+def describe_vote(room: Classroom, node: int | None = None, *, is_teacher: bool = False) -> VoteModel | None:
+    """Return the vote as seen by a node's owner, by the teacher, or by default on the projector."""
+    decision = find_decision(room)
+    if decision is None:
+        return None
+    vote = decision.vote
+    seen = VoteModel(number=vote.number, voted=vote.count().total(), is_shown=is_shown(room, decision))
+    if node in vote.ballots:
+        seen.own = name_option(decision, vote.ballots[node])
+    if not (seen.is_shown or is_teacher):
+        return seen
+    choice = vote.find_choice(decision.step)
+    if choice is not None:
+        seen.result = RULES[choice.rule].format(answer=name_option(decision, choice.answer))
+    elif seen.voted:
+        seen.result = f"A tie between {len(vote.list_leaders())} answers"
+    if node is None:
+        chosen = None if choice is None else choice.answer
+        seen.options = _list_options(decision, chosen, is_teacher=is_teacher)
+        seen.counts = _count_on_controls(decision, chosen)
+    return seen
+
+
+def name_option(decision: Decision, answer: Answer) -> str:
+    """Return an answer in words. Where choices have the same label, their parts of the figure tell them apart."""
+    name = name_answer(decision.step, answer)
+    if len(answer) == 1 and [*decision.step.input[0].labels.values()].count(name) > 1:
+        return next((control.label for control, _ in _iter_places(decision, answer)), name)
+    return name
+
+
+def _list_options(decision: Decision, chosen: Answer | None, *, is_teacher: bool) -> list[OptionModel]:
+    step = decision.step
+    counts = decision.vote.count()
+    hands = dict(decision.vote.hands)
+    ruled = [chosen] if chosen else []
+    if is_teacher:  # in an order that stays while hands are counted
+        answers = [*_list_offered(decision), *counts, *ruled]
+        with suppress(ChainroomError):  # the teacher's figure has no whole answer
+            answers.append(read_answer(step, decision.driver.list_entries()))
+    else:
+        least = 2 if any(field.letters for field in step.input) else 1  # or anybody could write on the projector
+        answers = [*ruled, *(answer for answer, count in counts.most_common() if count >= least or answer in hands)]
+    return [
+        OptionModel(
+            values=to_entries(step, answer),
+            label=name_option(decision, answer),
+            count=counts[answer],
+            hands=hands.get(answer, 0),
+            is_chosen=answer == chosen,
+        )
+        for answer in dict.fromkeys(answers)
+    ]
+
+
+def _list_offered(decision: Decision) -> list[Answer]:
+    field, *others = decision.step.input
+    if others or field.takes_several or (len(field.choices) > MAX_OFFERED and decision.step.figure):
+        return []
+    return [(key,) for key in field.choices]
+
+
+# Counts on the figure -------------------------------------------------------------------------------------------------
+
+
+def _count_on_controls(decision: Decision, chosen: Answer | None) -> list[CountModel]:
+    counts = Counter[tuple[str, int | None]]()
+    for answer, count in decision.vote.count().items():
+        counts.update({(control.id, value): count for control, value in _iter_places(decision, answer)})
+    marked = {(control.id, value) for control, value in _iter_places(decision, chosen)} if chosen else set()
+    return [
+        CountModel(control=control_id, value=value, count=count, is_chosen=(control_id, value) in marked)
+        for (control_id, value), count in counts.items()
+    ]
+
+
+def _iter_places(decision: Decision, answer: Answer) -> Iterator[tuple[Control, int | None]]:
+    """Yield the picks that belong to an answer, and the sliders with its values."""
+    entries = to_entries(decision.step, answer)
+    for control in list_blank_controls(decision):
+        if isinstance(control, Drag):
+            with suppress(KeyError, ValueError):  # it is for looking around, or lacks this value
+                entry = entries[control.key]
+                yield control, control.stops.index(entry) if control.stops else int(entry)
+        elif isinstance(control, Pick):
+            field = _find_picked_input(decision, control)
+            if field is not None and _contains(field, entries[field.key], control.sets[field.key]):
+                yield control, None
+
+
+def _find_picked_input(decision: Decision, pick: Pick) -> StepInput | None:
+    """Return the input of which a pick is one value. Others only step on, or append a word."""
+    fields = (field for field in decision.step.input if pick.sets.get(field.key))
+    return next((field for field in fields if field.choices or pick.is_on is not None), None)
+
+
+def _contains(field: StepInput, entry: str, picked: str) -> bool:
+    return picked in entry.split() if field.takes_several else picked == entry

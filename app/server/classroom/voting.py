@@ -1,0 +1,170 @@
+"""Holds the vote on each decision of a lesson: ballots and hands come in, the vote closes, and a choice is played."""
+
+import secrets
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import Final, NamedTuple
+
+from app.lessons.driver import LessonRun
+from app.lessons.gestures import is_complete, list_figures
+from app.figures.model import Control, Drag
+from app.lessons.lesson import Step, Values
+from app.server.classroom.ballots import Answer, ClassChoice, StepVote, read_answer, to_entries
+from app.server.classroom.progress import ClassProgress
+from app.server.classroom.room import Classroom
+from app.server.classroom.steps import find_teacher_form, press_for_class
+from app.server.errors import Refusal
+from chain.errors import ChainroomError, CommandRefused
+from chain.work import WORK_PER_S, limit_work
+
+OVER: Final = "This vote is over."
+MAX_PROPOSALS: Final = 32
+"""Different answers in one show of hands."""
+JUDGING_WORK: Final = 2 * WORK_PER_S
+"""For all ballots of a vote together."""
+
+
+class Decision(NamedTuple):
+    """A step that waits for the class's choice."""
+
+    step: Step
+    vote: StepVote
+    progress: ClassProgress
+    driver: LessonRun
+
+
+def find_decision(room: Classroom) -> Decision | None:
+    """Return what the class has to decide now. A new step or attempt begins a new vote."""
+    progress = room.get_progress()
+    if progress is None or progress.objection or find_teacher_form(room) is None:
+        return None
+    driver = progress.get_driver(room.host.session)
+    step = progress.step
+    if driver.stage != "step" or not step.input:
+        return None
+    notes = room.lessons.notes
+    if notes.vote.step != progress.number or notes.vote.is_played or not _fits(notes.vote, step):
+        notes.vote = StepVote(number=notes.vote.number + 1, step=progress.number)
+    return Decision(step, notes.vote, progress, driver)
+
+
+def _fits(vote: StepVote, step: Step) -> bool:
+    """Return whether a vote's answers are still possible: the lesson's file may have been edited during a break."""
+    answers = [*vote.count(), *([vote.ruling.answer] if vote.ruling else [])]
+    return all(len(answer) == len(step.input) and is_complete(step, to_entries(step, answer)) for answer in answers)
+
+
+def get_decision(room: Classroom, number: int) -> Decision:
+    """Return the decision whose vote has a number. Raises Refusal."""
+    decision = find_decision(room)
+    if decision is None or decision.vote.number != number:
+        raise Refusal("", OVER)
+    return decision
+
+
+def cast_ballot(decision: Decision, node: int, entries: Values) -> None:
+    """Count a participant's answer in place of their earlier one. Raises InvalidInput."""
+    if decision.vote.is_closed:
+        raise Refusal("", OVER)
+    decision.vote.ballots[node] = read_answer(decision.step, entries)
+
+
+def set_hands(decision: Decision, entries: Values, count: int) -> None:
+    """Note how many have raised their hands for an answer. Raises InvalidInput."""
+    vote = decision.vote
+    hands = dict(vote.hands) | {read_answer(decision.step, entries): count}
+    raised = [(answer, number) for answer, number in hands.items() if number]
+    if len(raised) > MAX_PROPOSALS:
+        raise Refusal("", f"A show of hands can have up to {MAX_PROPOSALS} different answers.")
+    vote.hands = raised
+    vote.ruling = None
+
+
+def close_vote(room: Classroom, decision: Decision) -> None:
+    """Take no more ballots. Those of a step's first vote count for the podium."""
+    decision.vote.is_closed = True
+    first_votes = room.lessons.notes.first_votes
+    name = f"{decision.progress.lesson.name} {decision.vote.step}"
+    if name not in first_votes:
+        right = _find_right(decision)
+        ballots = decision.vote.ballots.items()
+        first_votes[name] = None if right is None else [node for node, answer in ballots if answer in right]
+
+
+def _find_right(decision: Decision) -> set[Answer] | None:
+    """Return the right answers, if every ballot can be judged. Most steps would have to be run once for each."""
+    step, vote, progress, driver = decision
+    now_us = driver.session.now_us
+    if step.practice or not vote.ballots:
+        return None
+    with suppress(ChainroomError), limit_work(JUDGING_WORK, "too many answers to judge"):
+        if step.is_puzzle:
+            answers = set(vote.ballots.values())
+            return {answer for answer in answers if progress.solves(driver.world, now_us, to_entries(step, answer))}
+        if step.is_either_or:
+            return {read_answer(step, progress.build_solution(driver.world, now_us))}
+    return None
+
+
+def list_blank_controls(decision: Decision) -> list[Control]:
+    """Return the controls of the figures while nothing is picked, when each pick enters only its own choice."""
+    step, _, progress, driver = decision
+    if list_blank_controls not in driver.memo:
+        entries = progress.build_starts(driver.world, driver.seen)
+        entries |= {field.key: "" for field in step.input if field.takes_several}
+        figures = []
+        with suppress(ChainroomError):  # the class votes on the form instead
+            figures = list_figures(driver, entries)
+        driver.memo[list_blank_controls] = [control for figure in figures for control in figure.controls]
+    controls: list[Control] = driver.memo[list_blank_controls]
+    return controls
+
+
+def show_votes(room: Classroom, decision: Decision, ruling: ClassChoice | None = None) -> None:
+    """Close the vote, and put the chosen numbers and texts on the figure. Picks would cover the parts with counts."""
+    step = decision.step
+    close_vote(room, decision)
+    decision.vote.ruling = ruling
+    if (choice := decision.vote.find_choice(step)) is not None:
+        entries = to_entries(step, choice.answer)
+        dragged = {control.key for control in list_blank_controls(decision) if isinstance(control, Drag)}
+        keys = (field.key for field in step.input if field.key in dragged or not field.choices)
+        decision.driver.enter({key: entries[key] for key in keys})
+
+
+def draw_lots(decision: Decision) -> ClassChoice:
+    """Return one of the answers with the most votes."""
+    return ClassChoice(secrets.choice(decision.vote.list_leaders()), "lot")
+
+
+@contextmanager
+def ending_vote(room: Classroom) -> Iterator[None]:
+    """End the vote, if there is one, around whatever commits an answer."""
+    decision = find_decision(room)
+    if decision is not None:
+        close_vote(room, decision)  # first, while its step is the current one
+    try:
+        yield
+    finally:
+        if decision is not None:
+            decision.vote.is_played = True
+
+
+async def play_entries(room: Classroom, values: Values) -> None:
+    """Commit what the teacher has entered, whatever the votes say. Raises ChainroomError."""
+    await room.host.settle()
+    if (decision := find_decision(room)) is not None:
+        decision.step.parse_entries(decision.driver.list_entries() | values)  # a typing error must not end the vote
+    with ending_vote(room):
+        press_for_class(room, values)
+    await room.host.store()
+
+
+async def play_choice(room: Classroom, decision: Decision, answer: Answer) -> None:
+    """Commit the class's choice. A wrong one is no error: the pages say why it fails. Raises ChainroomError."""
+    decision.driver.entries = {}  # what the teacher has tried out is no part of it
+    try:
+        await play_entries(room, to_entries(decision.step, answer))
+    except CommandRefused:
+        if not decision.progress.objection:
+            raise

@@ -1,0 +1,42 @@
+// A student's vote on a step of a lesson: on its figures, or else on its form.
+import { classes, h } from "../../components/dom.js";
+import { anticipate, COMMIT } from "../../components/figures/gestures.js";
+import { FigureBar, Figures } from "../../components/figures/index.js";
+import { StepButton } from "../../components/lesson.js";
+import { AGAIN, act, request } from "../api.js";
+import { touch, Words } from "../board.js";
+
+/** @import {State} from "../state.js" */
+
+/** @param {State} state */
+export function OwnBoard({ seen: { board, vote }, gestures }) {
+  const isOpen = Boolean(vote) && !vote.is_shown;
+  const figures = anticipate(board.figures, gestures);
+  return h(
+    "div",
+    { id: "board", key: `board ${board.number}` },
+    Words(board),
+    Figures({ figures, onTouch: isOpen ? touch : undefined, isBusy: !isOpen }),
+    isOpen && FigureBar({ figures, onTouch: touch, button: board.button, onCommit: () => touch(COMMIT) }),
+    vote && OwnBallot(vote),
+  );
+}
+
+/** @param {State} state */
+export function BallotForm(state) {
+  const { vote, decision_form: form } = state.seen;
+  const send = (values) => request("PUT", "/class/me/ballot", { number: vote.number, values }, AGAIN);
+  const onSubmit = (values) => act("step", () => send(values));
+  const props = { form: { ...form, label: "Vote" }, feedback: state, maxButtons: Infinity, onSubmit };
+  return h("div", { id: "decision", key: vote.number }, !vote.is_shown && StepButton(props), OwnBallot(vote));
+}
+
+function OwnBallot({ own, result, is_shown: isShown }) {
+  const missing = isShown ? "You did not vote." : "You have not voted yet.";
+  return h(
+    "div",
+    { id: "ballot", role: "status" },
+    h("p", { id: "result" }, result),
+    h("p", { class: classes("own-vote", own && "is-cast") }, own ? `Your vote: ${own}` : missing),
+  );
+}

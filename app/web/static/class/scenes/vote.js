@@ -1,0 +1,32 @@
+// The vote on a step of a lesson. Counts appear only once it is closed, so that nobody follows the crowd.
+import { classes, h } from "../../components/dom.js";
+import { describeTurnout } from "../sections.js";
+
+const MAX_LISTED = 4;
+const MAX_LISTED_ALONE = 6;
+
+export function VoteTurnout({ voted }, count) {
+  const style = `--share: ${(100 * voted) / Math.max(1, voted, count)}%`;
+  return h("p", { id: "voted", style }, count > 0 && "Vote on your phone. ", describeTurnout(voted, count));
+}
+
+export function VoteTally({ options, voted, result }, limit = MAX_LISTED) {
+  const leading = options.slice(0, limit);
+  const rest = leading.reduce((sum, { count }) => sum - count, voted);
+  const drawOption = ({ label, count, is_chosen: isChosen = false }) =>
+    h("li", null, h("span", null, label), h("b", { class: classes("count", isChosen && "chosen") }, count));
+  return h(
+    "div",
+    { id: "tally" },
+    h("p", { id: "result", role: "status" }, result),
+    h("ol", null, leading.map(drawOption), rest > 0 && drawOption({ label: "others", count: rest })),
+  );
+}
+
+/**
+ * The result of a vote on a form.
+ * @param {import("../state.js").State} state
+ */
+export function VoteScene({ seen: { vote, lesson_words: words } }) {
+  return h("div", { class: "fit" }, h("p", null, words.task), VoteTally(vote, MAX_LISTED_ALONE));
+}

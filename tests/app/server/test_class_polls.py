@@ -1,0 +1,86 @@
+"""Opinion polls are anonymous in all files, and everybody still has one vote."""
+
+import json
+
+import pytest
+import pytest_asyncio
+
+from app.run.session import Session
+from app.run.starting import read_shipped_scenario
+from app.server.host import SessionHost
+from chain.scenario import build
+from tests.app.server.class_driver import Class
+
+PLAN = 'title = "T"\n[[part]]\nask = "Whom do you trust?"\nanswers = ["Banks", "Nobody"]'
+
+
+@pytest_asyncio.fixture
+async def room(saves, access):
+    session = Session(build(read_shipped_scenario("class"), 5))
+    session.go_live()
+    room = Class(SessionHost(session, saves), access)
+    for name in "Ana", "Ben", "Cem":
+        await room.join(name)
+    await room.do("PUT", "/class/plan", name="t.toml", text=PLAN)
+    yield room
+    await room.host.close()
+
+
+async def vote(room, student, answer):
+    return (await room.send("POST", "/class/me/vote", room.students[student], answer=answer)).status_code
+
+
+async def read_counts(room):
+    return (await room.do("GET", "/class"))["question"]["counts"]
+
+
+def read_journalled(saves):
+    """Return the question in the journal's last notes, which a save has too."""
+    [journal] = saves.directory.glob("*.journal")
+    views = [json.loads(line)["view"] for line in journal.read_bytes().splitlines()]
+    return [json.loads(view["notes"])["question"] for view in views if "notes" in view][-1]
+
+
+async def test_the_journal_is_the_same_whoever_has_cast_a_vote(room, saves):
+    await vote(room, 0, 1)
+    by_ana = read_journalled(saves)
+    await room.do("POST", "/class/questions/1/again")
+    await vote(room, 2, 1)
+    assert read_journalled(saves) == by_ana | {"number": 2}
+    assert by_ana["former_votes"] == [1]
+    assert {person["trouble"] for person in (await room.do("GET", "/class"))["participants"]} == {""}
+
+
+async def test_nobody_votes_twice_after_a_restart(room, saves):
+    assert [await vote(room, 0, 0), await vote(room, 0, 1)] == [200, 200]
+    await room.restart()
+    assert (await room.read_phone())["question"]["is_counted"]
+    assert [await vote(room, 0, 0), await vote(room, 1, 0)] == [409, 200]
+    await room.restart()
+    assert [await vote(room, 0, 0), await vote(room, 1, 0), await vote(room, 2, 1)] == [409, 409, 200]
+    assert await read_counts(room) == [1, 2]
+    await room.press_next()
+    room.host.follow()
+    assert not [*saves.directory.glob("*.voters")]
+
+
+async def test_a_poll_whose_voters_are_lost_keeps_its_counts_and_takes_no_more(room, saves):
+    await vote(room, 0, 1)
+    next(saves.directory.glob("*.voters")).unlink()
+    await room.restart()
+    assert (await vote(room, 0, 1), await read_counts(room)) == (409, [0, 1])
+
+
+async def test_leaving_gives_no_vote_away(room):
+    await vote(room, 0, 1)
+    await room.do("DELETE", "/class/me", room.students[0])
+    assert await read_counts(room) == [0, 1]
+
+
+async def test_the_report_has_only_counts_even_if_the_teacher_calls_an_answer_right(room):
+    await vote(room, 0, 1)
+    await room.do("POST", "/class/question/answer", right=1)
+    table = (await room.send("GET", "/class/report.csv")).text
+    assert ("Nobody" in table, '"Ana","0"' in table) == (False, True)
+    questions, _, people = (await room.send("GET", "/class/report.html")).text.partition('id="participants"')
+    assert ("B: Nobody" in questions, "✓" in people) == (True, False)
