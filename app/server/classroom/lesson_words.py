@@ -2,7 +2,6 @@
 
 from contextlib import suppress
 
-from chain.errors import ChainroomError
 from pydantic import BaseModel, Field
 
 from app.lab.attacks import describe_attack
@@ -12,6 +11,7 @@ from app.server.classroom import pages
 from app.server.classroom.progress import ClassProgress
 from app.server.classroom.room import Classroom
 from app.server.classroom.steps import find_done
+from chain.errors import ChainroomError
 
 
 class LessonWords(BaseModel):

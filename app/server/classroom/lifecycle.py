@@ -63,6 +63,7 @@ async def delete_class(room: Classroom) -> None:
     files = find_class_files(host.saves, room.id, runs, is_early=room.members.is_early)
     room.members.keys.remove(files.addresses)
     erase_files(host.saves, files.paths)
+    room.poll_voters.store({})
     host.discard_journal()
     _replace_class(room, session, "")
 

@@ -63,7 +63,13 @@ def describe_next(room: Classroom) -> NextModel | None:
     move = _find_move(room, {})
     if move is None:
         return None
-    return NextModel(key=_identify(room, move), label=move.label, inputs=[*move.inputs], is_waiting=not move.perform, is_commit=move.is_commit)
+    return NextModel(
+        key=_identify(room, move),
+        label=move.label,
+        inputs=[*move.inputs],
+        is_waiting=not move.perform,
+        is_commit=move.is_commit,
+    )
 
 
 async def press_next(room: Classroom, key: str, values: Values) -> None:

@@ -15,7 +15,7 @@ import msgspec
 from app.figures.model import COMMIT, Entries, Figure
 from app.lessons.gestures import commits, find_control, is_complete, list_figures
 from app.lessons.view import ButtonView
-from app.server.classroom.ballots import read_answer
+from app.server.classroom.ballots import StepVote, read_answer
 from app.server.classroom.board import BoardModel, describe_board
 from app.server.classroom.room import Classroom
 from app.server.classroom.voting import OVER, Decision, cast_ballot, find_decision, get_decision
@@ -34,7 +34,7 @@ class _Copy(NamedTuple):
 
 @dataclass
 class _Copies:
-    vote: int = 0
+    vote: StepVote | None = None
     by_node: dict[int | None, _Copy] = field(default_factory=dict)
     """None has the one with which all begin."""
     turn: asyncio.Lock = field(default_factory=asyncio.Lock)
@@ -47,11 +47,11 @@ _COPIES: Final = WeakKeyDictionary[Classroom, _Copies]()
 
 def _get_copy(room: Classroom, decision: Decision, node: int) -> _Copy:
     copies = _COPIES.setdefault(room, _Copies())
-    if copies.vote != decision.vote.number:
+    if copies.vote is not decision.vote:
         driver = decision.driver
         starts = decision.progress.build_starts(driver.world, driver.seen)
         copies.by_node = {None: _Copy(starts, list_figures(driver, starts))}
-        copies.vote = decision.vote.number
+        copies.vote = decision.vote
     return copies.by_node.get(node, copies.by_node[None])
 
 

@@ -42,7 +42,7 @@ def list_ranks(room: Classroom) -> list[RankModel]:
 def describe_standing(room: Classroom, node: int) -> StandingModel:
     """Return a student's place and score."""
     name = room.host.world.tables.owners[node].name
-    questions = len(list_marked(room))
+    questions = len(list_marked(room)) + len(room.lessons.notes.list_judged())
     for place, rank in enumerate(list_ranks(room), 1):
         if name in rank.names:
             tied = len(rank.names) - 1

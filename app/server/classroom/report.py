@@ -33,14 +33,15 @@ class PersonResult(NamedTuple):
     name: str
     node: int
     right: int
-    """Right answers. Of a question that was asked several times, the last revealed one counts."""
+    """Right answers and first votes on steps. Of a repeated question, the last revealed one counts."""
     blocks: int
     coins: str
 
 
 def list_marked(room: Classroom) -> list[ClassQuestion]:
     """Return the questions whose right answer has been revealed; of repeated ones, the last."""
-    revealed = {question.ask: question for question in room.questions.list_all() if question.right not in (None, -1)}
+    named = (question for question in room.questions.list_all() if not question.is_anonymous)
+    revealed = {question.ask: question for question in named if question.right not in (None, -1)}
     return [*revealed.values()]
 
 
@@ -54,10 +55,11 @@ def list_results(room: Classroom, world: World) -> list[PersonResult]:
     marked = list_marked(room)
     results = []
     for node, owner in room.host.world.tables.owners.items():
+        answered = sum(question.votes.get(node) == question.right for question in marked)
         result = PersonResult(
             name=owner.name,
             node=node,
-            right=sum(question.votes.get(node) == question.right for question in marked),
+            right=answered + room.lessons.notes.count_right(node),
             blocks=get_index(world).get_earnings(owner.address, head)[0],
             coins=format_number(state.get_account(owner.address).balance, world.setup.ledger),
         )
@@ -67,6 +69,11 @@ def list_results(room: Classroom, world: World) -> list[PersonResult]:
 
 def _list_answered(room: Classroom) -> list[ClassQuestion]:
     return [question for question in room.questions.list_all() if any(question.count_votes())]
+
+
+def _number_named(room: Classroom) -> dict[int, ClassQuestion]:
+    """Return the questions that have a column beside the names, by their numbers in the report."""
+    return {number: question for number, question in enumerate(_list_answered(room), 1) if not question.is_anonymous}
 
 
 async def _find_network(room: Classroom) -> tuple[World, list[str]]:
@@ -83,13 +90,13 @@ def _list_cells(result: PersonResult) -> list[str]:
 
 
 async def build_report_csv(room: Classroom) -> str:
-    """Return a row for each participant, with a column for each question."""
+    """Return a row for each participant, with a column for each question that isn't anonymous."""
     world, columns = await _find_network(room)
-    questions = _list_answered(room)
-    columns += [f"{number}. {question.ask}" for number, question in enumerate(questions, 1)]
+    named = _number_named(room)
+    columns += [f"{number}. {question.ask}" for number, question in named.items()]
     rows = []
     for result in list_results(room, world):
-        votes = [(question, question.votes.get(result.node)) for question in questions]
+        votes = [(question, question.votes.get(result.node)) for question in named.values()]
         answers = ["" if vote is None else question.answers[vote] for question, vote in votes]
         rows.append([make_harmless(cell) for cell in (*_list_cells(result), *answers)])
     return build_csv([make_harmless(column) for column in columns], rows)
@@ -107,9 +114,10 @@ async def build_report_page(room: Classroom) -> str:
         f"{plural(len(results), 'participant')}, {plural(len(questions), 'question')}.",
         "" if ended_us is None else describe_winner(world, ended_us),
     ]
-    columns += [str(number) for number in range(1, len(questions) + 1)]
+    named = _number_named(room)
+    columns += map(str, named)
     rows = [
-        _draw_row([*_list_cells(result), *(_mark_vote(question, result.node) for question in questions)])
+        _draw_row([*_list_cells(result), *(_mark_vote(question, result.node) for question in named.values())])
         for result in results
     ]
     lines = [

@@ -25,6 +25,7 @@ from app.server.classroom.lessons import LessonFollower, LessonNotes
 from app.server.classroom.members import Members
 from app.server.classroom.mining import MiningGame
 from app.server.classroom.notes import read_notes
+from app.server.classroom.poll_voters import PollVoters
 from app.server.classroom.pools import PoolNotes
 from app.server.classroom.progress import ClassProgress
 from app.server.classroom.questions import ClassQuestion, ClassQuestions
@@ -99,6 +100,8 @@ class Classroom:
         """Identifies the class in ``serve --class --resume``."""
         if not (notes.id or has_begun):
             notes.salt = self.id
+        self.poll_voters = PollVoters(host.saves.directory, self.id)
+        self.questions.restore_poll_voters(self.poll_voters.stored)
         self._opened_s = notes.opened_s
         self._saved_parts = notes.parts
         self._parts: dict[str, BaseModel] = {}
@@ -140,6 +143,7 @@ class Classroom:
 
     def _follow(self) -> None:
         """Do what is due after a tick, whether or not a page is open."""
+        self.poll_voters.store(self.questions.list_poll_voters())
         self.lessons.follow()
         self.mining.follow()
 
@@ -221,6 +225,7 @@ class Classroom:
         if listed_in is not self.controls.left:
             self.codes.withdraw(person.name)
         self.questions.forget(node)
+        self.lessons.notes.forget(node)
         self.mining.forget(node)
         for known in (self.seen_s, self.refused):
             known.pop(node, None)
@@ -231,6 +236,7 @@ class Classroom:
     async def vote(self, node: int, answer: int, ask: str = "") -> None:
         """Answer the question, which must be ``ask`` if given. Raises CommandRefused."""
         self.questions.vote(node, answer, ask)
+        self.poll_voters.store(self.questions.list_poll_voters())
         await self.host.store()
 
     # Other runs ------------------------------------------------------------------------------------------------------

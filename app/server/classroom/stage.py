@@ -24,6 +24,7 @@ from app.server.classroom.plans import (
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
 from app.server.classroom.steps import end_lesson, start_lesson
+from app.server.classroom.timetable import TimeModel, Timetable
 from app.server.errors import Refusal
 from chain.adversary.selfish_mining import Selfish
 from chain.errors import ChainroomError, CommandRefused
@@ -63,6 +64,7 @@ class StageState(BaseModel):
     questions: dict[int, int] = {}
     """The numbers of the questions that parts have asked, by position."""
     scene: PlanScene | Literal["heading"] = "lobby"
+    timetable: Timetable = Timetable()
     podium_us: int | None = None
     """While the podium is the scene, the moment whose blocks and coins count."""
 
@@ -82,6 +84,7 @@ class OutlineModel(BaseModel):
     parts: list[OutlinePartModel]
     position: int = Field(description="Index of the current part.")
     notes: list[str] = Field(description="The notes of the current part.")
+    time: TimeModel
 
 
 def get_stage(room: Classroom) -> StageState:
@@ -180,17 +183,20 @@ def describe_outline(room: Classroom) -> OutlineModel | None:
         parts.append(OutlinePartModel(title=title, kind=_get_kind(part), minute=minute))
         minute += part.minutes
     notes = [*plan.part[stage.position].notes]
-    return OutlineModel(title=plan.title, parts=parts, position=stage.position, notes=notes)
+    time = stage.timetable.describe(plan, stage.position)
+    return OutlineModel(title=plan.title, parts=parts, position=stage.position, notes=notes, time=time)
 
 
 async def begin_plan(room: Classroom, text: str, file_name: str) -> None:
     """Go to the first part of a plan. A faulty one changes nothing. Raises ChainroomError."""
-    titles = [_name_part(part) for part in check_plan(text, file_name).part]
+    plan = check_plan(text, file_name)
+    titles = [_name_part(part) for part in plan.part]
     await _clear_stage(room)
     stage = get_stage(room)
     stage.text = text
     stage.titles = titles
     stage.questions = {}
+    stage.timetable.restart(plan, 0)
     await _begin_part(room, 0)
 
 
@@ -226,6 +232,7 @@ async def _clear_stage(room: Classroom) -> None:
 async def _begin_part(room: Classroom, position: int) -> None:
     stage = get_stage(room)
     stage.position = position
+    stage.timetable.begin_part()
     stage.has_begun = False
     part = get_part(room)
     assert part is not None
@@ -254,6 +261,7 @@ def _ask(room: Classroom, part: PlanPart) -> None:
         why=part.reveal or "",
         limit_s=part.seconds,
         expected=None if part.right is None else part.right - 1,
+        is_poll=part.right is None,
     )
     room.questions.ask(question)
     stage.questions[stage.position] = question.number

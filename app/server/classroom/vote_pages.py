@@ -11,7 +11,6 @@ from typing import Final
 from pydantic import BaseModel, Field
 
 from app.figures.model import Control, Drag, Pick
-from app.lessons.gestures import list_figures
 from app.lessons.lesson import StepInput, Values
 from app.server.classroom.ballots import Answer, Rule, name_answer, read_answer, to_entries
 from app.server.classroom.room import Classroom

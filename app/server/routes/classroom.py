@@ -26,6 +26,7 @@ from app.server.classroom.race_pages import RaceModel, describe_race
 from app.server.classroom.room import Classroom
 from app.server.classroom.scenes import StageModel, describe_stage
 from app.server.classroom.steps import describe_decision, find_done, find_teacher_form
+from app.server.classroom.vote_pages import VoteModel, describe_vote
 from app.server.routes.base import AddressText, build_router
 from app.timeline.captions import build_caption
 from app.web.blocks import ClassBlockModel, get_leading_head, list_blocks
@@ -93,6 +94,7 @@ class SharedModel(BaseModel):
     setback: str = Field(default="", description="Why the last attempt at the lesson's step has failed.")
     decision_form: StepFormModel | None = Field(default=None, description="What the class has to decide in this step.")
     decision: list[str] = Field(default=[], description="The inputs of `decision_form` as texts.")
+    vote: VoteModel | None = Field(default=None, description="The vote on `decision_form`.")
     score: str = Field(examples=["Red has 34 points and 2 coins · Blue has 12 points and 8 coins."])
     question: ClassQuestion | None
     bait: BaitModel | None = None
@@ -125,6 +127,7 @@ def describe_all(room: Classroom, node: int | None = None, *, is_teacher: bool =
     about["setback"] = (progress.setback or progress.objection) if progress else ""
     about["decision_form"] = find_teacher_form(room)
     about["decision"] = describe_decision(about["decision_form"])
+    about["vote"] = describe_vote(room, node, is_teacher=is_teacher)
     about["bait"] = room.bait and room.bait.show(room.host.world, node)
     return room.share(_describe_run) | about
 

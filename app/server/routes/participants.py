@@ -18,7 +18,9 @@ from app.run.command_words import describe_command
 from app.run.faults import parse_fault, write_fault
 from app.run.heads import get_node_head
 from app.server.classroom import pages
+from app.server.classroom.board import BoardModel
 from app.server.classroom.lesson_words import describe_own_lesson, list_lines
+from app.server.classroom.own_board import describe_own_board
 from app.server.classroom.pace import check_pace
 from app.server.classroom.race import Try
 from app.server.classroom.race_pages import MiningModel, describe_mining, has_game
@@ -85,6 +87,7 @@ class OwnModel(PersonModel, SharedModel):
     """State that a participant sees."""
 
     stage: StageModel = Field(description="The scene, as on the projector.")
+    board: BoardModel | None = Field(default=None, description="The step's figures; during a vote, your own.")
     has_plan: bool = Field(description="Without a plan, the page offers all controls between questions and lessons.")
     is_shown: bool = Field(description="Whether the teacher is showing this page on the projector.")
     notice: str = Field(description="Notice from the teacher's actions.")
@@ -161,7 +164,8 @@ async def get_page(request: Request) -> HTMLResponse:
 @participants.get("/me")
 async def get_own(room: Room, own: Own) -> OwnModel:
     """Return your page's state."""
-    return _describe_own(room, own, describe_all(room, own), has_messages=room.controls.has_messages)
+    shared = describe_all(room, own) | {"board": describe_own_board(room, own)}
+    return _describe_own(room, own, shared, has_messages=room.controls.has_messages)
 
 
 @participants.delete("/me")

@@ -16,7 +16,7 @@ from app.server.actions import list_menu, name_action
 from app.server.authentication import Authenticator, is_teacher
 from app.server.classroom import pages, steps
 from app.server.classroom.board import BoardModel, describe_board, touch_board
-from app.server.classroom.lesson_words import describe_lesson, list_lines
+from app.server.classroom.lesson_words import describe_lesson, list_hints, list_lines, list_solution
 from app.server.classroom.next import NextModel, describe_next
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
@@ -28,9 +28,9 @@ from app.server.classroom.steps import (
     find_done,
     find_expected,
     find_teacher_form,
-    press_for_class,
     retry_step,
 )
+from app.server.classroom.voting import play_entries
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
 from app.server.routes.classroom import (
@@ -67,6 +67,8 @@ class GuideModel(BaseModel):
 
     right: int | None = Field(description="Index of the right answer while the lesson's question is open.")
     misconception: str
+    hints: list[str] = Field(default=[], description="Those of the current step.")
+    solution: list[str] = Field(default=[], examples=[["Confirmations: 6"]], description="Others may be right too.")
     notes: list[str] = Field(examples=[["3m Ask who is right."]], description="Notes with their time in the lesson.")
     actions: list[str] = Field(examples=[["partition half"]], description="The teacher's part of the current step.")
     action_titles: list[str] = Field(default=[], description="What the buttons of the `actions` say.")
@@ -121,6 +123,8 @@ async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
             right=find_expected(room, room.question),
             misconception=question.misconception if question else "",
             notes=notes,
+            hints=list_hints(room),
+            solution=list_solution(room),
             actions=actions,
             action_titles=[name_action(room.host.session.simulation, action) for action in actions],
             step_form=find_teacher_form(room),
@@ -162,7 +166,9 @@ def _find_trouble(room: Classroom, node: int, height: int, away_s: int | None) -
         return "The page is closed."
     if node in room.refused:
         return f"Last error: {room.refused[node]}"
-    is_asked = question is not None and question.right is None and node not in question.votes
+    if question is None or question.is_poll:  # beside the counts, it would give each vote away
+        return ""
+    is_asked = question.right is None and node not in question.list_voters()
     return "Has not answered yet." if is_asked else ""
 
 
@@ -236,7 +242,7 @@ async def press_step(room: Room, values: Entries) -> None:
 
     This starts the clock. A decision is judged at once instead, and a wrong one is refused with the reason.
     """
-    await press_for_class(room, values)
+    await play_entries(room, values)
 
 
 @teacher.post("/lesson/gesture", dependencies=is_teacher)
@@ -275,11 +281,15 @@ async def ask(
     ask: Short,
     answers: Annotated[list[str], Body()],
     seconds: Annotated[int | None, Body(ge=5, le=3600)] = None,
+    is_poll: Annotated[bool | None, Body(strict=True)] = None,
 ) -> None:
-    """Ask the class a question, optionally with a time limit in seconds. The previous one is closed, and kept."""
+    """Ask the class a question, optionally with a time limit in seconds. The previous one is closed, and kept.
+
+    A poll is anonymous. Without `is_poll`, the votes are stored without names until a right answer is revealed.
+    """
     if not 2 <= len(answers) <= 4 or not all(1 <= len(answer) <= 120 for answer in answers):
         raise Refusal("answers", "Enter two to four answers of up to 120 letters, one per line.")
-    room.questions.ask(ClassQuestion(ask=ask, answers=answers, limit_s=seconds))
+    room.questions.ask(ClassQuestion(ask=ask, answers=answers, limit_s=seconds, is_poll=is_poll))
     await room.host.store()
 
 

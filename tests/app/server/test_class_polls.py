@@ -2,7 +2,6 @@
 
 import json
 
-import pytest
 import pytest_asyncio
 
 from app.run.session import Session

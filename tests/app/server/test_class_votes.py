@@ -5,19 +5,19 @@ import json
 import os
 from unittest.mock import patch
 
-from playwright.async_api import expect
-from app.lessons.catalogue import COURSE, get_own, iter_lessons
-from app.lessons.exploring import find_route
-from app.server.classroom import own_board
-from tests.app.server.stage_pages import PROJECTOR, connect, open_projector, press_next
 import pytest
 import pytest_asyncio
+from playwright.async_api import expect
 
+from app.lessons.catalogue import iter_lessons
+from app.lessons.exploring import find_route
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
+from app.server.classroom import own_board
 from app.server.host import SessionHost
 from chain.scenario import build
 from tests.app.server.class_driver import Class
+from tests.app.server.stage_pages import PROJECTOR, connect, open_projector, press_next
 
 SAMPLE = ("fees", "merkle", "script", "look-alike")
 LESSONS = [
@@ -74,7 +74,8 @@ async def test_a_student_solves_each_step_by_gestures_on_a_phone(room, name):
             assert await room.press_next() == "Show the votes"
             [option] = (await read_vote(room))["options"]
             assert option["values"] == room.build_entries(step.solution)
-            if not (await read_vote(room))["counts"]: print("NOCOUNT", name, room.progress.number, option["label"])
+            if not (await read_vote(room))["counts"]:
+                print("NOCOUNT", name, room.progress.number, option["label"])
         await room.press_next()
         room.run()
         assert (await room.read_phone())["board"]["happened"], room.progress.setback
@@ -111,7 +112,10 @@ async def test_a_tie_is_decided_by_lot_by_hands_or_by_the_teacher(room):
     vote = await read_vote(room)
     assert vote["result"] in {f"A tie, decided by lot: {field.labels[key]}" for key in (first, second)}
     await room.do("PUT", "/class/lesson/hands", number=vote["number"], values={field.key: second}, count=4)
-    assert [(option["count"], option["is_chosen"]) for option in (await read_vote(room))["options"]] == [(5, True), (1, False)]
+    assert [(option["count"], option["is_chosen"]) for option in (await read_vote(room))["options"]] == [
+        (5, True),
+        (1, False),
+    ]
     ruling = {"number": vote["number"], "values": {field.key: third}}
     assert (await room.send("PUT", "/class/lesson/choice", room.students[0], **ruling)).status_code == 403
     await room.do("PUT", "/class/lesson/choice", **ruling)
@@ -174,7 +178,9 @@ async def test_the_clock_compares_the_class_with_its_plan(room):
         return time["part_s"] / 60, time["behind_s"] / 60
 
     with patch("app.server.classroom.timetable.time", return_value=1000) as clock:
-        await room.do("PUT", "/class/plan", name="t", text='title = "T"' + 2 * '\n[[part]]\nscene = "lobby"\nminutes = 5')
+        await room.do(
+            "PUT", "/class/plan", name="t", text='title = "T"' + 2 * '\n[[part]]\nscene = "lobby"\nminutes = 5'
+        )
         assert await read_clock(3) == (3, 0)
         await room.press_next()
         await room.restart()

@@ -1,9 +1,9 @@
 // A show of hands: the teacher enters how many are raised for each answer.
 import { h } from "../components/dom.js";
 import { Form, Notice } from "../components/form.js";
+import { toFields } from "../components/lesson.js";
 import { act, request } from "./api.js";
 import { Action, describeTurnout } from "./sections.js";
-import { toFields } from "../components/lesson.js";
 
 /** @import {State} from "./state.js" */
 

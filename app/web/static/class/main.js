@@ -1,5 +1,6 @@
 // Draws the page of a class from its state, and keeps asking the server.
 import { byId, h, render } from "../components/dom.js";
+import { placeCounts } from "../components/figures/counts.js";
 import { Notice } from "../components/form.js";
 import { refresh, TOP } from "./api.js";
 import { JoinPage, watchEntrance } from "./join.js";
@@ -15,9 +16,9 @@ import { TeacherPage } from "./teacher.js";
 /** @import {State} from "./state.js" */
 
 const PAGES = { participant: PupilPage, teacher: TeacherPage, reader: ProjectorPage };
-const PROJECTOR_POLL_MS = 1000;
-const POLL_MS = 2000;
-/** A figure moves with the teacher's finger. Students' pages have none. */
+const POLL_MS = 1000;
+const PHONE_POLL_MS = 2000;
+/** A figure moves with the teacher's finger. */
 const FIGURE_POLL_MS = 400;
 
 /** @param {State} state */
@@ -68,6 +69,7 @@ function draw(state, before) {
     state.dialog && Confirmation(state.dialog),
   );
   fitTexts();
+  placeCounts();
   if (state.dialog && !before.dialog) byId("sure").showModal();
   if (getRole() === "teacher" && state.seen?.question?.ask !== before.seen?.question?.ask) {
     byId("conductor")?.scrollIntoView({ block: "nearest" }); // the form is far below
@@ -84,10 +86,15 @@ function onInvalid(event) {
   else store.update({ message: null });
 }
 
+function choosePollMs() {
+  const { seen } = store.state;
+  if (getRole() === "participant") return seen?.board && seen.is_playing ? POLL_MS : PHONE_POLL_MS;
+  return seen?.board ? FIGURE_POLL_MS : POLL_MS;
+}
+
 async function follow() {
   await refresh();
-  const usualMs = getRole() === "reader" ? PROJECTOR_POLL_MS : POLL_MS;
-  setTimeout(follow, store.state.seen?.board ? FIGURE_POLL_MS : usualMs);
+  setTimeout(follow, choosePollMs());
 }
 
 watchPresses();

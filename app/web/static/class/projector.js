@@ -11,6 +11,7 @@ import { QuestionScene } from "./scenes/question.js";
 import { RaceScene } from "./scenes/race.js";
 import { TeamsScene } from "./scenes/teams.js";
 import { ThiefScene } from "./scenes/thief.js";
+import { VoteScene } from "./scenes/vote.js";
 import { withoutProtocol } from "./sections.js";
 
 /** @import {State} from "./state.js" */
@@ -21,6 +22,7 @@ const SCENES = {
   mining: RaceScene,
   lesson: LessonScene,
   figure: BoardScene,
+  vote: VoteScene,
   thief: ThiefScene,
   "war-game": TeamsScene,
   heading: HeadingScene,
@@ -46,6 +48,7 @@ export function ProjectorPage(state) {
 function chooseScene({ seen, shown }) {
   if (shown) return "student";
   if (seen.stage.scene === "lesson" && seen.board) return "figure";
+  if (["lesson", "thief"].includes(seen.stage.scene) && seen.vote?.is_shown) return "vote";
   return seen.stage.scene === "mining" && !seen.race ? "chain" : seen.stage.scene; // not all protocols have miners
 }
 

@@ -43,7 +43,7 @@ export const store = createStore({
   choices: null,
   /** The positions that the teacher has chosen in those lists. */
   chosen: { lesson: 0, action: 0, plan: 0 },
-  /** @type {import("../components/figures/gestures.js").Gesture[]} The teacher's, on their way to the server. */
+  /** @type {import("../components/figures/gestures.js").Gesture[]} Those on their way to the server. */
   gestures: [],
   /** What is wrong with the connection. */
   connection: "",

@@ -8,7 +8,16 @@ import { locate } from "./parts.js";
 /** Votes on a longer scale are gathered in this many heaps, so that their numbers don't cover each other. */
 const HEAPS = 16;
 /** The middles of a part's sides and its corners, as shares of its width and height. */
-const EDGES = [[1,0.5],[0.5,1],[0.5,0],[0,0.5],[1,0],[1,1],[0,0],[0,1]];
+const EDGES = [
+  [1, 0.5],
+  [0.5, 1],
+  [0.5, 0],
+  [0, 0.5],
+  [1, 0],
+  [1, 1],
+  [0, 0],
+  [0, 1],
+];
 
 /**
  * @param {Figure[]} figures

@@ -68,7 +68,12 @@ export function Figures({ figures, onTouch, isBusy = false, counts }) {
   return h(
     "div",
     { key: "figures", class: "figures" },
-    h("div", { class: "figure-area" }, h("div", { class: "figure-boxes" }, figures.map(drawFigure)), counts && Counts(figures, counts)),
+    h(
+      "div",
+      { class: "figure-area" },
+      h("div", { class: "figure-boxes" }, figures.map(drawFigure)),
+      counts && Counts(figures, counts),
+    ),
     h(
       "p",
       { class: "figure-caption", "aria-live": isBusy ? "off" : "polite", "aria-atomic": true },
