@@ -85,7 +85,8 @@ async def test_leads_through_a_released_plan(room: Class) -> None:
     assert (await room.read_phone())["question"]["before"] is None
     await press(room, "Show the answer")
     question = (await room.do("GET", "/class/screen"))["question"]
-    assert [question[key] for key in ("right", "before", "counts", "changed")] == [2, [2, 0, 1], [1, 0, 2], 1]
+    assert [question[key] for key in ("right", "before", "counts")] == [2, [2, 0, 1], [1, 0, 2]]
+    assert question["changed"] is None, "the restart has forgotten who chose what in the poll"
     await press(room, "The podium")
     best = [name for rank in (await read_stage(room))["podium"] if rank["right"] for name in rank["names"]]
     assert sorted(best) == ["<b>Leo</b>", "Ana"]
@@ -158,7 +159,7 @@ async def test_no_button_shows_a_command(room: Class, name: str) -> None:
 
 
 async def test_the_report_keeps_all_votes_and_shows_texts_as_text(room: Class) -> None:
-    await room.do("PUT", "/class/question", ask="<script>x</script>?", answers=["=A1", "<i>"])
+    await room.do("PUT", "/class/question", ask="<script>x</script>?", answers=["=A1", "<i>"], is_poll=False)
     await vote(room, 0, 1, 0)
     await room.do("PUT", "/class/question", ask="Nobody answers this", answers=["Yes", "No"])
     await room.do("POST", "/class/questions/1/again")

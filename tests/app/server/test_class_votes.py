@@ -74,8 +74,6 @@ async def test_a_student_solves_each_step_by_gestures_on_a_phone(room, name):
             assert await room.press_next() == "Show the votes"
             [option] = (await read_vote(room))["options"]
             assert option["values"] == room.build_entries(step.solution)
-            if not (await read_vote(room))["counts"]:
-                print("NOCOUNT", name, room.progress.number, option["label"])
         await room.press_next()
         room.run()
         assert (await room.read_phone())["board"]["happened"], room.progress.setback

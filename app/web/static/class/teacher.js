@@ -29,6 +29,10 @@ const LIMITS = [
   [60, "1 minute"],
   [180, "3 minutes"],
 ];
+const KINDS = [
+  ["poll", "Opinion poll: anonymous"],
+  ["quiz", "Quiz: the report has each student's answer"],
+];
 const RULES = "Two teams spend coins to slow down, cut off or switch off each other's nodes.";
 const WARNINGS = {
   Return:
@@ -197,7 +201,12 @@ function FaultForm(state) {
 async function ask(values) {
   const answers = values.answers.split("\n").map((line) => line.trim());
   const seconds = values.seconds ? Number(values.seconds) : null;
-  await request("PUT", "/class/question", { ask: values.ask, answers: answers.filter(Boolean), seconds });
+  await request("PUT", "/class/question", {
+    ask: values.ask,
+    answers: answers.filter(Boolean),
+    seconds,
+    is_poll: values.kind === "poll",
+  });
   byId("set").reset();
 }
 
@@ -210,6 +219,7 @@ function QuestionForm(state) {
     fields: [
       { name: "ask", label: "Question", maxlength: 120, required: true },
       { name: "answers", label: "Answers, one per line", tag: "textarea", rows: 3, maxlength: 480, required: true },
+      { name: "kind", label: "Kind", options: KINDS },
       { name: "seconds", label: "Time", options: LIMITS },
     ],
     button: "Ask",
