@@ -91,11 +91,15 @@ def _read_key_file(path: Path) -> bytes:
     return secret
 
 
-def read_grant(connection: HTTPConnection) -> Grant | None:
-    """Return the grant of a request's or WebSocket's token, or None if it has no valid one for this class."""
+def _read_token(connection: HTTPConnection) -> Grant | None:
     access: Authenticator = connection.app.state.access
     scheme, _, token = connection.headers.get("authorization", "").partition(" ")
-    grant = access.read(token.strip()) if scheme.lower() == "bearer" else None
+    return access.read(token.strip()) if scheme.lower() == "bearer" else None
+
+
+def read_grant(connection: HTTPConnection) -> Grant | None:
+    """Return the grant of a request's or WebSocket's token, or None if it has no valid one for this class."""
+    grant = _read_token(connection)
     limited: Grant | None = grant and connection.app.state.classroom.members.limit_grant(grant)
     return limited
 
@@ -104,6 +108,8 @@ async def find_grant(connection: HTTPConnection) -> Grant:
     """Return the grant of a request's token, and count the request. Raises HTTPException."""
     access = connection.app.state.access
     grant = read_grant(connection)
+    if grant is None and _read_token(connection):
+        raise HTTPException(403, "This token belongs to another class.")
     if grant is None:
         raise HTTPException(401, "This needs a valid token.", {"WWW-Authenticate": "Bearer"})
     if wait_s := access.rate_limit.count(grant):

@@ -71,7 +71,7 @@ async def test_deleting_finds_every_copy_and_spares_another_class(saves, access,
         assert "Another class" in await room.refuse("teacher", "DELETE", "/class", id=spared)
         await delete(room)
         assert find_traces(tmp_path, *secrets) == []
-        assert (await room.send("Namesake", "GET", "/blocks")).status_code == 401
+        assert (await room.send("Namesake", "GET", "/blocks")).status_code == 403
         await room.restart()
         assert room.classroom.id == spared
     assert find_traces(tmp_path, *secrets) == []
@@ -113,12 +113,12 @@ def test_each_class_has_its_link_and_a_released_one_keeps_its_own(serve, tmp_pat
     served = serve("--class", "--new")
     new = served.teacher.partition("token=")[2]
     student = join(served, "Newcomer")
-    assert ask(served, "GET", "/class", old).status_code == 401
+    assert ask(served, "GET", "/class", old).status_code == 403
     assert [other["name"] for other in ask(served, "GET", "/class/controls").json()["other_classes"]] == ["Year 9"]
     kill(served)
 
     served = serve("--class", "--resume", "year 9")
-    assert [ask(served, "GET", "/run", token).status_code for token in (old, new, student)] == [200, 401, 401]
+    assert [ask(served, "GET", "/run", token).status_code for token in (old, new, student)] == [200, 403, 403]
     token = ask(served, "DELETE", "/class", id=ask(served, "GET", "/class/controls").json()["id"]).json()
     assert token in served.output.read_text()
     kill(served)

@@ -12,6 +12,7 @@ from app.app import ChainroomApp
 from app.shell.forms import Dialog
 from app.storage.paths import get_shipped_saves
 from app.storage.saves import Saves
+from tests.app.server.test_class_lifecycle import find_traces
 
 
 async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -61,9 +62,13 @@ async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest
             await wait_until(lambda: len(program.session.simulation.world.tables.owners) == 13)
         assert "Ana" in [owner.name for owner in program.session.simulation.world.tables.owners.values()]
         await wait_until(lambda: program.is_in_lesson)
-        await pilot.press("escape", *in_menu("Let others join"), "x")
+        async with httpx2.AsyncClient(headers=client.headers, timeout=None) as client:
+            (await client.request("DELETE", f"{url}/api/v1/class", json={"id": room.id})).raise_for_status()
+        await wait_until(lambda: not program.is_in_lesson)
+        await pilot.press(*in_menu("Let others join"), "x")
         await wait_until(lambda: not [worker for worker in program.workers if worker.group == "serve"])
         assert url.endswith(f":{port}")  # known before, so open pages reconnect
         async with httpx2.AsyncClient() as client:
             with pytest.raises(httpx2.ConnectError):
                 await client.get(url)
+    assert find_traces(tmp_path, "Pupil 1") == []
