@@ -5,7 +5,9 @@ from contextlib import suppress
 from pydantic import BaseModel, Field
 
 from app.lab.attacks import describe_attack
-from app.lessons.wording import PHONE, TEACHER, fill_controls
+from app.lessons.forms import is_offered
+from app.lessons.lesson import Step
+from app.lessons.wording import PHONE, TEACHER, fill_controls, list_commands
 from app.server.actions import name_action
 from app.server.classroom import pages
 from app.server.classroom.progress import ClassProgress
@@ -21,6 +23,7 @@ class LessonWords(BaseModel):
     happened: str = Field(description="The latest event.")
     text: str = Field(default="", description="The idea of the next step.")
     task: str
+    is_by_hand: bool = Field(default=False, description="Whether the task may need a phone's usual controls.")
 
 
 def list_lines(words: LessonWords | None) -> list[str]:
@@ -44,7 +47,11 @@ def describe_lesson(room: Classroom, *, is_teacher: bool = False) -> LessonWords
     voice = TEACHER if is_teacher else PHONE
     titles = {action: name_action(room.host.session.simulation, action) for action in room.lessons.list_actions()}
     text, task = (fill_controls(words, voice, titles) for words in (step.text, step.task))
-    return LessonWords(title=lesson.title, happened=happened, text=text, task=task)
+    return LessonWords(title=lesson.title, happened=happened, text=text, task=task, is_by_hand=_is_by_hand(step))
+
+
+def _is_by_hand(written: Step) -> bool:
+    return not is_offered(written) or bool(list_commands(written.task, PHONE))
 
 
 def _describe_latest(room: Classroom, progress: ClassProgress, *, is_teacher: bool) -> str:
@@ -81,7 +88,8 @@ def describe_own_lesson(room: Classroom, node: int, shared: LessonWords | None) 
         return LessonWords(title=shared.title, happened=happened, task=task)
     if not progress.is_done and step is progress.step and not progress.is_personal:
         return shared
-    return LessonWords(title=shared.title, happened=happened, text=step.text, task=step.task)
+    is_by_hand = _is_by_hand(progress.written.step[progress.lesson.step.index(step)])
+    return LessonWords(title=shared.title, happened=happened, text=step.text, task=step.task, is_by_hand=is_by_hand)
 
 
 def list_solution(room: Classroom) -> list[str]:

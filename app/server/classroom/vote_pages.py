@@ -100,9 +100,10 @@ def _list_options(decision: Decision, chosen: Answer | None, *, is_teacher: bool
     hands = dict(decision.vote.hands)
     ruled = [chosen] if chosen else []
     if is_teacher:  # in an order that stays while hands are counted
-        answers = [*_list_offered(decision), *counts, *ruled]
+        answers = _list_offered(decision)
         with suppress(ChainroomError):  # the teacher's figure has no whole answer
             answers.append(read_answer(step, decision.driver.list_entries()))
+        answers += [*ruled, *counts]
     else:
         least = 2 if any(field.letters for field in step.input) else 1  # or anybody could write on the projector
         answers = [*ruled, *(answer for answer, count in counts.most_common() if count >= least or answer in hands)]

@@ -121,14 +121,14 @@ def list_blank_controls(decision: Decision) -> list[Control]:
 
 
 def show_votes(room: Classroom, decision: Decision, ruling: ClassChoice | None = None) -> None:
-    """Close the vote, and put the chosen numbers and texts on the figure. Picks would cover the parts with counts."""
+    """Close the vote, and put its choice on the figure. Empty picks stay so: they may open a sheet over the parts."""
     step = decision.step
     close_vote(room, decision)
     decision.vote.ruling = ruling
     if (choice := decision.vote.find_choice(step)) is not None:
         entries = to_entries(step, choice.answer)
         dragged = {control.key for control in list_blank_controls(decision) if isinstance(control, Drag)}
-        keys = (field.key for field in step.input if field.key in dragged or not field.choices)
+        keys = (field.key for field in step.input if field.key in dragged or field.start or not field.choices)
         decision.driver.enter({key: entries[key] for key in keys})
 
 

@@ -4,12 +4,11 @@ import { StepButton } from "../../components/lesson.js";
 import { act, order, showMessage } from "../api.js";
 import { checkBeforeSigning } from "../preview.js";
 import { Action, Lesson } from "../sections.js";
-import { MiningBar } from "./mining.js";
+import { FreePlay } from "./free-play.js";
 import { Network } from "./network.js";
-import { OwnPayments, PayForm } from "./paying.js";
+import { OwnPayments } from "./paying.js";
 import { Purse } from "./purse.js";
 import { BallotForm, OwnBoard } from "./vote.js";
-import { WarGame } from "./war-game.js";
 
 /** @import {State} from "../state.js" */
 
@@ -19,15 +18,8 @@ export function OwnLesson(state) {
   if (me.board) return OwnBoard(state);
   if (me.vote) return Lesson(me, BallotForm(state));
   if (me.decision_form || me.setback) return [Lesson(me), Network(state, me)];
-  return [
-    Lesson(me, OwnStep(state)),
-    me.game && WarGame(state),
-    Purse(me),
-    !me.step_form && PayForm(state),
-    OwnPayments(me),
-    Network(state, me),
-    MiningBar(state),
-  ];
+  const rest = me.lesson_words.is_by_hand ? FreePlay(state) : [Purse(me), OwnPayments(me), Network(state, me)];
+  return [Lesson(me, OwnStep(state)), rest];
 }
 
 /** @param {State} state */

@@ -6,7 +6,7 @@ import { locate } from "./parts.js";
 /** @typedef {{control: string, value: number | null, count: number, is_chosen: boolean}} Count */
 
 /** Votes on a longer scale are gathered in this many heaps, so that their numbers don't cover each other. */
-const HEAPS = 16;
+const HEAPS = 20;
 /** The middles of a part's sides and its corners, as shares of its width and height. */
 const EDGES = [
   [1, 0.5],
@@ -28,25 +28,29 @@ export function Counts(figures, counts) {
   const heaps = new Map();
   for (const { control: id, value, count, is_chosen: isChosen } of counts) {
     const control = controls.find((control) => control.id === id);
-    const along = control?.gesture === "drag" ? Math.max(0, Math.min(1, locate({ ...control, value: value ?? 0 }))) : 0;
-    const key = `${id} ${Math.round(along * HEAPS)}`;
-    const heap = heaps.get(key) ?? { key, id, count: 0, weight: 0, isChosen: false };
-    heap.count += count;
-    heap.weight += along * count;
-    heap.isChosen ||= isChosen;
-    heaps.set(key, heap);
+    const chosen = counts.find((other) => other.control === id && other.is_chosen);
+    const along = control?.gesture === "drag" ? findHeap(control, value, chosen?.value ?? control.least) : 0;
+    const key = `${id} ${along}`;
+    heaps.set(key, { key, id, along, isChosen, count: count + (heaps.get(key)?.count ?? 0) });
   }
-  const drawHeap = ({ key, id, count, weight, isChosen }) =>
-    h("b", { key, class: classes("count", isChosen && "chosen"), "data-on": id, "data-along": weight / count }, count);
+  const drawHeap = ({ key, id, count, along, isChosen }) =>
+    h("b", { key, class: classes("count", isChosen && "chosen"), "data-on": id, "data-along": along }, count);
   return h("div", { key: "counts", class: "counts", "aria-hidden": true }, [...heaps.values()].map(drawHeap));
 }
 
-/** Return the place of a value on the line along which a slider's knob moves. */
-function placeOnSlider(input, along) {
-  const { left, top, width, height } = input.getBoundingClientRect();
-  const knob = (input.closest(":has(.knob), .figure").querySelector(".knob") ?? input).getBoundingClientRect();
-  if (input.closest(".slider.vertical")) return [knob.left + knob.width / 2, top + along * height];
-  return [left + along * width, knob.top + knob.height / 2];
+/** Return where a value is counted on a scale. The chosen one shares its heap with no other. */
+function findHeap({ least, most }, value, chosen) {
+  const span = Math.max(1, (most - least) / HEAPS);
+  const distance = Math.max(least, Math.min(most, value)) - chosen;
+  const steps = Math.sign(distance) * Math.max(1, Math.round(Math.abs(distance) / span));
+  return locate({ value: chosen + steps * span, least, most });
+}
+
+/** Return the place of a value on a slider. One that covers a whole chart has its counts along the axis. */
+function placeOnSlider(input, along, size) {
+  const { left, right, top, bottom, width, height } = input.getBoundingClientRect();
+  if (input.closest(".slider.vertical")) return [right - Math.min(width, size) / 2, top + along * height];
+  return [left + along * width, height > 2 * size ? bottom - size / 2 : top + height / 2];
 }
 
 const buildSquare = ([x, y], size) => new DOMRect(x - size / 2, y - size / 2, size, size);
@@ -86,18 +90,18 @@ export function placeCounts() {
   if (!layer) return;
   const figures = layer.previousElementSibling;
   const origin = layer.getBoundingClientRect();
-  const taken = listTextBoxes(figures);
+  const taken = [figures, layer.parentElement.nextElementSibling].flatMap(listTextBoxes);
   const picks = [...figures.querySelectorAll("button")];
   for (const count of layer.children) {
     const id = CSS.escape(count.dataset.on);
     const control = figures.querySelector(`[data-control="${id}"]`) ?? figures.querySelector(`[data-part="${id}"]`);
     count.hidden = !control?.getClientRects().length;
     if (count.hidden) continue;
-    const size = count.offsetHeight;
+    const size = count.offsetWidth;
     const neighbours = picks.filter((pick) => pick !== control).map((pick) => pick.getBoundingClientRect());
     const [x, y] =
       control.type === "range"
-        ? placeOnSlider(control, Number(count.dataset.along))
+        ? placeOnSlider(control, Number(count.dataset.along), count.offsetHeight)
         : placeOnPart(control, size, [...taken, ...neighbours]);
     taken.push(buildSquare([x, y], size));
     count.style.left = `${x - origin.left}px`;
