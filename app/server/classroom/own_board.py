@@ -94,7 +94,7 @@ async def touch_own_board(room: Classroom, node: int, number: int, control_id: s
 def _touch(room: Classroom, decision: Decision, node: int, control_id: str, value: str) -> bool:
     """Return whether the gesture was a vote."""
     if decision.vote.is_closed or node not in room.host.world.tables.owners:
-        raise Refusal("", OVER)
+        raise Refusal("moment", OVER)
     entries, figures = _get_copy(room, decision, node)
     control = find_control(figures, control_id)
     if control is not None:

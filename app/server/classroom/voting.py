@@ -58,14 +58,14 @@ def get_decision(room: Classroom, number: int) -> Decision:
     """Return the decision whose vote has a number. Raises Refusal."""
     decision = find_decision(room)
     if decision is None or decision.vote.number != number:
-        raise Refusal("", OVER)
+        raise Refusal("moment", OVER)
     return decision
 
 
 def cast_ballot(decision: Decision, node: int, entries: Values) -> None:
     """Count a participant's answer in place of their earlier one. Raises InvalidInput."""
     if decision.vote.is_closed:
-        raise Refusal("", OVER)
+        raise Refusal("moment", OVER)
     decision.vote.ballots[node] = read_answer(decision.step, entries)
 
 

@@ -36,7 +36,7 @@ async function sendGestures({ path, gapMs }, { number }) {
     }
   } catch (error) {
     store.update({ gestures: [] });
-    showMessage({ text: error.message, near: TOP });
+    if (error.field !== "moment") showMessage({ text: error.message, near: TOP }); // else the page is about to say it
   }
   refresh();
 }
