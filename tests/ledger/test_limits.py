@@ -18,7 +18,7 @@ from chain.ledger.signing import sign_for_policy
 from chain.ledger.state import AccountState
 from chain.ledger.transaction import SignedTransaction, Transaction, check_form, compute_signing_hash
 
-MOST = 2**63 - 1
+MAX_INT64 = 2**63 - 1
 BEN = b"\xbb" * 20
 DEFAULT = LedgerParameters()
 IN_WEI = LedgerParameters(decimals=18)
@@ -52,13 +52,13 @@ def check_range(check, least, most, error, rule=None):
 @pytest.mark.parametrize(
     ("rule", "least", "most", "build"),
     [
-        ("amount", 1, MOST, lambda units: Transfer(BEN, units)),
-        ("amount", 1, MOST, lambda units: Batch((Transfer(BEN, units),))),
-        ("amount", 1, MOST - 1, lambda units: Batch((Transfer(BEN, 1), Transfer(BEN, units)))),
-        ("amount", 0, MOST, lambda units: Create(units, b"")),
-        ("amount", 0, MOST, lambda units: Call(BEN, units)),
-        ("amount", 1, MOST, lambda units: Deposit(units, BEN)),
-        ("amount", 0, MOST, lambda units: SetBalance(BEN, units)),
+        ("amount", 1, MAX_INT64, lambda units: Transfer(BEN, units)),
+        ("amount", 1, MAX_INT64, lambda units: Batch((Transfer(BEN, units),))),
+        ("amount", 1, MAX_INT64 - 1, lambda units: Batch((Transfer(BEN, 1), Transfer(BEN, units)))),
+        ("amount", 0, MAX_INT64, lambda units: Create(units, b"")),
+        ("amount", 0, MAX_INT64, lambda units: Call(BEN, units)),
+        ("amount", 1, MAX_INT64, lambda units: Deposit(units, BEN)),
+        ("amount", 0, MAX_INT64, lambda units: SetBalance(BEN, units)),
         ("recipient", 20, 20, lambda size: Transfer(bytes(size), 1)),
         ("recipient", 20, 20, lambda size: Call(bytes(size))),
         ("recipient", 20, 20, lambda size: Vote((BEN, bytes(size)))),
@@ -86,8 +86,8 @@ def test_limits_of_actions(rule, least, most, build):
         ("policy", None, 1, lambda count: check_policy(Policy(1, (bytes(32),) * count))),
         ("policy", 32, 32, lambda size: check_policy(Policy(1, (bytes(size),)))),
         ("policy", 1, 3, lambda needed: check_form(replace(PAYMENT, authority=Policy(needed, list_distinct(3, 32))))),
-        ("policy", 0, MOST, lambda time_us: check_policy(Policy(1, (bytes(32),), time_us))),
-        ("number", 0, MOST, lambda nonce: check_form(replace(PAYMENT, nonce=nonce))),
+        ("policy", 0, MAX_INT64, lambda time_us: check_policy(Policy(1, (bytes(32),), time_us))),
+        ("number", 0, MAX_INT64, lambda nonce: check_form(replace(PAYMENT, nonce=nonce))),
         ("signature", 32, 32, lambda size: check_form(replace(PAYMENT, authority=bytes(size)))),
         ("tip", None, 10, lambda tip: check_form(replace(PAYMENT, max_tip_per_gas=tip))),
         ("nonce", 5, 5, lambda nonce: validation.check_nonce(PAYMENT, AccountState(nonce))),
@@ -137,8 +137,8 @@ def test_limits_of_headers(field, rule, least, most):
     [
         (20, 20, lambda size: Exit(bytes(size))),
         (32, 32, lambda size: Commit(bytes(size))),
-        (0, MOST, lambda chain_id: Anchor(chain_id, 1, bytes(32))),
-        (0, MOST, lambda height: Anchor(1, height, bytes(32))),
+        (0, MAX_INT64, lambda chain_id: Anchor(chain_id, 1, bytes(32))),
+        (0, MAX_INT64, lambda height: Anchor(1, height, bytes(32))),
         (32, 32, lambda size: replace(GENESIS, parent=bytes(size))),
         (20, 20, lambda size: replace(GENESIS, proposer=bytes(size))),
         (8, 8, lambda size: replace(GENESIS, nonce=bytes(size))),
@@ -156,13 +156,13 @@ def test_limits_of_decoding(least, most, build):
 @pytest.mark.parametrize(
     ("key", "least", "default", "most"),
     [
-        ("chain_id", 1, 1, MOST),
+        ("chain_id", 1, 1, MAX_INT64),
         ("gas_limit", 21_000, 900_000, 10**12),
         ("initial_base_fee_per_gas", 0, 1_000, 10**15),
         ("initial_subsidy", 0, 50 * 10**9, 10**15),
         ("halving_interval_blocks", 1, 210_000, 10**9),
         ("max_transactions", 1, 5_120, 10**7),
-        ("expiry_us", 1, 10_800 * 10**6, MOST),
+        ("expiry_us", 1, 10_800 * 10**6, MAX_INT64),
         ("replacement_bump_percent", 0, 10, 1_000),
         ("decimals", 9, 9, 18),
         ("start_s", 0, 0, 10**12),
@@ -177,8 +177,8 @@ def test_limits_and_defaults_of_parameters(key, least, default, most):
 @pytest.mark.parametrize(
     ("parameters", "most"),
     [
-        (LedgerParameters(initial_subsidy=0), MOST),
-        (DEFAULT, MOST - 21_000_000 * 10**9),
+        (LedgerParameters(initial_subsidy=0), MAX_INT64),
+        (DEFAULT, MAX_INT64 - 21_000_000 * 10**9),
         (IN_WEI, 2**127 - 1 - 21_000_000 * 10**18),
     ],
 )

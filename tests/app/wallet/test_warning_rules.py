@@ -124,7 +124,7 @@ def test_dust_from_a_twin_does_not_discredit_a_trusted_address(relation):
         (Call(TOKEN), Effects(permissions=(Permission(TWIN, "GLD", is_revoked=True),)), False),
     ],
 )
-def test_looks_for_twins_among_all_who_gain(action, effects, warns):
+def test_finds_twins_among_all_who_gain(action, effects, warns):
     assert ("look-alike" in warn(action, effects, paid=[SHOP])) == warns
 
 
