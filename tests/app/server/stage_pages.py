@@ -43,11 +43,11 @@ FIND_ILLEGIBLE = """(smallestPx) => {
 }"""
 
 
-def connect(url: str = "", token: str = "") -> httpx2.AsyncClient:
+def connect(url: str = "", token: str = "", **options: object) -> httpx2.AsyncClient:
     """Return a client of the API. It keeps no connections, which the server may close at the moment of a request."""
     headers = {"Authorization": f"Bearer {token}"} if token else {}
     limits = httpx2.Limits(max_keepalive_connections=0)
-    return httpx2.AsyncClient(base_url=f"{url}/api/v1", headers=headers, limits=limits, timeout=None)
+    return httpx2.AsyncClient(base_url=f"{url}/api/v1", headers=headers, limits=limits, timeout=None, **options)
 
 
 async def expect_legible(screen: Page, scene: str) -> None:

@@ -16,6 +16,8 @@ import { withoutProtocol } from "./sections.js";
 
 /** @import {State} from "./state.js" */
 
+/** A longer address would crowd out the title, so only the lobby shows it. */
+const MAX_ADDRESS_LETTERS = 28;
 const SCENES = {
   lobby: LobbyScene,
   chain: ChainScene,
@@ -59,8 +61,13 @@ function TitleBar(seen, scene) {
     null,
     h("h1", { id: "title", class: "fit" }, scene === "student" ? "What one phone sees" : seen.stage.title),
     h("p", { id: "clock" }, clock),
-    scene !== "lobby" && h("p", { id: "present" }, withoutProtocol(seen.url), h("b", null, seen.code)),
+    scene !== "lobby" && h("p", { id: "present" }, describeAddress(seen), h("b", null, seen.code)),
   );
+}
+
+function describeAddress({ url }) {
+  const address = withoutProtocol(url);
+  return address.length > MAX_ADDRESS_LETTERS ? "Code" : address;
 }
 
 function describeClock({ is_playing: isPlaying, speed }) {

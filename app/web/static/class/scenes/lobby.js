@@ -5,6 +5,12 @@ import { Names } from "./names.js";
 
 const MAX_NAMES = 42;
 
+/** A long address wraps before a slash or a dot. */
+function Address(url) {
+  const pieces = withoutProtocol(url).split(/\b(?=\/|\.[a-z])/);
+  return pieces.map((piece) => [piece, h("wbr")]);
+}
+
 function describeLobby({ count, stage }) {
   if (stage.is_locked) return "The class is locked.";
   return count ? describeCount(count) : "Scan the code with your phone.";
@@ -18,7 +24,7 @@ export function LobbyScene({ seen }) {
       "div",
       { id: "invitation" },
       h("img", { src: seen.picture, alt: "QR code to join the class" }),
-      h("p", { id: "address", class: "fit" }, withoutProtocol(seen.url)),
+      h("p", { id: "address", class: "fit" }, Address(seen.url)),
       h("p", { id: "entry", class: "fit" }, seen.code),
     ),
     h("h2", { id: "present" }, describeLobby(seen)),
