@@ -12,16 +12,15 @@ from starlette.types import Message
 from app.run.last_run import save_killed
 from app.run.saved_classes import list_class_runs, open_class
 from app.run.session import Session
+from app.run.starting import read_shipped_scenario
 from app.server.authentication import SECRET_BYTES, Authenticator
 from app.server.class_api import build_class_api
 from app.server.classroom.room import Classroom
 from app.server.host import SessionHost
-from app.storage.paths import get_shipped_scenarios
 from app.storage.persistence import PERSISTENCE
 from app.storage.saves import Saves
 from app.tab.bridge import open_saves, send
 from chain.errors import InvalidReplay
-from chain.scenario import load_scenario
 
 
 class PageRequest(msgspec.Struct):
@@ -38,7 +37,7 @@ def _open_latest(saves: Saves) -> Session:
     """Continue the class that was open last. One that can't be continued stays saved, and a new one begins."""
     save_killed(saves)
     runs = list_class_runs(saves)
-    scenario = load_scenario((get_shipped_scenarios() / "class.toml").read_text(encoding="utf-8"), "class")
+    scenario = read_shipped_scenario("class")
     try:
         return open_class(saves, scenario, None, lambda _: None, class_id=runs[0].class_id if runs else "", runs=runs)
     except InvalidReplay as error:

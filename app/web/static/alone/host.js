@@ -5,6 +5,17 @@ import { CHANNEL } from "./channel.js";
 /** Apart from the visitor's own files, so that a class's lessons don't count as theirs. */
 const HOME = "/home/class";
 
+/** Stop the class, wherever it runs, and begin again without its files. */
+export async function eraseClass() {
+  new BroadcastChannel(CHANNEL).postMessage({ name: "takeOver" });
+  const deletion = indexedDB.deleteDatabase(HOME);
+  await new Promise((resolve, reject) => {
+    deletion.onsuccess = resolve;
+    deletion.onerror = () => reject(deletion.error);
+  });
+  location.reload();
+}
+
 /** @param {Record<"progress" | "error" | "unsaved", (value: any) => void>} listeners */
 export function hostClass(listeners) {
   const channel = new BroadcastChannel(CHANNEL);

@@ -3,7 +3,7 @@ import { server } from "../class/api.js";
 import { getRole, store } from "../class/state.js";
 import { byId, h, render } from "../components/dom.js";
 import { askHost, findHost } from "./channel.js";
-import { hostClass } from "./host.js";
+import { eraseClass, hostClass } from "./host.js";
 
 const show = (...content) =>
   render(byId("page"), h("main", { id: "starting" }, h("h1", null, "Teach with a projector"), content));
@@ -24,6 +24,7 @@ function showFailure(/** @type {string} */ problem) {
 }
 
 server.fetch = askHost;
+server.erase = eraseClass;
 if (getRole() === "reader") {
   show(h("p", { role: "status" }, "Waiting for the teacher's page, which must be open in this browser."));
 } else {

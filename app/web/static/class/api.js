@@ -2,7 +2,7 @@
 import { byId } from "../components/dom.js";
 import { revealMessage } from "../components/form.js";
 import { forgetPress } from "./presses.js";
-import { getRole, store } from "./state.js";
+import { getRole, IS_ALONE, store } from "./state.js";
 
 export const AGAIN = "press the button again. It will count only once";
 export const TOP = "top";
@@ -12,8 +12,8 @@ const READ_TIMEOUT_MS = 10_000; // a lost network may never report an error
 const WRITE_TIMEOUT_MS = 30_000;
 const MOMENT_MS = 5000;
 
-/** What answers the requests. On the static site, it is Python in a tab. */
-export const server = { fetch: (url, options) => fetch(url, options) };
+/** What answers the requests. On the static site, it is Python in a tab, whose files `erase` deletes. */
+export const server = { fetch: (url, options) => fetch(url, options), erase: async () => {} };
 export const send = (path, options) => server.fetch(`api/v1${path}`, options);
 
 export async function request(method, path, body = /** @type {any} */ (undefined), advice = CHECK) {
@@ -21,7 +21,8 @@ export async function request(method, path, body = /** @type {any} */ (undefined
   const headers = { Authorization: `Bearer ${token}` };
   if (body) headers["Content-Type"] = "application/json";
   // An order for the network on the page must not reach that of a new lesson.
-  if (geography && method === "POST") headers["Chainroom-Run"] = encodeURIComponent(geography.run);
+  if (geography && method === "POST" && getRole() === "participant")
+    headers["Chainroom-Run"] = encodeURIComponent(geography.run);
   const signal = AbortSignal.timeout?.(method === "GET" ? READ_TIMEOUT_MS : WRITE_TIMEOUT_MS);
   let response;
   let content;
@@ -51,8 +52,9 @@ async function load() {
   const seen = await request("GET", PATHS[role]);
   let { geography, choices, ownCode } = store.state;
   if (role === "participant" && seen.name !== store.state.seen?.name) ownCode = await request("GET", "/class/me/code");
+  const projected = role === "teacher" && store.state.isOneScreen ? await request("GET", PATHS.reader) : null;
   const isNewRun = geography?.run !== seen.run;
-  if (isNewRun && role !== "teacher") {
+  if (isNewRun && (role !== "teacher" || projected)) {
     const [land, positions] = await request("GET", "/class/map");
     geography = { run: seen.run, land, positions };
   }
@@ -61,7 +63,7 @@ async function load() {
     seen.controls = await request("GET", "/class/controls");
     if (byId("messages")?.open) seen.messages = await request("GET", "/class/messages");
   }
-  const shown = role === "reader" && seen.shown !== null ? await request("GET", "/class/shown") : null;
+  const shown = (role === "reader" || projected) && seen.shown !== null ? await request("GET", "/class/shown") : null;
   if (number !== latestLoad) return;
   commands = seen.commands;
   const { message } = store.state;
@@ -72,6 +74,7 @@ async function load() {
     geography,
     choices,
     ownCode,
+    projected,
     shown,
     connection: "",
     isOut: false,
@@ -84,6 +87,7 @@ function explainLoss(error) {
     return "This link is no longer valid. Open the one that the server printed when it started.";
   }
   if (!error.isLost) return error.message;
+  if (IS_ALONE) return "The class runs in the teacher's page, which isn't responding. If it is closed, open it again.";
   const command = store.state.seen?.command;
   const advice = command ? ` If the program has stopped, start it again with “${command}”. Nothing is lost.` : "";
   return `The connection to the class is lost. This page reconnects by itself.${advice}`;

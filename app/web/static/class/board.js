@@ -62,15 +62,23 @@ export function TeacherBoard({ seen: { board, is_playing: isBusy }, gestures }) 
 }
 
 /** @param {State} state */
-export function BoardScene({ seen: { board, vote, count } }) {
-  const { figures } = board;
+export function BoardScene({ seen: { board, vote, count, is_playing: isBusy }, gestures }) {
+  const figures = anticipate(board.figures, gestures);
   const counts = vote?.is_shown ? vote.counts : undefined;
-  const onTouch = vote ? () => {} : undefined; // some parts are drawn only while they can be picked
+  const ignore = vote ? () => {} : undefined; // some parts are drawn only while they can be picked
+  const content =
+    getRole() === "teacher"
+      ? [Figures({ figures, onTouch: touch, counts, isBusy }), FigureBar({ figures, onTouch: touch })]
+      : h(
+          "div",
+          { class: "unreachable", inert: Boolean(vote) },
+          Figures({ figures, onTouch: ignore, counts, isBusy: true }),
+        );
   return h(
     "div",
     { id: "board", key: `board ${board.number}` },
     counts ? VoteTally(vote) : Words(board, { class: "fit" }),
-    h("div", { class: "unreachable", inert: Boolean(vote) }, Figures({ figures, onTouch, counts, isBusy: true })),
+    content,
     vote && !counts && VoteTurnout(vote, count),
   );
 }

@@ -5,6 +5,7 @@ import { Notice } from "../components/form.js";
 import { refresh, TOP } from "./api.js";
 import { JoinPage, watchEntrance } from "./join.js";
 import { EndedPage } from "./lifecycle.js";
+import { OneScreenPage } from "./one-screen.js";
 import { watchPresses } from "./presses.js";
 import { ProjectorPage } from "./projector.js";
 import { chooseOwnScene, PupilPage } from "./pupil.js";
@@ -26,6 +27,7 @@ function Page(state) {
   const page = PAGES[getRole()];
   if (!page || state.isOut) return JoinPage(state);
   if (state.seen?.is_ended) return EndedPage(state);
+  if (state.projected) return OneScreenPage(state);
   if (state.slips) return SlipsPage(state);
   return state.seen && page(state);
 }

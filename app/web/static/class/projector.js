@@ -1,5 +1,6 @@
 // The projector's page: a bar with the title and the way to join, and one scene. scenes/ has a file for each.
 import { h } from "../components/dom.js";
+import { WelcomeScene } from "./alone.js";
 import { BaitScene } from "./bait.js";
 import { BoardScene } from "./board.js";
 import { ShownPage } from "./pupil.js";
@@ -13,13 +14,16 @@ import { TeamsScene } from "./scenes/teams.js";
 import { ThiefScene } from "./scenes/thief.js";
 import { VoteScene } from "./scenes/vote.js";
 import { withoutProtocol } from "./sections.js";
+import { IS_ALONE } from "./state.js";
 
 /** @import {State} from "./state.js" */
 
 /** A longer address would crowd out the title, so only the lobby shows it. */
 const MAX_ADDRESS_LETTERS = 28;
+const TITLES = { student: "What one phone sees", welcome: "Welcome" };
 const SCENES = {
   lobby: LobbyScene,
+  welcome: WelcomeScene,
   chain: ChainScene,
   mining: RaceScene,
   lesson: LessonScene,
@@ -49,6 +53,7 @@ export function ProjectorPage(state) {
 /** @param {State} state */
 function chooseScene({ seen, shown }) {
   if (shown) return "student";
+  if (IS_ALONE && seen.stage.scene === "lobby") return "welcome";
   if (seen.stage.scene === "lesson" && seen.board) return "figure";
   if (["lesson", "thief"].includes(seen.stage.scene) && seen.vote?.is_shown) return "vote";
   return seen.stage.scene === "mining" && !seen.race ? "chain" : seen.stage.scene; // not all protocols have miners
@@ -59,9 +64,9 @@ function TitleBar(seen, scene) {
   return h(
     "header",
     null,
-    h("h1", { id: "title", class: "fit" }, scene === "student" ? "What one phone sees" : seen.stage.title),
+    h("h1", { id: "title", class: "fit" }, TITLES[scene] ?? seen.stage.title),
     h("p", { id: "clock" }, clock),
-    scene !== "lobby" && h("p", { id: "present" }, describeAddress(seen), h("b", null, seen.code)),
+    scene !== "lobby" && !IS_ALONE && h("p", { id: "present" }, describeAddress(seen), h("b", null, seen.code)),
   );
 }
 

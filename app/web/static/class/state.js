@@ -5,6 +5,7 @@ import { createStore } from "../components/dom.js";
 
 /** Whether this is the static site, where no phone can join. */
 export const IS_ALONE = "isAlone" in document.documentElement.dataset;
+const ONE_SCREEN = "chainroom one screen";
 const TOKEN = "chainroom";
 const NEWS = "chainroom news";
 const given = new URLSearchParams(location.hash.slice(1));
@@ -35,6 +36,10 @@ export const store = createStore({
   isOut: false,
   /** @type {any} The server's latest answer for this role. */
   seen: null,
+  /** Whether the class sees the teacher's screen. */
+  isOneScreen: sessionStorage.getItem(ONE_SCREEN) === "true",
+  /** @type {any} The projector's state, on such a screen. */
+  projected: null,
   /** @type {any} The student's page that the projector shows. */
   shown: null,
   /** @type {(Geography & {run: string}) | null} */
@@ -62,6 +67,12 @@ export const store = createStore({
 /** @typedef {typeof store.state} State */
 
 export const getRole = () => store.state.token.split(".")[0];
+
+/** It outlasts a reload, which would otherwise show the answers to the class. */
+export function setOneScreen(/** @type {boolean} */ isOneScreen) {
+  sessionStorage.setItem(ONE_SCREEN, String(isOneScreen));
+  store.update({ isOneScreen });
+}
 
 export function keepToken(token) {
   localStorage.setItem(TOKEN, token);

@@ -1,6 +1,7 @@
 // The teacher's page.
 import { byId, h } from "../components/dom.js";
 import { Field, Form, Notice } from "../components/form.js";
+import { BrowserCard } from "./alone.js";
 import { act, request } from "./api.js";
 import { BaitControls } from "./bait.js";
 import { Controls } from "./controls.js";
@@ -18,7 +19,7 @@ import {
   Lesson,
   withoutProtocol,
 } from "./sections.js";
-import { confirmFirst, store } from "./state.js";
+import { confirmFirst, IS_ALONE, setOneScreen, store } from "./state.js";
 
 /** @import {State} from "./state.js" */
 
@@ -74,10 +75,16 @@ export function TeacherPage(state) {
       AskedQuestions(room),
       LessonForm(state),
       FaultForm(state),
-      WarGame(room),
+      !IS_ALONE && WarGame(room),
       BaitControls(state),
     ),
-    h("div", null, WaitingNames(state), Room(state), ClassCard(state), Controls(state), Participants(state)),
+    h(
+      "div",
+      null,
+      WaitingNames(state),
+      Room(state),
+      IS_ALONE ? BrowserCard(state) : [ClassCard(state), Controls(state), Participants(state)],
+    ),
   );
 }
 
@@ -85,7 +92,7 @@ export function TeacherPage(state) {
 function Room(state) {
   const room = state.seen;
   const news = [
-    describeCount(room.count),
+    IS_ALONE ? "" : describeCount(room.count),
     `The chain is at block ${room.best_height}.`,
     room.caption,
     ...room.warnings,
@@ -103,13 +110,18 @@ function Room(state) {
   return h(
     "section",
     { key: "room" },
-    h("h1", null, `Join at ${withoutProtocol(room.url)}`),
-    h("div", { id: "code", class: "code", translate: "no" }, room.code),
+    h("h1", null, IS_ALONE ? "Teach with a projector" : `Join at ${withoutProtocol(room.url)}`),
+    !IS_ALONE && h("div", { id: "code", class: "code", translate: "no" }, room.code),
     h("p", { id: "state" }, news.join(" ")),
     h(
       "p",
       null,
-      h("a", { href: `.${room.screen}`, target: "_blank", rel: "noopener" }, "Open the page for the projector"),
+      h("a", { href: room.screen.slice(1), target: "_blank", rel: "noopener" }, "Open the page for the projector"),
+    ),
+    h(
+      "p",
+      null,
+      Action("present-here", "Present on this screen", () => setOneScreen(true)),
     ),
     Backdrops(room),
     h(

@@ -320,6 +320,8 @@ export function DeskPage({ desk, engine }) {
       { class: "weak" },
       "Set homework and mark it. Names and files are not sent anywhere, and are gone when you close this tab. ",
       h("a", { href: "manual/homework.html", target: "_blank" }, "The guide"),
+      " · ",
+      h("a", { href: "class.html", target: "_blank" }, "Teach with a projector"),
     ),
     h(
       "div",

@@ -66,6 +66,11 @@ export function Doors() {
       ),
       Door({ href: "#scenario=classroom&view=pay" }, "Pay someone", pay),
       Door({ href: "#desk" }, "Set and mark homework", "The teacher's desk: from your class list to the marks."),
+      Door(
+        { href: "class.html" },
+        "Teach with a projector",
+        "A whole period with one button. The class votes by a show of hands.",
+      ),
       Teaching(),
       Installation(),
     ),
