@@ -7,6 +7,7 @@ import re
 from collections import Counter
 from collections.abc import Callable
 from functools import partial
+from secrets import token_bytes
 from typing import Any, Final
 
 from msgspec import Raw, convert
@@ -117,6 +118,7 @@ async def _reset(caller: Caller, options: Table | None = None) -> bool:
     service = caller.service
     service.snapshots = {}
     service.skipped_s = 0
+    service.instance = token_bytes(32)
     await _go_back(caller, 0, lambda _: service.build_genesis())
     await service.set_first_base_fee()
     return True
@@ -257,8 +259,16 @@ def _describe_instance(caller: Caller) -> Raw:
     """Return what tells deployment tools whether they know this chain, with plain numbers as Hardhat writes them."""
     reader = caller.read_chain()
     about = {"clientVersion": get_version(caller), "chainId": reader.parameters.chain_id}
-    about |= {"instanceId": write(reader.get_blocks(0, 0)[0].hash), "latestBlockNumber": reader.head.height}
+    about |= {"instanceId": write(caller.service.instance), "latestBlockNumber": reader.head.height}
     return Raw(encode(about | {"latestBlockHash": write(reader.head.hash)}))
+
+
+def _describe_to_hardhat(caller: Caller) -> Raw:
+    """Hardhat 2 would take an answer to mean its own node, send without estimates, and so miss why transactions fail."""
+    if caller.user_agent.startswith("hardhat 2."):
+        way = "for Ignition, start the chain with chainroom dev --chain-id 1337"
+        raise values.RpcError(f"hardhat_metadata is not available to Hardhat 2: {way}", values.UNKNOWN_METHOD)
+    return _describe_instance(caller)
 
 
 def _describe_node(caller: Caller) -> Raw:
@@ -325,7 +335,8 @@ TROUBLE: Final[Methods] = {
     "hardhat_reset": _restart,
     "hardhat_setNonce": _set_higher_nonce,
     "anvil_nodeInfo": _describe_node,
-    "anvil_metadata": _describe_instance,  # with hardhat_metadata, Hardhat would skip gas estimates and miss reverts
+    "anvil_metadata": _describe_instance,
+    "hardhat_metadata": _describe_to_hardhat,
     "chainroom_heal": lambda caller, number=0: _disturb(caller, Heal(number)),
     "chainroom_share": _share,
     "eth_sendUnsignedTransaction": _send_unsigned,

@@ -20,8 +20,8 @@ from app.server.host import SessionHost
 from app.server.rpc.chain_reader import ChainReader
 from app.server.rpc.chains import Startup
 from app.server.rpc.values import TOO_MUCH, RpcError
-from chain.errors import CommandRefused
-from chain.simulation.commands import MineBlock, SetNextBlock
+from chain.errors import ChainroomError, CommandRefused
+from chain.simulation.commands import DropTransactions, MineBlock, SetNextBlock
 from chain.simulation.simulation import Simulation
 from chain.units import SECOND, Address, TimeUs
 
@@ -52,6 +52,8 @@ class Service:
     keys: Mapping[Address, int] = field(default_factory=dict)
     """Private keys by account on a dev chain, which needs no tokens. Empty on other chains."""
     startup: Startup = field(default_factory=Startup)
+    instance: bytes = field(init=False)
+    """Tells deployment tools whether their records are about this chain. A reset changes it."""
     filters: dict[str, Any] = field(default_factory=dict)
     snapshots: dict[int, RunSnapshot] = field(default_factory=dict)
     snapshot_count: int = 0
@@ -86,6 +88,8 @@ class Service:
     """Whether it does so now."""
     turn: asyncio.Lock = field(default_factory=asyncio.Lock)
     """Held from choosing a nonce until its transaction is submitted, so that no two get the same one."""
+    _dropped: dict[bytes, str] = field(default_factory=dict)
+    """Why transactions couldn't be mined, by their ID, until their senders are told."""
     _mining_turn: asyncio.Lock = field(default_factory=asyncio.Lock)
     """Held from choosing a block's timestamp until it is mined."""
 
@@ -93,6 +97,7 @@ class Service:
         self.host.is_lasting = not self.keys
         simulation = self.host.session.simulation
         self.build_genesis = partial(Simulation, simulation.world.setup, simulation.scenario)
+        self.instance = self.host.world.tree.records[0].hash
         self.begin()
 
     async def start(self) -> None:
@@ -169,7 +174,10 @@ class Service:
     async def submit(self, command: Any) -> bytes:
         """Submit a command to a node, and mine a block if automine is on. Raises as ``SessionHost.submit`` does."""
         found = await self.host.submit(command)
+        self._dropped.pop(found, None)
         await self.automine(command.node)
+        if reason := self._dropped.pop(found, None):
+            raise RpcError(f"the transaction can't be mined, and was dropped: {reason}")
         return found
 
     async def automine(self, node: int) -> None:
@@ -178,29 +186,56 @@ class Service:
             reader = self.read_chain(node)
             if not any(signed.transaction.gas_limit <= reader.block_gas for signed in reader.mempool.pending):
                 return
-            await self.mine(node)
-            if not self.read_chain(node).head.block.transactions:
+            if await self._try_mining(node) and not self.read_chain(node).head.block.transactions:
                 return
 
     async def mine(self, node: int) -> None:
         """Mine a block at a node. Raises CommandRefused."""
+        while not await self._try_mining(node):
+            pass
+
+    async def _try_mining(self, node: int) -> bool:
+        """Mine a block, or else drop the transactions that raise an exception in it. Return whether there is a block."""
+        async with self._mining_turn:
+            next_us = self.next_us
+            try:
+                await self._mine_block(node)
+            except CommandRefused:
+                raise
+            except ChainroomError:
+                self.next_us = next_us
+                if not (self.keys and await self._drop_unminable(node)):
+                    raise
+                return False
+            return True
+
+    async def _drop_unminable(self, node: int) -> bool:
+        pending = await run_in_turns(self.read_chain(node).prepare_pending())
+        for key, reason in pending.unminable:
+            self._dropped[key] = reason
+            await self.host.submit(DropTransactions(key))
+            self.host.session.is_playing = True  # an exception in the engine pauses it
+            if self.console is not None and self.is_loud and not self.mines_at_once:
+                self.console.note_dropped(key, reason)
+        return bool(pending.unminable)
+
+    async def _mine_block(self, node: int) -> None:
         if not self.is_by_hand:
             await self.host.submit(MineBlock(node))
             return
-        async with self._mining_turn:
-            at_us = self.compute_next_us(node)
-            self.host.session.due_us = None
-            if self.next_us is not None or not self.interval_s:
-                self.set_clock_us(at_us)  # later blocks continue from here
-            self.next_us = None
-            try:
-                await self.pass_time(at_us)
-                await self.host.submit(MineBlock(node))
-            finally:
-                self._rest()
-            reader = self.read_chain(node)
-            if reader.head.block.header.base_fee_per_gas == 0 and reader.next_base_fee:  # a free chain stays free
-                await self.host.submit(SetNextBlock(node, base_fee_per_gas=0))
+        at_us = self.compute_next_us(node)
+        self.host.session.due_us = None
+        if self.next_us is not None or not self.interval_s:
+            self.set_clock_us(at_us)  # later blocks continue from here
+        self.next_us = None
+        try:
+            await self.pass_time(at_us)
+            await self.host.submit(MineBlock(node))
+        finally:
+            self._rest()
+        reader = self.read_chain(node)
+        if reader.head.block.header.base_fee_per_gas == 0 and reader.next_base_fee:  # a free chain stays free
+            await self.host.submit(SetNextBlock(node, base_fee_per_gas=0))
 
     def mine_at_intervals(self, node: int, seconds: float) -> None:
         """Mine a block every ``seconds`` seconds instead of for each transaction; with 0, only on request."""
@@ -255,6 +290,7 @@ class Caller:
     """Subscriptions by ID; None over HTTP."""
     is_local: bool = False
     """Whether it is a program on this machine, other than a web page, and so may see a project's sources."""
+    user_agent: str = ""
 
     def read_chain(self) -> ChainReader:
         """Return the node's current view of the chain."""

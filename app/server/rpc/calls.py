@@ -17,13 +17,11 @@ from app.server.rpc.caller import Caller
 from app.server.rpc.chain_reader import ChainReader, describe_accesses, describe_log
 from app.server.rpc.values import REVERTED, Methods, RpcError, Table
 from chain.contracts.abi import Abi
-from chain.contracts.ethereum_transaction import AccessList
 from chain.contracts.evm.frame import Frame, Observer
 from chain.contracts.evm.host import Account, Context, Host
 from chain.contracts.evm.message import Halt, Log, Message, Result
-from chain.contracts.evm.opcodes import get_opcode_name
 from chain.contracts.evm.precompiles import PRECOMPILES
-from chain.contracts.evm.transaction import execute_message, execute_transaction
+from chain.contracts.evm.transaction import execute_message, execute_transaction, list_accesses
 from chain.contracts.gas_estimate import estimate_gas
 from chain.crypto.keccak import compute_keccak
 from chain.errors import InvalidInput, InvalidTransaction
@@ -49,11 +47,6 @@ TRANSFER: Final = Hash(compute_keccak(b"Transfer(address,address,uint256)"))
 CONTEXT: Final = {"number": "number", "time": "time_s", "gasLimit": "gas_limit", "baseFeePerGas": "base_fee"}
 CONTEXT.update(feeRecipient="coinbase", prevRandao="prev_randao")
 """Fields of the EVM's context by the names of block overrides."""
-_ACCOUNT_OPERANDS: Final = {
-    **dict.fromkeys(("BALANCE", "EXTCODESIZE", "EXTCODECOPY", "EXTCODEHASH", "SELFDESTRUCT"), 1),
-    **dict.fromkeys(("CALL", "CALLCODE", "DELEGATECALL", "STATICCALL"), 2),
-}
-"""Which word from the top of the stack is an address, by opcode."""
 _DELEGATECALL: Final = 0xF4
 
 
@@ -275,40 +268,20 @@ def find_reads(host: Host, context: Context, message: Message) -> dict[Address, 
     return watcher.read
 
 
-class _Accesses(Observer):
-    """Collects the accounts and storage slots that opcodes name, as go-ethereum's access list tracer does."""
-
-    def __init__(self, given: AccessList) -> None:
-        self.slots = {address: set(slots) for address, slots in given}
-
-    def on_step(self, frame: Frame, pc: int, opcode: int) -> None:
-        name = get_opcode_name(opcode)
-        position = _ACCOUNT_OPERANDS.get(name)
-        if position is not None and len(frame.stack) >= position:
-            self.slots.setdefault(Address(frame.stack[-position].to_bytes(32)[-20:]), set())
-        elif name in ("SLOAD", "SSTORE") and frame.stack:
-            self.slots.setdefault(Address(frame.address.to_bytes(20)), set()).add(frame.stack[-1])
-
-
 async def _list_accesses(caller: Caller, request: Table, where: Any = "pending", overrides: Overrides = None) -> Table:
     """Return a transaction's access list, and the gas it uses with that list."""
     reader = await caller.read_chain_at(where)
     host, context, message = open_call(reader, request, where, overrides, max_gas=reader.max_gas)
-
-    def run() -> Table:
-        warm = {message.sender, message.target, context.coinbase}
-        warm.update(Address(number.to_bytes(20)) for number in PRECOMPILES["osaka"])
-        seen = _Accesses(message.access_list)
-        execute_message(host, context, message, observer=seen, write=False)
-        accesses = tuple(
-            (address, tuple(sorted(slots))) for address, slots in seen.slots.items() if slots or address not in warm
-        )
-        result = execute_message(host, context, replace(message, access_list=accesses), write=False)
-        reason = "execution reverted" if result.error == Halt.REVERT else str(result.error)
-        error = {} if result.success else {"error": reason}
-        return {"accessList": describe_accesses(accesses), "gasUsed": result.gas_used, **error}
-
-    return await caller.work(run)
+    warm = {message.sender, message.target, context.coinbase}
+    warm.update(Address(number.to_bytes(20)) for number in PRECOMPILES["osaka"])
+    named, result = await caller.work(lambda: list_accesses(host, context, message))
+    accesses = tuple((address, slots) for address, slots in named if slots or address not in warm)
+    if accesses != message.access_list:
+        listed = replace(message, access_list=accesses)
+        result = await caller.work(lambda: execute_message(host, context, listed, write=False))
+    reason = "execution reverted" if result.error == Halt.REVERT else str(result.error)
+    error = {} if result.success else {"error": reason}
+    return {"accessList": describe_accesses(accesses), "gasUsed": result.gas_used, **error}
 
 
 class _Transfers(Observer):

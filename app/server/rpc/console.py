@@ -30,7 +30,7 @@ T = TypeVar("T")
 SENDING: Final = ("eth_sendTransaction", "eth_sendRawTransaction", "eth_sendRawTransactionSync")
 TRYING: Final = {"eth_call": "a call", "eth_estimateGas": "a gas estimate"}
 UNPRINTED: Final = ("chainroom_debug", "hardhat_metadata")
-"""Hardhat's plugins ask for the second to learn which node they have, and expect the error."""
+"""Hardhat's plugins ask for the second to learn which node they have, and Hardhat 2 gets an error."""
 MAX_LINES: Final = 1000
 """Maximum number of ``console.log`` lines per request."""
 
@@ -86,6 +86,10 @@ class Console:
                 key = result["transactionHash"] if isinstance(result, dict) else result
                 lines = await self._describe_sent(caller, method, key)
             self._print(caller, [*lines, *(f"  console.log: {read_log(data)}" for data in heard)])
+
+    def note_dropped(self, key: bytes, reason: str) -> None:
+        """Print that a pending transaction was dropped."""
+        self._print_line(f"dropped 0x{key.hex()}: {reason}")
 
     def _print(self, caller: Caller, lines: list[str]) -> None:
         if caller.service.is_loud:

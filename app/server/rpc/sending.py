@@ -31,7 +31,20 @@ from chain.units import COIN, Address
 async def _send_raw(caller: Caller, raw: bytes) -> bytes:
     if is_envelope(raw) and caller.service.host.world.setup.ledger.gwei != COIN:
         raise RpcError("this run's amounts are not in wei: start one with ledger.decimals=18")
+    if caller.service.keys and not caller.service.is_by_hand:
+        await _check_minable(caller, raw)
     return await caller.service.submit(SubmitTransaction(caller.node, raw))
+
+
+async def _check_minable(caller: Caller, raw: bytes) -> None:
+    """Try a transaction before a protocol mines it, because an exception in an event would pause the whole run."""
+    signed = decode_transaction(raw)
+    pending = (await caller.read_chain_at("pending")).pending._replace(gas_used=0)
+    extended = await caller.work(lambda: pending.extend((*pending.candidates, signed)))
+    if caller.service.console is not None:
+        caller.service.console.heard.clear()
+    if reason := dict(extended.unminable).get(signed.id):
+        raise RpcError(f"the transaction can't be mined: {reason}")
 
 
 def _get_key(caller: Caller, address: Address) -> int:

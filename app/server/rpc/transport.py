@@ -45,7 +45,6 @@ ABSENT: Final = {
     "eth_getProof": "state roots commit to chainroom's own kind of tree, which Ethereum's tools can't verify",
     "anvil_setChainId": "start the chain with chainroom dev --chain-id …",
     "anvil_setRpcUrl": "chainroom does not fork other chains",
-    "hardhat_metadata": "for Hardhat Ignition, start the chain with chainroom dev --chain-id 1337",
 }
 """Why this server lacks some methods that Anvil has."""
 FAMILIAR: Final = {
@@ -164,7 +163,9 @@ def meet(connection: HTTPConnection, subscriptions: dict[str, Follower] | None =
     peer = connection.client.host if connection.client else ""
     is_local = peer.startswith(("127.", "::ffff:127.")) or peer == "::1"
     is_page = any(name == b"origin" for name, _ in connection.scope["headers"])
-    return Caller(service, connection.path_params.get("node", 0), grant, subscriptions, is_local and not is_page)
+    node = connection.path_params.get("node", 0)
+    user_agent = connection.headers.get("user-agent", "")
+    return Caller(service, node, grant, subscriptions, is_local=is_local and not is_page, user_agent=user_agent)
 
 
 @rpc.post("/")

@@ -331,7 +331,7 @@ def selfdestruct(frame: Frame, heir: int) -> int:
     journal = frame.journal
     me = frame.address
     heir &= (1 << 160) - 1
-    use_gas(frame, COLD_ACCOUNT if journal.touch(heir) else 0)
+    use_gas(frame, COLD_ACCOUNT if journal.touch_named(heir) else 0)
     balance = journal.get(me).balance
     use_gas(frame, NEW_ACCOUNT if balance and journal.get(heir) == EMPTY else 0)
     check_writable(frame)

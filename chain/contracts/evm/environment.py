@@ -18,7 +18,7 @@ def get_context(frame: Frame) -> Context:
 def touch_account(frame: Frame, word: int) -> int:
     """Return the address in a word's low 20 bytes, and charge for a cold access (EIP-2929)."""
     address = word & ADDRESS_MASK
-    if frame.journal.touch(address):
+    if frame.journal.touch_named(address):
         use_gas(frame, COLD_ACCOUNT_EXTRA)
     return address
 

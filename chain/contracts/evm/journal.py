@@ -68,6 +68,8 @@ class StateJournal:
     transient: dict[tuple[int, int], int] = field(init=False, default_factory=dict)
     """Storage that lasts for one transaction (EIP-1153), by address and key."""
     warm: dict[int, bool] = field(init=False, default_factory=dict)
+    named: dict[int, set[int]] | None = field(init=False, default=None)
+    """If set, it collects the accounts and storage keys that opcodes name, also in frames that revert."""
     created: dict[int, bool] = field(init=False, default_factory=dict)
     """Accounts created in this transaction, including reverted creations, as in the specification."""
     doomed: dict[int, bool] = field(init=False, default_factory=dict)
@@ -154,6 +156,12 @@ class StateJournal:
         self.warm[address] = True
         return True
 
+    def touch_named(self, address: int) -> bool:
+        """Like ``touch``, for an opcode's operand."""
+        if self.named is not None:
+            self.named.setdefault(address, set())
+        return self.touch(address)
+
     def get_slots(self, address: int) -> dict[int, int]:
         """Return the warm keys of an account with their values. Returns the same dictionary each time."""
         slots = self.slots.get(address)
@@ -174,6 +182,8 @@ class StateJournal:
 
     def warm_slot(self, address: int, key: int) -> int:
         """Warm a cold key, and return its value."""
+        if self.named is not None:
+            self.named.setdefault(address, set()).add(key)
         slots = self.get_slots(address)
         value = self.get_original(address, key)
         self.undo.append((slots, key, None))

@@ -47,15 +47,31 @@ def execute_message(
     The caller handles gas payment and the sender's nonce. Raises InvalidTransaction, without executing anything, if the
     gas limit is below the intrinsic gas, the initcode is too long or the sender's balance is below the value.
     """
-    intrinsic, floor = _check_message(message, context)
     execution = Execution(host, context, message, mode, observer)
-    balance = execution.journal.get(execution.origin).balance
-    if balance < message.value:
-        raise InvalidTransaction("evm/balance", f"the sender has {balance} and sends {message.value}")
-    result = _run_message(execution, message, intrinsic, floor)
+    result = _check_and_run(execution, message)
     if write:
         execution.journal.write()
     return result
+
+
+def list_accesses(
+    host: Host, context: Context, message: Message
+) -> tuple[list[tuple[Address, tuple[int, ...]]], Result]:
+    """Return a message's access list with all that its opcodes name, and its result. It writes nothing."""
+    execution = Execution(host, context, message, Mode.AUTO, None)
+    named = execution.journal.named = dict[int, set[int]]()
+    for name, keys in message.access_list:
+        named.setdefault(int.from_bytes(name), set()).update(keys)
+    result = _check_and_run(execution, message)
+    return [(Address(address.to_bytes(20)), tuple(sorted(keys))) for address, keys in named.items()], result
+
+
+def _check_and_run(execution: Execution, message: Message) -> Result:
+    intrinsic, floor = _check_message(message, execution.context)
+    balance = execution.journal.get(execution.origin).balance
+    if balance < message.value:
+        raise InvalidTransaction("evm/balance", f"the sender has {balance} and sends {message.value}")
+    return _run_message(execution, message, intrinsic, floor)
 
 
 Known = dict[tuple[Address | None, bytes], tuple[Reads, Result]]

@@ -82,7 +82,7 @@ async def test_explains_reverts_that_have_no_reason(ask: Call, lines: list[str])
 
 
 async def test_does_not_print_hardhats_probe(ask: Call, lines: list[str]) -> None:
-    assert "--chain-id 1337" in (await ask("hardhat_metadata"))["message"]
+    assert "message" in await ask("hardhat_metadata", *range(9))
     assert "deployed at" in lines[-1]
 
 

@@ -1,6 +1,7 @@
 """A development chain signs, mines and forks on demand. The resulting run can be replayed."""
 
 import asyncio
+import gzip
 import json
 from collections.abc import Awaitable, Callable
 from pathlib import Path
@@ -18,6 +19,7 @@ from app.server.rpc.console import Console
 from app.storage.saves import Saves
 from chain.contracts.library import load_artifact
 from chain.crypto.keccak import compute_keccak
+from chain.errors import ChainroomError
 from chain.replay import iter_verification, record
 from chain.scenario import apply_settings, build
 from chain.units import Address
@@ -337,7 +339,7 @@ async def test_hardhat_detects_a_chain_that_mines_on_demand(ask: Call, call: Cal
     assert (about["chainId"], about["latestBlockNumber"]) == (31_337, 0)
     node = await ask("anvil_nodeInfo")
     assert (node["currentBlockHash"], node["environment"]["chainId"]) == (about["latestBlockHash"], 31_337)
-    assert (await ask("hardhat_metadata"))["code"] == -32601, "otherwise Hardhat sends without an estimate"
+    assert await ask("hardhat_metadata") == about
     usual = {"gas": hex(30_000_000)}  # of Hardhat before 2.27, more than a transaction may have on mainnet
     assert (await ask("eth_getTransactionByHash", await ask("eth_sendTransaction", usual)))["gas"] == usual["gas"]
     refusal = await ask("eth_getProof", "0x" + "11" * 20, [], "latest")
@@ -479,3 +481,76 @@ async def test_prints_transactions_and_console_logs(ask: Call, dev_user: Caller)
     await ask("anvil_setCode", ben, "0x602a5f5260205ff3")
     await ask("eth_call", contract)
     assert lines[-1] == f"eth_call  21,016 gas  returns 0x{42:064x}"
+
+
+@pytest.fixture(params=[ChainroomError("a package is missing"), KeyError("secret")], ids=["refusal", "bug"])
+def unminable(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
+    """A deployment that counts down for several turns of the event loop, and then calls a precompile that raises."""
+
+    def fail(_: str) -> None:
+        raise request.param
+
+    monkeypatch.setattr("chain.contracts.evm.bls12_381._load", fail)
+    return {"data": "0x620200005b6001900380600457" + "5f5f6101005f600b5afa", "gas": hex(10**7)}
+
+
+async def test_refuses_a_transaction_that_raises_while_it_is_mined(
+    ask: Call, host: SessionHost, unminable: dict
+) -> None:
+    async def tick() -> None:
+        while True:
+            host.tick(0)
+            host.tick(0)
+            await asyncio.sleep(0)
+
+    clock = asyncio.create_task(tick())
+    await ask("evm_setNextBlockTimestamp", 4_000_000_000)
+    for _ in range(2):
+        message = (await ask("eth_sendTransaction", unminable))["message"]
+        assert "can't be mined" in message
+        assert "secret" not in message
+    assert await ask("txpool_content") == NO_POOL
+    paid = await ask("eth_sendTransaction", {"to": "0x" + "11" * 20})
+    block = await ask("eth_getBlockByNumber", "0x1")
+    assert (block["transactions"], block["timestamp"]) == ([paid], hex(4_000_000_000))
+    assert clock.cancel()
+    host.tick(0)
+    assert not host.problem
+    assert list(iter_verification(record(host.session.simulation)))[-1:] == []
+
+
+async def test_mines_the_others_when_a_pending_transaction_raises(ask: Call, unminable: dict) -> None:
+    ada, ben, *_ = await ask("eth_accounts")
+    await ask("evm_setAutomine", False)
+    await ask("eth_sendTransaction", unminable)
+    paid = await ask("eth_sendTransaction", {"from": ben, "to": ada})
+    assert (await ask("eth_getBlockByNumber", "pending"))["transactions"] == [paid]
+    await ask("evm_mine")
+    assert (await ask("eth_getBlockByNumber", "0x1"))["transactions"] == [paid]
+    assert await ask("txpool_content") == NO_POOL
+
+
+async def test_refuses_it_in_advance_where_a_protocol_mines(ask: Call, dev_user: Caller, unminable: dict) -> None:
+    dev_user.service.open(Session(build(build_dev_chain(read_shipped_scenario("ethereum")))))
+    assert not dev_user.service.is_by_hand
+    assert "can't be mined" in (await ask("eth_sendTransaction", unminable))["message"]
+    assert (await ask("eth_sendTransaction", {"to": "0x" + "11" * 20})).startswith("0x")
+
+
+async def test_an_access_list_has_what_hot_loops_and_reverted_calls_touch(ask: Call) -> None:
+    outer, inner, rich = ("0x" + byte * 20 for byte in ("11", "22", "33"))
+    loop = "6107d05b8054506001900380600357"  # reads the slots from 2000 down to 1
+    codes = {outer: {"code": f"0x{loop}5f5f5f5f73{inner[2:]}5afa"}, inner: {"code": f"0x60075473{rich[2:]}315f5ffd"}}
+    found = await ask("eth_createAccessList", {"to": outer}, "latest", codes)
+    sizes = [(entry["address"], len(entry["storageKeys"])) for entry in found["accessList"]]
+    assert sizes == [(outer, 2000), (inner, 1), (rich, 0)]
+    assert await ask("eth_createAccessList", {"to": outer, "accessList": found["accessList"]}, "latest", codes) == found
+
+
+@pytest.mark.parametrize("depth", [500, 100_000])
+@pytest.mark.parametrize(
+    "form", ["%s", '{"accounts": {}, "chainroom": %s}', '{"accounts": {}, "block": {"number": %s}}']
+)
+async def test_refuses_a_deeply_nested_dump(ask: Call, form: str, depth: int) -> None:
+    dump = gzip.compress((form % ("[" * depth + "]" * depth)).encode())
+    assert (await ask("anvil_loadState", f"0x{dump.hex()}"))["code"] in (-32602, -32000)

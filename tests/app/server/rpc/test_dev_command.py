@@ -1,5 +1,6 @@
 """Each flag of ``chainroom dev`` takes effect, or is refused by name."""
 
+import json
 from collections.abc import Callable
 from pathlib import Path
 
@@ -77,3 +78,19 @@ def test_refuses_a_flag_that_cannot_take_effect(flags: list[str], reason: str) -
 def test_answers_the_question_for_its_version_that_ape_asks() -> None:
     result = CliRunner().invoke(cli, ["dev", "--version"])
     assert (result.exit_code, result.output.split()[0]) == (0, "chainroom")
+
+
+def test_tells_ignition_when_the_chain_is_a_new_one(start_node) -> None:
+    def ask_as(user_agent: str) -> dict:
+        body = json.dumps({"jsonrpc": "2.0", "id": 1, "method": "hardhat_metadata"})
+        node.connection.request("POST", "/", body, {"Content-Type": "application/json", "User-Agent": user_agent})
+        return json.load(node.connection.getresponse())
+
+    node = start_node("--timestamp", "1800000000")
+    first = ask_as("Hardhat 3.18.0")["result"]["instanceId"]
+    assert "--chain-id 1337" in ask_as("hardhat 2.29.0")["error"]["message"]
+    node.ask("evm_mine")
+    assert node.ask("hardhat_metadata")["instanceId"] == first
+    node.ask("hardhat_reset")
+    assert node.ask("hardhat_metadata")["instanceId"] != first
+    assert start_node("--timestamp", "1800000000").ask("hardhat_metadata")["instanceId"] != first
