@@ -21,7 +21,7 @@ from app.run.session import Session
 from app.run.sharing import describe_failure
 from app.storage.errors import StorageError
 from app.storage.saves import Saves
-from chain.errors import CommandRefused, InvalidTransaction
+from chain.errors import ChainroomError, CommandRefused, InvalidTransaction
 from chain.simulation.commands import Command
 from chain.simulation.simulation import Failure
 from chain.simulation.world import World
@@ -42,6 +42,8 @@ class SessionHost:
         self._problem = ""
         self._failure: Failure | None = None
         """The error in the engine that has been logged, while the clock is paused because of it."""
+        self._late_refusals: list[ChainroomError] | None = None
+        """While a command takes several turns: where its refusal goes, whoever has given it the last turn."""
         self.followers: set[asyncio.Queue[str]] = set()
         """Queues that receive events."""
         self.is_lasting = True
@@ -89,8 +91,18 @@ class SessionHost:
 
     def tick(self, elapsed_s: float) -> None:
         """Advance the run by the real time that has passed."""
-        self.session.tick(elapsed_s)
+        self._tick_session(elapsed_s)
         self.follow()
+
+    def _tick_session(self, elapsed_s: float) -> None:
+        try:
+            self.session.tick(elapsed_s)
+        except ChainroomError as error:
+            if self._late_refusals is None:
+                raise
+            self._late_refusals.append(error)
+        if not self.session.is_busy:
+            self._late_refusals = None
 
     def follow(self) -> None:
         """Store and publish what has happened. Call this after each tick of the session."""
@@ -138,7 +150,7 @@ class SessionHost:
     async def settle(self) -> None:
         """Finish the current event or branch in steps that don't block the event loop."""
         while self.session.is_busy or self.session.catch_up_us is not None:
-            self.session.tick(0)
+            self._tick_session(0)
             await asyncio.sleep(0)
 
     async def submit(self, *commands: Command, caption: str = "") -> bytes:
@@ -159,7 +171,11 @@ class SessionHost:
                 subject = session.submit(command)
             except InvalidTransaction as error:  # part of the run, so it is stored too
                 refusal = error
+            late = list[ChainroomError]()
+            self._late_refusals = late if session.is_busy else None
             await self.settle()
+            if late:
+                raise late[0]
             session.check_commands(earlier)  # contract code may have taken several turns
         if caption:
             self.session.bookmark(caption)

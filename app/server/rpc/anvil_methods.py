@@ -255,20 +255,20 @@ async def _set_in_token(caller: Caller, token: Address, view: str, parties: list
     raise InvalidInput("token", encode_ethereum_address(token), f"a token that keeps {view} in a storage slot")
 
 
-def _describe_instance(caller: Caller) -> Raw:
+def _describe_instance(caller: Caller, instance: bytes) -> Raw:
     """Return what tells deployment tools whether they know this chain, with plain numbers as Hardhat writes them."""
     reader = caller.read_chain()
     about = {"clientVersion": get_version(caller), "chainId": reader.parameters.chain_id}
-    about |= {"instanceId": write(caller.service.instance), "latestBlockNumber": reader.head.height}
+    about |= {"instanceId": write(instance), "latestBlockNumber": reader.head.height}
     return Raw(encode(about | {"latestBlockHash": write(reader.head.hash)}))
 
 
 def _describe_to_hardhat(caller: Caller) -> Raw:
-    """Hardhat 2 would take an answer to mean its own node, send without estimates, and so miss why transactions fail."""
+    """Hardhat 2 would take an answer to mean its own node, send without estimates, and miss why transactions fail."""
     if caller.user_agent.startswith("hardhat 2."):
         way = "for Ignition, start the chain with chainroom dev --chain-id 1337"
         raise values.RpcError(f"hardhat_metadata is not available to Hardhat 2: {way}", values.UNKNOWN_METHOD)
-    return _describe_instance(caller)
+    return _describe_instance(caller, caller.service.instance)
 
 
 def _describe_node(caller: Caller) -> Raw:
@@ -335,7 +335,7 @@ TROUBLE: Final[Methods] = {
     "hardhat_reset": _restart,
     "hardhat_setNonce": _set_higher_nonce,
     "anvil_nodeInfo": _describe_node,
-    "anvil_metadata": _describe_instance,
+    "anvil_metadata": lambda caller: _describe_instance(caller, caller.read_chain().get_blocks(0, 0)[0].hash),
     "hardhat_metadata": _describe_to_hardhat,
     "chainroom_heal": lambda caller, number=0: _disturb(caller, Heal(number)),
     "chainroom_share": _share,

@@ -11,6 +11,7 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
+from secrets import token_bytes
 from typing import Any, Final, NamedTuple, TypeVar
 
 from app.run.engine_thread import run_in_turns
@@ -52,8 +53,8 @@ class Service:
     keys: Mapping[Address, int] = field(default_factory=dict)
     """Private keys by account on a dev chain, which needs no tokens. Empty on other chains."""
     startup: Startup = field(default_factory=Startup)
-    instance: bytes = field(init=False)
-    """Tells deployment tools whether their records are about this chain. A reset changes it."""
+    instance: bytes = field(default_factory=lambda: token_bytes(32))
+    """Tells Hardhat Ignition whether its records are about this chain. Each start and each reset changes it."""
     filters: dict[str, Any] = field(default_factory=dict)
     snapshots: dict[int, RunSnapshot] = field(default_factory=dict)
     snapshot_count: int = 0
@@ -97,7 +98,6 @@ class Service:
         self.host.is_lasting = not self.keys
         simulation = self.host.session.simulation
         self.build_genesis = partial(Simulation, simulation.world.setup, simulation.scenario)
-        self.instance = self.host.world.tree.records[0].hash
         self.begin()
 
     async def start(self) -> None:
@@ -195,7 +195,7 @@ class Service:
             pass
 
     async def _try_mining(self, node: int) -> bool:
-        """Mine a block, or else drop the transactions that raise an exception in it. Return whether there is a block."""
+        """Mine a block, or else drop the transactions that raise an exception in it. Return whether it has mined."""
         async with self._mining_turn:
             next_us = self.next_us
             try:

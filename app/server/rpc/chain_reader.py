@@ -10,7 +10,8 @@ from functools import cached_property
 from itertools import count
 from typing import Any, Final
 
-from msgspec import convert
+from msgspec import Raw, convert
+from msgspec.json import encode
 
 from app.run.cache import per_world
 from app.run.heads import get_node_finalized
@@ -318,9 +319,13 @@ def describe_log(log: Log, block: Table, number: int, index: int, transaction: b
     return where | {"address": log.address, "topics": log.topics, "data": log.data}
 
 
-def describe_accesses(accesses: AccessList) -> list[Table]:
-    """Return an access list as JSON-RPC writes it (EIP-2930)."""
-    return [{"address": address, "storageKeys": [key.to_bytes(32) for key in slots]} for address, slots in accesses]
+def describe_accesses(accesses: AccessList) -> Raw:
+    """Return an access list as JSON-RPC writes it (EIP-2930). It may be long, so it is encoded at once."""
+    entries = [
+        {"address": f"0x{address.hex()}", "storageKeys": [f"0x{key:064x}" for key in slots]}
+        for address, slots in accesses
+    ]
+    return Raw(encode(entries))
 
 
 def _describe_location(signed: SignedTransaction, block: BlockRecord | None, index: int) -> Table:

@@ -339,7 +339,7 @@ async def test_hardhat_detects_a_chain_that_mines_on_demand(ask: Call, call: Cal
     assert (about["chainId"], about["latestBlockNumber"]) == (31_337, 0)
     node = await ask("anvil_nodeInfo")
     assert (node["currentBlockHash"], node["environment"]["chainId"]) == (about["latestBlockHash"], 31_337)
-    assert await ask("hardhat_metadata") == about
+    assert (await ask("hardhat_metadata")).keys() == about.keys()
     usual = {"gas": hex(30_000_000)}  # of Hardhat before 2.27, more than a transaction may have on mainnet
     assert (await ask("eth_getTransactionByHash", await ask("eth_sendTransaction", usual)))["gas"] == usual["gas"]
     refusal = await ask("eth_getProof", "0x" + "11" * 20, [], "latest")
