@@ -34,6 +34,7 @@ async def test_a_student_mines_pays_and_hands_the_tablet_on(serve, phone, deskto
         await expect(phone.locator("#voted")).to_contain_text("1 of 2")
         await api.post("/class/question/answer", json={"right": 1})
         await expect(phone.locator("#verdict")).to_have_text("You were right!")
+        await api.delete("/class/question")
         await api.post("/run/actions", json={"text": "play-war-game coins=20 teams=2"})
         await expect(phone.locator("#purse")).to_have_css("background-color", "rgb(211, 47, 47)")
 
