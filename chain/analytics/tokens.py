@@ -1,7 +1,7 @@
 """The ERC-20 tokens of a chain, their prices, and a rating of each from what the chain shows.
 
-A token's price comes from its deepest pool against the run's dollar. What its owner may do is found by trying it, on a
-copy of the state: only functions with the usual names in ``POWERS`` are tried.
+A token's price comes from its deepest pool against the run's dollar. Whether it can be sold, and what its owner may do,
+is tried out in ``token_trials``.
 """
 
 from dataclasses import dataclass
@@ -12,40 +12,25 @@ import numpy as np
 
 from chain.analytics.grades import Weight, compute_grades
 from chain.analytics.reader import KINDS
+from chain.analytics.token_trials import Pool, StateCopy, TokenTrials
 from chain.analytics.view import Array, BlockWindow, find_latest
-from chain.contracts.evm.message import Message, Result
 from chain.contracts.library import load_artifact
-from chain.crypto.keccak import compute_keccak
-from chain.errors import InvalidEncoding, InvalidTransaction
+from chain.errors import InvalidEncoding
 from chain.ledger.actions import Create
 from chain.ledger.genesis import NOBODY
 from chain.units import COIN, MINUTE, Address
 from chain.wallet.address import encode_address
 
 ACTIVITY_MINUTES: Final = 15
-PROBE_GAS: Final = 200_000
-
-
-class Power(NamedTuple):
-    """Something that the owner of a token may be allowed to do."""
-
-    description: str
-    danger: int
-    signatures: tuple[str, ...]
-
-
-POWERS: Final = {
-    "mint": Power("create new tokens", danger=3, signatures=("mint(address,uint256)", "mint(uint256)")),
-    "freeze": Power("freeze accounts", danger=2, signatures=("freeze(address)", "blacklist(address)")),
-    "pause": Power("pause all transfers", danger=2, signatures=("pause()",)),
-}
+TRIAL_SELLERS: Final = 5
 RATING: Final = {
+    "sale": Weight("token", weight=1, worst=40, best=0, fatal=True),
     "liquidity": Weight("token", weight=3, worst=0, best=20_000, fatal=True),
     "concentration": Weight("token", weight=2, worst=80, best=20),
     "activity": Weight("token", weight=2, worst=0, best=10),
     "owner": Weight("token", weight=3, worst=5, best=0, fatal=True),
 }
-"""The parts of a rating: dollars, percent, accounts, and the summed danger of the owner's powers."""
+"""The parts of a rating: percent lost, dollars, percent, accounts, and the summed danger of the owner's powers."""
 
 
 @dataclass(frozen=True)
@@ -136,19 +121,27 @@ class TokenList:
         liquidity = self._measure_liquidity(token)
         concentration = self._measure_concentration(token)
         activity = self._count_active(token)
-        powers = self._find_powers(token)
+        owner = self._find_owner(token)
+        trials = self._prepare_trials(token, owner)
+        powers = [] if owner == NOBODY else trials.find_powers(owner)
+        loss = trials.measure_sale_loss() if liquidity else 100
         danger = sum(power.danger for power in powers)
-        values = {"liquidity": liquidity, "concentration": concentration, "activity": activity, "owner": danger}
+        values = {
+            "sale": loss,
+            "liquidity": liquidity,
+            "concentration": concentration,
+            "activity": activity,
+            "owner": danger,
+        }
         pooled = f"Its pool holds {liquidity:,.0f} $ in tokens and dollars.".replace(",", " ")
         allowed = " and ".join(power.description for power in powers)
         accounts = "account" if activity == 1 else "accounts"
         sentences = {
+            "sale": _describe_sale(loss) if liquidity else "There is no pool to sell it to.",
             "liquidity": pooled if liquidity else "No pool trades it for dollars.",
             "concentration": f"The largest holder has {concentration:.0f} % of the tokens outside pools.",
             "activity": f"{activity} {accounts} sent or received it in the last {ACTIVITY_MINUTES} minutes.",
-            "owner": f"Its owner can {allowed}."
-            if powers
-            else "No way for its owner to mint, freeze or pause was found.",
+            "owner": f"Its owner can {allowed}." if powers else "No way for its owner to harm holders was found.",
         }
         [grade] = compute_grades(dict(values), RATING, {})
         return TokenRating(
@@ -168,13 +161,18 @@ class TokenList:
         dollars = self.get_reserves(token)[2]
         return 2 * float(dollars[-1]) if len(dollars) else 0.0
 
-    def _measure_concentration(self, token: ChainToken) -> float:
+    def _compute_balances(self, token: ChainToken) -> Array:
+        """Return what each account outside the pools holds, according to the token's events."""
         moves = self._moves.where(contract=token.number).peek
         size = len(self._addresses) + 1  # an event without accounts has the number −1
         balances = np.bincount(moves["other"] % size, moves["a"], size) - np.bincount(
             moves["who"] % size, moves["a"], size
         )
         balances[self._list_non_holders()] = 0
+        return balances
+
+    def _measure_concentration(self, token: ChainToken) -> float:
+        balances = self._compute_balances(token)
         held = balances[balances > 0]
         return 100 * float(held.max() / held.sum()) if len(held) else 0.0
 
@@ -188,54 +186,41 @@ class TokenList:
     def _list_non_holders(self) -> list[int]:
         return [*self._pools, self._view.reader.numbers.get(NOBODY, -1), -1]
 
-    def _find_powers(self, token: ChainToken) -> list[Power]:
-        """Return what succeeds if the token's owner tries it or, without an owner, its creator."""
+    def _find_owner(self, token: ChainToken) -> Address:
+        """Return the token's owner or, if it names none, its creator."""
         owner = self._read(token.number, "managed_token", "owner")
         if owner is None:
             creators = self._view.transactions.where(kind=KINDS[Create], target=token.number).peek["sender"]
             owner = self._addresses[creators[0]] if len(creators) else NOBODY
-        if owner == NOBODY:
-            return []
-        return [
-            power
-            for power in POWERS.values()
-            if any(self._has_effect(token, signature, Address(owner)) for signature in power.signatures)
-        ]
+        return Address(owner)
 
-    def _has_effect(self, token: ChainToken, signature: str, owner: Address) -> bool:
-        """Return whether a call succeeds, and not merely because the contract accepts every call."""
-        arguments = owner.rjust(32, b"\0") if "address" in signature else b""
-        arguments += (1).to_bytes(32) if "uint256" in signature else b""
-        tried, unknown = (
-            self._call(token.number, compute_keccak(name.encode())[:4] + arguments, sender=owner)
-            for name in (signature, f"unknown_{signature}")
-        )
-        if tried is None or not tried.success:
-            return False
-        return unknown is None or not unknown.success or compute_keccak(signature.encode())[:4] in self._get_code(token)
-
-    def _get_code(self, token: ChainToken) -> bytes:
-        return self._view.world.ledger.state(self._view.head.hash).get_code(self._addresses[token.number])
+    def _prepare_trials(self, token: ChainToken, owner: Address) -> TokenTrials:
+        balances = self._compute_balances(token)
+        largest = np.argsort(-balances, kind="stable")[: TRIAL_SELLERS + 1].tolist()
+        holders = [self._addresses[number] for number in largest if balances[number] > 0]
+        sellers = [holder for holder in holders if holder != owner][:TRIAL_SELLERS]
+        pool = None
+        if token.pool is not None:
+            dollar = self._read(token.pool, "pool", "token1" if token.is_first else "token0")
+            pool = Pool(self._addresses[token.pool], dollar, token.is_first)
+        return TokenTrials(self._view, self._addresses[token.number], pool, sellers)
 
     def _read(self, contract: int, artifact: str, name: str) -> Any:
         """Return the result of a function in a packaged contract's interface, or None if the contract lacks it."""
         function = load_artifact(artifact).abi.get_function(name)
-        result = self._call(contract, function.encode_call(()), sender=NOBODY)
+        output = StateCopy(self._view).send(NOBODY, self._addresses[contract], function.selector)
         try:
-            return function.decode_output(result.output)[0] if result and result.success else None
+            return function.decode_output(output)[0] if output else None
         except InvalidEncoding:
             return None
 
-    def _call(self, contract: int, data: bytes, sender: Address) -> Result | None:
-        from chain.contracts.evm.transaction import execute_message  # slow import
 
-        head = self._view.head
-        host, context = self._view.world.ledger.open_next(head.hash, head.block.header.time_us + 1)
-        message = Message(sender=sender, target=self._addresses[contract], gas=PROBE_GAS, value=0, data=data)
-        try:
-            return execute_message(host, context, message, write=False)
-        except InvalidTransaction:
-            return None
+def _describe_sale(loss: float) -> str:
+    if loss >= 100:
+        return "A trial sale paid nothing: holders can't sell it."
+    if loss >= 0.5:
+        return f"Trial sales paid {loss:.0f} % less than the pool quoted."
+    return "Trial sales paid what the pool quoted."
 
 
 def rate_tokens(view: BlockWindow) -> list[TokenRating]:
