@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Sequence
 from itertools import islice
+from statistics import fmean
 from typing import Any, Final, NamedTuple
 
 import numpy as np
@@ -21,6 +22,7 @@ from chain.simulation.world import World
 from chain.units import SECOND, TimeUs
 
 MAX_BARS: Final = 8
+RECENT_BLOCKS: Final = 100
 
 
 class Experiment(NamedTuple):
@@ -46,7 +48,7 @@ def measure_attack(world: World, at_us: TimeUs) -> ExperimentResult | None:
         attack = describe_attack(world, moment_us)
         if attack.censors:
             bars = _build_payment_bars(world, attack, moment_us)
-            return ExperimentResult(attack.text, bars, "payments in each of the latest blocks")
+            return ExperimentResult(attack.text, bars, "payments per block")
         if attack.text:
             return ExperimentResult(attack.text, _build_reward_bars(world, attack.since_us, moment_us))
     return None
@@ -65,14 +67,15 @@ def _list_attack_ends(world: World, at_us: TimeUs) -> list[TimeUs]:
 
 
 def _build_payment_bars(world: World, attack: AttackStatus, at_us: TimeUs) -> tuple[Bar, ...]:
-    """Return the number of payments in each of the latest blocks, and mark those of the censors."""
-    bars = []
-    for record in islice(world.tree.iter_branch(world.get_canonical(at_us)), MAX_BARS):
+    """Return the mean number of payments in the latest blocks: before the attack, by censors, and by the others."""
+    groups: dict[str, list[int]] = {"before": [], "censors": [], "others": []}
+    for record in islice(world.tree.iter_branch(world.get_canonical(at_us)), RECENT_BLOCKS):
         count = len(record.block.transactions)
-        is_censored = record.origin in attack.censors and record.published_us > attack.since_us
-        if record.height:
-            bars.append(Bar(f"#{record.height}", (count,), "censor" if is_censored else str(count)))
-    return tuple(reversed(bars))
+        if record.published_us > attack.since_us:
+            groups["censors" if record.origin in attack.censors else "others"].append(count)
+        elif record.height:
+            groups["before"].append(count)
+    return tuple(Bar(name, (fmean(counts),), f"{fmean(counts):.1f}") for name, counts in groups.items() if counts)
 
 
 def _build_reward_bars(world: World, since_us: TimeUs, at_us: TimeUs) -> tuple[Bar, ...]:
@@ -152,7 +155,7 @@ EXPERIMENTS: Final = (
         unit="share of the rewards since it began, %",
         measure=measure_attack,
         why="One miner gets most of the hash rate, or breaks the rules in another way, and the others don't know. "
-        "The bars show who earns the new coins or, under censorship, which blocks have payments.",
+        "The bars show who earns the new coins or, under censorship, whose blocks have payments.",
     ),
     Experiment(
         title="Break it",

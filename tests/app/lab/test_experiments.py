@@ -100,9 +100,10 @@ async def test_censorship_is_charted_by_the_payments_in_blocks(start_still: Star
         await pilot.press("a", *"shut", "enter")
         app.play(200)
         await pilot.press("6")
-        await app.wait_until(lambda: app.show() or "payments in each of the latest blocks" in app.get_text())
+        await app.wait_until(lambda: app.show() or "payments per block" in app.get_text())
         result = measure_attack(app.world, app.session.now_us)
-        assert {bar.parts for bar in result.bars if bar.note == "censor"} == {(0,)}
+        payments = {bar.label: bar.parts[0] for bar in result.bars}
+        assert payments["censors"] == 0 < payments["before"] < payments["others"]
         await pilot.press("f", *"end the attack", "enter")
         app.play(30)
         assert measure_attack(app.world, app.session.now_us) == result
