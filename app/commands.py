@@ -159,6 +159,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("analytics.svg", "ctrl+g,x", "Save the chart", "Write the chart to an SVG file.", "export('svg')", scope="analytics"),
     CommandSpec("analytics.csv", "ctrl+e,e", "Save the table", "Write all metrics of each block to a CSV file.", "export('csv')", scope="analytics"),
     CommandSpec("analytics.portfolio", "w", "Portfolio", "Ratings of tokens, efficient portfolios, and your holdings.", "portfolio", scope="analytics"),
+    CommandSpec("analytics.node", "right_square_bracket", "Ask the next node", "Diagnose the network from what the next node saw.", "next_node", scope="analytics"),
     CommandSpec("analytics.weights", "g", "Weights", "Change which metrics make up the grades, and how much each counts.", "weights", scope="analytics"),
     # The lab
     CommandSpec("lab.compare", "c", "Compare", "Run the scenario under the selected protocols.", "compare", scope="lab"),

@@ -10,6 +10,7 @@ import argparse
 import csv
 import re
 import sys
+from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Final, NamedTuple
@@ -17,7 +18,8 @@ from typing import Final, NamedTuple
 import msgspec
 import numpy as np
 
-from chain.analytics.diagnosis.dataset import COLUMNS
+from chain.analytics.diagnosis.cases import RECIPES
+from chain.analytics.diagnosis.dataset import COLUMNS, PREVIOUS_COLUMNS
 from chain.analytics.diagnosis.features import FEATURES, Array
 from chain.analytics.diagnosis.model import HEALTHY, OUTSIDE, ModelFile, ProtocolModel, expand
 
@@ -28,27 +30,11 @@ REGULARISATION: Final = 0.2
 """scikit-learn's C: smaller values keep the weights smaller."""
 SETTLED: Final = 30
 """The age, in block intervals, from which a fault counts in the main figures."""
-RULES: Final = {
-    "reversed_payments": "double-spend",
-    "held_blocks": "selfish-mining",
-    "empty_blocks": "censorship",
-    "payment_clump": "partition",
-    "lasting_silence": "partition",
-    "delay": "slow",
-    "full_blocks": "slow",
-    "latest_rival": "partition",
-    "longest_gap": "partition",
-}
-"""The simple rules to compare with. The first feature above its threshold names the cause."""
-FAULT_NAMES: Final = {
-    "selfish": "selfish mining",
-    "censoring": "censorship",
-    "partition": "partition",
-    "stop": "stopped nodes",
-    "double-spend": "double spend that succeeded",
-    "lag": "slow links",
-    "overload": "more payments than fit",
-}
+CONFIDENT: Final = 0.8
+CEILING: Final = 0.98
+"""The quantile of a cause's windows that is its ceiling."""
+ALSO_TRUE: Final = {"collude": "partition", "long-range": "partition"}
+"""These attacks do cut links, so that answer is incomplete but not wrong."""
 
 
 class Windows(NamedTuple):
@@ -59,6 +45,10 @@ class Windows(NamedTuple):
     ages: Array
     causes: Array
     values: Array
+    previous: Array
+
+    def select(self, is_chosen: Array) -> "Windows":
+        return Windows(*(column[is_chosen] for column in self))
 
 
 def read_windows(paths: Sequence[Path]) -> dict[str, Windows]:
@@ -78,6 +68,7 @@ def read_windows(paths: Sequence[Path]) -> dict[str, Windows]:
             ages=np.array([float(row["fault_age"]) for row in rows]),
             causes=np.array([row["cause"] for row in rows]),
             values=np.array([[float(row[name]) for name in FEATURES] for row in rows]),
+            previous=np.array([[float(row[name]) for name in PREVIOUS_COLUMNS] for row in rows]),
         )
         for protocol, rows in by_protocol.items()
     }
@@ -92,6 +83,8 @@ def fit(windows: Windows) -> ProtocolModel:
     """Return the model of a protocol, with the scaling of its inputs folded into the weights."""
     from sklearn.linear_model import LogisticRegression
 
+    is_proof = [feature.is_proof for feature in FEATURES.values()]
+    windows = windows.select(~windows.values[:, is_proof].any(axis=1))  # these never reach the regression
     inputs = expand(windows.values)
     mean = inputs.mean(axis=0)
     scale = np.maximum(inputs.std(axis=0), 0.02)  # a feature that hardly varies must not get a huge weight
@@ -101,66 +94,71 @@ def fit(windows: Windows) -> ProtocolModel:
     biases = regression.intercept_ - regression.intercept_[causes.index(HEALTHY)] - weights @ mean
     healthy = windows.values[windows.causes == HEALTHY]
     is_low_bad = [feature.is_low_bad for feature in FEATURES.values()]
+    ceilings = {cause: np.quantile(windows.values[windows.causes == cause], CEILING, axis=0) for cause in causes}
+    ceilings[HEALTHY] = healthy.max(axis=0)
+    harmless = np.quantile(healthy, 0.995, axis=0)
     return ProtocolModel(
         biases={cause: round(float(bias), 2) for cause, bias in zip(causes, biases, strict=True) if cause != HEALTHY},
         weights={cause: shorten(row.round(3)) for cause, row in zip(causes, weights, strict=True) if cause != HEALTHY},
         typical=shorten(np.median(healthy, axis=0)),
         usual=shorten(np.where(is_low_bad, *np.quantile(healthy, [0.1, 0.9], axis=0))),
-        healthy_max=shorten(healthy.max(axis=0)),
+        rare=shorten(np.where(is_low_bad, *np.quantile(healthy, [0.02, 0.98], axis=0))),
+        ceilings={cause: shorten(np.maximum(row, harmless)) for cause, row in ceilings.items() if cause != OUTSIDE},
         trained_max=shorten(windows.values.max(axis=0)),
     )
 
 
-def apply_model(model: ProtocolModel, values: Array) -> Array:
-    """Return the model's cause for each row."""
-    return np.array([model.judge(row).cause for row in values.tolist()])
-
-
-def apply_rules(training: Windows, false_alarms: float, values: Array) -> Array:
-    """Return the rules' cause for each row. Their thresholds allow a share of false alarms in training."""
-    columns = [list(FEATURES).index(name) for name in RULES]
-    healthy = training.values[training.causes == HEALTHY][:, columns]
-    for level in np.linspace(0.95, 1, 501):
-        thresholds = np.quantile(healthy, level, axis=0)
-        if (healthy > thresholds).any(axis=1).mean() <= false_alarms:
-            break
-    is_above = values[:, columns] > thresholds
-    return np.where(is_above.any(axis=1), np.array(list(RULES.values()))[is_above.argmax(axis=1)], HEALTHY)
-
-
-def format_share(is_true: Array) -> str:
-    return f"{100 * is_true.mean():.1f} %" if len(is_true) else ""
-
-
-def format_figures(protocol: str, model: ProtocolModel, training: Windows, test: Windows) -> str:
-    """Return a table of the model's and the rules' results on the test rows."""
-    false_alarms = (apply_model(model, training.values[training.causes == HEALTHY]) != HEALTHY).mean()
-    by_model = apply_model(model, test.values)
-    by_rules = apply_rules(training, false_alarms, test.values)
-
-    def format_row(name: str, is_chosen: Array, *cells: Array) -> str:
-        runs = len(set(test.seeds[is_chosen]))
-        return f"| {name} | {runs} | " + " | ".join(map(format_share, cells)) + " |"
-
-    is_healthy = test.causes == HEALTHY
-    nothing = np.zeros(0)
-    alarms = [answers[is_healthy] != HEALTHY for answers in (by_model, by_rules)]
-    lines = [
-        f"| `{protocol}` | runs | model: alarm | named | rules: alarm | named | model: named early |",
-        "| --- | ---: | ---: | ---: | ---: | ---: | ---: |",
-        format_row("healthy (false alarms)", is_healthy, alarms[0], nothing, alarms[1], nothing, nothing),
+def apply_model(model: ProtocolModel, windows: Windows) -> tuple[Array, Array]:
+    """Return the model's cause for each row, and whether it is confidently wrong."""
+    outputs = list(map(model.judge_in_a_row, windows.previous.tolist(), windows.values.tolist()))
+    is_wrong = [
+        output.cause not in (HEALTHY, cause, ALSO_TRUE.get(fault)) and (output.probability or 0) > CONFIDENT
+        for output, cause, fault in zip(outputs, windows.causes, windows.faults, strict=True)
     ]
-    for fault, name in FAULT_NAMES.items():
-        is_settled = (test.faults == fault) & (test.ages >= SETTLED)
-        is_early = (test.faults == fault) & (test.ages < SETTLED)
-        if not is_settled.any():
-            continue
-        cells = []
-        for answers in (by_model, by_rules):
-            cells.append(~np.isin(answers[is_settled], (HEALTHY, OUTSIDE)))
-            cells.append((answers == test.causes)[is_settled])
-        lines.append(format_row(name, is_settled, *cells, (by_model == test.causes)[is_early]))
-    return "\n".join(lines)
+    return np.array([output.cause for output in outputs]), np.array(is_wrong, dtype=np.bool_)
+
+
+def count_results(fault: str, model: ProtocolModel, training: Windows, test: Windows) -> Counter[str]:
+    """Count the answers to one fault's test runs, also those of a model that was trained without this fault."""
+    windows = test.select((test.faults == fault) & ((test.ages >= SETTLED) | (fault == "none")))
+    if not len(windows.seeds):
+        return Counter()
+    causes, is_wrong = apply_model(model, windows)
+    counts = Counter(
+        runs=len(set(windows.seeds)),
+        windows=len(causes),
+        alarm=int((causes != HEALTHY).sum()),
+        named=int((causes == windows.causes).sum()),
+        wrong=len(set(windows.seeds[is_wrong])),
+    )
+    if fault != "none":
+        ignorant = fit(training.select(~np.isin(training.seeds, training.seeds[training.faults == fault])))
+        counts["left_out"] = len(set(windows.seeds[apply_model(ignorant, windows)[1]]))
+    return counts
+
+
+def format_figures(models: dict[str, ProtocolModel], training: dict[str, Windows], tests: dict[str, Windows]) -> str:
+    """Return a table of the results on the test rows, of all protocols together."""
+
+    def format_row(name: str, cause: str, counts: Counter[str]) -> str:
+        shares = " | ".join(f"{100 * counts[key] / counts['windows']:.1f} %" for key in ("alarm", "named"))
+        left_out = "" if cause == HEALTHY else counts["left_out"]
+        return f"| {name} | {cause} | {counts['runs']} | {shares} | {counts['wrong']} | {left_out} |"
+
+    lines = [
+        "| fault | label | runs | alarm | named | wrong | wrong if left out |",
+        "| --- | --- | ---: | ---: | ---: | ---: | ---: |",
+    ]
+    total = Counter[str]()
+    for fault, recipe in RECIPES.items():
+        counts = Counter[str]()
+        for protocol, test in tests.items():
+            counts += count_results(fault, models[protocol], training[protocol], test)
+        if counts:
+            lines.append(format_row(fault, recipe.cause, counts))
+        if fault != "none":
+            total += counts
+    return "\n".join([*lines, format_row("**all faults**", "", total)])
 
 
 def main() -> None:
@@ -178,7 +176,7 @@ def main() -> None:
     MODEL.write_bytes(re.sub(rb"\.0\b", b"", content) + b"\n")
     print(f"{MODEL.name}: {MODEL.stat().st_size} bytes")
     if tests:
-        tables = "\n\n".join(format_figures(name, models[name], training[name], test) for name, test in tests.items())
+        tables = format_figures(models, training, tests)
         print(tables)
         manual = re.sub(r"(?s)(<!-- figures -->\n).*(<!-- end -->)", rf"\1{tables}\n\2", MANUAL.read_text("utf-8"))
         MANUAL.write_text(manual, encoding="utf-8")

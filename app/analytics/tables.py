@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable
 from typing import Final, NamedTuple
 
 from app.analytics.readings import Readings
-from app.analytics.verdict import TONES, describe_weakest
+from app.analytics.verdict import describe_weakest, get_mark, get_tone
 from app.formatting import format_clock, format_value, plural
 from app.run.csv_export import build_csv
 from app.widgets.glyphs import RISING
@@ -59,8 +59,8 @@ def build_table(readings: Readings, unfolded: Collection[MetricGroup]) -> Table[
             count = plural(len(groups[item]), "grade" if item == GRADE_GROUP else "metric")
             return Cell(f"{mark} {item.name}", "accent"), "", Cell(count, "muted")
         if grade := grades.get(item):
-            trend = Cell(draw_trend(readings, item, TREND_CELLS), TONES[grade.letter])
-            return f"  {item}", Cell(f"{grade.letter} {grade.points:3}", TONES[grade.letter]), "of 100", trend
+            trend = Cell(draw_trend(readings, item, TREND_CELLS), get_tone(grade))
+            return f"  {item}", Cell(f"{get_mark(grade)} {grade.points:3}", get_tone(grade)), "of 100", trend
         trend = Cell(draw_trend(readings, item, TREND_CELLS), "muted")
         return f"  {item.replace('_', ' ')}", format_value(now[item]), readings.analysis.metrics[item].unit, trend
 

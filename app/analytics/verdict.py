@@ -5,13 +5,13 @@ from typing import Final, NamedTuple
 from app.analytics.readings import Readings
 from app.formatting import format_value
 from app.widgets.models import Tone
+from chain.analytics.design import BY_DESIGN, HEALTH_GRADES, QUIET
 from chain.analytics.diagnosis import Diagnosis
 from chain.analytics.diagnosis.model import HEALTHY
-from chain.analytics.grades import Grade, compute_grades, read_weights
+from chain.analytics.grades import Grade, read_weights
 from chain.consensus.block_tree import BlockRecord
 from chain.units import Hash
 
-HEALTH_GRADES: Final = ("service", "security")
 BREAKDOWNS: Final = {
     "conflicting_nodes": "Final blocks conflict",
     "time_since_block": "The chain has halted",
@@ -39,6 +39,16 @@ class NetworkVerdict(NamedTuple):
     others: tuple[Finding, ...] = ()
 
 
+def get_tone(grade: Grade) -> Tone:
+    """Return a grade's colour. One that is low without anything being wrong raises no alarm."""
+    return "muted" if grade.note else TONES[grade.letter]
+
+
+def get_mark(grade: Grade) -> str:
+    """Return the letter to show. A quiet network has not failed at anything, so its use gets a dash."""
+    return "–" if grade.note == QUIET else grade.letter
+
+
 def describe_weakest(readings: Readings, grade: Grade) -> str:
     """Return what costs a grade the most points, as a clause; empty if nothing does."""
     if not grade.weakest:
@@ -60,13 +70,24 @@ def format_roughly(value: float) -> str:
     return f"{value:.0f}" if abs(value) >= 10 else f"{value:.2g}"
 
 
-def build_verdict(readings: Readings) -> NetworkVerdict:
-    """Return the verdict on the present: the diagnosis, unless the grades, which see all nodes, know better."""
-    diagnosis = readings.diagnose()
-    diagnosed = _list_diagnosed(readings, diagnosis)
+def build_verdict(readings: Readings, node: int | None = None) -> NetworkVerdict:
+    """Return the verdict on the present: a node's diagnosis, unless the grades, which see all nodes, know better.
+
+    What is so by design doesn't set the tone.
+    """
+    if not readings.now["height"]:
+        return _judge_empty_chain(readings)
+    diagnosis = readings.diagnose(node)
     troubles = _list_troubles(readings)
     graded = [_explain(readings, grade) for grade in troubles]
-    is_answered = diagnosis.probability is not None
+    designed = [
+        Finding(f"By design, {grade.name} is {grade.letter}: {describe_weakest(readings, grade)}.")
+        for grade in readings.grades.values()
+        if grade.name in HEALTH_GRADES and grade.note == BY_DESIGN
+    ]
+    is_answered = diagnosis.probability is not None or bool(diagnosis.reasons)
+    diagnosed = _list_diagnosed(readings, diagnosis) if is_answered else []
+    unanswered = [] if is_answered else [Finding(diagnosis.sentence)]
     is_healthy = diagnosis.cause == HEALTHY
     tone: Tone = "bad" if any(TONES[grade.letter] == "bad" for grade in troubles) else "warning"
     if is_answered and not is_healthy and not any(map(_is_breakdown, troubles)):
@@ -79,15 +100,19 @@ def build_verdict(readings: Readings) -> NetworkVerdict:
         findings = [*graded, Finding(unaware)]
     elif troubles:
         findings = [graded[0], *diagnosed, *graded[1:]]
-    elif diagnosis.reasons:  # unlike anything that the model knows
-        findings = [*diagnosed, UNHARMED]
-    elif readings.analysis.head.height:
-        findings = [Finding("Security and service are good."), *diagnosed]
-        tone = "good"
     else:
-        findings = [Finding("There is no block yet.")]
-        tone = "muted"
-    return NetworkVerdict(findings[0], tone, tuple(findings[1:]))
+        lead = "The network works as designed." if designed else "Security and service are good."
+        findings = [Finding(lead)]
+        tone = "good"
+    return NetworkVerdict(findings[0], tone, (*findings[1:], *designed, *unanswered))
+
+
+def _judge_empty_chain(readings: Readings) -> NetworkVerdict:
+    silence = readings.now["time_since_block"]
+    if isinstance(silence, str) or silence < read_weights()["time_since_block"].worst:
+        return NetworkVerdict(Finding("There is no block yet."), "muted")
+    sentence = f"The chain has not started: there has been no block for {format_roughly(silence)} block intervals."
+    return NetworkVerdict(Finding(sentence), "bad")
 
 
 def _list_diagnosed(readings: Readings, diagnosis: Diagnosis) -> list[Finding]:
@@ -101,15 +126,14 @@ def _list_diagnosed(readings: Readings, diagnosis: Diagnosis) -> list[Finding]:
 
 
 def _list_troubles(readings: Readings) -> list[Grade]:
-    """Return the grades of security and service below A, the most urgent first.
+    """Return the grades of security and service that events have lowered, the most urgent first.
 
     Those by the default weights count too, since a user's own may not cover a halt.
     """
-    grades = [*compute_grades(readings.now, read_weights(), {}), *readings.grades.values()]
+    grades = [*readings.design.list_troubles(readings.now, read_weights()), *readings.troubles.values()]
     troubles = dict[str, Grade]()
     for grade in sorted(grades, key=lambda grade: (not _is_breakdown(grade), grade.points)):
-        if grade.name in HEALTH_GRADES and grade.letter != "A":
-            troubles.setdefault(grade.name, grade)
+        troubles.setdefault(grade.name, grade)
     return list(troubles.values())
 
 
@@ -118,12 +142,13 @@ def _is_breakdown(grade: Grade) -> bool:
 
 
 def _explain(readings: Readings, grade: Grade) -> Finding:
-    shown = readings.grades.get(grade.name)
     if _is_breakdown(grade):
         lead = BREAKDOWNS[grade.weakest]
-    elif shown is not None and shown.points == grade.points:
-        lead = f"{grade.name.capitalize()} is {grade.letter}"
-    else:
+    elif readings.troubles.get(grade.name) != grade:
         lead = f"By the default weights, {grade.name} is {grade.letter}"
+    elif readings.grades[grade.name].weakest == grade.weakest:
+        lead = f"{grade.name.capitalize()} is {readings.grades[grade.name].letter}"
+    else:  # the letter is due to the design
+        lead = f"{grade.name.capitalize()} has weakened"
     blocks = tuple(readings.analysis.find_blocks(grade.weakest))
     return Finding(f"{lead}: {describe_weakest(readings, grade)}.", blocks)

@@ -9,7 +9,7 @@ from msgspec import to_builtins
 
 from app.analytics.market_tables import build_backtest_table, build_frontier_table, describe_portfolio
 from app.analytics.readings import Readings
-from app.analytics.verdict import NetworkVerdict, build_verdict, describe_weakest
+from app.analytics.verdict import NetworkVerdict, build_verdict, describe_weakest, get_mark
 from app.cli.base import json_option, print_json, print_table, print_text, saves_option
 from app.cli.completion import offer
 from app.cli.root import cli
@@ -65,16 +65,19 @@ class AnalysisReport(NamedTuple):
 @click.option("--weights", "file", metavar="FILE", help="TOML file with your own weights for the grades.")
 @click.option("--signal", "basis", metavar="NAME", help="Metric to compute the signals from [default: price].")
 @click.option("--address", metavar="ADDRESS", help="Show the portfolio of an address or of an account in your wallet.")
+@click.option("--node", type=int, metavar="N", help="Node to diagnose from [default: the last running one].")
 @json_option
 @click.option("--csv", "as_csv", is_flag=True, help="Print CSV.")
 @saves_option
-def analyse(run: str, names: tuple[str, ...], file: str, basis: str, address: str, as_json: bool, as_csv: bool) -> None:
+def analyse(
+    run: str, names: tuple[str, ...], file: str, basis: str, address: str, node: int | None, as_json: bool, as_csv: bool
+) -> None:
     """Run a scenario, or replay a saved run, and print the verdict, grades and metrics of its chain."""
     metrics = find_metrics(names)
     [watched] = find_metrics([basis or "price"])
     weights = read_weights(read_text(file) if file else WEIGHTS)
     owner = _find_owner(address) if address else None
-    report = compute_report(_open_run(run), metrics=metrics, weights=weights, watched=watched, owner=owner)
+    report = compute_report(_open_run(run), metrics=metrics, weights=weights, watched=watched, owner=owner, node=node)
     if as_json:
         print_json(_build_json(report))
         return
@@ -118,6 +121,7 @@ def compute_report(
     weights: dict[str, Weight],
     watched: str,
     owner: Address | None,
+    node: int | None = None,
 ) -> AnalysisReport:
     """Analyse the whole chain, with signals on the metric ``watched`` and the portfolio of ``owner``."""
     readings = Readings(simulation, weights)
@@ -150,12 +154,17 @@ def compute_report(
         grades_since_block=readings.half,
         signals=readings.read_signals(watched),
         portfolio=read_portfolio(view, owner) if owner else None,
-        diagnosis=readings.diagnose(),
-        verdict=build_verdict(readings),
-        weakest={name: describe_weakest(readings, grade) for name, grade in readings.grades.items()},
+        diagnosis=readings.diagnose(node),
+        verdict=build_verdict(readings, node),
+        weakest={name: _describe_grade(readings, grade) for name, grade in readings.grades.items()},
         tokens=rate_tokens(view),
         allocation=read_allocation(view),
     )
+
+
+def _describe_grade(readings: Readings, grade: Grade) -> str:
+    weakest = describe_weakest(readings, grade)
+    return f"{grade.note}: {weakest}" if grade.note else weakest
 
 
 def _build_json(report: AnalysisReport) -> Any:
@@ -214,9 +223,11 @@ def _print_summary(report: AnalysisReport) -> None:
     for finding in report.verdict.others:
         print_text(f"  {finding.sentence}")
     print_text("")
+    if not report.grades:
+        return
     lines = [["GRADE", "POINTS", "WEAKEST PART"]]
     lines += [
-        [f"{grade.letter}  {grade.name}", f"{grade.points} of 100", report.weakest[grade.name]]
+        [f"{get_mark(grade)}  {grade.name}", f"{grade.points} of 100", report.weakest[grade.name]]
         for grade in report.grades
     ]
     print_table(lines)
@@ -250,7 +261,7 @@ def _print_parts(report: AnalysisReport) -> None:
     lines = [["", ""], ["PARTS", f"POINTS, AND CHANGE SINCE BLOCK {report.grades_since_block}"]]
     for grade in report.grades:
         cap = f", capped by {grade.weakest}" if grade.is_capped else ""
-        lines.append([f"{grade.letter}  {grade.name}", f"{grade.points} of 100{cap}"])
+        lines.append([f"{get_mark(grade)}  {grade.name}", f"{grade.points} of 100{cap}"])
         lines += [[f"   {part.name}", str(part)] for part in grade.parts]
     print_table(lines)
 

@@ -37,6 +37,8 @@ class Metric(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     finding: str = ""
     """What a bad value means, with ``{}`` for the value."""
     finding_for_zero: str = ""
+    brief: str = ""
+    """The finding in about 16 characters."""
 
 
 Value = float | str

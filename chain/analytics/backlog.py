@@ -5,6 +5,7 @@ covered by the sender's balance and would have fitted. The ledger's old states a
 to be executed again.
 """
 
+from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator
 from typing import Final, NamedTuple
 
@@ -35,12 +36,14 @@ class Backlog:
         self._get_balance = get_balance
         self._waiting: dict[Hash, TransactionRecord] = {}
         self._nonces: dict[Address, int] = {}
+        self._expired: list[TransactionRecord] = []  # by the time of the last block, oldest first
         self._seen = 0  # number of the run's transactions that have been considered
 
     def add_block(self, record: BlockRecord) -> InclusionCount:
         """Continue the branch with a block."""
         self._waiting.update((new.id, new) for new in self._list_new(record.published_us))
         self._seen = max(self._seen, self._world.transactions.records.count_submitted(record.published_us))
+        self._expired += self._iter_expired(self._waiting.values(), record.published_us)
         waited_us = 0
         for signed in record.block.transactions:
             self._nonces[signed.sender] = signed.transaction.nonce + 1
@@ -57,6 +60,7 @@ class Backlog:
         expired_us = head.published_us - self._world.ledger.parameters.expiry_us
         self._seen = self._world.transactions.records.count_submitted(expired_us)
         self._waiting = {}
+        self._expired = [record for record in self._expired if record.submitted_us <= expired_us]
 
     def is_replaced(self, record: TransactionRecord, branch: list[BlockRecord]) -> bool:
         """Return whether the branch has another transaction with this one's sender and nonce."""
@@ -69,6 +73,21 @@ class Backlog:
         records = self._iter_open([*self._waiting.values(), *self._list_new(at_us)], at_us)
         return [record for queue in self._iter_queues(records, height) for record in queue]
 
+    def list_left_out(self, since_us: int, at_us: int) -> list[TransactionRecord]:
+        """Return the transactions that are open at a time or expired since another, even those behind a gap."""
+        expiry_us = self._world.ledger.parameters.expiry_us
+        first = bisect_right(self._expired, since_us - expiry_us, key=lambda record: record.submitted_us)
+        unused = filter(self._is_unused, [*self._waiting.values(), *self._list_new(at_us)])
+        records = [*self._expired[first:], *(record for record in unused if record.submitted_us > since_us - expiry_us)]
+        return [record for record in records if not self._world.transactions.is_forgotten(record.id)]
+
+    def _is_unused(self, record: TransactionRecord) -> bool:
+        return record.signed.transaction.nonce >= self._nonces.get(record.signed.sender, 0)
+
+    def _iter_expired(self, records: Iterable[TransactionRecord], at_us: int) -> Iterator[TransactionRecord]:
+        expired_us = at_us - self._world.ledger.parameters.expiry_us
+        return (record for record in records if record.submitted_us <= expired_us and self._is_unused(record))
+
     def _list_new(self, at_us: int) -> list[TransactionRecord]:
         records = self._world.transactions.records
         return records[self._seen : max(self._seen, records.count_submitted(at_us))]
@@ -76,10 +95,7 @@ class Backlog:
     def _iter_open(self, records: Iterable[TransactionRecord], at_us: int) -> Iterator[TransactionRecord]:
         """Yield the transactions that have not expired, and whose nonce is unused."""
         expired_us = at_us - self._world.ledger.parameters.expiry_us
-        for record in records:
-            signed = record.signed
-            if record.submitted_us > expired_us and signed.transaction.nonce >= self._nonces.get(signed.sender, 0):
-                yield record
+        return (record for record in records if record.submitted_us > expired_us and self._is_unused(record))
 
     def _iter_queues(self, records: Iterable[TransactionRecord], height: int) -> Iterator[list[TransactionRecord]]:
         """Yield each sender's transactions in order of nonce, up to the first gap or the end of the balance."""

@@ -56,6 +56,8 @@ class Grade:
     """Whether the weakest metric holds the grade below the sum of its parts."""
     unmeasured: list[str] = field(default_factory=list)
     """The metrics that have no value, and so don't count."""
+    note: str = ""
+    """Why a low grade is no sign of trouble: "by design" or "quiet". Otherwise empty."""
 
 
 WEIGHTS: Final = files(__package__).joinpath("grades.toml").read_text("utf-8")
@@ -87,7 +89,12 @@ def _parse_weights(text: str) -> dict[str, Weight]:
 
 
 def compute_grades(values: dict[str, Value], weights: dict[str, Weight], earlier: dict[str, Value]) -> list[Grade]:
-    """Return the grades with their changes since ``earlier``. A grade none of whose metrics has a value is left out."""
+    """Return the grades with their changes since ``earlier``.
+
+    A grade none of whose metrics has a value is left out. If ``height`` is 0, there is nothing to grade.
+    """
+    if values.get("height") == 0:
+        return []
     grades = []
     for name in dict.fromkeys(weight.grade for weight in weights.values()):
         own = {metric: weight for metric, weight in weights.items() if weight.grade == name}

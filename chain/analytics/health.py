@@ -4,6 +4,7 @@ Each uses only what had happened by the moment of its window, so it has the same
 """
 
 from dataclasses import replace
+from itertools import accumulate
 from math import sqrt
 from typing import Final
 
@@ -16,6 +17,7 @@ from chain.consensus.delegated_proof_of_stake import DelegatedRules
 from chain.consensus.gasper import GasperRules
 from chain.consensus.proof_of_authority import CliqueRules
 from chain.consensus.raft_rules import RaftRules
+from chain.consensus.tendermint_rules import TendermintRules
 from chain.consensus.validators import Holdings
 from chain.lab.attack_cost import compute_nakamoto_coefficient
 from chain.simulation.facts import is_never_final
@@ -39,6 +41,11 @@ def get_interval_us(view: BlockWindow) -> int:
     if is_on_demand(view.world):
         raise Missing("blocks are made on request here, so none is ever due")
     return view.world.consensus.rules.interval_us
+
+
+def get_sync_delay_us(view: BlockWindow) -> int:
+    """Return the time within which the nodes of a working network agree on a block."""
+    return max(MIN_DELAY_US, SYNC_INTERVALS * view.world.consensus.rules.interval_us)
 
 
 def measure_silence(view: BlockWindow) -> float:
@@ -252,7 +259,7 @@ def measure_synced_power(view: BlockWindow) -> float:
 
 
 def _sum_synced(view: BlockWindow, power: Holdings) -> int:
-    delay_us = max(MIN_DELAY_US, SYNC_INTERVALS * view.world.consensus.rules.interval_us)
+    delay_us = get_sync_delay_us(view)
     height = max(0, int(np.searchsorted(view.times, view.at_us - delay_us, "right")) - 1)
     view.note_blocks([height])
     known_us = view.reader.path[height].known_us
@@ -280,14 +287,39 @@ def measure_quorum_margin(view: BlockWindow) -> float:
 def count_undoers(view: BlockWindow) -> int:
     """Return the minimum number of running holders that can undo a final payment."""
     running = view.running_power
+    rules = view.world.consensus.rules
+    if isinstance(rules, TendermintRules | GasperRules | DelegatedRules):
+        amounts = view.get_power().amounts  # stopping a validator makes nothing safer, since it may return
+        count = _count_double_voters(amounts, rules.get_quorum(sum(amounts)).amount)
+        return min(count, len(running.amounts))
     if running.resource != "hash rate" and any(running.amounts):  # a quorum refers to all members, running or not
         total = sum(view.get_power().amounts)
         running = replace(
             running, numerator=running.numerator * total, denominator=running.denominator * sum(running.amounts)
         )
     count = compute_nakamoto_coefficient(running) or sum(amount > 0 for amount in running.amounts)
-    trusts_members = isinstance(view.world.consensus.rules, RaftRules)  # it tolerates crashes, but no lies
+    trusts_members = isinstance(rules, RaftRules)  # it tolerates crashes, but no lies
     return min(1, count) if trusts_members else count
+
+
+def _count_double_voters(amounts: tuple[int, ...], quorum: int) -> int:
+    """Return how many of the largest holders must vote on both sides of a split to give each side a quorum.
+
+    They need the overlap of two quorums, and more if the others can't be divided evenly.
+    """
+    holders = sorted((amount for amount in amounts if amount), reverse=True)
+    overlap = 2 * quorum - sum(holders)
+    for count, held in enumerate(accumulate(holders), 1):
+        if held >= overlap and held + _weigh_lighter_side(holders[count:]) >= quorum:
+            return count
+    return len(holders)
+
+
+def _weigh_lighter_side(descending: list[int]) -> int:
+    sides = [0, 0]
+    for amount in descending:
+        sides = sorted((sides[0] + amount, sides[1]))
+    return sides[0]
 
 
 def _to_percent(part: float, whole: float) -> float:

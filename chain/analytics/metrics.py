@@ -9,7 +9,7 @@ from typing import Final
 
 import numpy as np
 
-from chain.analytics import health
+from chain.analytics import health, unserved
 from chain.analytics.reader import KINDS
 from chain.analytics.view import Array, BlockWindow, Rows, select
 from chain.consensus.validators import Holdings
@@ -147,6 +147,10 @@ METRICS: Final[dict[str, Callable[[BlockWindow], float]]] = {
     "waiting_time": health.measure_waiting_time,
     "waiting_intervals": lambda window: get(window, "waiting_time") * SECOND / health.get_interval_us(window),
     "skipped_payments": health.measure_skipped,
+    "expired_payments": unserved.count_expired,
+    "stranded_payments": unserved.count_stranded,
+    "unsent_payments": unserved.count_unsent,
+    "unserved_payments": unserved.measure_unserved,
     "finality_overdue": health.measure_finality_overdue,
     "quorum_margin": health.measure_quorum_margin,
     "supply": lambda window: select(window.reader.lots, 0, window.used).coins("left"),

@@ -157,6 +157,11 @@ class BlockWindow:
         """The transactions that wait for a block at the end of the window."""
         return self.reader.backlog.list_waiting(self.at_us, self.head.height + 1)
 
+    @cached_property
+    def left_out(self) -> list[TransactionRecord]:
+        """The transactions that the chain lacks, including those that expired in the window."""
+        return self.reader.backlog.list_left_out(self.start_us, self.at_us)
+
     def report(self, compute: Callable[[World, list[BlockRecord]], dict[str, Any]], key: str) -> float:
         """Return a value from the run's report, which uses all blocks. Raises Missing on an abandoned branch."""
         self.check_canonical()

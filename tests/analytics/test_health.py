@@ -11,7 +11,7 @@ from chain.analytics.analysis import Analysis, find_metrics
 from chain.analytics.grades import Grade, compute_grades, read_weights
 from chain.consensus.registry import PROTOCOLS
 from chain.scenario import apply_settings, build
-from chain.simulation.commands import RequestCoins
+from chain.simulation.commands import MineBlock, RequestCoins
 from chain.simulation.fault_kinds import AnyFault
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, MINUTE, SECOND, TimeUs
@@ -32,7 +32,9 @@ def run_classroom(settings: Settings, until: str = "12m", seed: int = 1) -> Simu
 
 
 def grade(simulation: Simulation) -> dict[str, Grade]:
-    return {found.name: found for found in compute_grades(Analysis(simulation, WEIGHTS).compute(), WEIGHTS, {})}
+    return {
+        found.name: found for found in compute_grades(Analysis(simulation, [*WEIGHTS, "height"]).compute(), WEIGHTS, {})
+    }
 
 
 @cache
@@ -80,7 +82,7 @@ CASES = {
     "loss": Case(event("loss", where="all", percent=90), "security", 79, ""),
     "clock-skew": Case(event("clock-skew", where="half", by="-1m"), "service", 79, "", "stake"),
     "churn": Case(event("churn", where="all", every="1m"), "security", 95, ""),
-    "traffic": Case(event("traffic", per_s=4), "service", 89, "waiting_intervals", "small blocks"),
+    "traffic": Case(event("traffic", per_s=4), "service", 19, "unserved_payments", "small blocks"),
     "block-size": Case(event("block-size", where="half", percent=15), "security", 39, ""),
     "old-keys": Case(event("old-keys", where="all"), "security", 19, "", "elected"),
     "collude": Case(event("collude", where="half"), "security", 19, "conflicting_nodes", "tendermint"),
@@ -154,7 +156,7 @@ def test_chance_does_not_lower_a_healthy_network(seed: int) -> None:
     ],
 )
 def test_security_is_f_if_one_node_can_undo_a_payment(settings: Settings) -> None:
-    simulation = run_classroom(settings, until="1m")
+    simulation = run_classroom(settings, until="5m")
     assert Analysis(simulation, ["undo_nakamoto"]).compute() == {"undo_nakamoto": 1}
     assert grade(simulation)["security"].letter == "F"
 
@@ -190,6 +192,9 @@ def test_a_full_block_skips_nothing() -> None:
 
 def test_no_block_is_due_if_blocks_are_made_on_request() -> None:
     simulation = build(read_shipped_scenario("quiet"))
+    simulation.run_until("1m")
+    assert not grade(simulation), "without a block, there is no grade"
+    simulation.submit(MineBlock(0))
     simulation.run_until("1h")
     assert [grade(simulation)[name].letter for name in ("security", "service")] == ["A", "A"]
 

@@ -7,7 +7,8 @@ from textual import getters, on
 from textual.app import ComposeResult
 from textual.containers import Horizontal
 
-from app.analytics.readings import GAP_INTERVALS, Readings
+from app.analytics.history import GAP_INTERVALS
+from app.analytics.readings import Readings
 from app.analytics.screens.widgets import BlockInclusion, GradeTiles, HistoryChart, InclusionStrip, VerdictPanel
 from app.analytics.tables import (
     GRADE_GROUP,
@@ -75,6 +76,8 @@ class AnalyticsView(Panels, View):
     _weights = WEIGHTS
     _unfolded: frozenset[MetricGroup] = frozenset()
     _rest_until_s = 0.0
+    _node: int | None = None
+    """The node whose diagnosis the user has asked for."""
 
     def compose(self) -> ComposeResult:
         yield VerdictPanel()
@@ -98,6 +101,7 @@ class AnalyticsView(Panels, View):
         """Continue the analysis for a fraction of the frame, and show new results."""
         if self._shown is None or self._readings.analysis.simulation is not session.simulation:
             self._readings = Readings(session.simulation, read_weights(self._weights))
+            self._node = None
         readings = self._readings
         if not session.is_playing or perf_counter() >= self._rest_until_s:
             if not readings.read(0.01):
@@ -107,17 +111,18 @@ class AnalyticsView(Panels, View):
         if readings.samples is not self._shown:
             self._shown = readings.samples
             self._show_table()
-            if readings.is_current:
+            if readings.now:
                 self._show_present()
-            elif (behind := session.simulation.world.get_canonical().height - max(readings.samples)) > STRIP_BLOCKS:
+        if not readings.now:
+            behind = session.simulation.world.get_canonical().height - readings.analysis.head.height
+            if behind > STRIP_BLOCKS:
                 reading = Finding(f"Reading the chain: {behind} blocks to go …")
                 self.query_one(VerdictPanel).show(NetworkVerdict(reading, "muted"))
-                self.query_one(GradeTiles).show(readings)
         self.fold()
 
     def _show_present(self) -> None:
         readings = self._readings
-        self.query_one(VerdictPanel).show(build_verdict(readings))
+        self.query_one(VerdictPanel).show(build_verdict(readings, self._node))
         self.query_one(GradeTiles).show(readings)
         view = readings.analysis.open_view()
         included, skipped = (view.inclusions[column][-STRIP_BLOCKS:].tolist() for column in ("included", "skipped"))
@@ -152,11 +157,12 @@ class AnalyticsView(Panels, View):
         self._table.choose(self._table.model.items.index(name))
 
     def get_curve(self) -> Series:
-        """Return the selected grade or metric by minute. For the heading of a group, return the lowest grade."""
+        """Return the selected grade or metric by minute. For the heading of a group, return the most urgent grade."""
         readings = self._readings
         name = self._get_item()
         if isinstance(name, MetricGroup):
-            name = min(reversed(readings.grades), key=lambda grade: readings.grades[grade].points, default="")
+            grades = list(readings.troubles.values()) or [grade for grade in readings.grades.values() if not grade.note]
+            name = min(reversed(grades), key=lambda grade: grade.points).name if grades else "height"
         return Series(name, tuple((at_us / MINUTE, value) for at_us, value in list_points(readings, name)))
 
     @on(VirtualTable.RowChosen)
@@ -209,6 +215,13 @@ class AnalyticsView(Panels, View):
             ChoiceDialog(title, choices),
             lambda digest: digest and self.app.open_entity(Entity("block", bytes.fromhex(digest))),
         )
+
+    def action_next_node(self) -> None:
+        """Show the diagnosis of the next node."""
+        readings = self._readings
+        if readings.now:
+            self._node = (readings.diagnose(self._node).node + 1) % readings.analysis.simulation.world.node_count
+            self._show_present()
 
     def action_portfolio(self) -> None:
         """Open the ratings of tokens, the frontier, and the holdings of the wallet's account."""

@@ -9,14 +9,15 @@ from textual.message import Message
 
 from app.analytics.readings import Readings
 from app.analytics.tables import draw_trend
-from app.analytics.verdict import TONES, Finding, NetworkVerdict, describe_weakest, format_roughly
+from app.analytics.verdict import TONES, Finding, NetworkVerdict, describe_weakest, format_roughly, get_mark, get_tone
 from app.formatting import plural
 from app.widgets.canvas import Canvas, CanvasWidget
 from app.widgets.charts import LineChart
-from app.widgets.glyphs import ATTACK
+from app.widgets.glyphs import ATTACK, RISING
 from app.widgets.keys import bind
 from app.widgets.models import Tone
 from app.widgets.text import clean, cut, set_in, wrap
+from chain.analytics.design import QUIET
 from chain.analytics.grades import Grade, get_letter
 from chain.consensus.block_tree import BlockRecord
 
@@ -26,6 +27,7 @@ LETTERS: Final = {
     "C": ("▄▀▀▀▀", "█    ", "▀▄▄▄▄"),
     "D": ("█▀▀▀▄", "█   █", "█▄▄▄▀"),
     "F": ("█▀▀▀▀", "█▀▀▀ ", "█    "),
+    "–": ("     ", " ▄▄▄ ", "     "),
 }
 MAX_TILES: Final = 4
 BLOCK_CELLS: Final = 3
@@ -116,6 +118,8 @@ class GradeTiles(CanvasWidget):
         if self.readings is None:
             return
         grades = list(self.readings.grades.values())[:MAX_TILES]
+        if not self.readings.now["height"]:
+            canvas.put(2, canvas.height // 2, "Grades begin with the first block.", "muted")
         for index, grade in enumerate(grades):
             left = index * canvas.width // len(grades)
             right = (index + 1) * canvas.width // len(grades)
@@ -126,36 +130,38 @@ class GradeTiles(CanvasWidget):
 
 
 def _draw_tile(canvas: Canvas, readings: Readings, grade: Grade, *, left: int, width: int) -> None:
-    tone = TONES[grade.letter]
+    tone = get_tone(grade)
     inner = width - 2
     canvas.put(left, 0, f"╭{set_in(clean(grade.name, inner - 2), inner, '─')}╮", tone)
     for y in range(1, canvas.height - 1):
         canvas.put(left, y, f"│{' ' * inner}│", tone)
-    canvas.put(left, canvas.height - 1, f"╰{'─' * inner}╯", tone)
-    for y, row in enumerate(LETTERS[grade.letter], 1):
+    canvas.put(left, canvas.height - 1, f"╰{set_in(grade.note, inner, '─') if grade.note else '─' * inner}╯", tone)
+    for y, row in enumerate(LETTERS[get_mark(grade)], 1):
         canvas.put(left + 2, y, row, tone)
     beside = left + 9
     room = width - 11
-    label = f"{grade.letter} {grade.points}"
+    label = f"{grade.points} of 100" if grade.note == QUIET else f"{grade.letter} {grade.points}"
     canvas.put(beside, 1, label if len(label) <= room else str(grade.points), "strong")
     canvas.put(beside, 2, "■" * room, "unfilled")
     canvas.put(beside, 2, "■" * round(grade.points * room / 100), tone)
     canvas.put(beside, 3, draw_trend(readings, grade.name, room), "muted")
-    for y, line in enumerate(_wrap_weakest(readings, grade, width=inner - 2, rows=canvas.height - 5), 4):
+    news = readings.troubles.get(grade.name, grade)
+    for y, line in enumerate(_wrap_weakest(readings, news, width=inner - 2, rows=canvas.height - 5), 4):
         canvas.put(left + 2, y, line, "muted" if grade.letter == "A" else "text")
     for y in range(canvas.height):
         canvas.paint(left, y, width, None, grade.name)
 
 
 def _wrap_weakest(readings: Readings, grade: Grade, *, width: int, rows: int) -> list[str]:
-    """Return the weakest part in words if they fit, otherwise its name and value."""
+    """Return the weakest part as a clause if that fits, otherwise in brief."""
     if not grade.weakest:
         return [cut("no weak part", width)]
     lines = wrap(describe_weakest(readings, grade), width)
     if len(lines) <= rows:
         return lines
-    value = f"{format_roughly(float(readings.now[grade.weakest]))} {readings.analysis.metrics[grade.weakest].unit}"
-    return [cut(line, width) for line in (grade.weakest.replace("_", " "), value)][:rows]
+    metric = readings.analysis.metrics[grade.weakest]
+    value = format_roughly(float(readings.now[grade.weakest]))
+    return [cut(metric.brief.format(value) or f"{value} {metric.unit}", width)][:rows]
 
 
 class BlockInclusion(NamedTuple):
@@ -168,8 +174,8 @@ class BlockInclusion(NamedTuple):
 
 LEVELS: Final[tuple[tuple[float, str, Tone, str], ...]] = (
     (0.9, "█", "good", "90 % or more"),
-    (0.5, "▆", "warning", "half or more"),
-    (0.0, "▄", "bad", "less"),
+    (0.5, "▄", "warning", "half or more"),
+    (0.0, "▁", "bad", "less"),
 )
 """The least share of its expected payments that a block included, and its glyph, tone and legend."""
 
@@ -268,7 +274,10 @@ def _draw_block(canvas: Canvas, inclusion: BlockInclusion, x: int) -> None:
         share = inclusion.included / inclusion.expected
         glyph, tone = next((glyph, tone) for least, glyph, tone, _ in LEVELS if share >= least)
     for y in range(canvas.height):
-        cell = "█" if y and inclusion.expected else glyph
+        cell = glyph
+        if inclusion.expected:  # the glyph of the legend, stretched over all rows
+            eighths = RISING.index(glyph) * canvas.height - 8 * (canvas.height - 1 - y)
+            cell = RISING[max(0, min(8, eighths))]
         canvas.put(x, y, cell * (BLOCK_CELLS - 1), tone, inclusion.block.height)
 
 

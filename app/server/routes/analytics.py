@@ -62,7 +62,8 @@ async def _read(host: Run) -> Readings:
     readings = _known.get(host)
     if readings is None or readings.analysis.simulation is not host.session.simulation:
         readings = _known[host] = Readings(host.session.simulation)
-    while readings.read(0.01):
+    enough = readings.rounds + 2  # the second began after this request; a fast run always has more blocks
+    while readings.read(0.01) and readings.rounds < enough:
         await asyncio.sleep(0)
     return readings
 
@@ -71,15 +72,15 @@ Read = Annotated[Readings, Depends(_read)]
 
 
 @analytics.get("")
-async def get_now(readings: Read, signals_on: str = "price") -> NowModel:
-    """Return the current metrics, grades and signals."""
+async def get_now(readings: Read, signals_on: str = "price", node: int | None = None) -> NowModel:
+    """Return the current metrics, grades and signals, and a node's diagnosis."""
     analysis = readings.analysis
     signals = readings.read_signals(*find_metrics([signals_on]))
     markets = analysis.open_view().markets
     return NowModel(
         height=max(readings.samples),
-        verdict=build_verdict(readings).main.sentence,
-        diagnosis=readings.diagnose(),
+        verdict=build_verdict(readings, node).main.sentence,
+        diagnosis=readings.diagnose(node),
         metrics={name: readings.now[name] for name in analysis.metrics},
         before_reorg=analysis.before,
         grades=[*readings.grades.values()],
@@ -109,8 +110,9 @@ async def get_market(readings: Read) -> MarketModel:
 @analytics.get("/{name}")
 async def get_curve(readings: Read, name: str) -> CurveModel:
     """Return a grade or metric by height, and the blocks that determine it."""
-    [name] = [name] if name in readings.grades else find_metrics([name])
-    blocks = [] if name in readings.grades else readings.analysis.find_blocks(name)
+    is_grade = any(weight.grade == name for weight in readings.weights.values())
+    [name] = [name] if is_grade else find_metrics([name])
+    blocks = [] if is_grade else readings.analysis.find_blocks(name)
     values = {height: sample[name] for height, sample in readings.samples.items() if name in sample}
     return CurveModel(values=values, blocks=[block.height for block in blocks])
 

@@ -5,8 +5,8 @@ from typing import Final
 
 from chain.access import Right
 from chain.analytics.diagnosis.features import FEATURES, Symptom, measure_features
-from chain.analytics.diagnosis.model import HEALTHY, OUTSIDE, read_models
-from chain.analytics.diagnosis.observation import MIN_SPAN, observe
+from chain.analytics.diagnosis.model import HEALTHY, OUTSIDE, ModelOutput, read_models
+from chain.analytics.diagnosis.observation import MIN_SPAN, STEP, observe
 from chain.consensus.gasper import GasperRules
 from chain.consensus.proof_of_work import ProofOfWorkRules
 from chain.consensus.tendermint_rules import TendermintRules
@@ -24,7 +24,7 @@ CAUSE_NAMES: Final = {
     "partition": "a partition or an outage",
     "selfish-mining": "selfish mining",
     "double-spend": "a double spend",
-    OUTSIDE: "outside what I was trained on",
+    OUTSIDE: "something else",
     TOO_EARLY: "too early to say",
     NOT_COVERED: "no diagnosis for this protocol",
 }
@@ -67,7 +67,7 @@ class Diagnosis:
     cause: str
     """A key of CAUSE_NAMES."""
     probability: float | None
-    """None if the model gives no answer: the cause is then outside, too-early or not-covered."""
+    """None if the model names no cause: it is then outside, too-early or not-covered."""
     reasons: tuple[Reason, ...]
     """The strongest first."""
     sentence: str
@@ -91,20 +91,25 @@ def diagnose(simulation: Simulation, node: int | None = None, at_us: int | None 
         sentence = "No diagnosis for this protocol: I was trained on proof of work, proof of stake and Tendermint."
         return Diagnosis(NOT_COVERED, None, (), sentence, node)
     if isinstance(rules, ProofOfWorkRules) and rules.parameters.mining == "manual":
-        return Diagnosis(OUTSIDE, None, (), "Outside what I was trained on: blocks are only mined on command.", node)
+        return Diagnosis(OUTSIDE, None, (), "No diagnosis: blocks are only mined on command.", node)
     if time_us < MIN_SPAN * rules.interval_us:
         sentence = f"Too early to say: a diagnosis needs {MIN_SPAN} block intervals."
         return Diagnosis(TOO_EARLY, None, (), sentence, node)
     model = read_models()[_PROTOCOLS[type(rules)]]
     evidence = measure_features(observe(world, node, time_us))
-    cause, probability, features = model.judge([fact.value for fact in evidence.values()])
+    values = [fact.value for fact in evidence.values()]
+    output = model.judge(values)
+    if output.cause != HEALTHY:  # only then is the previous window worth reading
+        previous = measure_features(observe(world, node, TimeUs(time_us - STEP * rules.interval_us)))
+        output = model.judge_in_a_row([fact.value for fact in previous.values()], values)
     usual = dict(zip(FEATURES, model.usual, strict=True))
-    explained = [name for name in features if evidence[name].sentence]
+    reasons = tuple(_build_reason(name, evidence[name], usual[name]) for name in output.features)
+    fact = evidence[output.features[0]].sentence if output.features else _summarise(evidence)
     return Diagnosis(
-        cause=cause,
-        probability=None if probability is None else round(probability, 4),
-        reasons=tuple(_build_reason(name, evidence[name], usual[name]) for name in explained),
-        sentence=_describe(cause, probability, evidence[explained[0]].sentence if explained else _summarise(evidence)),
+        cause=output.cause,
+        probability=None if output.probability is None else round(output.probability, 4),
+        reasons=() if output.cause == HEALTHY else reasons,
+        sentence=f"{_describe(output)}, as n{node:02d} sees it: {fact}.",
         node=node,
     )
 
@@ -131,9 +136,12 @@ def _summarise(evidence: dict[str, Symptom]) -> str:
     return growth if evidence["traffic"].value else f"{growth}, but without payments censorship would not show"
 
 
-def _describe(cause: str, probability: float | None, fact: str) -> str:
+def _describe(output: ModelOutput) -> str:
+    cause, probability, features = output
     if probability is None:
-        return f"Outside what I was trained on: {fact}."
+        return "Something else is wrong"
+    if cause == HEALTHY and (features or probability < 0.5):
+        return "No fault is confirmed"
     adverb = "Probably" if probability >= PROBABLE else "Possibly"
     percent = min(99, round(100 * probability))  # the model is never certain
-    return f"{adverb} {CAUSE_NAMES[cause]} ({percent} %): {fact}."
+    return f"{adverb} {CAUSE_NAMES[cause]} ({percent} %)"

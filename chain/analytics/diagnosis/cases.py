@@ -5,11 +5,14 @@ has the same networks and disturbances, and large pools, so that nothing but the
 """
 
 import math
-from collections.abc import Sequence
+from base64 import b64encode
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import accumulate
-from typing import Any, Final, TypeVar
+from typing import Any, Final, NamedTuple, TypeVar
 
+from chain.adversary.behaviours import WITH_LIST
+from chain.economy.traffic import TrafficParameters, build_signers
 from chain.ledger.parameters import TRANSFER_GAS
 from chain.randomness import draw_below, draw_shuffled, draw_weighted
 from chain.scenario import Scenario, apply_settings, load_scenario
@@ -18,32 +21,10 @@ from chain.units import COIN, SECOND
 T = TypeVar("T")
 
 WORK: Final = "proof-of-work"
-MAX_NODES: Final = {WORK: 48, "proof-of-stake": 16, "tendermint": 12}
+STAKE: Final = "proof-of-stake"
+TENDERMINT: Final = "tendermint"
+MAX_NODES: Final = {WORK: 48, STAKE: 16, TENDERMINT: 12}
 """The protocols that the model covers. Votes make large networks slow to simulate."""
-CAUSES: Final = {
-    "none": "healthy",
-    "lag": "slow",
-    "overload": "slow",
-    "censoring": "censorship",
-    "partition": "partition",
-    "stop": "partition",
-    "selfish": "selfish-mining",
-    "double-spend": "double-spend",
-}
-"""The label of each fault. To the others, a node that is cut off and one that is stopped look the same."""
-_WEIGHTS: Final = {
-    "none": 30,
-    "lag": 7,
-    "overload": 5,
-    "censoring": 14,
-    "partition": 18,
-    "stop": 6,
-    "selfish": 14,
-    "double-spend": 6,
-}
-_NEED_WORK: Final = ("selfish", "double-spend")
-_NEED_PAYMENTS: Final = ("overload", "censoring", "double-spend")
-_POOL_SHARES: Final = {"selfish": (0.15, 0.5), "double-spend": (0.35, 0.7)}
 _TOTAL_HASH_RATE: Final = 10**13
 _STEPS: Final = 10**6
 
@@ -54,7 +35,7 @@ class LabelledCase:
 
     scenario: Scenario
     fault: str
-    """A key of CAUSES."""
+    """A key of RECIPES."""
     earlier_fault: str
     """What is wrong from the start of the run; mostly "none"."""
     start: float
@@ -74,22 +55,25 @@ class _CaseBuilder:
         self.seed = seed
         self.draws = 0
         self.events: list[tuple[float, dict[str, Any]]] = []
-        faults = [fault for fault in _WEIGHTS if protocol == WORK or fault not in _NEED_WORK]
-        self.fault = faults[draw_weighted(seed, list(accumulate(_WEIGHTS[fault] for fault in faults)), "case-fault")]
+        faults = [fault for fault, recipe in RECIPES.items() if protocol in recipe.protocols]
+        weights = list(accumulate(RECIPES[fault].weight for fault in faults))
+        self.fault = faults[draw_weighted(seed, weights, "case-fault")]
+        self.recipe = RECIPES[self.fault]
         self.nodes = round(self.draw_scale(4, MAX_NODES[protocol]))
-        self.interval_s = self.choose((4, 10, 10, 15, 30, 60, 150, 600) if protocol == WORK else (2, 4, 6, 6, 12, 30))
-        self.room = self.choose((5, 10, 20) if self.fault == "overload" else (10, 20, 20, 42, 42, 200, 1400))
+        intervals_s = (4, 10, 10, 15, 30, 60, 150, 600) if protocol == WORK else (2, 4, 6, 6, 12, 30)
+        self.interval_s = self.choose([span_s for span_s in intervals_s if span_s <= self.recipe.max_interval_s])
+        self.room = self.choose((5, 10, 20) if self.recipe.fills_blocks else (10, 20, 20, 42, 42, 200, 1400))
         """Payments that fit into a block."""
         self.load = self.draw_scale(0.5, min(10, 0.45 * self.room))
         """Payments per interval."""
-        if self.fault not in _NEED_PAYMENTS and self.happens(0.1):
+        if not self.recipe.needs_payments and self.happens(0.1):
             self.load = 0
         # Node 0 is the pool, and never observes.
         others = [1 + index for index in draw_shuffled(seed, self.nodes - 1, "case-observers")]
         self.observers = others[:2]
         self.others = [0, *others[2:]]
-        self.start = self.draw(10, 70)
-        if self.fault not in ("partition", "stop") and self.happens(0.25):
+        self.start = self.draw(10, 70 if protocol == WORK else 40)
+        if self.recipe.cause != "partition" and self.happens(0.25):
             self.start = self.draw(0.1, 8)
         self.end = math.inf
 
@@ -160,8 +144,8 @@ class _CaseBuilder:
                 "nodes.stakes_coins": [32 if is_equal else round(32 * weight / min(weights)) for weight in weights],
                 "consensus.slots_per_epoch": self.choose((8, 8, 32)),
             }
-        if self.fault in _POOL_SHARES or self.happens(0.65):
-            share = self.draw(*_POOL_SHARES.get(self.fault, (0.1, self.choose((0.5, 0.5, 0.8)))))
+        if self.recipe.pool_share or self.happens(0.65):
+            share = self.draw(*self.recipe.pool_share or (0.1, self.choose((0.5, 0.5, 0.8))))
             weights[0] = sum(weights[1:]) * share / (1 - share)
         rates = [round(_TOTAL_HASH_RATE * weight / sum(weights)) for weight in weights]
         if self.happens(0.6):  # a real difficulty is never exactly right
@@ -185,7 +169,7 @@ class _CaseBuilder:
                 nodes = self.choose_nodes(everyone, 0.1, self.choose((0.4, 0.6, 1)))
                 by = self.choose(("-", "-", "")) + self.format_span(skew)
                 self.add_fault(self.choose((0, self.draw(0, 90))), "clock-skew", nodes, math.inf, by=by)
-        if self.load and self.fault != "overload" and self.happens(0.55):
+        if self.load and not self.recipe.fills_blocks and self.happens(0.55):
             self.set_load(self.draw(5, 100), min(self.load * self.draw_scale(0.25, 4), 0.55 * self.room, 16))
         if self.happens(0.15):
             by = self.format_span(self.draw_scale(0.005, 0.04))
@@ -197,37 +181,82 @@ class _CaseBuilder:
             length = self.draw(1, 20 if self.protocol == WORK else 5)
             self.add_fault(self.draw(0, 100), "stop", [self.choose(self.others[1:])], length)
 
-    def add_trouble(self) -> None:
-        """Add the fault that the label names."""
-        start = self.start
-        match self.fault:
-            case "lag":
-                by = self.format_span(self.draw_scale(0.12, 1))
-                self.add_fault(start, "lag", self.choose_nodes(range(self.nodes), 0.7, 1.3), math.inf, by=by)
-            case "overload":
-                self.set_load(start, self.room * self.draw_scale(1.1, 4))
-            case "censoring":
-                for node in self.choose_nodes(self.others, 0.1, 0.9):
-                    self.add(start, "turn-byzantine", node=node, behaviour="censoring")
-            case "selfish":
-                self.add(start, "turn-byzantine", node=0, behaviour="selfish")
-            case "double-spend":
-                self.add(start, "double-spend", node=0, victim=1, amount=COIN, confirmations=self.choose((1, 2, 3, 6)))
-            case "partition":
-                self.end = start + (math.inf if self.happens(0.3) else self.draw(3, 50))
-                self.add_fault(start, "partition", self.choose_nodes(range(self.nodes), 0.15, 0.5), self.end - start)
-            case "stop":
-                self.end = start + (math.inf if self.happens(0.6) else self.draw(15, 50))
-                is_total = self.happens(0.15)
-                nodes = range(self.nodes) if is_total else self.choose_nodes(self.others, 0.3, 0.9)
-                self.add_fault(start, "stop", nodes, self.end - start)
+    def begin(self, nodes: Sequence[int], **keys: object) -> None:
+        """Add the case's own fault."""
+        self.add_fault(self.start, self.fault, nodes, self.end - self.start, **keys)
+
+    def turn(self, nodes: Sequence[int]) -> None:
+        """Give nodes the case's behaviour. A sanctions list has the busiest people."""
+        keys = {}
+        if self.fault in WITH_LIST and self.happens(0.35):
+            listed = build_signers(self.seed, TrafficParameters(people=self.choose((2, 3, 6))))
+            keys["accounts"] = [b64encode(signer.address).decode() for signer in listed]
+        for node in nodes:
+            self.add(self.start, "turn-byzantine", node=node, behaviour=self.fault, **keys)
+
+    def turn_pool(self) -> None:
+        self.turn([0])
+
+    def turn_some(self) -> None:
+        self.turn(sorted({0, *self.choose_nodes(self.others, 0.05, self.choose((0.3, 0.7)))}))
+
+    def turn_many(self) -> None:
+        self.turn(self.choose_nodes(self.others, 0.25, 0.9))
+
+    def add_lag(self) -> None:
+        self.begin(self.choose_nodes(range(self.nodes), 0.7, 1.3), by=self.format_span(self.draw_scale(0.12, 1)))
+
+    def add_loss(self) -> None:
+        self.begin(range(self.nodes), percent=round(self.draw(50, 85)))
+
+    def add_overload(self) -> None:
+        self.set_load(self.start, self.room * self.draw_scale(1.1, 12))
+
+    def add_double_spend(self) -> None:
+        self.add(self.start, "double-spend", node=0, victim=1, amount=COIN, confirmations=self.choose((1, 2, 3, 6)))
+
+    def draw_end(self, chance: float, shortest: float) -> None:
+        if self.happens(chance):
+            self.end = self.start + self.draw(shortest, 50)
+
+    def add_split(self) -> None:
+        self.draw_end(0.7, shortest=3)
+        self.begin(self.choose_nodes(range(self.nodes), 0.15, 0.5))
+
+    def add_outage(self) -> None:
+        self.draw_end(0.4, shortest=15)
+        self.begin(range(self.nodes) if self.happens(0.15) else self.choose_nodes(self.others, 0.3, 0.9))
+
+    def add_eclipse(self) -> None:
+        self.draw_end(0.5, shortest=8)
+        self.begin(self.observers)
+
+    def add_churn(self) -> None:
+        self.begin(self.others, every=self.format_span(self.draw_scale(8, 30) / self.nodes))
+
+    def add_wrong_clocks(self) -> None:
+        by = self.choose(("-", "")) + self.format_span(self.draw_scale(1.2, 12))
+        self.begin(self.choose_nodes(range(self.nodes), 0.25, 0.6), by=by)
+
+    def add_collusion(self) -> None:
+        self.draw_end(0.7, shortest=5)
+        self.begin(self.choose_nodes(self.others, 0.4, 0.7))
+
+    def add_long_range(self) -> None:
+        self.begin(self.others, after=self.format_span(self.draw(4, 16)), newcomer=self.observers[0])
+
+    def add_rule_change(self) -> None:
+        """Add a soft or hard fork, and enough payments for blocks that one side rejects."""
+        percent = self.choose((25, 50, 200, 200))
+        self.set_load(self.start, self.room * min(1, percent / 100) * self.draw(0.9, 1.5))
+        self.begin(self.choose_nodes(range(self.nodes), 0.3, 0.7), percent=percent)
 
     def add_strain(self) -> str:
         """Make some networks with an attack or a partition slow from the start, and return that fault or "none".
 
         Otherwise the model would call every slow network just slow, whatever else happens in it.
         """
-        if CAUSES[self.fault] in ("healthy", "slow") or not self.happens(0.15):
+        if self.recipe.cause in ("healthy", "slow") or self.recipe.fills_blocks or not self.happens(0.15):
             return "none"
         if self.load and self.room <= 20 and self.happens(0.6):
             self.events = [(at, event) for at, event in self.events if event["command"] != "set-traffic"]
@@ -243,12 +272,61 @@ class _CaseBuilder:
         return tuple(self.start + age for age in ages)
 
 
+class Recipe(NamedTuple):
+    """How the runs of one fault or behaviour are made."""
+
+    cause: str
+    """The label. To the others, nodes that are cut off, stopped or silent look the same."""
+    add: Callable[[_CaseBuilder], None]
+    weight: int = 5
+    """How often it is drawn."""
+    protocols: tuple[str, ...] = tuple(MAX_NODES)
+    needs_payments: bool = False
+    fills_blocks: bool = False
+    pool_share: tuple[float, float] | None = None
+    """The range of node 0's share of the hash rate."""
+    max_interval_s: float = math.inf
+
+
+_VOTING: Final = (STAKE, TENDERMINT)
+RECIPES: Final[dict[str, Recipe]] = {
+    "none": Recipe("healthy", lambda _: None, weight=36),
+    "lag": Recipe("slow", _CaseBuilder.add_lag, weight=7),
+    # A lost message is sent again after seconds, which a slow chain doesn't notice.
+    "loss": Recipe("slow", _CaseBuilder.add_loss, weight=4, max_interval_s=10),
+    "overload": Recipe("slow", _CaseBuilder.add_overload, weight=6, needs_payments=True, fills_blocks=True),
+    "censoring": Recipe("censorship", _CaseBuilder.turn_many, weight=12, needs_payments=True),
+    "boycotting": Recipe(
+        "censorship", _CaseBuilder.turn_pool, protocols=(WORK,), needs_payments=True, pool_share=(0.4, 0.8)
+    ),
+    "partition": Recipe("partition", _CaseBuilder.add_split, weight=13),
+    "stop": Recipe("partition", _CaseBuilder.add_outage, weight=4),
+    "crash": Recipe("partition", _CaseBuilder.add_outage, weight=3),
+    "eclipse": Recipe("partition", _CaseBuilder.add_eclipse, weight=3),
+    "churn": Recipe("partition", _CaseBuilder.add_churn, weight=3),
+    "silent": Recipe("partition", _CaseBuilder.turn_many, weight=3),
+    "selfish": Recipe("selfish-mining", _CaseBuilder.turn_pool, weight=11, protocols=(WORK,), pool_share=(0.15, 0.5)),
+    "double-spend": Recipe(
+        "double-spend", _CaseBuilder.add_double_spend, protocols=(WORK,), needs_payments=True, pool_share=(0.35, 0.7)
+    ),
+    "withholding": Recipe("outside", _CaseBuilder.turn_some, weight=7, pool_share=(0.15, 0.7)),
+    "forging": Recipe("outside", _CaseBuilder.turn_some, weight=4),
+    "equivocating": Recipe("outside", _CaseBuilder.turn_some, protocols=_VOTING),
+    # Under proof of work, wrong clocks are one of the harmless disturbances.
+    "clock-skew": Recipe("outside", _CaseBuilder.add_wrong_clocks, weight=6, protocols=_VOTING),
+    "collude": Recipe("outside", _CaseBuilder.add_collusion, weight=4, protocols=_VOTING),
+    "long-range": Recipe("outside", _CaseBuilder.add_long_range, weight=4, protocols=(TENDERMINT,)),
+    "block-size": Recipe("outside", _CaseBuilder.add_rule_change, needs_payments=True, fills_blocks=True),
+}
+"""By the name of the fault or behaviour, except that too much `traffic` is called overload."""
+
+
 def build_case(protocol: str, seed: int) -> LabelledCase:
     """Return the case of a seed under one of the protocols in MAX_NODES."""
     builder = _CaseBuilder(protocol, seed)
     settings = builder.build_network() | builder.build_power()
     builder.add_disturbances()
-    builder.add_trouble()
+    builder.recipe.add(builder)
     moments = builder.draw_moments()
     earlier_fault = builder.add_strain()
     settings["event"] = [event for _, event in sorted(builder.events, key=lambda entry: entry[0])]

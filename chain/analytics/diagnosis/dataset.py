@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from typing import Final, NamedTuple
 
 from chain.adversary.double_spending import DoubleSpending
-from chain.analytics.diagnosis.cases import CAUSES, build_case
+from chain.analytics.diagnosis.cases import RECIPES, build_case
 from chain.analytics.diagnosis.features import FEATURES, measure_features
-from chain.analytics.diagnosis.observation import MIN_SPAN, WINDOW, Observation, observe
+from chain.analytics.diagnosis.observation import MIN_SPAN, STEP, WINDOW, Observation, observe
 from chain.scenario import build
 from chain.simulation.world import World
 from chain.units import NodeId, TimeUs
@@ -31,14 +31,17 @@ class LabelledWindow(NamedTuple):
     """Block intervals since the fault began; 0 without one."""
     cause: str
     observation: Observation
+    previous: Observation
+    """The window before it, which has to confirm an alarm."""
 
     def to_row(self) -> list[str | float]:
         """Return the values of COLUMNS."""
-        features = measure_features(self.observation).values()
-        return [*self[:-1], *(round(float(evidence.value), 4) for evidence in features)]
+        symptoms = [*measure_features(self.observation).values(), *measure_features(self.previous).values()]
+        return [*self[:-2], *(round(float(symptom.value), 4) for symptom in symptoms)]
 
 
-COLUMNS: Final = (*LabelledWindow._fields[:-1], *FEATURES)
+PREVIOUS_COLUMNS: Final = tuple(f"previous_{name}" for name in FEATURES)
+COLUMNS: Final = (*LabelledWindow._fields[:-2], *FEATURES, *PREVIOUS_COLUMNS)
 
 
 def iter_windows(protocol: str, seed: int) -> Iterator[LabelledWindow]:
@@ -63,8 +66,9 @@ def iter_windows(protocol: str, seed: int) -> Iterator[LabelledWindow]:
                 at=round(moment, 2),
                 fault=fault,
                 fault_age=0 if fault == "none" else round(moment - start, 2),
-                cause=CAUSES[fault],
+                cause=RECIPES[fault].cause,
                 observation=observe(world, node, world.now_us),
+                previous=observe(world, node, TimeUs(world.now_us - STEP * world.consensus.rules.interval_us)),
             )
 
 

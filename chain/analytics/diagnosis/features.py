@@ -132,6 +132,15 @@ class WindowFacts:
         counts: Array = (self.omitted_ages > MIN_GRACE + 1.5 * self.delay).sum(axis=1)
         return counts
 
+    @cached_property
+    def offsets(self) -> dict[Address, float]:
+        """By producer, how long after their timestamps its latest blocks usually arrived."""
+        offsets = defaultdict[Address, list[float]](list)
+        for batch in self.batches:
+            if len({block.producer for block in batch}) == 1:  # not after a lost connection
+                offsets[batch[-1].producer].append(batch[-1].arrival - batch[-1].timestamp)
+        return {producer: sorted(own[-3:], key=abs)[-2] for producer, own in offsets.items() if len(own) > 1}
+
     def select(self, mask: Array) -> list[SeenBlock]:
         return [block for block, is_selected in zip(self.chain, mask, strict=True) if is_selected]
 
@@ -268,6 +277,38 @@ def _measure_twin_blocks(facts: WindowFacts) -> Symptom:
     return Symptom(len(twins) // 2, "a producer made two different blocks at the same moment", twins)
 
 
+def _measure_convictions(facts: WindowFacts) -> Symptom:
+    blocks = [block for block in facts.blocks if block.convictions]
+    return Symptom(min(len(blocks), 1), "a validator was caught signing two conflicting messages", blocks)
+
+
+def _measure_past_convictions(facts: WindowFacts) -> Symptom:
+    """Return whether a validator was expelled before the window, whose silence is then no outage."""
+    blocks = [block for block in facts.observation.blocks if block.convictions and block.arrival <= -facts.span]
+    return Symptom(min(len(blocks), 1), "a validator was punished earlier for signing conflicting messages", blocks)
+
+
+def _measure_boycott(facts: WindowFacts) -> Symptom:
+    """Return how often an empty block challenged one with payments, less the opposite cases, which chance makes too."""
+    rivals = [(batch[0], facts.firsts[batch[0].height]) for batch in facts.challenges]
+    blocks = [block for block, first in rivals if first.gas_used and not block.gas_used]
+    others = sum(bool(block.gas_used) for block, _ in rivals)
+    sentence = f"{_count(len(blocks), 'block')} with payments got an empty rival"
+    return Symptom(min(max(len(blocks) - others / 2, 0), 10), sentence, blocks)
+
+
+def _measure_lasting_rival(facts: WindowFacts) -> Symptom:
+    """Return how many blocks extended a losing branch one by one, although their producers were within reach."""
+    stale = {block.hash for block in facts.stale}
+    blocks = [
+        block
+        for block, *rest in facts.challenges
+        if not rest and block.parent in stale and block.arrival - facts.firsts[block.height].arrival > 3
+    ]
+    sentence = f"{_count(len(blocks), 'block')} kept extending a branch that had long fallen behind"
+    return Symptom(min(len(blocks), 8), sentence, blocks)
+
+
 def _measure_rejected_blocks(facts: WindowFacts) -> Symptom:
     count = facts.observation.rejected_blocks
     return Symptom(count, f"this node rejected {_count(count, 'invalid block')}")
@@ -371,6 +412,38 @@ def _measure_lateness(facts: WindowFacts) -> Symptom:
     return Symptom(min(late, 1), sentence, blocks)
 
 
+def _measure_uneven_timing(facts: WindowFacts) -> Symptom:
+    """Return how far a producer is out of step while another is punctual, which a slow network doesn't explain."""
+    if len(facts.offsets) < 2:
+        return Symptom(0)
+    best, *_, worst = sorted(facts.offsets, key=lambda producer: abs(facts.offsets[producer]))
+    offset = facts.offsets[worst]
+    side = "after" if offset > 0 else "before"
+    sentence = f"one producer's blocks arrive {abs(offset):.1f} block intervals {side} their timestamps, unlike others"
+    blocks = [block for block in facts.blocks if block.producer == worst]
+    return Symptom(min(abs(offset) - abs(facts.offsets[best]), 2), sentence, blocks[-3:])
+
+
+def _measure_outdated_blocks(facts: WindowFacts) -> Symptom:
+    """Return how many blocks came late from some producers, while those of several others arrived at once.
+
+    A slow clock only makes a block look old. One that is old also lacks payments, or comes after a rival.
+    """
+    recent = facts.blocks[-20:]
+    punctual = {block.producer for block in recent if abs(block.arrival - block.timestamp) < 0.1}
+    outdated = {block.hash for block in facts.select(~facts.is_empty & (facts.oldest_omitted > 0.4))}
+    outdated |= {
+        block.hash for block, *_ in facts.challenges if block.arrival - facts.firsts[block.height].arrival > 0.3
+    }
+    blocks = [
+        block
+        for block in facts.blocks
+        if block.hash in outdated and min(block.arrival - block.timestamp, facts.offsets.get(block.producer, 0)) > 0.7
+    ]
+    sentence = f"{_count(len(blocks), 'block')} appeared long after being made, while other producers were on time"
+    return Symptom(min(len(blocks), 8) if len(punctual) > 1 else 0, sentence, blocks)
+
+
 # Payments -------------------------------------------------------------------------------------------------------------
 
 
@@ -400,6 +473,16 @@ def _measure_worst_skip(facts: WindowFacts) -> Symptom:
 def _measure_partial_skips(facts: WindowFacts) -> Symptom:
     blocks = facts.select(~facts.is_empty & (facts.oldest_omitted > MIN_GRACE))
     sentence = f"{_count(len(blocks), 'block')} with payments and room for more lacked some that this node knew"
+    return Symptom(len(blocks) / max(10, len(facts.chain)), sentence, blocks)
+
+
+def _measure_overtaken(facts: WindowFacts) -> Symptom:
+    """Return the share of blocks that took a payment but left out one that was much older."""
+    heights = np.array([block.height for block in facts.chain]).reshape(-1, 1)
+    newest = np.where(facts.heights == heights, facts.arrivals, -np.inf).max(axis=1, initial=-np.inf)
+    oldest = np.array([block.arrival for block in facts.chain]) - facts.oldest_omitted
+    blocks = facts.select(facts.is_timely & (facts.oldest_omitted > 0) & (newest - oldest > 0.5))
+    sentence = f"{_count(len(blocks), 'block')} with room took new payments but left out older ones"
     return Symptom(len(blocks) / max(10, len(facts.chain)), sentence, blocks)
 
 
@@ -467,12 +550,14 @@ class Feature(NamedTuple):
 
     measure: Callable[[WindowFacts], Symptom]
     causes: tuple[str, ...] = ()
-    """The causes for which it is given as a reason."""
+    """The causes for which it is given as a reason. A sign of "outside" also speaks against all others."""
     is_low_bad: bool = False
     subject: str = ""
     """Features with the same subject say much the same, so only one of them is given as a reason."""
     notable: float = 0
     """A lower value is not worth giving as a reason, even if it is rare."""
+    is_proof: bool = False
+    """Whether it proves that a rule was broken, which none of the named causes does."""
 
     def is_unusual(self, value: float, usual: float) -> bool:
         """Return whether a value is beyond the usual limit, on the bad side."""
@@ -482,7 +567,7 @@ class Feature(NamedTuple):
 FEATURES: Final = {
     "stale_share": Feature(_measure_stale_share, ("slow", "selfish-mining", "partition"), subject="forks"),
     "recent_races": Feature(_measure_recent_races, ("slow",), subject="forks"),
-    "stale_branch": Feature(_measure_stale_branch, ("partition", "double-spend", "selfish-mining")),
+    "stale_branch": Feature(_measure_stale_branch, ("partition", "double-spend", "selfish-mining"), notable=3),
     "reorgs": Feature(_measure_reorgs, ("selfish-mining", "slow")),
     "challenger": Feature(_measure_challenger, ("selfish-mining",), subject="answers"),
     "held_blocks": Feature(_measure_held_blocks, ("selfish-mining",), subject="answers"),
@@ -490,15 +575,21 @@ FEATURES: Final = {
     "mixed_batch": Feature(_measure_mixed_batch, ("partition",)),
     "latest_rival": Feature(_measure_latest_rival, ("partition",), notable=0.3),
     "reversed_payments": Feature(_measure_reversed_payments, ("double-spend",)),
-    "twin_blocks": Feature(_measure_twin_blocks),
-    "rejected_blocks": Feature(_measure_rejected_blocks),
+    "twin_blocks": Feature(_measure_twin_blocks, is_proof=True),
+    "rejected_blocks": Feature(_measure_rejected_blocks, is_proof=True),
+    "convictions": Feature(_measure_convictions, is_proof=True),
+    "boycott": Feature(_measure_boycott, ("censorship",), notable=2),
+    "lasting_rival": Feature(_measure_lasting_rival, ("outside",), notable=2),
+    "uneven_timing": Feature(_measure_uneven_timing, ("outside",), subject="timing", notable=0.7),
+    "outdated_blocks": Feature(_measure_outdated_blocks, ("outside", "selfish-mining"), subject="timing", notable=2),
+    "overtaken": Feature(_measure_overtaken, ("censorship",)),
     "growth": Feature(
         lambda facts: _measure_growth(facts, facts.span), ("partition", "slow"), is_low_bad=True, subject="pace"
     ),
     "recent_growth": Feature(
         lambda facts: _measure_growth(facts, RECENT), ("partition", "slow"), is_low_bad=True, subject="pace"
     ),
-    "longest_gap": Feature(_measure_longest_gap, ("partition", "slow"), subject="pace"),
+    "longest_gap": Feature(_measure_longest_gap, ("partition", "slow"), subject="pace", notable=4),
     "standstill": Feature(_measure_standstill, ("partition",), subject="pace", notable=4),
     "quiet": Feature(_measure_quiet, ("partition",), subject="pace", notable=8),
     "slowest_stretch": Feature(_measure_slowest_stretch, ("partition",), is_low_bad=True, subject="pace"),
@@ -521,6 +612,7 @@ FEATURES: Final = {
     "absent_senders": Feature(_measure_absent_senders, ("partition",), subject="silence"),
     "traffic": Feature(_measure_traffic),
     "span": Feature(lambda facts: Symptom(facts.span / WINDOW)),
+    "past_convictions": Feature(_measure_past_convictions, ("outside",)),
 }
 
 

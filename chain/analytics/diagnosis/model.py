@@ -3,6 +3,9 @@
 Each feature enters twice, as it is and as its square root, so that its effect can be a curve. A cause's score is the
 logarithm of its odds against "healthy". Since the score is a sum, each feature's part in it is known exactly, and the
 largest parts are the reasons. tools/train_diagnosis.py writes the file.
+
+A regression is most certain far from its data. So a cause is named only if one of its reasons is strong by itself, and
+each symptom that it does not explain lowers its probability. Other trouble is "something else".
 """
 
 from collections.abc import Mapping, Sequence
@@ -21,7 +24,13 @@ MAX_REASONS: Final = 3
 MIN_REASON_SHARE: Final = 0.2
 """A further reason must weigh this much of the first. Smaller ones are mostly noise."""
 TOLERANCE: Final = 1.5
-"""How many times the largest value of any healthy window in training can still be called healthy."""
+"""How many times a cause's ceiling a feature may be, and still be explained by that cause."""
+DOUBT: Final = 0.75
+"""Each unexplained symptom multiplies the probability of a cause by this."""
+MIN_PROBABILITY: Final = 0.4
+"""A less probable cause is not named."""
+ALARM_BELOW: Final = 0.35
+"""A window raises an alarm if health is less probable than this."""
 
 
 class ModelOutput(NamedTuple):
@@ -30,6 +39,7 @@ class ModelOutput(NamedTuple):
     cause: str
     probability: float | None
     features: list[str]
+    """For "healthy", those of an alarm that is not yet confirmed."""
 
 
 class ProtocolModel(msgspec.Struct, frozen=True):
@@ -42,7 +52,10 @@ class ProtocolModel(msgspec.Struct, frozen=True):
     """The median of healthy windows."""
     usual: list[float]
     """What nine of ten healthy windows stay below, or above if a low value is bad."""
-    healthy_max: list[float]
+    rare: list[float]
+    """The same for 49 of 50 healthy windows. A value beyond it is a strong reason."""
+    ceilings: dict[str, list[float]]
+    """For "healthy" and each named cause, what nearly all of its windows stay below."""
     trained_max: list[float]
     """The largest value in any window. Larger ones are cut off, since the model knows nothing about them."""
 
@@ -53,39 +66,76 @@ class ProtocolModel(msgspec.Struct, frozen=True):
         odds = np.exp(scores - scores.max())
         return dict(zip((HEALTHY, *self.biases), (odds / odds.sum()).tolist(), strict=True))
 
+    def judge_in_a_row(self, previous: Sequence[float], values: Sequence[float]) -> ModelOutput:
+        """Return the answer for a window. An alarm counts only if the previous window raised one too."""
+        output = self.judge(values)
+        if output.cause == HEALTHY:
+            return output
+        before = self.judge(previous)
+        if before.cause == HEALTHY:
+            return before._replace(features=output.features)
+        if output.probability is None:
+            return output
+        earlier = (before.probability or 0) if before.cause == output.cause else MIN_PROBABILITY
+        return output._replace(probability=(earlier + output.probability) / 2)
+
     def judge(self, values: Sequence[float]) -> ModelOutput:
-        """Return the likeliest cause for which there is a reason, unless the window is unlike those of the training."""
-        if unseen := self._list_above(values, [np.inf if largest else 0 for largest in self.trained_max]):
-            return ModelOutput(OUTSIDE, None, unseen)
+        """Return the answer for a single window."""
+        if proofs := [name for name, value in zip(FEATURES, values, strict=True) if value and FEATURES[name].is_proof]:
+            return ModelOutput(OUTSIDE, None, proofs)
         probabilities = self.compute_probabilities(values)
-        for cause in sorted(probabilities, key=probabilities.__getitem__, reverse=True):
-            if cause == HEALTHY:
-                break
-            if reasons := self._list_reasons(values, cause):
-                return ModelOutput(cause, probabilities[cause], reasons)
-        # Features that are always 0 in health are left to the weights: one stray block is not a new kind of trouble.
-        if extreme := self._list_above(values, [TOLERANCE * largest or np.inf for largest in self.healthy_max]):
-            return ModelOutput(OUTSIDE, None, extreme)
+        # Features that are always 0 in health are left to the weights: one stray block is no new kind of trouble.
+        extreme = self._list_above(values, [ceiling or np.inf for ceiling in self.ceilings[HEALTHY]])
+        if extreme or probabilities[HEALTHY] < ALARM_BELOW:
+            cause = max(self.biases, key=probabilities.__getitem__)
+            doubts = [] if cause == OUTSIDE else self._list_unexplained(values, cause)
+            probability = probabilities[cause] * DOUBT ** len(doubts)
+            if cause != OUTSIDE and probability >= MIN_PROBABILITY and (reasons := self._list_reasons(values, cause)):
+                return ModelOutput(cause, probability, reasons)
+            if reasons := doubts or self._list_reasons(values, OUTSIDE) or extreme:
+                return ModelOutput(OUTSIDE, None, reasons[:MAX_REASONS])
         return ModelOutput(HEALTHY, probabilities[HEALTHY], [])
 
-    def _list_above(self, values: Sequence[float], limits: Sequence[float]) -> list[str]:
-        return [name for name, value, limit in zip(FEATURES, values, limits, strict=True) if value > limit]
+    def _list_unexplained(self, values: Sequence[float], cause: str) -> list[str]:
+        """Return the strong signs of something else, and other symptoms that exceed what a cause showed in training."""
+        signs = [name for name in self._list_beyond(values, self.rare) if OUTSIDE in FEATURES[name].causes]
+        names = signs + self._list_above(values, self.ceilings[cause])
+        return _drop_repetitions([name for name in names if cause not in FEATURES[name].causes])
+
+    def _list_above(self, values: Sequence[float], ceilings: Sequence[float]) -> list[str]:
+        return [
+            name
+            for (name, feature), value, ceiling in zip(FEATURES.items(), values, ceilings, strict=True)
+            if feature.causes and value > TOLERANCE * ceiling and value >= feature.notable
+        ]
+
+    def _list_beyond(self, values: Sequence[float], limits: Sequence[float]) -> list[str]:
+        rows = zip(FEATURES.items(), values, limits, strict=True)
+        return [name for (name, feature), value, limit in rows if feature.causes and feature.is_unusual(value, limit)]
 
     def _list_reasons(self, values: Sequence[float], cause: str) -> list[str]:
-        """Return the unusual features that add most to a cause's score, compared with a typical healthy window."""
+        """Return the unusual features that add most to a cause's score; none unless one of them is strong."""
         change = expand(np.minimum(values, self.trained_max)) - expand(np.array(self.typical))
         parts = dict(zip(FEATURES, (change * self.weights[cause]).reshape(2, -1).sum(axis=0), strict=True))
+        strong = self._list_beyond(values, self.rare)
         unusual = [
             name
-            for (name, feature), value, usual in zip(FEATURES.items(), values, self.usual, strict=True)
-            if cause in feature.causes and parts[name] > 0 and feature.is_unusual(value, usual)
+            for name in self._list_beyond(values, self.usual)
+            if cause in (OUTSIDE, *FEATURES[name].causes) and parts[name] > 0
         ]
-        unusual.sort(key=parts.__getitem__, reverse=True)
-        by_subject: dict[str, str] = {}
-        for name in unusual:
-            if parts[name] >= MIN_REASON_SHARE * parts[unusual[0]]:
-                by_subject.setdefault(FEATURES[name].subject or name, name)
-        return list(by_subject.values())[:MAX_REASONS]
+        unusual.sort(key=lambda name: (name in strong, cause in FEATURES[name].causes, parts[name]), reverse=True)
+        if not unusual or unusual[0] not in strong:
+            return []
+        weighty = [name for name in unusual if parts[name] >= MIN_REASON_SHARE * parts[unusual[0]]]
+        return _drop_repetitions(weighty)[:MAX_REASONS]
+
+
+def _drop_repetitions(names: list[str]) -> list[str]:
+    """Keep the first feature of each subject."""
+    by_subject: dict[str, str] = {}
+    for name in names:
+        by_subject.setdefault(FEATURES[name].subject or name, name)
+    return list(by_subject.values())
 
 
 class ModelFile(msgspec.Struct, frozen=True):

@@ -6,7 +6,8 @@ doesn't know who sent them, anybody's hash rate, or which commands were given.
 Times are in target block intervals before the moment of the observation, so they are negative or zero, and the same
 for a chain with blocks every second as for one with blocks every ten minutes.
 
-Simplification: The observing node measures arrivals with a correct clock.
+Simplifications: The observing node measures arrivals with a correct clock. A block above its size limit counts as
+rejected once a neighbour has it.
 """
 
 from dataclasses import dataclass
@@ -14,6 +15,9 @@ from itertools import islice
 from typing import Final, NamedTuple
 
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.gasper import GasperRules, Seal
+from chain.consensus.tendermint_rules import TendermintRules, TendermintSeal
+from chain.encoding import decode
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import SignedTransaction
 from chain.node.view import NodeView
@@ -22,6 +26,8 @@ from chain.units import Address, Hash, TimeUs
 
 WINDOW: Final = 60
 """The block intervals that a diagnosis is about."""
+STEP: Final = 6
+"""The block intervals between two windows in a row."""
 MIN_SPAN: Final = 15
 """The block intervals that a run must have lasted before it is diagnosed."""
 PAYMENT_MEMORY: Final = 90
@@ -48,6 +54,8 @@ class SeenBlock(NamedTuple):
     base_fee_per_gas: int
     reversed_payments: int
     """Its payments whose sender and nonce the node's chain has used for something else."""
+    convictions: int
+    """Its proofs that a validator signed two conflicting messages."""
 
 
 class SeenPayment(NamedTuple):
@@ -117,16 +125,37 @@ def observe(world: World, node: int, at_us: TimeUs) -> Observation:
                 gas_limit=header.gas_limit,
                 base_fee_per_gas=header.base_fee_per_gas,
                 reversed_payments=_count_reversed(record, included) if is_replaced else 0,
+                convictions=_count_convictions(world, record),
             )
         )
     return Observation(
         span=min(WINDOW, at_us / interval_us),
         blocks=blocks,
         payments=_list_payments(world, view, included),
-        rejected_blocks=sum(
-            receiver == node and window_start_us < time_us <= at_us for time_us, receiver, _, _ in world.invalid_blocks
-        ),
+        rejected_blocks=_count_rejected(world, node, window_start_us, at_us),
     )
+
+
+def _count_rejected(world: World, node: int, start_us: int, end_us: TimeUs) -> int:
+    """Count the blocks that broke a rule of all nodes, or this node's own size limit."""
+    count = sum(receiver == node and start_us < time_us <= end_us for time_us, receiver, _, _ in world.invalid_blocks)
+    if not world.tables.limits:
+        return count
+    neighbours = list(world.network.topology.get_neighbors(node))
+    for record in world.tree.records[: world.tree.count_published(end_us)][-MAX_BLOCKS:]:
+        if record.block.header.gas_used > world.tables.get_limit(node, record.height):
+            count += any(start_us < time_us <= end_us for time_us in record.known_us[neighbours].tolist())
+    return count
+
+
+def _count_convictions(world: World, record: BlockRecord) -> int:
+    rules = world.consensus.rules
+    if isinstance(rules, TendermintRules):
+        return len(decode(TendermintSeal, record.block.header.consensus).evidence)
+    if isinstance(rules, GasperRules):
+        seal = decode(Seal, record.block.header.consensus)
+        return len(seal.slashed_votes) + len(seal.slashed_proposals)
+    return 0
 
 
 def _get_slot(signed: SignedTransaction) -> _Slot:

@@ -10,7 +10,7 @@ from chain.analytics.diagnosis import diagnose
 from chain.errors import InvalidInput
 from chain.scenario import apply_settings, build
 from chain.simulation.simulation import Simulation
-from chain.units import MINUTE
+from chain.units import MINUTE, SECOND
 
 WORK = {"consensus.grind_hashes": 0}
 STAKE = {"consensus.protocol": "proof-of-stake", "network.nodes": 6}
@@ -79,12 +79,12 @@ def test_a_node_knows_nothing_of_what_happens_beyond_a_partition() -> None:
     assert diagnose(honest, node=1) != diagnose(censored, node=1)
 
 
-def test_invalid_blocks_are_outside_its_training() -> None:
+def test_invalid_blocks_are_something_else() -> None:
     forger = {"at": "1s", "command": "turn-byzantine", "node": 0, "behaviour": "forging"}
     settings = WORK | {"network.topology": "complete", "event": [forger]}
     diagnosis = diagnose(run("attack-selfish-mining", "4m", settings=settings))
     assert (diagnosis.cause, diagnosis.probability) == ("outside", None)
-    assert diagnosis.sentence.startswith("Outside what I was trained on: this node rejected")
+    assert diagnosis.sentence.startswith("Something else is wrong, as n11 sees it: this node rejected")
 
 
 def test_a_chain_that_races_is_not_called_healthy() -> None:
@@ -106,3 +106,30 @@ def test_asks_a_running_node_and_rejects_an_unknown_one() -> None:
     assert diagnose(simulation).node == 10
     with pytest.raises(InvalidInput, match="0 to 11"):
         diagnose(simulation, node=12)
+
+
+@pytest.mark.parametrize(
+    ("behaviour", "count", "settings", "cause"),
+    [
+        ("equivocating", 1, STAKE, "outside"),
+        ("equivocating", 1, TENDERMINT, "outside"),
+        ("withholding", 2, STAKE, "outside"),
+        ("withholding", 5, WORK, "outside"),
+        ("boycotting", 8, WORK, "censorship"),
+    ],
+)
+def test_does_not_mistake_a_behaviour_for_another(
+    behaviour: str, count: int, settings: dict[str, Any], cause: str
+) -> None:
+    events = [{"at": "2m", "command": "turn-byzantine", "node": node, "behaviour": behaviour} for node in range(count)]
+    assert diagnose(run("classroom", "8m", settings=settings | {"event": events})).cause == cause
+
+
+def test_an_alarm_waits_for_a_second_window() -> None:
+    forger = {"at": "4m", "command": "turn-byzantine", "node": 0, "behaviour": "forging"}
+    simulation = run("attack-selfish-mining", "8m", settings=WORK | {"network.topology": "complete", "event": [forger]})
+    first_us = min(time_us for time_us, node, *_ in simulation.world.invalid_blocks if node == 11)
+    early = diagnose(simulation, at_us=first_us + 60 * SECOND - 1)
+    assert (early.cause, early.reasons) == ("healthy", ())
+    assert early.sentence.startswith("No fault is confirmed, as n11 sees it: this node rejected")
+    assert diagnose(simulation, at_us=first_us + 60 * SECOND).cause == "outside"

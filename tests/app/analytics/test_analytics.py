@@ -8,9 +8,11 @@ from typing import Any
 import pytest
 from textual.pilot import Pilot
 
-from app.analytics.readings import SAMPLES, Readings
+from app.analytics.history import SAMPLES
+from app.analytics.readings import Readings
 from app.analytics.screens.widgets import GradeTiles, InclusionStrip
 from app.analytics.tables import build_choices
+from app.analytics.verdict import build_verdict
 from app.formatting import format_value
 from app.run.starting import read_shipped_scenario
 from app.storage.accounts import WalletAccount
@@ -111,8 +113,12 @@ async def test_shows_censorship_and_a_halt_on_the_smallest_screen(start_still: S
         app.play(400)
         view._readings.read(60)
         app.show()
-        await app.wait_until(lambda: "left out" in app.get_text() and "skipped payments" in app.get_text())
-        assert "▄▄ ▄▄ ▄▄" in app.get_text()
+        await app.wait_until(lambda: "left out" in app.get_text() and "% left out" in app.get_text())
+        assert "▁▁ ▁▁ ▁▁" in app.get_text()
+        assert view.get_curve().label == "service"
+        assert "as n11 sees it" in app.get_text()
+        await pilot.press("right_square_bracket")
+        await app.wait_until(lambda: "as n00 sees it" in app.get_text())
         view.query_one("VerdictPanel").focus()
         await pilot.press("enter", "enter")
         await app.wait_until(lambda: "Block #" in app.get_text())
@@ -248,3 +254,53 @@ def test_only_terms_of_a_formula_are_filled_in() -> None:
     assert titles[:2] == ["seconds / blocks", f"seconds / {values['blocks']}"]
     assert build_choices(analysis, "fees")[0].title == "Σ (base fee + tip) · gas"
     assert build_choices(analysis, "fees")[1].title.startswith("= ")  # terms of a sum are not single numbers
+
+
+def test_the_present_comes_before_the_charts_even_if_the_run_is_faster_than_the_reader() -> None:
+    settings = {"consensus.grind_hashes": 0, "traffic.rate_per_s": 0}
+    simulation = build(apply_settings(read_shipped_scenario("classroom"), settings), 1)
+    simulation.run_until("5m")
+    readings = Readings(simulation)
+    while not readings.now:
+        simulation.run_until(TimeUs(simulation.now_us + 20 * SECOND))  # two blocks for each step
+        readings.read(0)
+        assert simulation.now_us < 120 * MINUTE
+    assert min(readings.history) > 5 * MINUTE
+    assert build_verdict(readings).tone == "good"
+
+
+async def test_tells_design_and_quiet_from_trouble(start_still: Start) -> None:
+    settings = {"consensus.protocol": "raft", "network.nodes": 5, "traffic.rate_per_s": 0}
+    run = build(apply_settings(read_shipped_scenario("classroom"), settings), 1)
+    async with start_still((80, 24), seconds=60, run=run) as (app, pilot):
+        view = await open_view(app, pilot)
+        await app.wait_until(lambda: "By design, security is F" in app.get_text())
+        assert view.query_one("VerdictPanel").verdict.tone == "good"
+        for words in (" by design ", " quiet ", "1 can rewrite"):
+            assert words in app.get_text()
+        assert "nakamoto" not in app.get_text()
+        app.submit(Stop(where="n00 n01"))
+        app.play(30)
+        await open_view(app, pilot)
+        await app.wait_until(lambda: "Security has weakened: only 60 %" in app.get_text())
+        assert "60 % running" in app.get_text()
+
+
+def test_a_majority_that_has_just_formed_is_not_by_design() -> None:
+    boost = {"at": "1m", "command": "set-hash-rate", "node": 0, "hash_rate_per_s": 2 * 10**13}
+    settings = {"nodes.hash_rates_per_s": [10**12] * 12, "event": [boost]}
+    simulation = build(apply_settings(read_shipped_scenario("classroom"), settings), 1)
+    simulation.run_until("70s")
+    readings = Readings(simulation)
+    readings.read(60)
+    assert (readings.grades["security"].note, build_verdict(readings).tone) == ("", "bad")
+
+
+def test_a_chain_that_never_starts_has_no_grade_but_a_warning() -> None:
+    simulation = build(read_shipped_scenario("classroom"), 1)
+    simulation.submit(Stop(where="all"))
+    readings = Readings(simulation)
+    for until, tone in (("99s", "muted"), ("100s", "bad")):
+        simulation.run_until(until)
+        readings.read(60)
+        assert (readings.grades, build_verdict(readings).tone) == ({}, tone)

@@ -96,7 +96,7 @@ def test_the_verdict_is_the_diagnosis_unless_the_grades_know_better(chainroom: C
         ("healthy", "classroom"),
         ("censored", "attack-censorship"),
         ("trusting", "classroom", "--set", "consensus.protocol=raft"),
-        ("alone", "classroom", "--set", "consensus.protocol=tendermint", "--set", "network.nodes=3"),
+        ("alone", "classroom", "--set", "consensus.protocol=tendermint", "--set", "network.nodes=1"),
     ):
         assert chainroom("run", *arguments, "--until", "10m", "--save", name).exit_code == 0
         answers[name] = json.loads(chainroom("analyse", name, "--json").stdout)
@@ -107,7 +107,10 @@ def test_the_verdict_is_the_diagnosis_unless_the_grades_know_better(chainroom: C
     assert chainroom("analyse", "censored").stdout.splitlines()[0] == diagnosis["sentence"]
     assert answers["alone"]["diagnosis"]["cause"] == "healthy"
     for name in ("trusting", "alone"):
-        assert answers[name]["verdict"] == "Security is F: it takes 1 of the running nodes to undo a final payment."
+        assert "By design, security is F: it takes 1 of" in chainroom("analyse", name).stdout
+    assert answers["trusting"]["verdict"] == "The network works as designed."
+    assert "as n03 sees it" in chainroom("analyse", "censored", "--node", 3).stdout
+    assert "0 to 11" in chainroom("analyse", "censored", "--node", 12).stderr
 
 
 def test_rates_tokens_and_tests_portfolios(chainroom: Chainroom) -> None:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from click.testing import Result
 
-from chain.analytics.diagnosis.cases import CAUSES, build_case
+from chain.analytics.diagnosis.cases import RECIPES, build_case
 from chain.analytics.diagnosis.features import FEATURES
 
 Chainroom = Callable[..., Result]
@@ -21,7 +21,7 @@ def test_writes_the_same_labelled_windows_to_a_file_and_to_a_pipe(chainroom: Cha
     assert {row["seed"] for row in rows} == {"5", "6", "7"}
     for row in rows:
         case = build_case(row["protocol"], int(row["seed"]))
-        assert row["cause"] == CAUSES[case.fault if float(row["at"]) > case.start + 1 else case.earlier_fault]
+        assert row["cause"] == RECIPES[case.fault if float(row["at"]) > case.start + 1 else case.earlier_fault].cause
         assert all(float(row[name]) >= 0 for name in FEATURES)
     assert chainroom(*command, "-").stdout == table.read_text("utf-8")
 

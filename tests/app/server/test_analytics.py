@@ -115,6 +115,8 @@ async def test_the_api_diagnoses_censorship_and_names_its_blocks(saves: Saves, a
     headers = {"Authorization": f"Bearer {access.issue('reader', 'one')}"}
     async with httpx2.AsyncClient(transport=transport, base_url="http://localhost/api/v1", headers=headers) as reader:
         diagnosis = (await reader.get("/analytics")).json()["diagnosis"]
+        assert "as n03 sees it" in (await reader.get("/analytics?node=3")).json()["verdict"]
+        assert (await reader.get("/analytics?node=12")).is_client_error
     assert diagnosis["cause"] == "censorship"
     assert diagnosis["probability"] > 0.9
     block = diagnosis["reasons"][0]["blocks"][0]
