@@ -3,6 +3,7 @@
 The winner's block is built from the same template, so it has exactly the payments that were hashed.
 """
 
+from collections.abc import Mapping
 from hashlib import sha256
 from typing import Final, NamedTuple
 
@@ -34,15 +35,15 @@ def _list_secret_finds(world: World, node: int) -> tuple[int, ...]:
     return agent.found_us if isinstance(agent, SecretMiner) else ()
 
 
-def write_parent(world: World, node: int) -> str:
-    """Return the line that says which block a node builds on."""
+def write_parent(world: World, node: int, winning: Mapping[Hash, str]) -> str:
+    """Return the line that says which block a node builds on. A block won in the race goes by its winning hash."""
     if secret := _list_secret_finds(world, node):
         return f"After secret block {len(secret)}"
     head = world.view(node).get_head()
-    return f"After block {head.height} ({head.hash.hex()[:8]})"
+    return f"After block {head.height} ({winning.get(head.hash, head.hash.hex())[:8]})"
 
 
-def write_block(world: World, node: int) -> BlockText:
+def write_block(world: World, node: int, parent: str) -> BlockText:
     """Return a node's next block, as it would be now."""
     views = TransactionViews(world, world.now_us, NodeId(node))
     secret = filter(None, (world.tables.templates.get((node, at_us)) for at_us in _list_secret_finds(world, node)))
@@ -57,5 +58,4 @@ def write_block(world: World, node: int) -> BlockText:
     lines = [f"{entry.sender} pays {entry.recipient} {entry.amount}" for entry in named] or ["No payments"]
     if rest := [entry.id for entry in entries[len(named) :]]:
         lines.append(f"{len(rest)} more payments ({sha256(''.join(rest).encode()).hexdigest()[:8]})")
-    parent = write_parent(world, node)
     return BlockText(parent, "\n".join([parent, *lines, f"Reward to {name_node(world, node, FULL_CELLS)}"]), ids)

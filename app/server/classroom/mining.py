@@ -18,7 +18,7 @@ from app.server.host import SessionHost
 from chain.adversary.byzantine import Byzantine
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.commands import MineBlock
-from chain.units import NodeId
+from chain.units import Hash, NodeId
 
 MINE_EVERY_S: Final = 5
 """Seconds that a thumb needs for a block at the lowest difficulty."""
@@ -45,6 +45,7 @@ class MiningGame:
         self.race = HashRace()
         self.pools = Pools(host, members, notes)
         self.win: Win | None = None
+        self._winning: dict[Hash, str] = {}  # the hash that won each block
         self._served_s: dict[int, float] = {}  # when the server last did a node's work
 
     def deal(self, node: int, *, has_tapped: bool = False) -> None:
@@ -54,10 +55,11 @@ class MiningGame:
 
     def _is_stale(self, node: int) -> bool:
         job = self.race.round.jobs.get(node)
-        return job is None or job.block.parent != write_parent(self._host.world, node)
+        return job is None or job.block.parent != write_parent(self._host.world, node, self._winning)
 
     def _renew(self, node: int) -> None:
-        self.race.round.deal(node, write_block(self._host.world, node))
+        world = self._host.world
+        self.race.round.deal(node, write_block(world, node, write_parent(world, node, self._winning)))
 
     def find_class_node(self) -> int | None:
         """Return the node at which the teacher taps for the whole class: a running one that is nobody's."""
@@ -161,5 +163,6 @@ class MiningGame:
         await host.settle()
         if block := next((record for record in records[known:] if record.origin == node), None):
             win.block = block
+            self._winning[block.hash] = found.hash
             self.pools.record(block, win.pool)
         await host.store()

@@ -44,7 +44,8 @@ async def test_students_who_do_nothing_get_nothing(room: SmallClass) -> None:
     assert (await read_stage(room))["podium"] == []
 
 
-async def test_the_podium_stands_still_through_a_reorg_and_a_restart(room: SmallClass) -> None:
+async def test_the_podium_stands_still_through_a_reorg_and_a_restart(room: SmallClass, monkeypatch) -> None:
+    monkeypatch.setattr("app.server.classroom.race.HashRace._compute_odds", lambda _: 1)  # she outruns the network
     await room.do("teacher", "POST", "/run/actions", text="partition @Ana for 10m")
     await race(room, ("Ana",), 3)
     await room.do("teacher", "PUT", "/class/scene", scene="podium")
@@ -91,7 +92,9 @@ async def test_the_winning_block_has_the_payments_that_were_hashed(room: SmallCl
     assert mining["prefix"].split("\n")[1:3] == ["Ben pays Chen 7 CR", "Reward to Ana"]
     assert sha256(f"{mining['prefix']}1".encode()).hexdigest().startswith(mining["upcoming"][0])
     await room.do("Ana", "POST", "/class/me/payments", to="Dara", amount="2")
-    assert (await room.do("Ana", "POST", "/class/me/taps"))["mining"]["winner"]["text"] == f"{mining['prefix']}1"
+    after = (await room.do("Ana", "POST", "/class/me/taps"))["mining"]
+    assert after["winner"]["text"] == f"{mining['prefix']}1"
+    assert after["winner"]["hash"][:8] in after["prefix"], "the next text builds on it"
     await press_next(room)
     for who in "teacher", "Ana":
         waiting, block, _ = ledger = (await read_stage(room, who))["ledger"]

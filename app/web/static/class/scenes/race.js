@@ -54,7 +54,7 @@ function Winner(winner) {
   if (!winner) return h("div", { id: "winner", class: "card fit" }, h("p", null, "Who wins the first round?"));
   const { round, name, height, hash, tries, age_s: age, is_lost: isLost } = winner;
   const block = height === null ? "a secret block" : `block ${height}`;
-  const how = isLost ? ", but a longer chain has replaced it" : ` after ${plural(tries, "try", "tries")} in all`;
+  const how = isLost ? ", but a longer chain has replaced it" : `. The round took ${plural(tries, "try", "tries")}.`;
   return h(
     "div",
     { id: "winner", key: round, class: age < FRESH_S ? "card fit fresh" : "card fit" },
