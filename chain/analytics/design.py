@@ -34,7 +34,7 @@ class NetworkDesign:
     def list_troubles(self, values: dict[str, Value], weights: dict[str, Weight]) -> list[Grade]:
         """Return the grades of security and service that are below A even without what is so by design."""
         ideal = {name: weight.best for name, weight in weights.items() if self._is_by_design(name, values)}
-        grades = compute_grades(values | ideal, weights, {})
+        grades = compute_grades({**values, **ideal}, weights, {})
         return [grade for grade in grades if grade.name in HEALTH_GRADES and grade.letter != "A"]
 
     def annotate(self, grade: Grade, values: dict[str, Value], troubles: list[Grade]) -> Grade:

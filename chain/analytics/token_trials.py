@@ -134,14 +134,15 @@ class TokenTrials:
         state.call(seller, pool, "sync()")
         if is_routed:
             state.call(seller, self.token, "approve(address,uint256)", ROUTER, amount)
-            state.call(ROUTER, self.token, "transferFrom(address,address,uint256)", seller, pool, amount)
+            payment = (seller, pool, amount)
+            state.call(ROUTER, self.token, "transferFrom(address,address,uint256)", *payment)
         else:
             state.call(seller, self.token, "transfer(address,uint256)", pool, amount)
         if (arrived := state.read_balance(self.token, pool) - tokens) > 0:
             proceeds = compute_amount_out(arrived, tokens, dollars)
             outputs = (0, proceeds) if is_token_first else (proceeds, 0)
-            no_data = (4 * 32, 0)  # offset and length
-            state.call(seller, pool, "swap(uint256,uint256,address,bytes)", *outputs, seller, *no_data)
+            swap = (*outputs, seller, 4 * 32, 0)  # ends with the offset and length of empty data
+            state.call(seller, pool, "swap(uint256,uint256,address,bytes)", *swap)
         return max(0, 100 * (1 - (state.read_balance(dollar, seller) - before) / quote))
 
     def find_powers(self, owner: Address) -> list[Power]:
