@@ -121,7 +121,7 @@ async def test_a_pool_pays_its_members_once_across_a_restart_and_going_back(room
         assert state.get_account(world.tables.owners[node].address).balance == pytest.approx(due, abs=COIN // 20)
         assert me["mining"]["pool"] == ("Otters" if name in members else "")
         shared = [part for part, find in zip(me["mining"]["income"], finds, strict=True) if find.pool]
-        assert (0 < shared[-1] < 100) == (name in members)
+        assert any(0 < part < 100 for part in shared) == (name in members)
         assert sum("your pool" in text for text in me["payments"]) == (name in members)
     assert await room.do("teacher", "GET", "/class/messages") == []
 
