@@ -8,13 +8,22 @@ import pytest
 from playwright.async_api import Page, expect
 
 from app.run.sharing import write_line
-from app.run.starting import read_shipped_scenario
+from app.run.starting import build_session, read_shipped_scenario
 from chain.scenario import apply_settings, build
 from tests.test_browser import press, see, wait_for
 from tests.web_host import serve_folder
 
 ROOT = Path(__file__).parents[1]
 SILVER = (ROOT / "tests/contracts/material/Silver.sol").read_text(encoding="utf-8")
+TOLL = """pragma solidity 0.8.19;
+import "hardhat/console.sol";
+import "@openzeppelin/contracts/utils/math/SafeMath.sol";
+contract Toll {
+    constructor() payable {
+        uint256 cents = SafeMath.div(msg.value, 0.01 ether);
+        console.log("cents:", cents);
+    }
+}"""
 PASTE = """(field, text) => {
   const clipboardData = new DataTransfer();
   clipboardData.setData("text/plain", text);
@@ -90,3 +99,35 @@ async def test_a_pasted_token_is_compiled_deployed_called_and_debugged(desktop: 
         await step_to(page, "ArrowRight", r"function\s_transfer")
         await step_to(page, "ArrowLeft", r"_transfer\(msg\.sender")
     assert "GNU GENERAL PUBLIC LICENSE" in (host.folder / "licences.txt").read_text(encoding="utf-8")
+
+
+@pytest.mark.usefixtures("site")
+async def test_a_contract_from_a_course_takes_ether_prints_and_shows_its_variables(desktop: Page) -> None:
+    page = desktop
+    first = build_session(None, 7, None).simulation
+    with serve_folder(ROOT / "try") as host:
+        await page.goto(f"{host.url}#{write_line(first, first.now_us)}")
+        await see(page, "paused")
+        await expect(page.locator(".xterm-helper-textarea")).to_be_focused()
+        for key, text in (
+            (" ", "live"),
+            ("3", "Get coins"),
+            ("f", "spendable"),
+            ("5", "to deploy"),
+            ("n", "Counter {"),
+        ):
+            await press(page, key)
+            await see(page, text)
+        await page.locator(".xterm-helper-textarea").evaluate(PASTE, TOLL)
+        await see(page, "contract Toll")
+        await press(page, "Control+r")
+        await see(page, "one coin is 1 ether")
+        await press(page, "3")
+        await see(page, "spendable 100")
+        await press(page, "5")
+        await confirm(page, "coins to send")
+        await press(page, *"1 ether", "Enter")
+        await see(page, "console: cents: 100")
+        await press(page, "Tab", "Enter")
+        await step_to(page, "ArrowRight", "console.log")
+        await expect(page.locator(".xterm-rows")).to_contain_text(re.compile(r"cents\s+uint256\s+100"))

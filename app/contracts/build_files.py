@@ -151,18 +151,21 @@ class BuildReader:
         own_number = read_number(document.get("id"))
         own_path = find_path("", document)
         files = {}
-        for paths, texts in self._iter_numberings(path):
+        trees = {}
+        for paths, build in self._iter_numberings(path):
+            texts = build.input.sources
             is_consistent = all(paths[number] in hashes for number in used if number in paths)
             if own_number is not None and paths.get(own_number) == own_path and is_consistent:
                 for number in paths.keys() & {own_number, *used}:
                     name = paths[number]
                     text = texts[name].content if name in texts else self._read_source(name, hashes.get(name, ""))
                     files[number] = SourceFile(name, text)
+                trees = {key: {"ast": row.ast} for key, row in build.output.sources.items()}
                 break
         has_name = "contractName" in document or get_metadata(document)
         named = {} if has_name else {"contractName": Path(path).stem}
         layout = self._compute_layout(document, hashes)
-        return _read_contract({**document, **named, "storageLayout": layout}, files)
+        return _read_contract({**document, **named, "storageLayout": layout, "sources": trees}, files)
 
     def _compute_layout(self, document: Mapping[str, Any], hashes: Mapping[str, str]) -> Mapping[str, Any]:
         """Return the storage layout from the sources. Foundry asks the compiler for one only if it is told to."""
@@ -177,18 +180,18 @@ class BuildReader:
         slots = _list_slots(known)
         return layout if _list_slots(layout)[: len(slots)] == slots else known
 
-    def _iter_numberings(self, path: str) -> Iterator[tuple[Mapping[int, str], Mapping[str, _SourceEntry]]]:
-        """Yield the paths by number and the known texts of builds, first of the closest in time to an artifact."""
+    def _iter_numberings(self, path: str) -> Iterator[tuple[Mapping[int, str], _BuildInfo]]:
+        """Yield the paths by number with their build, first the closest in time to an artifact."""
         written_ns = self._artifact_stamps[path].modified_ns
         stamps = self._build_stamps
         for name in sorted(stamps, key=lambda name: abs(stamps[name].modified_ns - written_ns)):
             build = self._read_build(Path(name))
             numbered = {row.id: key for key, row in build.output.sources.items()}
-            yield build.source_id_to_path or numbered, build.input.sources
+            yield build.source_id_to_path or numbered, build
         # Without build info, the artifacts of the same moment tell the numbers of their own files.
         rows = [row for row in self._numbered_files if abs(row[0] - written_ns) <= _SAME_BUILD_NS]
         rows.sort(key=lambda row: abs(row[0] - written_ns), reverse=True)
-        yield {number: name for _, number, name in rows}, {}
+        yield {number: name for _, number, name in rows}, _BuildInfo()
 
     @cached_property
     def _numbered_files(self) -> list[tuple[int, int, str]]:

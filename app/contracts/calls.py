@@ -18,21 +18,44 @@ from app.storage.accounts import WalletAccount
 from app.wallet.signing import SPARE_PERCENT, open_state
 from app.widgets.text import clean
 from chain.contracts.abi import SELECTOR_BYTES, Abi, Function, Parameter, encode_arguments
+from chain.contracts.abi_types import Elementary
 from chain.contracts.artifact import Artifact
 from chain.contracts.evm.host import Context, Host
 from chain.contracts.evm.message import Message, Result
 from chain.contracts.evm.transaction import execute_message
 from chain.contracts.gas_estimate import estimate_gas
+from chain.contracts.tracer import trace_message
 from chain.errors import InvalidEncoding, InvalidInput, InvalidTransaction
 from chain.ledger.actions import Call, Create
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
-from chain.units import Address, NodeId, TimeUs
+from chain.units import Address, Hash, NodeId, TimeUs
 
 READ_GAS: Final = 30_000_000
 """Gas limit of a read-only call, which is free because it is never sent."""
 _AMOUNTS: Final = ("amount", "value", "wad", "supply")
 """Parameter names that contracts use for amounts of coins or tokens."""
+
+
+class _Unselected(Function):
+    """``receive`` or ``fallback``, which run if a call's data selects no function."""
+
+    def encode_call(self, values: Sequence[Any]) -> bytes:
+        return b"".join(values)
+
+
+_DATA: Final = (Parameter("data", Elementary("bytes")),)
+_UNSELECTED: Final = {
+    ("receive", "payable"): _Unselected("receive", (), mutability="payable"),
+    ("fallback", "payable"): _Unselected("fallback", _DATA, mutability="payable"),
+    ("fallback", "nonpayable"): _Unselected("fallback", _DATA),
+}
+
+
+def list_functions(artifact: Artifact) -> tuple[Function, ...]:
+    """Return all that can be called on a deployed contract."""
+    kinds = [(entry.get("type"), entry.get("stateMutability")) for entry in artifact.abi_json]
+    return (*artifact.abi.functions, *(function for kind, function in _UNSELECTED.items() if kind in kinds))
 
 
 class DryRun(NamedTuple):
@@ -49,7 +72,7 @@ class DryRun(NamedTuple):
     advice: str = ""
     """How to fix it."""
     debugger: Debugger | None = None
-    """At the step that fails, if code ran."""
+    """At the step that fails, or else at the beginning, if code ran."""
 
 
 def build_create(artifact: Artifact, arguments: Sequence[Any], value: int = 0) -> Create:
@@ -117,7 +140,8 @@ def describe_call(
             CallRow("contract", contract.name if contract else "none yet"),
             CallRow("", holders.write(action.contract)),
         ]
-        rows.append(CallRow("calls", function.name if function else "a function that chainroom does not know"))
+        unnamed = "a function that chainroom does not know" if data else "no function: it only sends coins"
+        rows.append(CallRow("calls", function.name if function else unnamed))
     try:
         values = function.decode_call(data) if function else ()
     except InvalidEncoding:
@@ -168,8 +192,22 @@ def try_action(
     except InvalidTransaction as error:
         return DryRun(limit, None, *explain_refusal(error, host.get_account(account.address), message, ledger))
     if result.success:
-        return DryRun(min(limit, gas + gas * SPARE_PERCENT // 100), result, "")
+        debugger = trace_unsent(host, context, message, library)
+        return DryRun(min(limit, gas + gas * SPARE_PERCENT // 100), result, "", debugger=debugger)
     return DryRun(gas, result, *explain_failure(host, context, message, result=result, abi=abi, library=library))
+
+
+def trace_unsent(host: Host, context: Context, message: Message, library: ContractLibrary) -> Debugger:
+    """Return a debugger for a message that is in no block: at its failure, or else at the beginning."""
+    debugger = Debugger(trace_message(host, context, message), Hash(bytes(32)), library, message.target is None)
+    debugger.go(debugger.find_failure() or 0)
+    return debugger
+
+
+def build_query(contract: Address, function: Function, arguments: Sequence[Any], sender: Address | None) -> Message:
+    """Return the message that calls a view function. Raises InvalidInput."""
+    data = function.encode_call(arguments)
+    return Message(sender=sender or Address(bytes(20)), target=contract, gas=READ_GAS, value=0, data=data)
 
 
 def read_function(
@@ -182,14 +220,12 @@ def read_function(
     sender: Address | None = None,
 ) -> tuple[Any, ...]:
     """Call a view function without a transaction. Raises InvalidInput, or InvalidTransaction with the reason."""
-    message = Message(
-        sender=sender or Address(bytes(20)),
-        target=contract,
-        gas=READ_GAS,
-        value=0,
-        data=function.encode_call(arguments),
-    )
-    result = execute_message(host, context, message, write=False)
+    result = execute_message(host, context, build_query(contract, function, arguments, sender), write=False)
+    return read_result(result, function, abi)
+
+
+def read_result(result: Result, function: Function, abi: Abi) -> tuple[Any, ...]:
+    """Return what a function has returned. Raises like ``read_function``."""
     if not result.success:
         raise InvalidTransaction("contract/revert", describe_failure(result, abi))
     try:

@@ -14,6 +14,7 @@ from typing import Any, Final, NamedTuple
 
 from app.contracts.arranged import find_arranged
 from app.contracts.deployment_size import Misfit, find_misfit
+from app.contracts.factories import FactoryWatch
 from app.contracts.own_contracts import read_own
 from app.contracts.tokens import get_token
 from app.contracts.values import format_value
@@ -65,6 +66,7 @@ class ContractIndex:
         self.known: dict[Address, tuple[BlockRecord, tuple[Interaction, ...]]] = {}
         """Cache of ``get_interactions``: the latest result per contract, with its head."""
         self._count = 0
+        self._factories = FactoryWatch()
 
     def update(self, world: World) -> None:
         """Index the blocks published since the last call, and learn the contracts published with them."""
@@ -74,9 +76,11 @@ class ContractIndex:
             )
         for record in world.tree.records[self._count :]:
             receipts = world.ledger.receipts(record.hash)
+            made = self._factories.find_created(world.ledger, record.block)
             for position, (signed, receipt) in enumerate(zip(record.block.transactions, receipts, strict=True)):
                 called = signed.transaction.action.recipient if runs_code(signed.transaction) else None
-                for address in dict.fromkeys((receipt.created, called, *(log.address for log in receipt.logs))):
+                emitters = (log.address for log in receipt.logs)
+                for address in dict.fromkeys((receipt.created, called, *emitters, *made.get(position, ()))):
                     if address is not None:
                         self.interactions.setdefault(address, []).append(Interaction(record, position, signed, receipt))
         self._count = len(world.tree)

@@ -5,7 +5,7 @@ different function. Over and out count internal functions and modifiers like cal
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Final
 
@@ -16,6 +16,7 @@ from chain.consensus.block_tree import BlockRecord
 from chain.contracts.artifact import Artifact
 from chain.contracts.evm.frame import give_way
 from chain.contracts.evm.message import Halt, Result
+from chain.contracts.local_variables import CallVariables, LocalValue
 from chain.contracts.source_map import SourceRange
 from chain.contracts.source_steps import SourceSteps, is_creation, list_failed_calls
 from chain.contracts.tracer import Trace, TracedCall, TraceStep, trace_message
@@ -39,6 +40,10 @@ class Debugger:
     index: int = 0
     _sources: SourceSteps | None = None
     _seen: tuple[TraceStep, list[tuple[int, bytes, bytes]]] | None = None
+    _variables: dict[int, CallVariables] = field(default_factory=dict)
+    """By call. Copies of a debugger share them."""
+    _values: tuple[int, list[LocalValue]] = (-1, [])
+    """A step and its variables."""
 
     @property
     def sources(self) -> SourceSteps:
@@ -60,10 +65,23 @@ class Debugger:
             self._seen = self.trace.get_step(self.index), self.trace.compute_memory_changes(self.index)
         return self._seen
 
+    def list_variables(self) -> list[LocalValue]:
+        """Return the arguments and local variables at the current step."""
+        call = self.call
+        artifact = self.get_artifact(call)
+        if artifact is None or not artifact.scopes:
+            return []
+        if call.index not in self._variables:
+            self._variables[call.index] = CallVariables(self.sources, call, artifact)
+        if self._values[0] != self.index:
+            self._values = self.index, list(self._variables[call.index].iter_values(self.index))
+        return self._values[1]
+
     def prepare(self) -> None:
         """Compute and cache the slow parts of what the screen shows for the current step."""
         if len(self.trace):
             self.inspect_step()
+            self.list_variables()
             self.sources.compute_gas(self.call.code)
             self.sources.get_depth(self.index)
 
@@ -119,7 +137,7 @@ class Debugger:
         step = self.sources.get(index)
         if step.is_stop:
             return call.index, step.line
-        return None if self.sources.has_source(call) else call.index
+        return None if self.sources.has_source(call) or not call.code else call.index
 
     def _find_location(self) -> object:
         """Return the location of the current step, or else that of the line that it comes after."""
@@ -152,6 +170,30 @@ class Debugger:
         """Go to where the caller resumes, or to the end from the outermost function."""
         depth = self.sources.get_depth(self.index)
         self._walk(1, lambda step: self._is_other_line(None, step) and self.sources.get_depth(step) < depth)
+
+    def move_to_line(self, number: int) -> None:
+        """Go to where a line of the current file is next reached, or else first. Stay if it never is."""
+        code = self.call.code
+        file = self.sources.find_file(self.index)
+        arrivals = []
+        latest = dict[object, object]()  # by frame, so that the return from a call is no new arrival
+        for index in range(len(self.trace)):
+            if self._get_location(index) is None or self.sources.get_call(index).code != code:
+                continue
+            frame, *line = self.sources.get(index).line
+            if line == [file, number] and latest.get(frame) != line:
+                arrivals.append(index)
+            latest[frame] = line
+        self._go_to_next(arrivals)
+
+    def move_to_instruction(self, pc: int) -> None:
+        """Do the same for a position in code without a source."""
+        steps = (index for index, counter in enumerate(self.trace.pcs) if counter == pc)
+        self._go_to_next([index for index in steps if self.sources.get_call(index).code == self.call.code])
+
+    def _go_to_next(self, steps: list[int]) -> None:
+        if steps:
+            self.go(next((index for index in steps if index > self.index), steps[0]))
 
     def move_write(self, direction: int) -> None:
         """Go to the next or previous storage write."""

@@ -1,13 +1,16 @@
 """Models for the debugger screen: source position, gas per line, stack, memory, storage and calls."""
 
 import re
+from functools import partial
 from itertools import islice
 from typing import Any, Final
 
 from rich.cells import cell_len
 
+from app.contracts.console_log import is_log, list_logs, read_log
 from app.contracts.contracts import NO_ABI, describe_data
 from app.contracts.debugger import Debugger
+from app.contracts.debugger_variables import build_variable_table
 from app.contracts.failures import describe_note
 from app.contracts.storage import describe_path, describe_value
 from app.contracts.values import format_integer, format_value, shorten_integer
@@ -15,7 +18,7 @@ from app.formatting import format_coins, format_count
 from app.run.address_holders import Holders
 from app.widgets.models import Cell, Column, Marked, NamedValue, Table, Tone
 from app.widgets.text import clean
-from chain.contracts.abi import Abi
+from chain.contracts.abi import NO_ENUMS, Abi, Enums
 from chain.contracts.artifact import Artifact
 from chain.contracts.evm.message import Halt
 from chain.contracts.source_map import SourceFile
@@ -29,6 +32,7 @@ from chain.units import Address
 MAX_DIGITS: Final = 14
 """Maximum width of a number in the before and after columns."""
 MAX_MARKED_LINES: Final = 6
+_MAX_MEASURED_WRITES: Final = 50
 UNMAPPED: Final = "unmapped"
 _OTHER_BREAKS: Final = re.compile(r"[\r\v\f\x1c-\x1e\x85\u2028\u2029]")
 """Characters that end a line for Python, but not in a source map."""
@@ -84,6 +88,13 @@ def _build_line_field(debugger: Debugger) -> NamedValue:
         return NamedValue("line", "line", UNMAPPED, "warning", note=note)
     frame = debugger.sources.get(debugger.index).frame
     return NamedValue("line", "line", clean(str(line), 60), note=clean(frame.function.name, 60) if frame else "")
+
+
+def describe_position(debugger: Debugger) -> str:
+    """Return the number, line, function and opcode of the current step."""
+    line = _build_line_field(debugger)
+    count = f"step {format_count(debugger.index + 1)} of {format_count(len(debugger.trace))}"
+    return " · ".join(filter(None, (count, line.value, line.note, debugger.step.name)))
 
 
 def build_step_fields(debugger: Debugger, holders: Holders) -> tuple[NamedValue, ...]:
@@ -168,8 +179,11 @@ def _build_write_row(debugger: Debugger, change: StorageChange, holders: Holders
     *_, call = debugger.sources.iter_delegating(debugger.trace.calls[change.call])
     owner = _name_contract(call, debugger.get_artifact(call), holders)
     variables = debugger.sources.find_values(change)
+    running = debugger.get_artifact(debugger.trace.calls[change.call])
+    enums = running.enums if running else NO_ENUMS
     shown = [
-        (describe_path(variable.path, holders), *describe_change(variable, change, holders)) for variable in variables
+        (describe_path(variable.path, holders, enums), *describe_change(variable, change, holders, enums))
+        for variable in variables
     ]
     changed = [row for row in shown if row[1] != row[2]]
     if not changed:
@@ -186,9 +200,31 @@ def _build_write_row(debugger: Debugger, change: StorageChange, holders: Holders
     return mark, Cell(clean(f"{names} · {owner}", 100), tone), Cell(befores, "muted"), Cell(afters, tone)
 
 
-def describe_change(variable: StorageValue, change: StorageChange, holders: Holders) -> tuple[str, str]:
+def _build_write_table(debugger: Debugger, holders: Holders) -> Table[StorageChange]:
+    """The values take only the room that they need, which leaves more for the names."""
+    writes = debugger.trace.storage_changes
+    build_row = partial(_build_write_row, debugger, holders=holders)
+    rows = list(map(build_row, writes)) if len(writes) <= _MAX_MEASURED_WRITES else []
+
+    def fit(title: str, column: int) -> Column:
+        cells = max((cell_len(row[column].text) for row in rows), default=MAX_DIGITS)
+        return Column(title, min(max(cells, len(title)), MAX_DIGITS), "right")
+
+    columns = Column("", 1), Column("where", 14, is_flexible=True), fit("before", 2), fit("after", 3)
+    return Table(f"Storage {len(writes)}", columns, writes, build_row, empty="No writes")
+
+
+def _build_log_row(debugger: Debugger, call: TracedCall, holders: Holders) -> tuple[Cell, ...]:
+    text = clean(read_log(call.data, holders.describe), 300)
+    is_printed = call.first_step <= debugger.index
+    return (Cell("✔", "good"), Cell(text)) if is_printed else (Cell(" "), Cell(text, "muted"))
+
+
+def describe_change(
+    variable: StorageValue, change: StorageChange, holders: Holders, enums: Enums = NO_ENUMS
+) -> tuple[str, str]:
     """Return a value before and after. For numbers too long to compare, the second is the difference."""
-    before, after = (describe_value(variable, word, holders) for word in (change.old, change.new))
+    before, after = (describe_value(variable, word, holders, enums) for word in (change.old, change.new))
     is_number = variable.kind.startswith("uint") and variable.size == WORD_BYTES
     if not is_number or max(len(before), len(after)) <= MAX_DIGITS or before == after:
         return before, after
@@ -230,24 +266,20 @@ def _build_function_row(debugger: Debugger, entry: StackEntry, holders: Holders)
 
 
 def build_tables(debugger: Debugger, holders: Holders) -> dict[str, Table[Any]]:
-    """Return storage writes (future ones dimmed), call stack, stack, call tree and memory."""
+    """Return variables, console and storage writes (future ones dimmed), call stack, stack, call tree and memory."""
     step, changes = debugger.inspect_step()
     changed = {at for at, _, _ in changes}
-    writes = debugger.trace.storage_changes
-    calls = debugger.trace.calls
+    logs = list_logs(debugger.trace)
+    calls = [call for call in debugger.trace.calls if not is_log(call)]
     return {
-        "writes": Table(
-            f"Storage {len(writes)}",
-            (
-                Column("", 1),
-                Column("where", 20, is_flexible=True),
-                Column("before", MAX_DIGITS, "right"),
-                Column("after", MAX_DIGITS, "right"),
-            ),
-            writes,
-            lambda write: _build_write_row(debugger, write, holders),
-            empty="No writes",
+        "variables": build_variable_table(debugger, holders),
+        "console": Table(
+            f"Console {len(logs)}",
+            (Column("", 1), Column("console.log", 20, is_flexible=True)),
+            logs,
+            lambda call: _build_log_row(debugger, call, holders),
         ),
+        "writes": _build_write_table(debugger, holders),
         "functions": Table(
             "Call stack",
             (Column("function, innermost first", 20, is_flexible=True), Column("line", 22)),

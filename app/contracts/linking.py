@@ -1,4 +1,7 @@
-"""Solidity's external libraries, which are deployed by themselves. A contract that uses one needs its address."""
+"""The contracts that come with one in Solidity: those that it creates, and its external libraries.
+
+A library is deployed by itself, and a contract that uses it needs its address.
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 
@@ -14,6 +17,17 @@ def list_libraries(contract: Artifact, build: Sequence[Artifact]) -> tuple[Artif
         names = user.links.keys() - {artifact.name for artifact in needed}
         needed.extend(artifact for artifact in build if artifact.name in names and _is_library(artifact))
     return tuple(needed[1:])
+
+
+def list_products(factory: Artifact, build: Iterable[Artifact]) -> tuple[Artifact, ...]:
+    """Return the contracts that one can create. Their code is part of its own."""
+    smaller = (artifact for artifact in build if len(artifact.bytecode) < len(factory.bytecode))
+    return tuple(artifact for artifact in smaller if artifact.bytecode in factory.bytecode)
+
+
+def list_companions(contract: Artifact, build: Sequence[Artifact]) -> tuple[Artifact, ...]:
+    """Return a contract's libraries and products."""
+    return (*list_libraries(contract, build), *list_products(contract, build))
 
 
 def _is_library(artifact: Artifact) -> bool:

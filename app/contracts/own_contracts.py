@@ -30,8 +30,8 @@ class NewContract(NamedTuple):
     """What the editor and the dialog for files add to the library."""
 
     artifact: Artifact
-    libraries: tuple[Artifact, ...] = ()
-    """Those that it has to be linked with."""
+    companions: tuple[Artifact, ...] = ()
+    """The libraries that it has to be linked with, and the contracts that it creates."""
     file: Path | None = None
     """The file of its Solidity source, where the imports of later edits start."""
     notes: tuple[str, ...] = ()
@@ -41,14 +41,14 @@ class NewContract(NamedTuple):
     def avoid_names(self, taken: Set[str]) -> "NewContract":
         """Return the same contracts, with numbers after the names that are taken."""
         names: dict[str, str] = {}
-        for artifact in (self.artifact, *self.libraries):
+        for artifact in (self.artifact, *self.companions):
             names[artifact.name] = find_free_name(artifact.name, {*taken, *names.values()})
 
         def rename(artifact: Artifact) -> Artifact:
             links = {names.get(name, name): starts for name, starts in artifact.links.items()}
             return replace(artifact, name=names[artifact.name], links=links)
 
-        return self._replace(artifact=rename(self.artifact), libraries=tuple(map(rename, self.libraries)))
+        return self._replace(artifact=rename(self.artifact), companions=tuple(map(rename, self.companions)))
 
 
 def find_free_name(name: str, taken: Set[str]) -> str:

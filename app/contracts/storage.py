@@ -15,6 +15,7 @@ from app.run.address_holders import Holders
 from app.run.cache import per_world
 from app.widgets.models import Cell, Column, Table
 from app.widgets.text import clean
+from chain.contracts.abi import NO_ENUMS, Enums
 from chain.contracts.artifact import Artifact
 from chain.contracts.storage_layout import WORD_BYTES, read_layout
 from chain.contracts.storage_places import Key, Path, StoragePlaces, StorageValue
@@ -42,23 +43,26 @@ Row = tuple[Cell, ...]
 # Names -----------------------------------------------------------------------------------------------------------
 
 
-def describe_path(path: Path, holders: Holders) -> str:
-    return clean("".join(_describe_key(part, holders) if isinstance(part, Key) else part for part in path), 120)
+def describe_path(path: Path, holders: Holders, enums: Enums = NO_ENUMS) -> str:
+    parts = (_describe_key(part, holders, enums) if isinstance(part, Key) else part for part in path)
+    return clean("".join(parts), 120)
 
 
-def _describe_key(key: Key, holders: Holders) -> str:
+def _describe_key(key: Key, holders: Holders, enums: Enums) -> str:
     if key.kind.startswith(("String", "string")):
         return f'["{clean(key.value.decode(errors="replace"), 40)}"]'
     if key.kind.startswith("Bytes") or key.kind == "bytes":
         return f"[0x{key.value.hex()}]"
     word = int.from_bytes(key.value[-WORD_BYTES:])
-    return f"[{describe_value(StorageValue((), key.kind), word, holders)}]"
+    return f"[{describe_value(StorageValue((), key.kind), word, holders, enums)}]"
 
 
-def describe_value(variable: StorageValue, word: int, holders: Holders) -> str:
+def describe_value(variable: StorageValue, word: int, holders: Holders, enums: Enums = NO_ENUMS) -> str:
     """Format a value, unpacked from its storage word, by its type."""
     raw = word >> 8 * variable.offset & (1 << 8 * variable.size) - 1
     kind = variable.kind
+    if raw < len(enums.get(kind, ())):
+        return clean(enums[kind][raw], 40)
     if kind == "address":
         return "nobody" if not raw else clean(holders.describe(Address(raw.to_bytes(WORD_BYTES)[-20:])), 40)
     if kind == "bool":
@@ -184,13 +188,19 @@ def _build_rows(artifact: Artifact, slot_names: StoragePlaces, words: dict[int, 
         found = slot_names.find(slot)
         for stored in found:
             if stored.kind != "text" or slot_names.layout.is_solidity:  # Vyper strings are read from their length word
-                named.setdefault(str(stored.path[0]), []).append(_build_row(stored, slot, words, holders))
+                row = _build_row(stored, slot, words, holders, artifact.enums)
+                named.setdefault(str(stored.path[0]), []).append(row)
         if not found:
             unknown.append(_build_unknown(slot, word))
     rows = list[Row]()
     for variable in artifact.variables:
         kind = artifact.storage_types.get(variable.type, {}).get("label", variable.type)
-        nothing = (Cell(clean(variable.name, 40), "accent"), Cell(clean(str(kind), 60), "muted"), Cell("–", "muted"))
+        zero = next(iter(artifact.enums.get(str(kind), ())), "–")
+        nothing = (
+            Cell(clean(variable.name, 40), "accent"),
+            Cell(clean(str(kind), 60), "muted"),
+            Cell(clean(zero, 40), "muted"),
+        )
         rows += sorted(named.pop(variable.name, [nothing]), key=_get_rank)
     return rows + unknown
 
@@ -199,13 +209,13 @@ def _build_unknown(slot: int, word: int) -> Row:
     return Cell(f"{slot:#066x}"[:18] + "…", "muted"), Cell("", "muted"), Cell(f"{word:#x}")
 
 
-def _build_row(variable: StorageValue, slot: int, words: dict[int, int], holders: Holders) -> Row:
-    value = describe_value(variable, words[slot], holders)
+def _build_row(variable: StorageValue, slot: int, words: dict[int, int], holders: Holders, enums: Enums) -> Row:
+    value = describe_value(variable, words[slot], holders, enums)
     kind = variable.kind
     if kind == "text length":
         value = _read_text(slot, words)
         kind = "text"
-    name = describe_path(variable.path, holders)
+    name = describe_path(variable.path, holders, enums)
     return Cell(name, "accent" if len(variable.path) == 1 else "text"), Cell(clean(kind, 40), "muted"), Cell(value)
 
 

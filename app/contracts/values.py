@@ -1,15 +1,16 @@
 """Parse and format ABI values as text.
 
-Numbers can have separators (``1_000``, ``1 000``), an exponent (``5e18``) or the suffix ``CR`` for coins. An address is
-``cr1q…``, ``0x…`` or a known name; bytes are ``0x…``. Lists are in ``[ ]`` and tuples in ``( )``, separated by commas;
-quote strings that contain a comma.
+Numbers can have separators (``1_000``, ``1 000``), an exponent (``5e18``) or a unit: ``CR`` for coins, or Solidity's
+``ether``, ``gwei`` and ``wei``. An address is ``cr1q…``, ``0x…`` or a known name; bytes are ``0x…``. Lists are in
+``[ ]`` and tuples in ``( )`` or ``[ ]``, separated by commas; quote strings that contain a comma.
 """
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from decimal import Decimal, InvalidOperation, localcontext
 from typing import Any, Final
 
+from app.formatting import read_amount
 from app.widgets.text import clean
 from chain.contracts.abi_types import AbiType, Array, Elementary, Tuple, get_bounds
 from chain.errors import InvalidAddress, InvalidInput
@@ -19,6 +20,9 @@ from chain.wallet.address import ADDRESS_BYTES, decode_address, encode_address
 
 MAX_TEXT: Final = 20_000
 """Maximum input length, in characters."""
+UNITS: Final = {"wei": 1, "gwei": 10**9, "ether": 10**18, "eth": 10**18}
+"""What they mean in Solidity, whatever a run's coin is."""
+_UNIT: Final = re.compile(rf"(?:cr|{'|'.join(UNITS)})$", re.IGNORECASE | re.ASCII)
 _BOOLS: Final = dict.fromkeys(("true", "yes", "1", "on"), True) | dict.fromkeys(("false", "no", "0", "off"), False)
 _PAIRS: Final = {"(": ")", "[": "]"}
 
@@ -32,7 +36,7 @@ def parse_value(kind: AbiType, text: str, ledger: LedgerParameters, resolve: Res
         raise InvalidInput("length of the value", len(text), f"at most {MAX_TEXT} characters")
     if isinstance(kind, Elementary):
         return _parse_elementary(kind, text, ledger, resolve)
-    opening = "[" if isinstance(kind, Array) else "("
+    opening = "[" if isinstance(kind, Array) or text.lstrip()[:1] == "[" else "("  # Remix writes tuples as lists
     items = split_items(kind, text.strip(), opening)
     if isinstance(kind, Tuple):
         if len(items) != len(kind.items):
@@ -45,8 +49,19 @@ def parse_value(kind: AbiType, text: str, ledger: LedgerParameters, resolve: Res
     return tuple(parse_value(kind.item, item, ledger, resolve) for item in items)
 
 
+def parse_payment(text: str, ledger: LedgerParameters) -> int:
+    """Parse the coins that go with a call. A number alone counts coins. Raises InvalidInput."""
+    amount = text.strip()
+    unit = _UNIT.search(amount)
+    if unit is not None and unit[0].lower() in UNITS:
+        return int(_parse_number(Elementary("uint", 256), amount, ledger))
+    return read_amount(amount, ledger) if amount else 0
+
+
 def _parse_elementary(kind: Elementary, text: str, ledger: LedgerParameters, resolve: Resolve) -> Any:
     stripped = text.strip()
+    if kind.members:
+        return _parse_member(kind, stripped)
     match kind.kind:
         case "string":
             return text
@@ -59,6 +74,13 @@ def _parse_elementary(kind: Elementary, text: str, ledger: LedgerParameters, res
         case "bool":
             raise _refuse(kind, stripped, "true or false")
     return _parse_number(kind, stripped, ledger)
+
+
+def _parse_member(kind: Elementary, text: str) -> int:
+    for number, member in enumerate(kind.members):
+        if text in (member, f"{kind.name}.{member}", str(number)):
+            return number
+    raise _refuse(kind, text, f"one of {', '.join(kind.members)}")
 
 
 def split_items(kind: AbiType, text: str, opening: str) -> list[str]:
@@ -95,19 +117,19 @@ def _parse_number(kind: Elementary, text: str, ledger: LedgerParameters) -> int 
     allowed = f"a whole number from {_shorten(low)} to {_shorten(high)}"
     allowed += ", such as 1000, 5e18 or 25 CR" if high > 5 * 10**18 else ""
     digits = re.sub(r"(?<=\d)[ _'](?=\d)", "", text)
-    coins = re.fullmatch(r"(.+?)\s*(?:CR|cr)", digits)
+    unit = _UNIT.search(digits)
     if re.fullmatch(r"0[xX][0-9a-fA-F]{1,64}", digits):
         number = Decimal(int(digits, 16))
     else:
         try:
-            number = Decimal(coins[1] if coins else digits)
+            number = Decimal(digits[: unit.start()] if unit else digits)
         except InvalidOperation:
             raise _refuse(kind, text, allowed) from None
         if not number.is_finite() or number.adjusted() > 80:
             raise _refuse(kind, text, allowed)
         with localcontext() as context:
             context.prec = 200
-            number *= ledger.coin if coins else 1
+            number *= UNITS.get(unit[0].lower(), ledger.coin) if unit else 1
     if "fixed" in kind.kind:
         return number
     if number != int(number) or not low <= int(number) <= high:
@@ -144,14 +166,39 @@ def _parse_bytes(kind: Elementary, text: str) -> bytes:
 
 
 def _refuse(kind: AbiType, text: str, allowed: str) -> InvalidInput:
-    return InvalidInput(f"value of type {kind}", clean(text, 60), allowed)
+    return InvalidInput(f"value of type {name_type(kind)}", clean(text, 60), allowed)
+
+
+def name_type(kind: AbiType) -> str:
+    """Return a type as the source names it."""
+    if isinstance(kind, Array):
+        return f"{name_type(kind.item)}[{kind.length if kind.length >= 0 else ''}]"
+    return kind.name or str(kind)
+
+
+def iter_fields(name: str, kind: AbiType) -> Iterator[tuple[str, AbiType]]:
+    """Yield the name and type of each field of a form for a value. A struct has one for each member."""
+    if isinstance(kind, Tuple) and kind.members:
+        for member, item in zip(kind.members, kind.items, strict=True):
+            yield from iter_fields(f"{name}.{member}" if name else member, item)
+    else:
+        yield name, kind
+
+
+def join_fields(kind: AbiType, values: Iterator[Any]) -> Any:
+    """Return a value from those of its fields."""
+    if isinstance(kind, Tuple) and kind.members:
+        return tuple(join_fields(item, values) for item in kind.items)
+    return next(values)
 
 
 def get_placeholder(kind: AbiType, name: str = "") -> str:
     if isinstance(kind, Array):
         return f"[{get_placeholder(kind.item)}, …]"
     if isinstance(kind, Tuple):
-        return f"({', '.join(map(get_placeholder, kind.items))})"
+        return f"({', '.join(kind.members or map(get_placeholder, kind.items))})"
+    if kind.members:
+        return clean(", ".join(kind.members), 100)
     examples = {"address": "name, cr1q… or 0x…", "bool": "true or false", "string": "text", "bytes": "0x…"}
     named = {"decimals": "2 allows 0.01 of a token", "supply": "1000e2 = 1000 with 2 decimals"}
     if name not in named and kind.kind in ("uint", "int") and kind.size <= 16:
@@ -161,10 +208,14 @@ def get_placeholder(kind: AbiType, name: str = "") -> str:
 
 def format_value(kind: AbiType, value: Any, describe: Callable[[Address], str] = encode_address) -> str:
     """Format a value for display. ``describe`` names addresses. Call ``clean`` on the result before showing it."""
-    if isinstance(kind, Array | Tuple):
-        kinds = kind.items if isinstance(kind, Tuple) else (kind.item,) * len(value)
-        inner = ", ".join(format_value(kind, part, describe) for kind, part in zip(kinds, value, strict=True))
-        return f"({inner})" if isinstance(kind, Tuple) else f"[{inner}]"
+    if isinstance(kind, Array):
+        return f"[{', '.join(format_value(kind.item, part, describe) for part in value)}]"
+    if isinstance(kind, Tuple):
+        texts = [format_value(item, part, describe) for item, part in zip(kind.items, value, strict=True)]
+        named = [f"{member}: {text}" for member, text in zip(kind.members, texts, strict=False)]
+        return f"{kind.name}({', '.join(named or texts)})"
+    if value in range(len(kind.members)):
+        return str(kind.members[value])
     if kind.kind == "address":
         return describe(Address(value))
     if isinstance(value, bytes):

@@ -47,6 +47,7 @@ SCENARIO_BRIEFS: Final = {
     "stable-coin": "dollars backed by a volatile coin",
     "supply-chain": "grain, from the field to the shop",
     "token-launch": "a founder sells a token",
+    "workshop": "for Solidity: one coin is 1 ether",
     "token-market": "five tokens and a rug pull",
     "trading-strategies": "momentum against market making",
     "traitors": "a validator votes or proposes twice",

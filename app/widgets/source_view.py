@@ -5,7 +5,7 @@ Lines are tokenized when they first become visible, since an opcode listing can 
 
 from collections.abc import Mapping
 from types import MappingProxyType
-from typing import Final
+from typing import ClassVar, Final
 
 from rich.cells import cell_len
 from textual import events
@@ -37,9 +37,13 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
         bind("shift+left", "shift(-1)", "source.left", "Scroll long lines left"),
         bind("shift+right", "shift(1)", "source.right", "Scroll long lines right"),
     ]
+    SPARE_ROWS: ClassVar[int] = 0
+    """Room below the last line, onto which a long highlighted line can wrap. All others are cut."""
     empty = "No source is known for this code"
     lines: tuple[str, ...] = ()
     marked: reactive[Marked | None] = reactive(None)
+    selected: reactive[int | None] = reactive(None)
+    """The line with the cursor."""
     problems: frozenset[int] = frozenset()
     _notes: Mapping[int, str] = MappingProxyType({})
     _texts: frozenset[int] = frozenset()
@@ -62,7 +66,7 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
             self.marked = None
             self._shift = 0
             self.scroll_to(y=0, animate=False, force=True, immediate=True)
-        self.virtual_size = Size(self.size.width, len(self.lines))
+        self.virtual_size = Size(self.size.width, len(self.lines) + self.SPARE_ROWS)
         self.refresh()
 
     def mark(self, marked: Marked | None) -> None:
@@ -80,12 +84,13 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
     def _bring_into_view(self) -> None:
         top = self.scroll_offset.y
         page = max(1, self.size.height)
-        if self.marked is not None and not top + 1 < self.marked.line <= top + page - 2:
-            self.scroll_to(y=max(0, self.marked.line - 1 - page // 2), animate=False, force=True, immediate=True)
+        line = self.selected or (self.marked.line if self.marked else None)
+        if line is not None and not top + 1 < line <= top + page - 2:
+            self.scroll_to(y=max(0, line - 1 - page // 2), animate=False, force=True, immediate=True)
 
     def on_resize(self) -> None:
         """Keep the highlighted range in view."""
-        self.virtual_size = Size(self.size.width, len(self.lines))
+        self.virtual_size = Size(self.size.width, len(self.lines) + self.SPARE_ROWS)
         self._bring_into_view()
 
     def action_scroll_lines(self, step: int) -> None:
@@ -115,38 +120,50 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
         """Draw the visible lines."""
         if not self.lines:
             canvas.put(2, 1, clean(self.empty, max(1, canvas.width - 4)), "muted")
-        top = self.scroll_offset.y
-        for y, index in enumerate(range(top, min(top + canvas.height, len(self.lines)))):
-            self._draw_line(canvas, y, index)
-
-    def _draw_line(self, canvas: Canvas, y: int, index: int) -> None:
-        number = index + 1
         digits = max(2, len(str(len(self.lines))))
-        line = self.lines[index]
+        note_cells = max(map(cell_len, self._notes.values())) + 1 if self._notes else 0
+        margin = digits + 2 + note_cells
+        room = max(1, canvas.width - margin)
+        y = 0
+        top = self.scroll_offset.y
+        for number in range(top + 1, min(top + canvas.height, len(self.lines)) + 1):
+            rows = self._count_rows(number, room)
+            for row in range(rows):
+                end = self._draw_text(canvas, margin - self._shift - row * room, y + row, number)
+                canvas.put(0, y + row, " " * margin)
+                canvas.paint(0, y + row, canvas.width, None, number)
+            if end > canvas.width:
+                canvas.put(canvas.width - 1, y + rows - 1, "…", "muted")
+            if self._is_marked(number):
+                canvas.put(0, y, "▸", "bad")
+            elif number in self.problems:
+                canvas.put(0, y, "!", "warning")
+            canvas.put(1, y, f"{number:>{digits}} ", self.cursor_pen if number == self.selected else "muted")
+            canvas.put(digits + 2, y, self._notes.get(number, "").rjust(note_cells - 1), "warning")
+            y += rows
+
+    def _count_rows(self, number: int, room: int) -> int:
+        if self.marked is None or number != self.marked.line:
+            return 1
+        cells = cell_len(self.lines[number - 1].rstrip()) - self._shift
+        return 1 + max(0, min((cells - 1) // room, self.SPARE_ROWS))
+
+    def _is_marked(self, number: int) -> bool:
         marked = self.marked
-        width = max(map(cell_len, self._notes.values())) + 1 if self._notes else 0
-        start = digits + 2 + width
-        x = start - self._shift
-        for pen, text in self._get_tokens(index):
+        return marked is not None and marked.line <= number <= max(marked.line, marked.end_line)
+
+    def _draw_text(self, canvas: Canvas, start: int, y: int, number: int) -> int:
+        """Draw a line from a column, which may be negative, and return the column after it."""
+        line = self.lines[number - 1]
+        marked = self.marked
+        x = start
+        for pen, text in self._get_tokens(number - 1):
             x = canvas.put(x, y, text, pen)
-        if x > canvas.width:
-            canvas.put(canvas.width - 1, y, "…", "muted")
-        is_marked = marked is not None and marked.line <= number <= max(marked.line, marked.end_line)
-        if is_marked:
-            sign = "▸"
-        elif number in self.problems:
-            sign = "✖"
-        else:
-            sign = " "
-        canvas.put(0, y, sign, "bad")
-        canvas.put(1, y, f"{number:>{digits}} ", "muted")
-        canvas.put(digits + 2, y, f"{self._notes.get(number, ''):>{width - 1}} " if width else "", "warning")
-        if is_marked and marked is not None:
+        if marked is not None and self._is_marked(number):
             first = marked.column if number == marked.line else len(line) - len(line.lstrip())
             last = min(marked.end_column, len(line)) if number == marked.end_line else len(line)
-            left = max(start, start + first - self._shift)
-            right = start + max(last, first + 1) - self._shift
-            canvas.paint(left, y, right - left, self.cursor_pen)
+            canvas.paint(start + first, y, max(last - first, 1), self.cursor_pen)
+        return x
 
     def _get_tokens(self, index: int) -> list[tuple[str, str]]:
         if index not in self._tokens:

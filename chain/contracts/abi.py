@@ -10,15 +10,28 @@ handling".
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
+from types import MappingProxyType
 from typing import Any, Final
 
-from chain.contracts.abi_types import AbiType, Elementary, Tuple, decode_value, encode_value, is_dynamic, parse_type
+from chain.contracts.abi_types import (
+    AbiType,
+    Array,
+    Elementary,
+    Tuple,
+    decode_value,
+    encode_value,
+    is_dynamic,
+    parse_type,
+)
 from chain.contracts.evm.message import Log
 from chain.crypto.keccak import compute_keccak
 from chain.errors import InvalidEncoding, InvalidInput
 
+Enums = Mapping[str, tuple[str, ...]]
+"""The members of enums, by their types as solc writes them: ``enum Loan.State``."""
+NO_ENUMS: Final[Enums] = MappingProxyType({})
 SELECTOR_BYTES: Final = 4
 _OF_LIBRARIES: Final = re.compile(r"[A-Z]|mapping\b|.* storage\b")
 """Types that only occur in solc's libraries, such as ``Shelf.Box storage``, a contract or an enum."""
@@ -225,6 +238,8 @@ def _describe(error: CustomError, values: tuple[Any, ...]) -> str:
     arguments = []
     for parameter, value in zip(error.inputs, values, strict=True):
         text = f"0x{value.hex()}" if isinstance(value, bytes) else str(value)
+        if isinstance(parameter.type, Elementary) and value in range(len(parameter.type.members)):
+            text = parameter.type.members[value]
         arguments.append(f"{parameter.name}={text}" if parameter.name else text)
     return f"{error.name}({', '.join(arguments)})"
 
@@ -242,7 +257,7 @@ def encode_arguments(parameters: tuple[Parameter, ...], values: Sequence[Any]) -
     return encode_value(_get_row(parameters), list(values))
 
 
-def read_abi(entries: object) -> Abi:
+def read_abi(entries: object, enums: Enums = NO_ENUMS) -> Abi:
     """Parse a compiler's JSON list, without functions that only linked code can call.
 
     Raises InvalidInput naming an entry that is not valid.
@@ -263,9 +278,9 @@ def read_abi(entries: object) -> Abi:
             continue
         kind = entry.get("type", "function")
         name = str(entry.get("name", ""))
-        inputs = _read_parameters(entry.get("inputs"))
+        inputs = _read_parameters(entry.get("inputs"), enums)
         if kind == "function":
-            outputs = _read_parameters(entry.get("outputs"))
+            outputs = _read_parameters(entry.get("outputs"), enums)
             functions.append(Function(name, inputs, outputs, _read_mutability(entry)))
         elif kind == "event":
             events.append(Event(name, inputs, bool(entry.get("anonymous"))))
@@ -307,20 +322,37 @@ def _read_mutability(entry: Mapping[str, Any]) -> str:
     return str(entry.get("stateMutability", old))
 
 
-def _read_parameters(entries: object, depth: int = 0) -> tuple[Parameter, ...]:
+def _read_parameters(entries: object, enums: Enums, depth: int = 0) -> tuple[Parameter, ...]:
     if entries is None:
         return ()
     if not isinstance(entries, Sequence) or isinstance(entries, str) or len(entries) > MAX_PARAMETERS:
         raise InvalidInput("parameters in the ABI", entries, f"a list of at most {MAX_PARAMETERS}")
-    return tuple(_read_parameter(entry, depth) for entry in entries)
+    return tuple(read_parameter(entry, enums, depth) for entry in entries)
 
 
-def _read_parameter(entry: object, depth: int = 0) -> Parameter:
+def read_parameter(entry: object, enums: Enums, depth: int = 0) -> Parameter:
+    """Parse an argument or a result in an ABI. Raises InvalidInput."""
     if not isinstance(entry, Mapping) or not isinstance(entry.get("type"), str) or depth > 16:
         raise InvalidInput("ABI parameter", entry, "an object with name and type")
     text: str = entry["type"]
     parts: tuple[Parameter, ...] = ()
     if text.startswith("tuple"):
-        parts = _read_parameters(entry.get("components"), depth + 1)
+        parts = _read_parameters(entry.get("components"), enums, depth + 1)
         text = str(_get_row(parts)) + text.removeprefix("tuple")
-    return Parameter(str(entry.get("name", "")), parse_type(text), bool(entry.get("indexed")), parts)
+    declared = str(entry.get("internalType", "")).partition("[")[0]
+    kind = _add_names(parse_type(text), declared, parts, enums)
+    return Parameter(str(entry.get("name", "")), kind, bool(entry.get("indexed")), parts)
+
+
+def _add_names(kind: AbiType, declared: str, parts: tuple[Parameter, ...], enums: Enums) -> AbiType:
+    """Return a type with the names of the struct or enum that it was declared as."""
+    if isinstance(kind, Array):
+        return replace(kind, item=_add_names(kind.item, declared, parts, enums))
+    keyword, _, path = declared.partition(" ")
+    name = path.rpartition(".")[2]
+    if isinstance(kind, Tuple) and parts:
+        members = tuple(part.name for part in parts)
+        return Tuple(_get_row(parts).items, name, members if all(members) else ())
+    if isinstance(kind, Elementary) and kind.kind == "uint" and keyword == "enum":
+        return replace(kind, name=name, members=enums.get(declared, ()))
+    return kind

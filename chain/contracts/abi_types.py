@@ -12,7 +12,7 @@ Source: Solidity documentation, "Contract ABI Specification".
 """
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from decimal import Decimal, InvalidOperation, localcontext
 from typing import Any, Final
 
@@ -37,6 +37,10 @@ class Elementary:
     """Bits of a number, bytes of ``bytes1`` to ``bytes32``, or 0 for dynamic types."""
     decimals: int = 0
     """Of a fixed-point number."""
+    name: str = field(default="", compare=False, repr=False)
+    """Of an enum."""
+    members: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    """The names of an enum's values, if they are known."""
 
     def __str__(self) -> str:
         numeric = self.kind in ("uint", "int", "ufixed", "fixed") or (self.kind == "bytes" and self.size)
@@ -60,6 +64,10 @@ class Tuple:
     """A tuple, or the arguments of a function."""
 
     items: tuple["AbiType", ...]
+    name: str = field(default="", compare=False, repr=False)
+    """Of a struct."""
+    members: tuple[str, ...] = field(default=(), compare=False, repr=False)
+    """The names of all items of a struct, if they are known."""
 
     def __str__(self) -> str:
         return f"({','.join(map(str, self.items))})"

@@ -14,9 +14,11 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import Any, Final, NamedTuple
 
+import msgspec
+
 from chain.contracts import compiler_output
-from chain.contracts.abi import Abi, read_abi
-from chain.contracts.artifact_sources import read_sources
+from chain.contracts.abi import Abi, Enums, read_abi
+from chain.contracts.artifact_sources import ContractSources, read_sources
 from chain.contracts.compiler_output import (
     dig,
     find_contracts,
@@ -33,7 +35,16 @@ from chain.contracts.compiler_output import (
 )
 from chain.contracts.evm.gas import MAX_INITCODE_BYTES
 from chain.contracts.solidity_layout import SyntaxTrees
-from chain.contracts.source_map import SourceFile, SourceLine, SourceRange, pack_jumps, pack_spans, read_number
+from chain.contracts.solidity_scopes import VariableGroup, read_scopes, unpack_scopes
+from chain.contracts.source_map import (
+    Deferred,
+    SourceFile,
+    SourceLine,
+    SourceRange,
+    pack_jumps,
+    pack_spans,
+    read_number,
+)
 from chain.errors import InvalidInput
 
 MAX_ARTIFACT_BYTES: Final = compiler_output.MAX_ARTIFACT_BYTES
@@ -100,6 +111,9 @@ class Artifact:
     """The same for the initcode."""
     links: Mapping[str, tuple[int, ...]] = field(default_factory=dict)
     """The libraries that are not linked yet, with the positions in the initcode that need their addresses."""
+    enums: Enums = field(default_factory=dict)
+    scopes: Mapping[int, tuple[VariableGroup, ...]] = field(default_factory=dict)
+    """Arguments and local variables, by the index of their file. Only Solidity that is not optimized has them."""
 
     @property
     def sources(self) -> tuple[SourceFile, ...]:
@@ -147,6 +161,8 @@ class Artifact:
             "jumps": pack_jumps(self.jumps),
             "creationJumps": pack_jumps(self.creation_jumps),
             "links": {name: list(starts) for name, starts in self.links.items()},
+            "enums": {kind: list(members) for kind, members in self.enums.items()},
+            "scopes": msgspec.json.decode(msgspec.json.encode(dict(self.scopes))),
         }
         return {
             "contractName": self.name,
@@ -259,7 +275,9 @@ def _open_project(document: Mapping[str, Any], files: Mapping[int, SourceFile] |
 
 def _read_contract(project: _Project, key: str, entry: Mapping[str, Any], source: str = "") -> Artifact:
     abi_json = parse_nested(entry["abi"])
-    abi = read_abi(abi_json)
+    stored_enums = {kind: tuple(map(str, get_list(members))) for kind, members in list_items(entry.get("enums"))}
+    enums = stored_enums or project.trees.enums
+    abi = read_abi(abi_json, enums)
     created, deployed = get_codes(entry)
     bytecode = _read_code("bytecode", created)
     runtime = _read_code("deployed bytecode", deployed)
@@ -290,7 +308,21 @@ def _read_contract(project: _Project, key: str, entry: Mapping[str, Any], source
         jumps=sources.runtime.jumps,
         creation_jumps=sources.creation.jumps,
         links=_read_links(entry, len(bytecode)),
+        enums=enums,
+        scopes=_read_scopes(entry, project.trees, sources),
     )
+
+
+def _read_scopes(
+    entry: Mapping[str, Any], trees: SyntaxTrees, sources: ContractSources
+) -> Mapping[int, tuple[VariableGroup, ...]]:
+    if "scopes" in entry:
+        return unpack_scopes(entry["scopes"])
+    settings = get_table(get_metadata(entry), "settings")
+    if dig(settings, "optimizer", "enabled") is not False or settings.get("viaIR"):
+        return {}
+    files, runtime, creation = sources
+    return Deferred(lambda: read_scopes(trees, files, {*runtime.spans.values(), *creation.spans.values()}))
 
 
 def _read_links(entry: Mapping[str, Any], size: int) -> dict[str, tuple[int, ...]]:

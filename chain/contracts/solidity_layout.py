@@ -1,4 +1,4 @@
-"""Computes a Solidity contract's storage layout from the compiler's syntax trees.
+"""Computes a Solidity contract's storage layout, and describes its types, from the compiler's syntax trees.
 
 Hardhat and Foundry don't ask solc for ``storageLayout``, and it never has the namespaced storage of upgradeable
 contracts. The result has the form of ``storageLayout``.
@@ -7,19 +7,21 @@ Source: Solidity documentation, "Layout of State Variables in Storage"; ERC-7201
 """
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from functools import cached_property
 from typing import Any, Final
 
 import msgspec
 
-from chain.contracts.compiler_output import dig
+from chain.contracts.compiler_output import dig, get_table, parse_nested
 from chain.crypto.keccak import compute_keccak_word
 
 _WORD_BYTES: Final = 32
 _NAMESPACE: Final = re.compile(r"@custom:storage-location\s+erc7201:(\S+)")
 _LENGTH: Final = re.compile(r"\[(\d{1,30})\][ a-z]*$")
 _SIZED: Final = re.compile(r"(u?int|bytes)(\d{1,3})")
+_MAX_PARTS: Final = 200
+"""Types within one type. A struct can contain an array of itself."""
 _SIZES: Final = {"bool": 1, "address": 20, "enum": 1, "contract": 20}
 
 
@@ -34,6 +36,7 @@ class _Node(msgspec.Struct, rename="camel"):
     node_type: str = ""
     id: int = -1
     name: str = ""
+    canonical_name: str = ""
     nodes: list["_Node"] = []
     members: list["_Node"] = []
     linearized_base_contracts: list[int] = []
@@ -78,6 +81,68 @@ class SyntaxTrees:
     def _declarations(self) -> dict[int, _Node]:
         outer = [node for unit in self._units.values() for node in unit.nodes]
         return {node.id: node for node in (*outer, *(inner for node in outer for inner in node.nodes))}
+
+    @cached_property
+    def enums(self) -> dict[str, tuple[str, ...]]:
+        """The members of enums by type. Different enums of the same name are left out."""
+        found = dict[str, set[tuple[str, ...]]]()
+        for node in self._declarations.values():
+            if node.node_type == "EnumDefinition":
+                members = tuple(member.name for member in node.members)
+                found.setdefault(f"enum {node.canonical_name}", set()).add(members)
+        return {kind: variants.pop() for kind, variants in found.items() if len(variants) == 1}
+
+    def parse_tree(self, path: str) -> Mapping[str, Any]:
+        """Return the whole tree of a file, with the bodies of its functions."""
+        return get_table(parse_nested(dig(self._sources, path, "ast")))
+
+    def build_parameter(self, variable: object) -> dict[str, Any]:
+        """Return the type of a variable's node as an ABI has it; empty if it has none. Raises ValueError."""
+        try:
+            return self._build_parameter(msgspec.convert(variable, _Node).type_name, iter(range(_MAX_PARTS)))
+        except _UnknownType:
+            return {}
+
+    def _build_parameter(self, node: _Node | None, budget: Iterator[int]) -> dict[str, Any]:
+        if node is None or next(budget, None) is None:
+            raise _UnknownType
+        label = node.type_descriptions.type_string or ""
+        if node.node_type == "ElementaryTypeName":
+            return {"type": label.partition(" ")[0] or node.name}
+        if node.node_type == "ArrayTypeName":
+            item = self._build_parameter(node.base_type, budget)
+            length = _LENGTH.search(label)
+            return item | {"type": f"{item['type']}[{length[1] if length else ''}]"}
+        declaration = self._get_declaration(node)
+        match declaration.node_type:
+            case "ContractDefinition":
+                return {"type": "address"}
+            case "EnumDefinition":
+                return {"type": "uint8", "internalType": label}
+            case "StructDefinition":
+                members = declaration.members
+                parts = [{"name": member.name} | self._build_parameter(member.type_name, budget) for member in members]
+                return {"type": "tuple", "internalType": label, "components": parts}
+        return self._build_parameter(declaration.underlying_type, budget)
+
+    def count_nesting(self, variable: object) -> int:
+        """Return how many structs and fixed arrays begin in the first slot of a variable's node. Raises ValueError."""
+        node = msgspec.convert(variable, _Node).type_name
+        count = 0
+        while node is not None and count < _MAX_PARTS:
+            declaration = self._get_declaration(node)
+            if declaration.node_type == "StructDefinition" and declaration.members:
+                node = declaration.members[0].type_name
+            elif _LENGTH.search(node.type_descriptions.type_string or ""):
+                node = node.base_type
+            else:
+                break
+            count += 1
+        return count
+
+    def _get_declaration(self, node: _Node) -> _Node:
+        number = node.referenced_declaration
+        return _Node() if number is None else self._declarations.get(number, _Node())
 
     def compute_layout(self, path: str, name: str, known: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return a contract's layout with its namespaces. ``known`` is the compiler's, and may be empty."""

@@ -203,7 +203,7 @@ def unpack_jumps(packed: object) -> dict[int, str]:
 # Solidity --------------------------------------------------------------------------------------------------------
 
 
-class _Deferred(Mapping[int, _Value]):
+class Deferred(Mapping[int, _Value]):
     """A mapping that is computed on first use. A project has hundreds of contracts, and few are ever debugged."""
 
     def __init__(self, compute: Callable[[], dict[int, _Value]]) -> None:
@@ -232,8 +232,8 @@ def read_solidity_map(source_map: str, code: bytes, files: Mapping[int, SourceFi
     """Decode solc's compressed list. ``files`` are by solc's numbers; a range names its file by its index in them."""
     if not any(file.text for file in files.values()):
         return CodeMap({}, {})
-    spans = _Deferred(partial(_read_ranges, source_map, code, files))
-    return CodeMap(spans, _Deferred(partial(_read_jumps, source_map, code)))
+    spans = Deferred(partial(_read_ranges, source_map, code, files))
+    return CodeMap(spans, Deferred(partial(_read_jumps, source_map, code)))
 
 
 def read_solidity_spans(source_map: str, runtime: bytes, source: str, file_number: int = 0) -> dict[int, SourceRange]:
@@ -264,9 +264,14 @@ def _read_ranges(source_map: str, code: bytes, files: Mapping[int, SourceFile]) 
         if start is None or length is None or file_field not in texts:
             return None
         index, text = texts[file_field]
-        return SourceRange(*_find_position(text, start), *_find_position(text, start + length), index)
+        return build_range(text, start, start + length, index)
 
     return {pc: span for pc, fields in _iter_entries(source_map, code) if (span := find_range(*fields[:3]))}
+
+
+def build_range(text: str, start: int, end: int, file: int) -> SourceRange:
+    """Return the range between two of solc's offsets."""
+    return SourceRange(*_find_position(text, start), *_find_position(text, end), file)
 
 
 def _find_position(text: str, offset: int) -> tuple[int, int]:

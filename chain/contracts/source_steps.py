@@ -15,7 +15,7 @@ from chain.contracts.source_map import SourceLine, SourceRange
 from chain.contracts.source_outline import SourceFunction
 from chain.contracts.source_walk import SourceStep, SourceWalk
 from chain.contracts.storage_layout import read_layout
-from chain.contracts.storage_places import StoragePlaces, StorageValue
+from chain.contracts.storage_places import Path, StoragePlaces, StorageValue
 from chain.contracts.tracer import StorageChange, Trace, TracedCall
 
 FindArtifact = Callable[[bytes, bool], Artifact | None]
@@ -184,6 +184,11 @@ class SourceSteps:
         values = next(filter(None, found), ())
         changed = tuple(value for value in values if get_value(value, change.old) != get_value(value, change.new))
         return changed or values
+
+    def find_path(self, call: TracedCall, slot: int) -> Path:
+        """Return the name of what begins at a slot of a call's storage. Empty if unknown."""
+        artifacts = filter(None, map(self.get_artifact, self.iter_delegating(call)))
+        return next(filter(None, (self._get_slot_names(artifact).find_path(slot) for artifact in artifacts)), ())
 
     def _build_write(self, change: StorageChange) -> StorageWrite:
         return StorageWrite(self.find_values(change), change.old, change.new)

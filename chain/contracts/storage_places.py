@@ -171,6 +171,12 @@ class StoragePlaces:
             index -= 1
         return tuple(reversed(found))
 
+    def find_path(self, slot: int) -> Path:
+        """Return the name of the mapping at a slot, or of its first value. Empty if it is unknown."""
+        if slot in self._maps:
+            return self._maps[slot][0]
+        return next((value.path for value in self.find(slot)), ())
+
     def _descend(self, path: Path, shape: Shape, relative: int, offset: int) -> list[StorageValue]:
         if isinstance(shape, Word):
             return [StorageValue(path, shape.kind, offset, shape.size)]
@@ -229,6 +235,8 @@ def _fits(kind: str, word: bytes) -> bool:
         return number.bit_length() <= int(kind[4:] or 256)
     if kind.startswith("int"):
         return True
+    if kind.startswith("enum"):
+        return number < 256
     if kind == "bool":
         return number < 2
     if kind.startswith("bytes") and kind[5:].isdecimal():

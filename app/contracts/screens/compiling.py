@@ -4,7 +4,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from app.contracts.compiler import fail
-from app.contracts.linking import list_libraries
+from app.contracts.linking import list_companions
 from app.contracts.own_contracts import NewContract
 from app.contracts.solidity.build import SolidityBuild, check_size, choose_compiler, compile_solidity
 from app.contracts.solidity.packages import SOLC, NpmPackage
@@ -17,13 +17,17 @@ from app.shell.program import Program
 from app.widgets.models import Choice
 from app.widgets.text import clean
 from chain.contracts.artifact import Artifact
+from chain.ledger.parameters import LedgerParameters
 
 Report = Callable[[str], None]
 """Shows what is being done."""
 
 
-async def compile_and_choose(app: Program, text: str, origin: SourceOrigin, name: str, report: Report) -> NewContract:
+async def compile_and_choose(
+    app: Program, text: str, origin: SourceOrigin, name: str, report: Report, *, ledger: LedgerParameters | None
+) -> NewContract:
     """Return a contract of a Solidity source, proposing the one with this name. Raises ChainroomError."""
+    ledger = ledger or app.ledger
     toolchain = get_toolchain()
     if hindrance := toolchain.find_hindrance():
         raise fail(hindrance)
@@ -32,11 +36,11 @@ async def compile_and_choose(app: Program, text: str, origin: SourceOrigin, name
     if compiler is PINNED:
         await _download(app, toolchain, (SOLC,), report)
     report("compiling …")
-    build = await compile_solidity(sources, app.ledger, toolchain, compiler)
+    build = await compile_solidity(sources, ledger, toolchain, compiler)
     report("")
     contract = await _choose(app, build, name)
-    check_size(contract, app.ledger.max_code_bytes)
-    return NewContract(contract, list_libraries(contract, build.compiled), origin.file, build.notes, build.warnings)
+    check_size(contract, ledger.max_code_bytes)
+    return NewContract(contract, list_companions(contract, build.compiled), origin.file, build.notes, build.warnings)
 
 
 async def _collect(app: Program, text: str, origin: SourceOrigin, toolchain: Toolchain, report: Report) -> SourceSet:

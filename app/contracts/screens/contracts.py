@@ -16,10 +16,12 @@ from app.commands import name_key
 from app.contracts import contracts as present
 from app.contracts.briefs import CONTRACT_BRIEFS
 from app.contracts.contracts import SOUGHT, Deployed, describe_source, get_library, read_notice
+from app.contracts.ether import WORKSHOP, is_first_network
 from app.contracts.failures import LARGE_BLOCKS
-from app.contracts.linking import explain_missing, find_libraries
+from app.contracts.linking import explain_missing, find_libraries, list_companions
 from app.contracts.own_contracts import NewContract, find_free_name, read_file_path, read_own, write_own
 from app.contracts.reader import Story
+from app.contracts.screens.compiler_notes import CompilerNotes
 from app.contracts.screens.desk import ContractDesk
 from app.contracts.screens.form import ContractForm
 from app.contracts.screens.story import StoryPanel
@@ -29,6 +31,7 @@ from app.entities import Entity
 from app.run.address_holders import Holders
 from app.run.heads import get_canonical
 from app.run.session import Session
+from app.run.starting import read_shipped_scenario
 from app.shell.bindings import get_bindings
 from app.shell.dialogs import ChoiceDialog
 from app.shell.panels import Panel, Panels
@@ -46,6 +49,7 @@ from chain.contracts.artifact import Artifact
 from chain.contracts.library import get_codes
 from chain.errors import ChainroomError
 from chain.ledger.block_run import runs_code
+from chain.ledger.parameters import LedgerParameters
 from chain.ledger.state import State
 from chain.units import Address
 
@@ -56,6 +60,7 @@ LIBRARY_KEYS: Final = (("F search ", "F"), ("n new ", "n"), ("e edit a copy", "e
 PANELS: Final = ("story", "source", "use", "calls", "events", "storage", "about")
 TABLES: Final = ("calls", "events", "storage")
 LISTS: Final = build_key_link(f"{name_key('go.panel')} contracts and library", name_key("go.panel"))
+MOVED: Final = f"You are now in the network “{WORKSHOP}”, where one coin is 1 ether."
 NOT_DEPLOYED: Final = Story("Not deployed in this run. Read about it under About, or deploy it under Use.")
 OWN_CONTRACT: Final = Story("Your own contract. Call it under Use; its logs are under Events.")
 
@@ -88,9 +93,13 @@ class ContractsView(Panels, View):
         self._deployed: tuple[Deployed, ...] = ()
         self._drafts = read_own(lambda text: self.app.show_notice(text, "error"))[1]
         """Unfinished sources from the editor, by name."""
+        self._compiled: dict[str, NewContract] = {}
+        """What has been added since the program started, with the compiler's warnings."""
         self._is_fresh = True
         """Whether the user has yet to select a contract; until then, the run's first one is shown."""
         self._has_lists = True
+        self._has_moved = False
+        """Whether Solidity has taken the user to the workshop. Whoever comes back wants to stay."""
 
     def compose(self) -> ComposeResult:
         with Vertical(id="contracts-left"):
@@ -102,6 +111,7 @@ class ContractsView(Panels, View):
             )
             yield VirtualTable(LIBRARY_COLUMNS, id="contracts-library", classes="panel")
         with Vertical(id="contracts-right"):
+            yield CompilerNotes()
             yield StoryPanel(id="panel-story", classes="panel")
             yield SourceView(id="panel-source", classes="panel")
             yield ContractDesk(self.library, id="panel-use", classes="panel")
@@ -134,7 +144,12 @@ class ContractsView(Panels, View):
 
     def begin(self, session: Session) -> bool:
         """Switch to another run. Show its story and return True if it has one."""
-        if self._panel == "use" and self._address is None and session.simulation.scenario.name == LARGE_BLOCKS:
+        name = session.simulation.scenario.name
+        if name == WORKSHOP and self._address is None and self._panel != "use" and self._chosen_name in self._compiled:
+            self.pace.reset()  # the user has just been brought here with this contract
+            self.call_after_refresh(self._choose_to_deploy, self._chosen_name)
+            return True
+        if self._panel == "use" and self._address is None and name in (LARGE_BLOCKS, WORKSHOP):
             self.pace.reset()  # what the user wants to deploy may fit here
             self.query_one(ContractDesk).forget_refusal()
             self.call_after_refresh(self.query_one(ContractDesk).enter)
@@ -178,6 +193,8 @@ class ContractsView(Panels, View):
             self._address = next(
                 (contract.address for contract in new if contract.interactions[0].signed.sender in own), None
             )
+            if self._address is not None:
+                table.choose([contract.address for contract in self._deployed].index(self._address))
         if self._address is not None and self.get_deployed() is None:
             self._address = None
             self._is_fresh = True  # the cursor is before its deployment
@@ -204,10 +221,14 @@ class ContractsView(Panels, View):
         artifact = self.get_artifact()
         title = clean(chosen.name if chosen else f"{self._chosen_name.replace('_', ' ')} (not deployed)", 60)
         self.query_one(f"#panel-{self._panel}").border_subtitle = title
+        compiled = next((new for new in self._compiled.values() if new.artifact is artifact), None)
+        self.query_one(CompilerNotes).show(compiled if self._panel == "source" else None)
         if self._panel == "story":
             self._show_story(chosen, holders)
         elif self._panel == "source":
-            self.query_one(SourceView).show(artifact.source if artifact else "")
+            warnings = compiled.warnings if compiled else ()
+            lines = frozenset(warning.line for warning in warnings if warning.line and not warning.file)
+            self.query_one(SourceView).show(artifact.source if artifact else "", problems=lines)
         elif self._panel == "use":
             libraries = find_libraries(artifact, self.library.own, self._deployed) if artifact else {}
             self.query_one(ContractDesk).show_contract(chosen, artifact, libraries)
@@ -300,6 +321,8 @@ class ContractsView(Panels, View):
             desk.enter()
             if desk.misfit is not None and desk.misfit.is_certain:
                 desk.offer_room()
+            elif desk.ether_warning and self._address is None:
+                desk.offer_ether()
 
     @on(ContractForm.Left)
     def on_form_left(self) -> None:
@@ -392,8 +415,11 @@ class ContractsView(Panels, View):
         if original is not None and original.path.endswith(".sol"):
             origin = SourceOrigin(read_file_path(name), original.path, dict(original.imports))
         replaced = self.library.own.get(name)
-        others = self.library.own.keys() - {name, *(replaced.links if replaced else ())}
-        edited = await self.app.push_screen_wait(ContractEditor(source, name, keep, others, origin))
+        companions = list_companions(replaced, list(self.library.own.values())) if replaced else ()
+        others = self.library.own.keys() - {name, *(companion.name for companion in companions)}
+        edited = await self.app.push_screen_wait(
+            ContractEditor(source, name, keep, others, origin, ledger=self._get_target())
+        )
         if isinstance(edited, NewContract):
             self._drafts.pop(name, None)
             self._keep("drafts", name, None)
@@ -410,17 +436,32 @@ class ContractsView(Panels, View):
         """Open a source file, or a contract compiled elsewhere."""
         from app.contracts.screens.editor import ArtifactDialog
 
-        opened = await self.app.push_screen_wait(ArtifactDialog())
+        opened = await self.app.push_screen_wait(ArtifactDialog(self._get_target()))
         if opened is not None:
             self._take(opened)
 
+    def _would_move(self) -> bool:
+        """Return whether a contract in Solidity takes the user to the workshop."""
+        return not self._has_moved and not self._deployed and is_first_network(self.app.run_shown)
+
+    def _get_target(self) -> LedgerParameters:
+        """Return the ledger to compile Solidity for."""
+        return read_shipped_scenario(WORKSHOP).ledger if self._would_move() else self.app.ledger
+
     def _take(self, new: NewContract) -> None:
+        if new.artifact.path.endswith(".sol") and self._would_move():
+            self._has_moved = True
+            self.query_one(ContractDesk).visit(WORKSHOP)
+            new = new._replace(notes=(MOVED, *new.notes))
         name = new.artifact.name
-        for artifact in (*new.libraries, new.artifact):
+        for artifact in (*new.companions, new.artifact):
             self.library.add(artifact)
             self._keep("artifacts", artifact.name, artifact.to_json())
         if new.file is not None or read_file_path(name) is not None:
             self._keep("files", name, None if new.file is None else str(new.file))
+        self._compiled[name] = new
+        if new.notes or new.warnings:
+            self.show_panel("source")
         self.show_library(self.app.ledger.gas_limit)
         self._choose_to_deploy(name)
         found = find_libraries(new.artifact, self.library.own, self._deployed)

@@ -1,7 +1,7 @@
 """The step debugger: a past transaction, forwards and backwards, by source line or opcode.
 
-The source with gas per line is on the left; the step, storage writes, call stack, stack, call tree and memory are on
-the right. The transaction is re-executed on the state it originally ran on.
+The source with gas per line has the whole width, unless the terminal is very wide. Below it are the variables, and tabs
+for the rest. The transaction is re-executed on the state it originally ran on.
 """
 
 import asyncio
@@ -33,6 +33,7 @@ from app.wallet.screens.holders import get_holders
 from app.wallet.screens.program import WalletProgram
 from app.widgets.field_list import FieldList
 from app.widgets.keys import build_key_link
+from app.widgets.line_picker import LinePicker
 from app.widgets.models import Explanation, Marked
 from app.widgets.source_view import SourceView
 from app.widgets.text import clean
@@ -51,10 +52,12 @@ KEYS: Final = (
     (",", "comma"),
     (". opcode ", "full_stop"),
     *((f"{name_key(f'debugger.{move}')} {move} ", name_key(f"debugger.{move}")) for move in ("over", "out", "write")),
+    ("↑↓ ↵ run to ", "enter"),
     ("esc", "escape"),
 )
 """Hints in the frame, with the key that a click on each one presses."""
-TABLES: Final = ("writes", "functions", "stack", "calls", "memory")
+TABLES: Final = ("console", "writes", "functions", "stack", "calls", "memory")
+NO_MORE_STEPS: Final = "There are no more steps in this direction."
 TURNS_A_WORD: Final = 20
 """Turns between progress updates."""
 
@@ -73,12 +76,15 @@ class DebuggerScreen(Panels, RunScreen):
     DEFAULT_CSS = """
     DebuggerScreen #debugger-title { height: 1; padding: 0 1; text-style: bold; }
     DebuggerScreen #debugger-note { height: auto; max-height: 3; padding: 0 1; color: $accent; }
-    DebuggerScreen #debugger-right { width: 1fr; max-width: 72; height: 1fr; }
-    DebuggerScreen #debugger-step { height: 10; }
-    DebuggerScreen.-narrow #debugger-step { height: 1fr; }
-    DebuggerScreen.-narrow #debugger-body { layout: vertical; }
-    DebuggerScreen.-narrow #debugger-right { max-width: 100%; height: 10; }
+    DebuggerScreen #debugger-position { height: 1; padding: 0 1; color: $muted; }
+    DebuggerScreen #debugger-state { height: 40%; min-height: 8; }
+    DebuggerScreen #debugger-tabs { width: 55%; }
+    DebuggerScreen.-narrow #debugger-tabs { width: 1fr; }
+    DebuggerScreen.-wide #debugger-body { layout: horizontal; }
+    DebuggerScreen.-wide #debugger-state { layout: vertical; width: 42%; max-width: 76; height: 1fr; }
+    DebuggerScreen.-wide #debugger-tabs { width: 1fr; }
     """
+    BESIDE = (1, 1)
 
     app: WalletProgram
     call_title = "this call, which was not sent"
@@ -99,6 +105,8 @@ class DebuggerScreen(Panels, RunScreen):
         self._library = library
         self._note = note
         self._debugger = debugger
+        self._if_unmoved = NO_MORE_STEPS
+        """What to say if the current move leads nowhere."""
         self._shown: object = None
         self._job: Job[Debugger] | None = None
         """Background work that shares the event loop with the interface."""
@@ -107,12 +115,15 @@ class DebuggerScreen(Panels, RunScreen):
         yield Static(id="debugger-title", markup=False)
         note = "\n".join(clean(line, 300) for line in self._note.splitlines())
         yield Static(note, id="debugger-note", markup=False)
-        with Horizontal(id="debugger-body"):
-            yield SourceView(classes="panel")
-            with Vertical(id="debugger-right", classes="panels"):
-                yield FieldList(id="debugger-step", classes="panel")
-                for name in TABLES:
-                    yield VirtualTable((), id=f"debugger-{name}", classes="panel")
+        yield Static(id="debugger-position", markup=False)
+        with Vertical(id="debugger-body"):
+            yield LinePicker(classes="panel")
+            with Horizontal(id="debugger-state"):
+                yield VirtualTable((), id="debugger-variables", classes="panel")
+                with Vertical(id="debugger-tabs", classes="panels"):
+                    for name in TABLES:
+                        yield VirtualTable((), id=f"debugger-{name}", classes="panel")
+                    yield FieldList(id="debugger-step", classes="panel")
 
     def on_mount(self) -> None:
         """Pause the run and trace the transaction."""
@@ -139,6 +150,7 @@ class DebuggerScreen(Panels, RunScreen):
             if debugger is None:
                 assert self._block is not None
                 debugger = open_debugger(world, self._block.hash, self._position, library)
+            if not debugger.index:
                 debugger.begin()
             debugger.prepare()
             return debugger
@@ -178,7 +190,7 @@ class DebuggerScreen(Panels, RunScreen):
         before = self._debugger
         self._debugger = there
         if before is not None and before is not there and before.index == there.index:
-            self.app.show_notice("There are no more steps in this direction.")
+            self.app.show_notice(self._if_unmoved)
         self._show_step()
 
     def action_back(self) -> None:
@@ -207,6 +219,7 @@ class DebuggerScreen(Panels, RunScreen):
         self._shown = debugger.index
         holders = get_holders(self.app, self.app.world)
         self._show_source(debugger)
+        self.query_one("#debugger-position", Static).update(f" {present.describe_position(debugger)}")
         self.query_one(FieldList).show(present.build_step_fields(debugger, holders))
         for name, table in present.build_tables(debugger, holders).items():
             self.query_one(f"#debugger-{name}", VirtualTable).show_table(table)
@@ -236,9 +249,12 @@ class DebuggerScreen(Panels, RunScreen):
         view.mark(Marked(line, 0, line, 80) if line else None)
 
     def get_panels(self) -> list[Panel]:
-        """Return the panels for the step, storage writes, call stack, stack, calls and memory."""
-        tables = (self.query_one(f"#debugger-{name}", VirtualTable) for name in TABLES)
-        return [Panel(self.query_one(FieldList), "Step"), *(Panel(table, table.model.title) for table in tables)]
+        """Return the tables, the console only if something is printed, and the details of the step."""
+        panels = []
+        for name in ("variables", *TABLES):
+            table = self.query_one(f"#debugger-{name}", VirtualTable)
+            panels.append(Panel(table, table.model.title, is_there=name != "console" or table.model.count > 0))
+        return [*panels, Panel(self.query_one(FieldList), "Step")]
 
     def get_subject(self) -> Entity | None:
         """Return the transaction."""
@@ -261,7 +277,21 @@ class DebuggerScreen(Panels, RunScreen):
 
     # Actions ---------------------------------------------------------------------------------------------------------
 
-    def action_move(self, way: str, *direction: int) -> None:
+    def on_line_picker_picked(self, picked: LinePicker.Picked) -> None:
+        """Run to a line of the source, or of the listing of opcodes."""
+        debugger = self._debugger
+        if debugger is None or not len(debugger.trace):
+            return
+        marked = self.query_one(SourceView).marked
+        again = " again" if marked is not None and marked.line == picked.line else ""
+        if_unmoved = f"Line {picked.line} is not reached{again}. Select another with ↑ and ↓."
+        if debugger.sources.has_source(debugger.call):
+            self.action_move("to_line", picked.line, if_unmoved=if_unmoved)
+        else:
+            counters = list(list_code(debugger.call.code)[1])
+            self.action_move("to_instruction", counters[: picked.line][-1], if_unmoved=if_unmoved)
+
+    def action_move(self, way: str, *direction: int, if_unmoved: str = NO_MORE_STEPS) -> None:
         """Call a ``move_`` method of the debugger, on a copy so that the move can be cancelled."""
         debugger = self._debugger
         if debugger is None or not len(debugger.trace):
@@ -273,6 +303,7 @@ class DebuggerScreen(Panels, RunScreen):
             there.prepare()
             return there
 
+        self._if_unmoved = if_unmoved
         self._work(go)
 
 

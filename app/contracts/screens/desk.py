@@ -5,7 +5,7 @@ node; one that would fail is explained and not sent. Contract code can run long,
 """
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import partial
 from typing import Any
 
@@ -14,21 +14,34 @@ from textual import work
 from textual.widgets import Input
 
 from app.commands import name_keys
-from app.contracts.calls import DryRun, build_call, build_create, counts_coins, is_amount, read_function, try_action
+from app.contracts.calls import (
+    DryRun,
+    build_call,
+    build_create,
+    build_query,
+    counts_coins,
+    is_amount,
+    list_functions,
+    read_result,
+    trace_unsent,
+    try_action,
+)
+from app.contracts.console_log import list_logs, read_log
 from app.contracts.contracts import ContractLibrary, Deployed, describe_log
 from app.contracts.debugger import Debugger
 from app.contracts.deployment_size import Misfit, find_misfit
+from app.contracts.ether import WORKSHOP, explain_ether
 from app.contracts.failures import LARGE_BLOCKS
-from app.contracts.linking import explain_missing
-from app.contracts.screens.form import CallRequest, ContractForm
-from app.contracts.values import Resolve, format_value, parse_value
-from app.formatting import format_coins, format_count, format_ethereum_fee, read_amount
+from app.contracts.linking import explain_missing, list_products
+from app.contracts.screens.form import CallRequest, ContractForm, list_fields
+from app.contracts.values import UNITS, Resolve, format_value, join_fields, parse_payment, parse_value
+from app.formatting import format_coins, format_count, format_ethereum_fee
 from app.run.address_holders import Holders
 from app.run.advice import get_advice
 from app.run.engine_thread import run_in_turns
 from app.run.heads import get_canonical
 from app.run.session import PAST
-from app.run.starting import Source
+from app.run.starting import Source, read_shipped_scenario
 from app.shell.dialogs import ChoiceDialog
 from app.storage.accounts import WalletAccount
 from app.wallet.payments import FAUCET_AMOUNT
@@ -36,20 +49,22 @@ from app.wallet.screens.holders import get_holders
 from app.wallet.screens.pay import review_and_send
 from app.wallet.screens.program import WalletProgram
 from app.wallet.signing import open_state
-from app.widgets.models import Choice
+from app.widgets.models import Choice, Tone
+from app.widgets.text import clean
 from chain.contracts.abi import Abi, Function, Parameter
 from chain.contracts.artifact import Artifact
 from chain.errors import ChainroomError, InvalidInput
 from chain.ledger.actions import Call, Create
 from chain.ledger.parameters import LedgerParameters
 from chain.simulation.commands import PublishContract, RequestCoins
-from chain.units import SECOND, Address, NodeId
+from chain.units import COIN_DECIMALS, SECOND, Address, NodeId
 
 NO_ACCOUNT = (
     f"A call needs an account to sign and pay for it. To get one, press {name_keys('go.wallet', 'wallet.faucet')}."
 )
 MAX_EVENTS: int = 8
 """Maximum number of events to list for a dry run."""
+MAX_PRINTED: int = 100
 MOMENT = re.compile(r"(deadline|end|expires|until|ready)_s$")
 """Names of arguments that are timestamps in seconds, not durations."""
 
@@ -69,7 +84,9 @@ class ContractDesk(ContractForm):
         """The addresses of the external libraries that the contract needs, as far as they are deployed."""
         self.misfit: Misfit | None = None
         """Why the library contract doesn't fit into this run's blocks."""
-        self._failed: Debugger | None = None
+        self._tried: Debugger | None = None
+        self.ether_warning = ""
+        """Why the source's amounts in ether don't suit this run."""
 
     def show_contract(self, chosen: Deployed | None, artifact: Artifact | None, links: Mapping[str, Address]) -> None:
         """Show the functions of a deployed contract, or the constructor of a library contract."""
@@ -80,10 +97,12 @@ class ContractDesk(ContractForm):
         if artifact is None:
             functions = ()
         elif chosen:
-            functions = artifact.abi.functions
+            functions = list_functions(artifact)
         else:
             functions = (artifact.abi.constructor,)
         self.show(functions, self._contract)
+        solidity = artifact.source if artifact is not None and artifact.path.endswith(".sol") else ""
+        self.ether_warning = explain_ether(solidity, self.app.ledger)
         self.misfit = None
         if artifact is not None and chosen is None:
             self.misfit = find_misfit(artifact.bytecode, artifact.runtime, self.app.ledger.gas_limit)
@@ -101,7 +120,8 @@ class ContractDesk(ContractForm):
         account = self.app.wallets.account
         if account is None:
             return NO_ACCOUNT
-        return self.app.payments.find_hindrance(account) or self.app.payments.find_obstacle(account)
+        payments = self.app.payments
+        return payments.find_hindrance(account) or payments.find_obstacle(account) or self.ether_warning
 
     def _explain_missing_library(self) -> str:
         if self._artifact is None or self._contract is not None:
@@ -114,17 +134,30 @@ class ContractDesk(ContractForm):
     def _parse(self, request: CallRequest) -> tuple[tuple[Any, ...], int]:
         """Return arguments and value. Raises ChainroomError naming the invalid one."""
         find = self._get_holders().find
-        pairs = zip(request.function.inputs, request.texts, strict=True)
-        arguments = tuple(_parse_argument(parameter, text, self.app.ledger, find) for parameter, text in pairs)
-        return arguments, read_amount(request.value, self.app.ledger) if request.value.strip() else 0
+        pairs = zip(list_fields(request.function), request.texts, strict=True)
+        values = (_parse_argument(field, text, self.app.ledger, find) for field, text in pairs)
+        arguments = tuple(join_fields(parameter.type, values) for parameter in request.function.inputs)
+        return arguments, parse_payment(request.value, self.app.ledger)
+
+    def _report(self, lines: Iterable[str], tone: Tone, tried: Debugger | None) -> None:
+        """Show the outcome of a call with what it printed, and offer to step through it."""
+        outcome, *details = lines
+        logs = list_logs(tried.trace) if tried else []
+        describe = self._get_holders().describe
+        printed = [f"console: {clean(read_log(call.data, describe), 300)}" for call in logs[:MAX_PRINTED]]
+        if tried and logs and (len(logs) > MAX_PRINTED or tried.trace.truncated):
+            printed.append("Later lines of the console are not shown.")
+        self.answer("\n".join([outcome, *printed, *details]), tone)
+        self._tried = tried
+        self.query_one("#form-debug").display = tried is not None
 
     def act(self, way: str) -> None:
-        """Call, dry-run or send the function with what is typed, or step through the call that would fail."""
+        """Call, dry-run or send the function with what is typed, or step through the latest of these."""
         request = self.get_request()
         if way == "debug":
             from app.contracts.screens.debugger import DebuggerScreen
 
-            self.app.push_screen(DebuggerScreen(None, 0, self._library, self._failed))
+            self.app.push_screen(DebuggerScreen(None, 0, self._library, self._tried))
         elif request is not None:
             {"ask": self._ask, "try": self._try_out, "send": self._send}[way](request)
 
@@ -141,17 +174,19 @@ class ContractDesk(ContractForm):
             return
         account = self.app.wallets.account
         sender = account.address if account is not None else None
+        tried = None
         try:
             arguments, _ = self._parse(request)
             host, context = open_state(session.simulation, NodeId(0), session.cursor_us)
-            ask = partial(read_function, host, context, contract, function, arguments, artifact.abi, sender)
-            values = await run_in_turns(ask)
+            query = build_query(contract, function, arguments, sender)
+            tried = await run_in_turns(partial(trace_unsent, host, context, query, self._library))
+            values = read_result(tried.trace.result, function, artifact.abi)
         except ChainroomError as error:
-            self.answer(str(error), "bad")
+            self._report([str(error)], "bad", tried)
             return
         height = get_canonical(session.simulation.world, session.cursor_us).height
         texts = self._describe_values(function, values) or ["nothing"]
-        self.answer("\n".join([*texts, "", f"after block #{height}"]), "good")
+        self._report(["\n".join(texts), "", f"after block #{height}"], "good", tried)
 
     def _describe_values(self, function: Function, values: tuple[Any, ...]) -> list[str]:
         """Format a function's return values, with their names if there are several."""
@@ -162,6 +197,9 @@ class ContractDesk(ContractForm):
         ]
         names = ["" if is_alone or not output.name else f"{output.name}  " for output in function.outputs]
         return [name + text for name, text in zip(names, texts, strict=True)]
+
+    def get_value_hint(self) -> str:
+        return "0, or 1 ether, 5 gwei" if self.app.ledger.coin == UNITS["ether"] else "0"
 
     def get_hint(self, parameter: Parameter) -> str:
         """Return the placeholder for an argument, with the unit of coins and the chain's current time."""
@@ -198,7 +236,8 @@ class ContractDesk(ContractForm):
                 self.answer(f"Sent. It appears {where} once it is in a block.", "good")
                 own = next((artifact for artifact in self._library.own.values() if artifact is self._artifact), None)
                 if isinstance(action, Create) and own is not None:
-                    self.app.submit(PublishContract(self.app.payments.node, encode_json(own.to_json())))
+                    for artifact in (own, *list_products(own, self._library.own.values())):
+                        self.app.submit(PublishContract(self.app.payments.node, encode_json(artifact.to_json())))
         except ChainroomError as error:
             self.answer(str(error), "bad")
 
@@ -231,10 +270,9 @@ class ContractDesk(ContractForm):
             return None
         if trial.problem:
             past = "" if session.is_live else PAST
-            lines = f"{failed}: {trial.problem}", trial.location, past or trial.advice
-            self.answer("\n".join(filter(None, lines)), "bad")
-            self._failed = trial.debugger
-            self.query_one("#form-debug").display = trial.debugger is not None
+            outcome = f"{failed}: {trial.problem}\n{trial.location}".strip()
+            units = "" if self.ether_warning else explain_ether(request.value, self.app.ledger)
+            self._report(filter(None, (outcome, past or units or trial.advice)), "bad", trial.debugger)
             if LARGE_BLOCKS in trial.advice:
                 self.offer_room()
             return None
@@ -243,15 +281,24 @@ class ContractDesk(ContractForm):
 
     def offer_room(self) -> None:
         """Offer to open a run with larger blocks, and coins to deploy the contract."""
+        self._offer_run(LARGE_BLOCKS, "The contract is too large for this run's blocks", "Its blocks have room")
+
+    def offer_ether(self) -> None:
+        """Offer to open a run whose coin is one ether."""
+        stay = Choice("stay", "stay here", "Prices in ether will be out of reach.")
+        self._offer_run(WORKSHOP, "In this run, 1 ether is a billion coins", "A coin is 1 ether", stay)
+
+    def _offer_run(self, scenario: str, title: str, merit: str, *others: Choice) -> None:
+        coins = "" if self.app.wallets.account is None else ", and the faucet sends you 100 coins there"
+        dialog = ChoiceDialog(title, [Choice("go", f"open {scenario}", f"{merit}{coins}."), *others])
+        self.app.push_screen(dialog, lambda key: self.visit(scenario) if key == "go" else None)
+
+    def visit(self, scenario: str) -> None:
+        """Open a new run, with coins for the selected account."""
         account = self.app.wallets.account
-        orders = () if account is None else (RequestCoins(0, account.address, FAUCET_AMOUNT),)
-        coins = ", and the faucet sends you 100 coins there" if orders else ""
-        go = Choice("go", f"open {LARGE_BLOCKS}", f"Its blocks have room{coins}.")
-        source = Source("scenario", LARGE_BLOCKS, orders=orders, is_visit=True)
-        self.app.push_screen(
-            ChoiceDialog("The contract is too large for this run's blocks", [go]),
-            lambda key: self.app.open_run(source) if key else None,
-        )
+        amount = FAUCET_AMOUNT * read_shipped_scenario(scenario).ledger.gwei
+        orders = () if account is None else (RequestCoins(0, account.address, amount),)
+        self.app.open_run(Source("scenario", scenario, orders=orders, is_visit=True))
 
     def _describe_success(
         self, trial: DryRun, request: CallRequest, action: Create | Call, account: WalletAccount, abi: Abi
@@ -271,7 +318,8 @@ class ContractDesk(ContractForm):
         if account.authority is not None:
             draft = payments.prepare(account, action, gas_limit=trial.gas_limit)
             fee, highest = (
-                format_coins(amount, self.app.ledger) for amount in (draft.choice.fee, draft.choice.max_fee)
+                format_coins(amount, self.app.ledger, COIN_DECIMALS)
+                for amount in (draft.choice.fee, draft.choice.max_fee)
             )
             lines.append(f"fee about {fee}, at most {highest}")
             lines.append(f"on Ethereum {format_ethereum_fee(result.gas_used)}")
@@ -279,7 +327,7 @@ class ContractDesk(ContractForm):
             problem = f"{refusal.message}. {get_advice(refusal.rule)}" if refusal else payments.find_hindrance(account)
         if problem:
             lines.append(f"It cannot be sent: {problem}")
-        self.answer("\n".join(lines), "bad" if problem else "good")
+        self._report(lines, "bad" if problem else "good", trial.debugger)
 
 
 def _parse_argument(parameter: Parameter, text: str, ledger: LedgerParameters, resolve: Resolve) -> Any:

@@ -13,7 +13,7 @@ from textual.widgets import Button, Input, Select, Static, TextArea
 
 from app.background import run_beside
 from app.contracts.compiler import NOT_INSTALLED, CompileFailed, compile_vyper, is_compiler_installed
-from app.contracts.linking import list_libraries
+from app.contracts.linking import list_companions
 from app.contracts.own_contracts import NewContract
 from app.contracts.project import add_sources
 from app.contracts.screens.compiling import compile_and_choose
@@ -34,6 +34,7 @@ from app.widgets.text import clean
 from chain.contracts.artifact import list_contracts, read_artifact, read_artifacts
 from chain.contracts.compiler_output import MAX_BUILD_BYTES, load_document
 from chain.errors import ChainroomError
+from chain.ledger.parameters import LedgerParameters
 
 KEEP_EVERY_S: Final = 3.0
 """Interval between saves of the draft, which is the most that a crash can lose."""
@@ -78,12 +79,17 @@ class ContractEditor(Modal[NewContract]):
         keep: Callable[[str], None],
         others: Set[str] = frozenset(),
         origin: SourceOrigin = NO_FILE,
+        ledger: LedgerParameters | None = None,
     ) -> None:
-        """``keep`` stores the draft. ``others`` are the names of contracts that this one must not replace."""
+        """``keep`` stores the draft. ``others`` are the names of contracts that this one must not replace.
+
+        Solidity is compiled for ``ledger``, or else for that of the open run.
+        """
         super().__init__()
         self._proposed_name = name
         self._others = others
         self._origin = origin
+        self._ledger = ledger
         self._keep = keep
         usual: Language = "Vyper" if is_compiler_installed() else "Solidity"
         self._kept = source or EXAMPLES[usual]
@@ -190,7 +196,9 @@ class ContractEditor(Modal[NewContract]):
     async def _compile(self, source: str) -> NewContract:
         report = partial(self._show_message, is_progress=True)
         if self._area.source_language == "Solidity":
-            compiled = await compile_and_choose(self.app, source, self._origin, self._proposed_name, report)
+            compiled = await compile_and_choose(
+                self.app, source, self._origin, self._proposed_name, report, ledger=self._ledger
+            )
             return compiled.avoid_names(self._others)
         field = self.query_one("#editor-name", Input)
         name = field.value.strip()
@@ -215,7 +223,8 @@ NAMELESS = "contract"
 class ArtifactDialog(Dialog):
     """Opens a contract from a file or from pasted text, which can be megabytes long, so it bypasses the input field."""
 
-    def __init__(self) -> None:
+    def __init__(self, ledger: LedgerParameters | None = None) -> None:
+        self._ledger = ledger
         hint = "such as ~/project/Token.sol or out/Token.json"
         field = Field("path", "file", hint=hint, take_paste=self._take_paste)
         super().__init__(
@@ -251,7 +260,8 @@ class ArtifactDialog(Dialog):
         return _is_json(text) or _is_solidity(text)
 
     async def _compile(self, text: str, origin: SourceOrigin, name: str) -> NewContract:
-        return await compile_and_choose(self.app, text, origin, name, partial(self.form.show_message, is_good=True))
+        report = partial(self.form.show_message, is_good=True)
+        return await compile_and_choose(self.app, text, origin, name, report, ledger=self._ledger)
 
     async def _open(self, data: bytes, name: str) -> NewContract:
         """Return the contract, letting the user choose if there are several."""
@@ -264,9 +274,9 @@ class ArtifactDialog(Dialog):
             if chosen is None:
                 raise Refused("No contract was selected. Open the file again, or choose another.")
         artifact = read_artifact(document, chosen)
-        libraries = list_libraries(artifact, read_artifacts(document)) if artifact.links else ()
+        companions = list_companions(artifact, read_artifacts(document)) if len(names) > 1 else ()
         named = replace(artifact, name=_fit_name(name)) if artifact.name == NAMELESS else artifact
-        return NewContract(named, libraries)
+        return NewContract(named, companions)
 
 
 def _is_json(text: str) -> bool:

@@ -4,6 +4,7 @@ The form only posts requests: to call a view function, dry-run a transaction, or
 """
 
 from collections import Counter
+from operator import is_
 from typing import Any, NamedTuple
 
 from textual import on
@@ -15,7 +16,7 @@ from textual.widgets import Button, Input, Label, OptionList, Static
 from textual.widgets.option_list import Option
 
 from app.commands import name_key
-from app.contracts.values import get_placeholder
+from app.contracts.values import get_placeholder, iter_fields, name_type
 from app.widgets.keys import bind
 from app.widgets.models import Tone
 from app.widgets.plain_input import PlainInput
@@ -36,7 +37,7 @@ class CallRequest(NamedTuple):
 
     function: Function
     texts: tuple[str, ...]
-    """One per argument."""
+    """One per field: see ``list_fields``."""
     value: str
     """Coins to send, as typed."""
 
@@ -99,7 +100,7 @@ class ContractForm(Vertical):
         if subject != self._about:
             self._about = subject
             self.answer("")
-        if functions == self.functions:
+        if len(functions) == len(self.functions) and all(map(is_, functions, self.functions)):
             return
         self._keep()
         self.functions = functions
@@ -143,16 +144,22 @@ class ContractForm(Vertical):
         rows = [
             _build_row(
                 parameter.name or f"argument {index + 1}",
-                str(parameter.type),
+                name_type(parameter.type),
                 self.get_hint(parameter),
                 typed[index] if index < len(typed) else "",
             )
-            for index, parameter in enumerate(function.inputs)
+            for index, parameter in enumerate(list_fields(function))
         ]
         if function.mutability == "payable":
             value = typed[-1] if len(typed) > len(rows) else ""
             rows.append(
-                _build_row(name="coins to send", kind="value", placeholder="0", value=value, field_id=_VALUE_ID)
+                _build_row(
+                    name="coins to send",
+                    kind="value",
+                    placeholder=self.get_value_hint(),
+                    value=value,
+                    field_id=_VALUE_ID,
+                )
             )
         container = self.query_one("#form-args", Vertical)
         await container.remove_children()
@@ -170,6 +177,10 @@ class ContractForm(Vertical):
     def get_hint(self, parameter: Parameter) -> str:
         """Return the placeholder for an argument."""
         return get_placeholder(parameter.type, parameter.name)
+
+    def get_value_hint(self) -> str:
+        """Return the placeholder for the coins to send."""
+        return "0"
 
     def _keep(self) -> None:
         if self._chosen is not None:
@@ -235,6 +246,11 @@ class ContractForm(Vertical):
             options.focus()
 
 
+def list_fields(function: Function) -> list[Parameter]:
+    """Return a function's parameters, with the members of a struct in its place."""
+    return [Parameter(*field) for parameter in function.inputs for field in iter_fields(parameter.name, parameter.type)]
+
+
 def _name_function(function: Function, is_overloaded: bool = False) -> Content:
     mark = "○" if function.reads_only else "●"
     name = function.signature if is_overloaded else function.name
@@ -243,8 +259,8 @@ def _name_function(function: Function, is_overloaded: bool = False) -> Content:
 
 def describe_function(function: Function) -> str:
     """Return a function's heading: parameters, return types and whether it costs gas."""
-    inputs = ", ".join(f"{parameter.name} {parameter.type}".strip() for parameter in function.inputs)
-    outputs = ", ".join(str(output.type) for output in function.outputs)
+    inputs = ", ".join(f"{parameter.name} {name_type(parameter.type)}".strip() for parameter in function.inputs)
+    outputs = ", ".join(name_type(output.type) for output in function.outputs)
     cost = "free to call" if function.reads_only else "a transaction, which costs gas"
     return clean(f"{function.name or DEPLOY}({inputs})" + (f" → {outputs}" if outputs else "") + f"   {cost}", 300)
 

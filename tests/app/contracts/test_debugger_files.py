@@ -99,7 +99,7 @@ async def test_steps_into_over_and_out_of_functions_in_other_files(start_still, 
         await press(app, pilot, "left", "Books.sol:34")
         await pilot.press("v", "v")
         await app.wait_until(lambda: "Bank._credit" in app.get_text())
-        rows = [row.strip("│ ").split() for row in app.get_text().splitlines() if ".sol:" in row]
+        rows = [row.strip("│ ").split() for row in app.get_text().splitlines() if ".sol:" in row and "│" in row]
         assert [row[-2:] for row in rows] == [
             ["Books._credit", "Books.sol:34"],
             ["Bank._credit", "Bank.sol:45"],
