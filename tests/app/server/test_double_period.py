@@ -1,7 +1,8 @@
-"""The shipped double period from the lobby to the report, with five phones and 25 students who press everything.
+"""The shipped double period from the lobby to the deletion of the class, behind nginx with TLS and under a sub-path.
 
-One of them is mischievous, and the server is killed in the middle. The test keeps its own list of the votes and
-payments that the server has accepted, and compares it with the chain and the report.
+Five students have phones, and 25 are scripted. Most of those press everything, one is mischievous, and some do nothing.
+The server is killed in the middle. The test keeps its own list of the votes and payments that the server has accepted,
+and compares it with the chain and the report.
 """
 
 import asyncio
@@ -10,26 +11,30 @@ import re
 from collections import Counter
 from collections.abc import AsyncIterator
 from decimal import Decimal
+from pathlib import Path
 from typing import Any
 
 import httpx2
 import pytest_asyncio
 from playwright.async_api import Page, expect
 
+from app.server.classroom.plans import PlanPart, check_plan, read_plan_text
 from chain.ledger.transaction import decode_transaction
 from chain.units import COIN
 from chain.wallet.address import encode_address
+from tests.app.server.nginx import TRUSTING, Proxy
 from tests.app.server.stage_pages import PATIENT, PROJECTOR, connect, expect_legible, open_projector, press_next
-from tests.conftest import PATIENCE_MS
+from tests.app.server.test_class_lifecycle import find_traces
+from tests.conftest import DESKTOP, PATIENCE_MS, PHONE
 
-PHONES = ("Ana", "Ben", "Zoë", "Nguyễn Thị Hà", "Maximilian Schneider")
+PHONES = ("Ana Ruiz", "Ben Okafor", "Zoë", "Nguyễn Thị Hà", "Maximilian Schneider")
 TRICKSTER = "=1+1<b>Leo</b>"
-SCRIPTED = (
-    *"Omar Mei Noah Clara Emil Rosa Hugo Yara Finn Luz Otto Kaya Ines Jonas Aylin Tom Sofia Lena Malik".split(),  # noqa: SIM905
-    *("José", "Amélie", "Björn", "Olek", "Priya", TRICKSTER),
-)
-EVERYBODY = (*PHONES, *SCRIPTED)
-TRUST = "Who do we trust with money?"
+FIRST_NAMES = "Omar Mei Noah Clara Emil Rosa Hugo Yara Finn Luz Otto Kaya Ines Jonas Aylin Tom Sofia Lena Malik"
+SCRIPTED = (*(f"{name} K." for name in FIRST_NAMES.split()), TRICKSTER)  # a bare first name could occur in base 64
+IDLE = ("José", "Amélie", "Björn", "Olek W.", "Priya S.")
+ACTIVE = (*PHONES, *SCRIPTED)
+EVERYBODY = (*ACTIVE, *IDLE)
+CLASS_NAME = "Year-9b"
 REWARD = 5 * COIN
 
 
@@ -43,7 +48,7 @@ class School:
         self.payments: list[tuple[str, str, int, str]] = []
         """In the class's own network: sender, recipient, units and message."""
         self.votes: dict[int, dict[str, str]] = {}
-        """By the question's number, and by name."""
+        """By the question's number, and by name. Without the anonymous polls."""
         self.rounds = 0
 
     async def send(self, who: str, method: str, path: str, **body: object) -> httpx2.Response:
@@ -86,17 +91,17 @@ class School:
             is_counted = (await sent.value).ok
         else:
             is_counted = (await self.send(name, "POST", "/class/me/vote", answer=answer)).is_success
-        if is_counted:
+        if is_counted and not question["is_poll"]:
             self.note_vote(name, question, answer)
 
     async def vote_all(self) -> None:
         question = (await self.do("teacher", "GET", "/class"))["question"]
-        await asyncio.gather(*(self.vote(name, question) for name in EVERYBODY))
+        await asyncio.gather(*(self.vote(name, question) for name in ACTIVE))
 
     async def press_everything(self, name: str) -> None:
         me = await self.do(name, "GET", "/class/me")
         number = EVERYBODY.index(name)
-        recipient = EVERYBODY[(number + self.rounds) % len(EVERYBODY)]
+        recipient = ACTIVE[(number + self.rounds) % len(ACTIVE)]
         memo = f"{name} {self.rounds}"
         paid = await self.send(name, "POST", "/class/me/payments", to=recipient, amount="1.25", memo=memo)
         if paid.is_success and not me["lesson"]:
@@ -104,9 +109,6 @@ class School:
         await self.send(name, "PUT", "/class/me/pool", name=("", "Otters", "Falcons")[number % 3])
         await self.send(name, "POST", "/class/me/taps", count=8)
         await self.send(name, "POST", "/class/me/withholding", is_on=(number + self.rounds) % 9 == 0)
-        if me["game"]:
-            rival = me["game"]["rivals"][number % len(me["game"]["rivals"])]
-            await self.send(name, "POST", "/class/me/strikes", text=f"partition @{rival} for 1m")
 
     async def make_mischief(self) -> None:
         state = await self.do("teacher", "GET", "/class")
@@ -115,12 +117,12 @@ class School:
             ("PUT", "/class/plan/position", {"position": 9}),
             ("GET", "/class/report.csv", {}),
             ("POST", "/run/actions", {"text": "stop all"}),
-            ("POST", "/class/me/payments", {"to": "Ana", "amount": "-50"}),
-            ("POST", "/class/me/payments", {"to": "Ana", "amount": "1000000"}),
-            ("POST", "/class/me/strikes", {"text": "partition @Ben for 10m"}),
-            ("POST", "/class/me/strikes", {"text": "partition @Ana for 10m"}),
+            ("POST", "/class/me/payments", {"to": "Zoë", "amount": "-50"}),
+            ("POST", "/class/me/payments", {"to": "Zoë", "amount": "1000000"}),
+            ("POST", "/class", {"name": "Mine"}),
+            ("POST", "/class/me/strikes", {"text": "partition @Zoë for 10m"}),
             ("POST", "/class/me/vote", {"answer": 7}),
-            ("POST", "/join", {"code": state["code"], "name": "\N{GREEK CAPITAL LETTER ALPHA}na"}),
+            ("POST", "/join", {"code": state["code"], "name": "\N{GREEK CAPITAL LETTER ALPHA}na Ruiz"}),
         ]
         for method, path, body in attempts:
             assert not (await self.send(TRICKSTER, method, path, **body)).is_success, (path, body)
@@ -132,8 +134,7 @@ class School:
         self.rounds += 1
         await asyncio.gather(*map(self.press_everything, SCRIPTED), self.make_mischief())
 
-    async def use_phone(self, name: str) -> None:
-        """Pay by tapping a name, mine, and keep blocks secret."""
+    async def pay_by_phone(self, name: str) -> None:
         phone = self.phones[name]
         recipient = SCRIPTED[PHONES.index(name)]
         await phone.get_by_role("button", name=f"Recipient {recipient}", exact=True).click()
@@ -142,22 +143,43 @@ class School:
         await phone.get_by_role("button", name="Sign and send").click()
         await expect(phone.get_by_text(f"Sent: 7 CR to {recipient}")).to_be_visible()
         self.payments.append((name, recipient, 7 * COIN, name))
-        for button, path in ("Find a block", "taps"), ("Mine alone", "pool"), ("Keep my blocks secret", "withholding"):
-            async with phone.expect_response(f"**/me/{path}"):
-                await phone.get_by_role("button", name=button).click()
+
+    async def tap_phone(self, name: str) -> None:
+        async with self.phones[name].expect_response("**/me/taps"):
+            await self.phones[name].get_by_role("button", name="Find a block").tap()
 
     async def pay_in_lesson(self, name: str) -> None:
+        async with asyncio.timeout(PATIENCE_MS / 1000):
+            while not (step := (await self.do(name, "GET", "/class/me"))["step_form"]):  # until the coins have come
+                await asyncio.sleep(0.5)
+        amount = re.search(r"\d+", step["label"])[0]
         if name not in self.phones:
-            await self.do(name, "POST", "/class/me/step", values={"to": "Ana", "amount": "5"})
+            await self.do(name, "POST", "/class/me/step", values={"to": "Zoë", "amount": amount})
             return
         form = self.phones[name].locator("#step")
-        await form.get_by_label("To").select_option("Omar")
-        await form.get_by_label("Coins").fill("5")
-        await form.get_by_role("button", name="Send 5 coins").click()
+        await form.get_by_label("To").select_option(SCRIPTED[0])
+        await form.get_by_label("Coins").fill(amount)
+        async with self.phones[name].expect_response("**/me/step"):
+            await form.get_by_role("button", name=step["label"]).click()
+
+    async def decide(self, state: dict) -> None:
+        """The scripted students vote for the solution on the teacher's page."""
+        values = {}
+        for field, line in zip(state["decision_form"]["inputs"], state["guide"]["solution"], strict=True):
+            answer = line.removeprefix(f"{field['label']}: ")
+            values[field["key"]] = field["keys"][field["choices"].index(answer)] if field["keys"] else answer
+        ballot = {"number": state["vote"]["number"], "values": values}
+        await asyncio.gather(*(self.do(name, "PUT", "/class/me/ballot", **ballot) for name in SCRIPTED))
+
+    async def read_class(self) -> dict:
+        """Return the teacher's state, once “Next” can be pressed."""
+        async with asyncio.timeout(PATIENCE_MS / 1000):
+            while (state := await self.do("teacher", "GET", "/class"))["next"]["is_waiting"]:
+                await asyncio.sleep(0.3)
+        return state
 
     async def wait_for_payments(self) -> None:
-        """Publish all secret blocks, wait until each payment is in the chain, and stop the clock."""
-        await asyncio.gather(*(self.do(name, "POST", "/class/me/withholding", is_on=False) for name in EVERYBODY))
+        """Wait until each payment is in the chain, and stop the clock."""
         waiting = {memo for *_, memo in self.payments}
         for _ in range(20):
             deep = 10 + (await self.do("teacher", "GET", "/class"))["best_height"]
@@ -201,81 +223,118 @@ class School:
 
 
 @pytest_asyncio.fixture
-async def school() -> AsyncIterator[School]:
-    async with connect() as client:
+async def school(proxy: Proxy) -> AsyncIterator[School]:
+    async with connect(proxy.url, verify=proxy.tls) as client:
         yield School(client)
 
 
-async def hold_vote(school: School, teacher: Page, screen: Page, reveal: str) -> None:
-    await expect(teacher.get_by_role("button", name=f"Next: {reveal}")).to_be_visible()
+async def expect_scene(school: School, screen: Page, scene: str) -> None:
+    await expect_legible(screen, scene)
+    for phone in school.phones.values():
+        await expect(phone.locator("#own")).to_have_attribute("data-scene", scene)
+
+
+async def go_on(school: School, teacher: Page) -> None:
+    await press_next(teacher, (await school.read_class())["next"]["label"])
+
+
+async def hold_vote(school: School, teacher: Page, screen: Page) -> None:
     await school.vote_all()
-    await expect_legible(screen, "question")
-    await press_next(teacher, reveal)
+    await expect_scene(school, screen, "question")
+    await go_on(school, teacher)
 
 
-async def finish_lesson(school: School, teacher: Page, screen: Page) -> None:
-    """Reveal the guess, and hold the review."""
-    await press_next(teacher, "Show the answer")
-    question = (await school.do("teacher", "GET", "/class"))["question"]
-    for name, phone in school.phones.items():
-        is_right = school.votes[question["number"]][name] == question["answers"][question["right"]]
-        await expect(phone.locator("#verdict")).to_have_text("You were right!" if is_right else "Not this time.")
-    await expect(screen.locator("#reveal")).to_have_text(question["reveal"])
-    await expect_legible(screen, "question")
-    await press_next(teacher, "Ask the review question")
-    await hold_vote(school, teacher, screen, "Show the answer")
-
-
-async def gather_class(school: School, served, open_page, teacher: Page, screen: Page) -> None:
+async def gather_class(school: School, link: str, open_page, screen: Page) -> None:
     for name in PHONES:
-        phone = school.phones[name] = await open_page()
+        phone = school.phones[name] = await open_page(PHONE | TRUSTING)
         await phone.add_init_script(PATIENT)
-        await phone.goto(f"{served.url}/#code={served.code}")
+        await phone.goto(link)
+        await expect(phone.locator("#kept")).to_contain_text("until your teacher deletes the class")
         await phone.get_by_label("Your name").fill(name)
         await phone.get_by_role("button", name="Join").tap()
         await expect(phone.locator("#name")).to_have_text(name)
         school.tokens[name] = await phone.evaluate("localStorage.chainroom")
-    for name in SCRIPTED:
-        school.tokens[name] = await school.do("", "POST", "/join", code=served.code, name=name)
+    for name in (*SCRIPTED, *IDLE):
+        school.tokens[name] = await school.do("", "POST", "/join", code=link.rpartition("=")[2], name=name)
     await expect(screen.locator("#arrivals li")).to_have_text([*reversed(EVERYBODY)])
-    await expect_legible(screen, "lobby")
+    await expect_scene(school, screen, "lobby")
+
+
+async def take_lesson(school: School, teacher: Page, screen: Page, name: str) -> None:
+    await hold_vote(school, teacher, screen)
     await school.set_speed(20)
-    for phone in school.phones.values():
-        await expect(phone.locator("#balance")).to_have_text(re.compile(r"^1\d\d"))
-    await expect(teacher.locator("#participants").get_by_text("0 CR", exact=True)).to_have_count(0)
+    if name == "your-first-payment":
+        await asyncio.gather(*map(school.pay_in_lesson, ACTIVE))
+    await school.let_loose()
+    await school.set_speed(100)
+    while (state := await school.read_class())["next"]["label"] != "Show the answer":
+        assert not state["setback"]
+        if state["vote"] and not state["vote"]["voted"]:
+            await school.decide(state)
+        elif state["guide"]["is_waiting"]:  # for the idle ones. It may also end by itself, before a press could arrive
+            await school.do("teacher", "POST", "/class/lesson/step")
+        else:
+            await press_next(teacher, state["next"]["label"])
     await school.set_speed(1)
+    await press_next(teacher, "Show the answer")
+    question = (await school.read_class())["question"]
+    for student, phone in school.phones.items():
+        is_right = school.votes[question["number"]][student] == question["answers"][question["right"]]
+        await expect(phone.locator("#verdict")).to_have_text("You were right!" if is_right else "Not this time.")
+    await expect_legible(screen, "question")
+    await press_next(teacher, "Ask the review question")
+    await hold_vote(school, teacher, screen)
 
 
-async def take_first_lesson(school: School, teacher: Page, screen: Page) -> None:
-    await hold_vote(school, teacher, screen, "Go to step 1")
-    await expect_legible(screen, "lesson")
+async def pay_each_other(school: School, teacher: Page, screen: Page) -> None:
     await school.set_speed(20)
-    await expect(screen.locator("#lesson")).to_contain_text("send 5 coins")
-    await expect_legible(screen, "lesson")
-    await asyncio.gather(*map(school.pay_in_lesson, EVERYBODY))
+    await expect_scene(school, screen, "chain")
+    await expect(teacher.locator("#participants").get_by_text("100 CR", exact=True)).to_have_count(len(EVERYBODY))
+    await school.set_speed(1)
+    await asyncio.gather(*map(school.pay_by_phone, PHONES))
     await school.let_loose()
-    await finish_lesson(school, teacher, screen)
+    await school.let_loose()
+    await expect_legible(screen, "chain")
 
 
-async def rob_the_shop(school: School, teacher: Page, screen: Page) -> None:
-    await press_next(teacher, "Go to step 1")
+async def race(school: School, screen: Page) -> None:
+    await asyncio.gather(*map(school.tap_phone, PHONES))
     await school.let_loose()
-    steps = (
-        ("5", "Rent 60 %, and race", "The shop is robbed"),
-        ("10", "Wait for 11", re.compile(".")),
-        ("14", "Wait for 20", "The shop is robbed"),
-    )
-    for number, (stop, button, outcome) in enumerate(steps, 1):
-        if number > 1:
-            await press_next(teacher, f"Go to step {number}")
-        await expect(teacher.locator("#board .happened")).to_have_count(0)
-        await teacher.locator("#board").get_by_role("slider").fill(stop)
-        await press_next(teacher, button)
-        await school.set_speed(100)
-        await expect(screen.locator(".happened")).to_be_visible()
-        await expect(screen.locator(".blocks-banner b")).to_have_text(outcome)
-    await press_next(teacher, "Go on")
-    await finish_lesson(school, teacher, screen)
+    for _ in range(100):  # each round has a chance of about one in five
+        if (await school.do("teacher", "GET", "/class/screen"))["race"]["winner"]:
+            break
+        await asyncio.gather(*(school.send(name, "POST", "/class/me/taps", count=12) for name in SCRIPTED))
+        await asyncio.sleep(2)
+    await expect(screen.locator("#winner > code")).to_have_text(re.compile("^0[0-9a-f]{63}$"))
+    await expect_scene(school, screen, "mining")
+
+
+async def take_bait(school: School, teacher: Page, screen: Page) -> None:
+    for phone in school.phones.values():
+        await phone.get_by_role("button", name="Sign", exact=True).tap()
+        await expect(phone.locator("#bait")).to_contain_text("You signed.")
+    await go_on(school, teacher)
+    await expect(screen.locator("#bait")).to_contain_text("5 signed")
+
+
+async def play_part(school: School, teacher: Page, screen: Page, part: PlanPart) -> None:
+    if part.lesson:
+        await take_lesson(school, teacher, screen, part.lesson)
+    elif part.ask:
+        await hold_vote(school, teacher, screen)
+    elif part.drill:
+        await take_bait(school, teacher, screen)
+    elif part.scene == "chain":
+        await pay_each_other(school, teacher, screen)
+    elif part.scene == "mining":
+        await race(school, screen)
+    else:
+        await expect_scene(school, screen, part.scene or "heading")
+
+
+async def confirm(teacher: Page, button: str, yes: str) -> None:
+    await teacher.get_by_role("button", name=button).click()
+    await teacher.locator("#sure").get_by_role("button", name=yes).click()
 
 
 async def download(teacher: Page, label: str) -> str:
@@ -284,78 +343,69 @@ async def download(teacher: Page, label: str) -> str:
     return (await (await started.value).path()).read_text(encoding="utf-8-sig")
 
 
-async def test_a_class_plays_the_double_period(serve, open_page, desktop: Page, school: School) -> None:
-    served = serve("--class", "--seed", "5")
-    school.client.base_url = f"{served.url}/api/v1"
-    teacher = desktop
-    screen = await open_page(PROJECTOR)
+async def check_report(school: School, teacher: Page, screen: Page, units: dict[str, int]) -> None:
+    _, *rows = csv.reader((await download(teacher, "Download it as a table")).splitlines())
+    report = {name.removeprefix("'"): cells for name, *cells in rows}
+    assert {name: int(Decimal(cells[2]) * COIN) for name, cells in report.items()} == units
+    assert len(school.payments) > len(EVERYBODY)
+    for name, cells in report.items():
+        assert cells[3:] == [votes.get(name, "") for _, votes in sorted(school.votes.items())]
+    for name in IDLE:
+        assert (report[name][:2], units[name]) == (["0", "0"], 100 * COIN)
+        await expect(screen.locator("#podium")).not_to_contain_text(name)
+    paper = await screen.context.new_page()
+    await paper.set_content(await download(teacher, "Download the report"))
+    await expect(paper.locator("#participants")).to_contain_text(TRICKSTER)
+
+
+async def test_a_class_plays_the_double_period(serve, proxy: Proxy, open_page, school: School, tmp_path: Path) -> None:
+    served = serve("--class", "--seed", "5", "--log", *proxy.options)
+    teacher = await open_page(DESKTOP | TRUSTING)
+    screen = await open_page(PROJECTOR | TRUSTING)
     for page in (teacher, screen):
         await page.add_init_script(PATIENT)
     await teacher.goto(served.teacher)
     await open_projector(teacher, screen)
+    await expect(screen.locator("#address")).to_have_text(proxy.url)
     school.tokens["teacher"] = await teacher.evaluate("sessionStorage.chainroom")
+    await teacher.get_by_role("button", name="Name the class").click()
+    await teacher.locator("#sure input").fill(CLASS_NAME)
+    await teacher.keyboard.press("Enter")
     await teacher.get_by_role("button", name="Begin the plan").click()
-    await gather_class(school, served, open_page, teacher, screen)
+    await gather_class(school, f"{proxy.url}/#code={served.code}", open_page, screen)
 
-    await press_next(teacher, "Pay each other for small things")
-    await asyncio.gather(*map(school.use_phone, PHONES))
-    await school.let_loose()
-    await expect_legible(screen, "chain")
-    await press_next(teacher, TRUST)
-    await hold_vote(school, teacher, screen, "Show the votes")
-    await press_next(teacher, "Your first payment")
-    await take_first_lesson(school, teacher, screen)
-    await press_next(teacher, TRUST)
-    await hold_vote(school, teacher, screen, "Show the votes")
-    await expect(screen.locator(".votes")).to_have_count(3)
-    await expect_legible(screen, "question")
-
-    await press_next(teacher, "The mining race")
-    await school.let_loose()
-    for _ in range(100):  # each round has a chance of about one in five
-        if (await school.do("teacher", "GET", "/class/screen"))["race"]["winner"]:
-            break
-        await asyncio.gather(*(school.send(name, "POST", "/class/me/taps", count=12) for name in SCRIPTED))
-        await asyncio.sleep(2)
-    await expect(screen.locator("#winner > code")).to_have_text(re.compile("^0[0-9a-f]{63}$"))
-    await expect_legible(screen, "mining")
-
-    await press_next(teacher, "Double spending")
-    await expect(teacher.get_by_role("button", name="Next: Go to step 1")).to_be_visible()
-    await school.vote_all()
-    served.process.kill()
-    served.process.wait()
-    await expect(teacher.locator("#connection")).to_contain_text("reconnects by itself")
-    serve("--class", "--port", served.url.rpartition(":")[2])
-    for page in (teacher, screen, *school.phones.values()):
-        await expect(page.locator("#connection")).to_be_empty()
-    await expect(teacher.locator("#part")).to_have_text("Double spending")
-    await expect(screen.locator("#voted")).to_have_text("30 of 30 have answered.")
-    await rob_the_shop(school, teacher, screen)
-
-    await press_next(teacher, "Red against Blue")
-    for phone in school.phones.values():
-        await phone.get_by_role("button", name="Pay and strike").click()
-    await expect(screen.locator(".standing p")).to_have_text(["17 coins left", "18 coins left"])
-    await school.let_loose()
-    await school.set_speed(20)
-    await expect(screen.locator(".team-Blue .standing p")).to_have_text("0 coins left")
-    await expect_legible(screen, "war-game")
-    await press_next(teacher, "End the war game")
-    await school.set_speed(1)
-    await expect(screen.locator("#told")).to_contain_text("The war game is over.")
-    await press_next(teacher, "Who looks after this network?")
-    await hold_vote(school, teacher, screen, "Show the votes")
-    await press_next(teacher, "The podium")
+    _lobby, *parts, _podium = check_plan(read_plan_text("double-period"), "plan").part
+    for part in parts:
+        await go_on(school, teacher)
+        if part.lesson == "double-spend":
+            await school.vote_all()
+            served.process.kill()
+            served.process.wait()
+            await expect(teacher.locator("#connection")).to_contain_text("reconnects by itself")
+            served = serve("--class", "--log", *proxy.options)
+            for page in (teacher, screen, *school.phones.values()):
+                await expect(page.locator("#connection")).to_be_empty()
+            await expect(screen.locator("#voted")).to_contain_text("25 of 30")
+        await play_part(school, teacher, screen, part)
     await school.wait_for_payments()
-    await expect_legible(screen, "podium")
+    units = await school.count_coins()
+    await press_next(teacher, "The podium")
+    await expect_scene(school, screen, "podium")
+    await check_report(school, teacher, screen, units)
 
-    _, *rows = csv.reader((await download(teacher, "Download it as a table")).splitlines())
-    report = {name.removeprefix("'"): cells for name, *cells in rows}
-    assert {name: int(Decimal(cells[2]) * COIN) for name, cells in report.items()} == await school.count_coins()
-    assert len(school.payments) > len(EVERYBODY)
-    for name, cells in report.items():
-        assert cells[3:] == [votes.get(name, "") for _, votes in sorted(school.votes.items())]
-    await screen.goto("about:blank")  # or its script would go on drawing
-    await screen.set_content(await download(teacher, "Download the report"))
-    await expect(screen.locator("#participants")).to_contain_text(TRICKSTER)
+    phone = school.phones["Zoë"]
+    await confirm(teacher, "End this class", "End the class")
+    for page in (screen, phone):
+        await expect(page.locator("main")).to_contain_text("This class has ended")
+    served.process.terminate()  # which leaves a snapshot
+    served.process.wait()
+    served = serve("--class", "--resume", CLASS_NAME, *proxy.options)
+    messages = [memo for *_, memo in school.payments]
+    assert {".json", ".bak", ".run"} <= {Path(name).suffix for name in find_traces(tmp_path, *messages)}
+    await confirm(teacher, "Delete this class", "Delete for good")
+    await expect(teacher.get_by_text("The class has been deleted.")).to_be_visible()
+    await expect(phone.locator("#join")).to_contain_text("You are not in this class.")
+    assert find_traces(tmp_path, *EVERYBODY, *messages) == []
+    served.process.terminate()
+    served.process.wait()
+    assert find_traces(tmp_path / "home", *EVERYBODY, *messages, CLASS_NAME, "submit-transaction") == []
