@@ -90,6 +90,8 @@ def name_answer(step: Step, answer: Answer) -> str:
     names = []
     for field, entry in zip(step.input, answer, strict=True):
         name = field.get_label(entry) or "none"
+        if [*field.labels.values()].count(name) > 1:  # on the figure, their places tell them apart
+            name = f"{name} ({entry})"
         is_clear = len(answer) == 1 or (entry and not name.isdecimal())
         names.append(name if is_clear else f"{field.label}: {name}")
     return " · ".join(names)

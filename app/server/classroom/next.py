@@ -11,6 +11,7 @@ from app.lessons.forms import InputModel
 from app.lessons.lesson import get_lesson_name
 from app.server.actions import name_action, perform_action
 from app.server.classroom.bait import Bait
+from app.server.classroom.ballots import name_answer
 from app.server.classroom.progress import ClassProgress
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
@@ -27,7 +28,7 @@ from app.server.classroom.steps import (
     is_guess_in_background,
     retry_step,
 )
-from app.server.classroom.vote_pages import is_shown, name_option
+from app.server.classroom.vote_pages import is_shown
 from app.server.classroom.voting import Decision, draw_lots, find_decision, play_choice, play_entries, show_votes
 from app.web.page_run import Values
 from chain.errors import CommandRefused
@@ -230,7 +231,7 @@ def _find_vote_move(room: Classroom, decision: Decision) -> NextMove:
     choice = decision.vote.find_choice(decision.step)
     if choice is None:
         return NextMove("Draw lots", break_tie)
-    label = f"Play “{name_option(decision, choice.answer)}”"
+    label = f"Play “{name_answer(decision.step, choice.answer)}”"
     return NextMove(label, partial(play_choice, room, decision, choice.answer), name="play")
 
 

@@ -20,7 +20,7 @@ from chain.errors import ChainroomError
 MAX_OFFERED: Final = 6
 """Up to this many choices are listed before they have votes."""
 RULES: Final[dict[Rule, str]] = {
-    "most": "Most votes: {answer}",
+    "most": "The class chooses: {answer}",
     "middle": "The middle of all votes: {answer}",
     "lot": "A tie, decided by lot: {answer}",
     "teacher": "The teacher's choice: {answer}",
@@ -55,7 +55,7 @@ class VoteModel(BaseModel):
     own: str = Field(default="", description="Your answer, in words.")
     options: list[OptionModel] = []
     counts: list[CountModel] = []
-    result: str = Field(default="", examples=["Most votes: Reject"], description="Empty without votes.")
+    result: str = Field(default="", examples=["The class chooses: Reject"], description="Empty without votes.")
 
 
 def is_shown(room: Classroom, decision: Decision) -> bool:
@@ -71,12 +71,12 @@ def describe_vote(room: Classroom, node: int | None = None, *, is_teacher: bool 
     vote = decision.vote
     seen = VoteModel(number=vote.number, voted=vote.count().total(), is_shown=is_shown(room, decision))
     if node in vote.ballots:
-        seen.own = name_option(decision, vote.ballots[node])
+        seen.own = name_answer(decision.step, vote.ballots[node])
     if not (seen.is_shown or is_teacher):
         return seen
     choice = vote.find_choice(decision.step)
     if choice is not None:
-        seen.result = RULES[choice.rule].format(answer=name_option(decision, choice.answer))
+        seen.result = RULES[choice.rule].format(answer=name_answer(decision.step, choice.answer))
     elif seen.voted:
         seen.result = f"A tie between {len(vote.list_leaders())} answers"
     if node is None:
@@ -84,14 +84,6 @@ def describe_vote(room: Classroom, node: int | None = None, *, is_teacher: bool 
         seen.options = _list_options(decision, chosen, is_teacher=is_teacher)
         seen.counts = _count_on_controls(decision, chosen)
     return seen
-
-
-def name_option(decision: Decision, answer: Answer) -> str:
-    """Return an answer in words. Where choices have the same label, their parts of the figure tell them apart."""
-    name = name_answer(decision.step, answer)
-    if len(answer) == 1 and [*decision.step.input[0].labels.values()].count(name) > 1:
-        return next((control.label for control, _ in _iter_places(decision, answer)), name)
-    return name
 
 
 def _list_options(decision: Decision, chosen: Answer | None, *, is_teacher: bool) -> list[OptionModel]:
@@ -110,7 +102,7 @@ def _list_options(decision: Decision, chosen: Answer | None, *, is_teacher: bool
     return [
         OptionModel(
             values=to_entries(step, answer),
-            label=name_option(decision, answer),
+            label=name_answer(decision.step, answer),
             count=counts[answer],
             hands=hands.get(answer, 0),
             is_chosen=answer == chosen,

@@ -108,7 +108,7 @@ async def test_the_projector_follows_the_teachers_slider(serve, open_page, deskt
     await press_next(teacher, "Go to step 1")
     await teacher.locator("#board").get_by_role("slider").fill("81")
     await expect(screen.locator(".figure-caption")).to_contain_text("81")
-    await expect(screen.locator("#board").get_by_role("slider")).to_have_count(0)
+    await expect(screen.locator("#board input:not([inert] *)")).to_have_count(0)
     await teacher.locator("#next").get_by_role("button", name="81").press("Enter")
     await expect(screen.locator("#asked")).to_contain_text("✓")
     await press_next(teacher, "Go to step 2")

@@ -1,14 +1,20 @@
 """A class without phones: the teacher counts hands, and does the steps that are meant for each student."""
 
+import os
+
 import pytest
 import pytest_asyncio
 
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
+from app.server.classroom.plans import SHIPPED_PLANS
 from app.server.host import SessionHost
 from chain.scenario import build
 from chain.units import SECOND
 from tests.app.server.class_driver import Class
+
+IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
+PLANS = [path.stem for path in sorted(SHIPPED_PLANS.glob("*.toml")) if IS_FULL or path.stem == "single-period"]
 
 
 @pytest_asyncio.fixture
@@ -72,3 +78,20 @@ async def test_next_leads_through_personal_steps_without_figures(room, name):
             await room.press_next()
         room.run(10 * SECOND)
     assert room.progress.is_done
+
+
+@pytest.mark.parametrize("name", PLANS)
+async def test_shows_of_hands_lead_through_a_shipped_plan(room, name):
+    await room.do("PUT", "/class/plan", name=name)
+    for _ in range(300):
+        state = await room.do("GET", "/class")
+        if state["next"] is None:
+            break
+        if state["scene"] == "lesson" and state["vote"]:
+            values = room.build_entries(room.progress.step.solution)
+            await room.do("PUT", "/class/lesson/hands", number=state["vote"]["number"], values=values, count=20)
+        assert " 0 have" not in (await room.send("GET", "/class/screen")).text
+        await room.press_next()
+        if room.progress is not None:
+            room.run()
+    assert state["next"] is None

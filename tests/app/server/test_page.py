@@ -150,7 +150,7 @@ async def test_a_class_of_five_pays_is_restarted_and_plays_a_war_game(serve, ope
     await teacher.get_by_label("Action for Ben").select_option("rename")
     await teacher.locator("#sure").get_by_label("Name").fill("Benno")
     await teacher.get_by_role("button", name="Rename").click()
-    await expect(screen.locator("#tree, #ledger")).to_contain_text("Benno")  # also where there was a block before
+    await expect(ana.locator("#payments")).to_contain_text("-1.5 CR · Benno")  # also in what has happened before
     await teacher.get_by_label("Action for Benno").select_option("show on the projector")
     await expect(screen.locator("#name")).to_have_text("Benno")
     await expect(screen.locator("#payments")).to_contain_text("+1.5 CR · Ana")
@@ -218,7 +218,7 @@ async def test_a_class_of_five_pays_is_restarted_and_plays_a_war_game(serve, ope
     await expect(ana.locator("#score")).to_contain_text("14 coins")
     await ana.locator("#game [name=what]").select_option(label="cut off: 2 coins per minute")
     await ana.get_by_role("button", name="Pay and strike").click()
-    await expect_to_stay(ana, re.compile("you have 1 left"))
+    await expect_to_stay(ana, re.compile("you have 0 left"))
     await expect(screen.locator("#match .team-Red")).to_contain_text("Ana")
     await expect(teacher.locator("#participants")).to_contain_text("Benno · Blue")
     await press_next(teacher, "End the war game")

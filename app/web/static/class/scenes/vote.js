@@ -4,8 +4,8 @@ import { describeTurnout } from "../sections.js";
 
 const MAX_LISTED = 6;
 /** What fits above a figure, and how much of that a count takes. */
-const LINE_LETTERS = 58;
-const COUNT_LETTERS = 5;
+const LINE_LETTERS = 56;
+const COUNT_LETTERS = 7;
 
 function listLeading(options, letters) {
   const measure = (listed) => listed.reduce((sum, { label }) => sum + label.length + COUNT_LETTERS, 0);

@@ -50,7 +50,8 @@ function findHeap({ least, most }, value, chosen) {
 function placeOnSlider(input, along, size) {
   const { left, right, top, bottom, width, height } = input.getBoundingClientRect();
   if (input.closest(".slider.vertical")) return [right - Math.min(width, size) / 2, top + along * height];
-  return [left + along * width, height > 2 * size ? bottom - size / 2 : top + height / 2];
+  const axis = Math.min(bottom, input.closest(".slider").parentElement.getBoundingClientRect().bottom);
+  return [left + along * width, height > 2 * size ? axis - size / 2 : top + height / 2];
 }
 
 const buildSquare = ([x, y], size) => new DOMRect(x - size / 2, y - size / 2, size, size);
