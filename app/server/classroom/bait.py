@@ -22,7 +22,10 @@ BaitName = Literal["bonus", "doubling", "approval", "honest"]
 
 THIEF, SHOP, TOKEN = (Address(digest(b"address", name)[-20:]) for name in (b"bait", b"shop", b"token"))
 CONTACTS: Final = {SHOP: "School café"}
-ASSETS: Final = (Asset("coins", "CR", "plain", "100", "", ""), Asset("gold", "GOLD", "plain", "500", "", ""))
+ASSETS: Final = (
+    Asset("coins", "CR", "plain", whole="100", fraction="", change=""),
+    Asset("gold", "GOLD", "plain", whole="500", fraction="", change=""),
+)
 
 
 class Lure(NamedTuple):

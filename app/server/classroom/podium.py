@@ -22,7 +22,7 @@ class RankModel(BaseModel):
 class StandingModel(BaseModel):
     """A student's own result."""
 
-    place: int | None = Field(default=None, description="From 1; null without a right answer or a block.")
+    position: int | None = Field(default=None, description="From 1; null without a right answer or a block.")
     tied: int = Field(default=0, description="How many others share it.")
     right: int = 0
     blocks: int = 0
@@ -43,10 +43,12 @@ def describe_standing(room: Classroom, node: int) -> StandingModel:
     """Return a student's place and score."""
     name = room.host.world.tables.owners[node].name
     questions = len(list_marked(room)) + len(room.lessons.notes.list_judged())
-    for place, rank in enumerate(list_ranks(room), 1):
+    for position, rank in enumerate(list_ranks(room), 1):
         if name in rank.names:
             tied = len(rank.names) - 1
-            return StandingModel(place=place, tied=tied, right=rank.right, blocks=rank.blocks, questions=questions)
+            return StandingModel(
+                position=position, tied=tied, right=rank.right, blocks=rank.blocks, questions=questions
+            )
     return StandingModel(questions=questions)
 
 

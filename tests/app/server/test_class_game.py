@@ -39,7 +39,7 @@ async def test_students_who_do_nothing_get_nothing(room: SmallClass) -> None:
     await room.do("teacher", "PUT", "/class/scene", scene="podium")
     for name in NAMES:
         me = await room.do(name, "GET", "/class/me")
-        assert (me["coins"], me["blocks"], me["stage"]["standing"]["place"]) == ("100 CR", 0, None)
+        assert (me["coins"], me["blocks"], me["stage"]["standing"]["position"]) == ("100 CR", 0, None)
         assert name not in f"{me['chain']} {me['legend']} {me['caption']}"
     assert (await read_stage(room))["podium"] == []
 
@@ -50,7 +50,7 @@ async def test_the_podium_stands_still_through_a_reorg_and_a_restart(room: Small
     await race(room, ("Ana",), 3)
     await room.do("teacher", "PUT", "/class/scene", scene="podium")
     before = await read_stage(room, "Ana")
-    assert (before["standing"]["place"], before["standing"]["blocks"]) == (1, 3)
+    assert (before["standing"]["position"], before["standing"]["blocks"]) == (1, 3)
     room.wait(200)
     assert "isn't on" in await room.refuse("Ben", "POST", "/class/me/taps")
     await room.restart()

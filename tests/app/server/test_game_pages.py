@@ -24,7 +24,7 @@ scene = "podium"
 """
 
 
-async def test_a_payment_waits_is_hashed_and_wins_a_place(serve, phone, desktop, open_page) -> None:
+async def test_a_payment_waits_is_hashed_and_wins_the_race(serve, phone, desktop, open_page) -> None:
     served = serve("--class", "--seed", "5", "--set", "consensus.mining=manual")
     teacher = desktop
     screen = await open_page(PROJECTOR)
@@ -40,9 +40,9 @@ async def test_a_payment_waits_is_hashed_and_wins_a_place(serve, phone, desktop,
         await phone.get_by_role("button", name="Sign and send").tap()
         await expect_payment("Waiting", amount)
 
-    async def expect_payment(place: str, amount: str) -> None:
+    async def expect_payment(box: str, amount: str) -> None:
         for page in phone, screen:
-            await expect(page.get_by_role("group", name=place).filter(has_text=f"Ana{amount} CR→ Ben")).to_be_visible()
+            await expect(page.get_by_role("group", name=box).filter(has_text=f"Ana{amount} CR→ Ben")).to_be_visible()
 
     async with connect(served.url, served.teacher.rpartition("=")[2]) as api:
         await api.post("/join", json={"code": served.code, "name": "Ben"})
