@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from chain.access import Right
-from chain.lab.chaos.plans import HASH_RATE_PER_S
+from chain.lab.chaos.steps import HASH_RATE_PER_S
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World

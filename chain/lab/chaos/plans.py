@@ -1,81 +1,64 @@
 """Random plans: a small scenario and the commands to give it.
 
-Protocols come from ``PROTOCOLS``, their variants from the ``Literal`` fields of their parameters, and faults, attacks
-and Byzantine behaviours from ``Command``. Values follow from each field's type, so new ones join by being registered.
-The tables below only keep values in a range in which commands are accepted and runs are short.
+Protocols come from ``PROTOCOLS``, and their variants from the ``Literal`` fields of their parameters, so new ones join
+by being registered. Every other plan of a protocol is a mix of everything that a user can do. Those in between aim at
+the edge of its promises (edges.py).
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from functools import cache
-from typing import Any, Final, NamedTuple, TypeVar, get_args
+from typing import Any, Final, Literal, NamedTuple, get_args
 
-import msgspec
 from msgspec import inspect
 
 from chain.consensus import registry
+from chain.consensus.proof_of_authority import CliqueRules
 from chain.economy.applications import APPLICATIONS
 from chain.encoding import encode
-from chain.errors import InvalidInput
-from chain.ledger.actions import Transfer
+from chain.lab.chaos.edges import HOP_US, EdgeSchedule
+from chain.lab.chaos.random_commands import RandomCommands, get_fields
+from chain.lab.chaos.steps import DISTURBED_US, HASH_RATE_PER_S, INTERVAL_US, Dice, TimedCommand
+from chain.lab.chaos.transactions import Payer
 from chain.ledger.parameters import LedgerParameters
 from chain.network.parameters import NetworkParameters
-from chain.network.placement import BRIDGE, HALVES
-from chain.randomness import draw_below, draw_bytes
-from chain.scenario import MAX_SEED
+from chain.randomness import draw_below
+from chain.scenario import MAX_SEED, build, convert_scenario
 from chain.simulation import commands as c
-from chain.simulation.faults import check_fault
-from chain.simulation.signer import Signer
-from chain.units import COIN, MILLISECOND, SECOND, Address, TimeUs
+from chain.simulation.world import World
+from chain.units import SECOND, TimeUs
 
-T = TypeVar("T")
-
-INTERVAL_US: Final = 2 * SECOND
-DISTURBED_US: Final = 30 * INTERVAL_US
-"""Commands are given until this time. Then everything is healed."""
-MAX_COMMANDS: Final = 12
-HASH_RATE_PER_S: Final = 10**12
+MAX_COMMANDS: Final = 10
 PEOPLE: Final = 8
 
 _PARAMETERS: Final[dict[str, Sequence[Any]]] = {
     "interval": (f"{INTERVAL_US}us",),
     "grind_hashes": (16,),
     "confirmations": (3, 6),
-    "slots_per_epoch": (4,),
-    "retarget_window": (0, 20),
+    "slots_per_epoch": (2, 4, 4),
+    "least_service_epochs": (0, 0, 256),
+    "withdrawability_delay_epochs": (1,),
+    "min_epochs_to_inactivity_penalty": (1, 4),
+    "retarget_window": (0, 10, 20),
     "epoch_blocks": (7, 30_000),
     "producers": (3, 4, 21),
     "repetitions": (1, 2),
     "approvals": (1, 3),
     "election_interval": ("10s", "60s"),
-    "refund_delay": ("10s", "3d"),
-    "unbonding": ("20s", "21d"),
-    "poll_interval": ("0s", "250ms", "250ms", "250ms"),
+    "refund_delay": ("10s", "10s", "3d"),
+    "unbonding": ("20s", "20s", "21d"),
+    "poll_interval": ("0s", *["250ms"] * 3, *["500ms"] * 8),  # frequent polls take most of a batch's time
 }
 """Choices for the parameters of protocols, by name. Others keep their defaults, unless they name a variant."""
-_SPANS: Final = ("300ms", "2s", "5s", "15s", "40s")
-_VALUES: Final[dict[str, Sequence[Any]]] = {
-    "amount": (1, COIN, 32 * COIN, 100 * COIN),
-    "by": (*_SPANS, "-300ms", "-5s", "-40s"),
-    "duration": ("", *_SPANS),
-    "eclipse_us": (0, 0, 10 * SECOND),
-    "every": _SPANS[:3],
-    "extra_us": (0, 300 * MILLISECOND, 5 * SECOND),
-    "gas_limit": (21_000, 1_000_000),
-    "hash_rate_per_s": (0, HASH_RATE_PER_S // 2, 4 * HASH_RATE_PER_S),
-    "per_1000_s": (0, 1000),
-    "per_s": (0, 2),
-    "percent": (1, 30, 60, 95, 200),
-    "team": (0,),
-}
-"""Choices for the fields of commands, by name. Others get small values of their type."""
+WayBack = Literal["original", "branch", "rewind", "snapshot"]
 
 
-class TimedCommand(NamedTuple):
-    """A command, and when to give it."""
+class Detour(NamedTuple):
+    """Commands on a branch that is then abandoned. They must leave no trace in the run."""
 
     at_us: TimeUs
-    command: c.Command
+    commands: tuple[c.Command, ...]
+    way_back: WayBack
+    """From what the run goes on."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,6 +69,11 @@ class Plan:
     """The scenario, with its seed."""
     steps: tuple[TimedCommand, ...]
     """In order of time."""
+    detour: Detour | None = None
+    replay: Literal["here", "elsewhere", "never"] = "here"
+    """In which process its save is verified."""
+    switch_to: str = ""
+    """Another protocol, under which the run is repeated afterwards."""
 
     @property
     def protocol(self) -> str:
@@ -93,59 +81,105 @@ class Plan:
         return str(self.table["consensus"]["protocol"])
 
 
-class _Dice:
-    """The random values of one plan."""
+def draw_plan(seed: int, number: int, protocol: str = "") -> Plan:
+    """Return the plan of a batch's run. Unless one is named, protocols take turns."""
+    dice = Dice(draw_below(seed, MAX_SEED, "chaos-run", number))
+    protocols = [protocol] if protocol else list(registry.PROTOCOLS)
+    turn, position = divmod(number, len(protocols))
+    table = _draw_scenario(dice, protocols[position])
+    is_edge = turn % 2 == 1
+    table |= _draw_edge_setting(dice) if is_edge else _draw_mixed_setting(dice)
+    try:
+        world = build(convert_scenario(table)).world
+    except Exception:  # the trial will run into it again, and report it
+        return Plan(table, ())
+    if is_edge:
+        return Plan(
+            table, tuple(EdgeSchedule(dice, world).draw(turn // 2)), replay="here" if dice.is_one_in(8) else "never"
+        )
+    commands = RandomCommands(dice, world.node_count, world.setup.ledger)
+    kinds = get_args(c.Command)
+    featured = kinds[(seed + turn // 2 * len(protocols) + position) % len(kinds)]  # each kind has its turn
+    given = [*commands.draw_series(featured), *(commands.draw() for _ in range(dice.below(MAX_COMMANDS)))]
+    steps = [*_spread(dice, given, DISTURBED_US), *_spread(dice, _iter_business(dice, world), DISTURBED_US // 2)]
+    tried = [command for _ in range(3) for command in commands.draw_series(dice.choose(kinds))]
+    others = [other for other in protocols if other != protocols[position]]
+    return Plan(
+        table,
+        tuple(sorted(steps, key=lambda step: step.at_us)),
+        Detour(TimeUs(dice.below(DISTURBED_US // 2)), tuple(tried), dice.choose(get_args(WayBack))),
+        replay="elsewhere",
+        switch_to=dice.choose(others) if others and dice.is_one_in(12) else "",
+    )
 
-    def __init__(self, seed: int) -> None:
-        self.seed = seed
-        self._count = 0
 
-    def below(self, limit: int) -> int:
-        self._count += 1
-        return draw_below(self.seed, limit, "chaos", self._count)
-
-    def choose(self, choices: Sequence[T]) -> T:
-        return choices[self.below(len(choices))]
-
-    def is_one_in(self, count: int) -> bool:
-        return self.below(count) == 0
+def _spread(dice: Dice, commands: Iterable[c.Command], until_us: int) -> list[TimedCommand]:
+    return [TimedCommand(TimeUs(SECOND + dice.below(until_us - SECOND)), command) for command in commands]
 
 
-def draw_plan(seed: int, number: int) -> Plan:
-    """Return the plan of a batch's run. Protocols take turns, so that even a short batch has all of them."""
-    dice = _Dice(draw_below(seed, MAX_SEED, "chaos-run", number))
-    protocols = list(registry.PROTOCOLS)
-    table = _draw_scenario(dice, protocols[number % len(protocols)])
-    commands = _Commands(dice, table["network"]["nodes"])
-    times_us = sorted(SECOND + dice.below(DISTURBED_US - SECOND) for _ in range(1 + dice.below(MAX_COMMANDS)))
-    return Plan(table, tuple(TimedCommand(TimeUs(at_us), commands.draw()) for at_us in times_us))
+def _iter_business(dice: Dice, world: World) -> Iterator[c.Command]:
+    """Yield what a chain is used for: transactions, and changes of its validators."""
+    nodes = world.node_count
+    rules = world.consensus.rules
+    validators = world.setup.proposers if rules.takes_stake else ()
+    for signed in Payer(dice.seed, world.setup.ledger).iter_valid(dice, validators):
+        yield c.SubmitTransaction(dice.below(nodes), encode(signed))
+    if dice.is_one_in(3):
+        return
+    leaving = dice.below(nodes)
+    if rules.takes_stake:
+        yield c.ExitValidator(leaving)
+        yield c.TurnByzantine(dice.below(nodes), dice.choose(("equivocating", "honest")))
+    if isinstance(rules, CliqueRules):
+        yield from (c.ProposeSigner(node, leaving, authorize=False) for node in range(nodes))
 
 
-def _draw_scenario(dice: _Dice, protocol: str) -> dict[str, Any]:
+def _draw_scenario(dice: Dice, protocol: str) -> dict[str, Any]:
     parameters = registry.PROTOCOLS[protocol].parameters
     consensus = _draw_variant(dice, parameters) | {"protocol": protocol}
     consensus |= {name: dice.choose(_PARAMETERS[name]) for name in parameters.__struct_fields__ if name in _PARAMETERS}
-    table: dict[str, Any] = {
+    if consensus.get("mining") == "manual" and not dice.is_one_in(4):  # little happens in such a run
+        del consensus["mining"]
+    payer = Payer(dice.seed, LedgerParameters())
+    return {
         "name": "chaos",
         "seed": dice.seed,
-        "network": _draw_network(dice),
         "consensus": consensus,
-        "ledger": {"is_for_tests": dice.is_one_in(8)},
+        "account": [{"address": f"0x{payer.address.hex()}", "coins": 1000}],
+    }
+
+
+def _draw_edge_setting(dice: Dice) -> dict[str, Any]:
+    """Return a full mesh of equals. Its sizes have every remainder of a half and a third, for one liar or two."""
+    nodes = dice.choose((4, 4, 4, 5, 5, 6, 7))
+    return {
+        "network": {"nodes": nodes, "topology": "complete", "delay_model": "uniform", "delay_us": HOP_US},
+        "ledger": {"is_for_tests": True},
+        "nodes": {"hash_rate_per_s": HASH_RATE_PER_S},
+        "traffic": {"people": 2},
+    }
+
+
+def _draw_mixed_setting(dice: Dice) -> dict[str, Any]:
+    table: dict[str, Any] = {
+        "network": _draw_network(dice),
+        "ledger": {"is_for_tests": dice.is_one_in(5), "halving_interval_blocks": dice.choose((7, 210_000))},
         "nodes": {"hash_rate_per_s": HASH_RATE_PER_S},
         "traffic": {"rate_per_s": 0.2, "people": PEOPLE},
-        "account": [{"address": f"0x{_build_payer(dice.seed).address.hex()}", "coins": 1000}],
     }
     if dice.is_one_in(3):
         table["nodes"]["stakes_coins"] = [dice.choose((32, 64, 96)) for _ in range(table["network"]["nodes"])]
     if dice.is_one_in(5):
         table["access"] = {"kind": dice.choose(("private", "private", "hybrid")), "payloads_per_1000_s": 50}
-    elif dice.is_one_in(16):
+    elif dice.is_one_in(10):
         name = dice.choose(list(APPLICATIONS))
         table["application"] = [{"name": name, "people": max(PEOPLE, APPLICATIONS[name].least_people)}]
+    if "application" not in table:  # those need nine decimals, and room for their contracts
+        table["ledger"] |= {"decimals": dice.choose((9, 9, 18)), "gas_limit": dice.choose((150_000, 900_000))}
     return table
 
 
-def _draw_network(dice: _Dice) -> dict[str, Any]:
+def _draw_network(dice: Dice) -> dict[str, Any]:
     network = _draw_variant(dice, NetworkParameters) | {"nodes": dice.choose((2, 3, 4, 4, 5, 6, 7, 8)), "degree": 2}
     if network["topology"] == "explicit" or network["nodes"] == 2:
         network["topology"] = "explicit"
@@ -153,111 +187,12 @@ def _draw_network(dice: _Dice) -> dict[str, Any]:
     return network
 
 
-@cache
-def _get_fields(kind: type) -> tuple[inspect.Field, ...]:
-    described = inspect.type_info(kind)
-    assert isinstance(described, inspect.StructType)
-    return described.fields
-
-
-def _draw_variant(dice: _Dice, parameters: type) -> dict[str, Any]:
+def _draw_variant(dice: Dice, parameters: type) -> dict[str, Any]:
     """Return a value for each parameter that is a choice or a switch."""
     variant: dict[str, Any] = {}
-    for field in _get_fields(parameters):
+    for field in get_fields(parameters):
         if isinstance(field.type, inspect.LiteralType):
             variant[field.encode_name] = dice.choose(field.type.values)
         elif isinstance(field.type, inspect.BoolType):
             variant[field.encode_name] = dice.is_one_in(2)
     return variant
-
-
-def _build_payer(seed: int) -> Signer:
-    return Signer(draw_bytes(seed, 32, "chaos-payer"))
-
-
-class _Commands:
-    """Draws the commands of one plan."""
-
-    def __init__(self, dice: _Dice, nodes: int) -> None:
-        self._dice = dice
-        self._nodes = nodes
-        self._by_name: dict[str, Callable[[], Any]] = {
-            "node": self._draw_node,
-            "other": self._draw_node,
-            "victim": self._draw_node,
-            "where": self._draw_location,
-            "groups": lambda: ((self._draw_node(),), (self._draw_node(),)),
-            "transaction": self._draw_transaction,
-            "accounts": tuple,  # a random sanctions list would name nobody who pays
-        }
-
-    def draw(self) -> c.Command:
-        """Return a command. Faults and Byzantine behaviours are likelier than the rest."""
-        everything = get_args(c.Command)
-        kinds = self._dice.choose((everything, everything, get_args(c.AnyFault), get_args(c.AnyFault), _ATTACKS))
-        kind = self._dice.choose(kinds)
-        while True:
-            command: c.Command = kind(**{field.name: self._draw_field(field) for field in _get_fields(kind)})
-            if _fits_its_types(command):
-                return command
-
-    def _draw_field(self, field: inspect.Field) -> Any:
-        if field.name in self._by_name:
-            return self._by_name[field.name]()
-        if field.name in _VALUES and not self._dice.is_one_in(20):
-            return self._dice.choose(_VALUES[field.name])
-        if field.default is not msgspec.NODEFAULT and self._dice.is_one_in(2):
-            return field.default
-        return self._draw_value(field.type)
-
-    def _draw_value(self, kind: inspect.Type) -> Any:
-        dice = self._dice
-        match kind:
-            case inspect.LiteralType():
-                return dice.choose(kind.values)
-            case inspect.BoolType():
-                return dice.is_one_in(2)
-            case inspect.IntType():
-                return (kind.ge or 0) + dice.below(4)
-            case inspect.StrType():
-                return dice.choose(_SPANS)
-            case inspect.BytesType():
-                return bytes([dice.below(4)]) * (kind.min_length or 20)
-            case inspect.UnionType():
-                return self._draw_value(dice.choose(kind.types))
-            case inspect.VarTupleType():
-                return tuple(self._draw_value(kind.item_type) for _ in range(dice.below(2)))
-            case inspect.TupleType():
-                return tuple(self._draw_value(item) for item in kind.item_types)
-            case inspect.NoneType():
-                return None
-        raise NotImplementedError(f"random values of {kind}")
-
-    def _draw_node(self) -> int:
-        return self._dice.below(self._nodes)
-
-    def _draw_location(self) -> str:
-        one, other = (f"n{self._draw_node():02d}" for _ in range(2))
-        return self._dice.choose((*HALVES, "half", BRIDGE, "", one, one, f"{one} {other}", f"{one}-{other}"))
-
-    def _draw_transaction(self) -> bytes:
-        payment = Transfer(Address(bytes([1]) * 20), 1 + self._dice.below(COIN), "")
-        tip = 1 + self._dice.below(400)
-        signed = _build_payer(self._dice.seed).sign(
-            LedgerParameters().chain_id, self._dice.below(2), payment, 1000, tip
-        )
-        return encode(signed)
-
-
-_ATTACKS: Final = (c.TurnByzantine, c.TurnByzantine, c.TurnByzantine, c.DoubleSpend)
-
-
-def _fits_its_types(command: c.Command) -> bool:
-    """Return whether a scenario, a save or a request could contain the command."""
-    try:
-        msgspec.convert(msgspec.to_builtins(command), type(command))
-        if isinstance(command, c.Fault):
-            check_fault(command)
-    except (msgspec.ValidationError, InvalidInput):
-        return False
-    return True

@@ -3,6 +3,7 @@
 A trial gives the plan's commands, heals the network, and runs until all nodes have new final blocks.
 """
 
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Final
@@ -10,20 +11,18 @@ from typing import Final
 import msgspec
 
 from chain.errors import CommandRefused
-from chain.lab.chaos.checkers import (
-    FinalityChecker,
-    Violation,
-    check_replay,
-    check_supply,
-    find_halt_reason,
-    has_progressed,
-)
+from chain.lab.chaos.checkers import Checkers
 from chain.lab.chaos.healing import list_remedies
-from chain.lab.chaos.plans import DISTURBED_US, INTERVAL_US, Plan, TimedCommand
+from chain.lab.chaos.plans import Detour, Plan
+from chain.lab.chaos.progress import find_halt_reason, find_stuck_payment, has_progressed
+from chain.lab.chaos.refusals import give_command
+from chain.lab.chaos.replaying import check_replay
+from chain.lab.chaos.steps import DISTURBED_US, INTERVAL_US, TimedCommand
+from chain.lab.chaos.violation import Violation
 from chain.scenario import EventParameters, build, convert_scenario
 from chain.simulation import commands as c
-from chain.simulation.report import compute_report
 from chain.simulation.simulation import Simulation
+from chain.snapshot import read_snapshot, write_snapshot
 from chain.units import SECOND, Span, TimeUs
 
 HEALED_US: Final = TimeUs(DISTURBED_US + 1)
@@ -31,7 +30,11 @@ HEALED_US: Final = TimeUs(DISTURBED_US + 1)
 PATIENCE_US: Final = 300 * INTERVAL_US
 """How long a healed network may take to finalize a new block."""
 SAMPLE_US: Final = 2 * INTERVAL_US
-"""Time between two checks of the final blocks."""
+"""Time between two checks of the run."""
+ROUND_US: Final = 4 * INTERVAL_US
+"""How long a command waits for the next block at most."""
+Switch = Callable[[Simulation, str], Iterator[Simulation]]
+"""Repeats a run under another protocol, and yields the new run at its beginning and after every few events."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,11 +42,13 @@ class ChaosFailure:
     """A property that a run has broken."""
 
     check: str
-    """``exception``, ``supply``, ``finality``, ``progress`` or ``replay``."""
+    """Its name in docs/check.md, such as ``finality``."""
     message: str
     at_us: TimeUs
     given: tuple[TimedCommand, ...]
     """All commands until then, including refused ones and those that heal."""
+    causes: tuple[TimedCommand, ...] = ()
+    """The same without those that heal."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,80 +65,152 @@ class TrialOutcome:
 class _Trial:
     """One execution of a plan."""
 
-    def __init__(self, plan: Plan) -> None:
+    def __init__(self, plan: Plan, simulation: Simulation) -> None:
         self.plan = plan
-        self.simulation = build(convert_scenario(plan.table))
-        self.finality = FinalityChecker(self.simulation)
-        self.given: list[TimedCommand] = []
+        self.simulation = simulation
+        self.checkers = Checkers(simulation)
+        self.causes: list[TimedCommand] = []
+        self.remedies: list[TimedCommand] = []
+        self._detour = plan.detour
 
-    def run(self) -> TrialOutcome:
-        for step in self.plan.steps:
-            self._advance(step.at_us)
-            self._give(step.command)
-        self._advance(HEALED_US)
+    def run(self, switch: Switch | None) -> TrialOutcome:
+        self._disturb()
+        self._advance(max(HEALED_US, self.simulation.now_us))
         for remedy in list_remedies(self.simulation):
-            self._give(remedy)
+            self._give_remedy(remedy)
         halt_reason = self._await_progress()
-        compute_report(self.simulation)
-        check_supply(self.simulation)
-        check_replay(self.simulation)
-        return TrialOutcome(is_finality_checked=self.finality.is_promised, halt_reason=halt_reason)
+        self.checkers.check_end()
+        if self.plan.replay != "never":
+            check_replay(self.simulation, is_elsewhere=self.plan.replay == "elsewhere")
+        if switch is not None and self.plan.switch_to:
+            self._check_switch(switch)
+        return TrialOutcome(is_finality_checked=self.checkers.finality.is_promised, halt_reason=halt_reason)
+
+    def _disturb(self) -> None:
+        delay_us = 0
+        for step in self.plan.steps:
+            self._advance(step.at_us + delay_us)
+            if step.awaits_block:
+                self._await_block()
+                delay_us = self.simulation.now_us - step.at_us
+            self._give(self.simulation, step.command)
+
+    def _await_block(self) -> None:
+        simulation = self.simulation
+        count = len(simulation.world.tree)
+        limit_us = TimeUs(simulation.now_us + ROUND_US)
+        while len(simulation.world.tree) == count and simulation.step(limit_us):
+            pass
+        self._advance(simulation.now_us + 1)
 
     def _advance(self, until_us: int) -> None:
+        if (detour := self._detour) and detour.at_us < until_us:
+            self._detour = None
+            self._advance(detour.at_us)
+            self._take_detour(detour)
         while self.simulation.now_us < until_us:
             self.simulation.run_until(Span(min(until_us, self.simulation.now_us + SAMPLE_US)))
-            self.finality.check()
+            self.checkers.check_news()
 
-    def _give(self, command: c.Command) -> None:
-        self.given.append(TimedCommand(self.simulation.now_us, command))
+    def _give(self, simulation: Simulation, command: c.Command) -> None:
+        self.causes.append(TimedCommand(simulation.now_us, command))
+        give_command(simulation, command)
+
+    def _give_remedy(self, command: c.Command) -> None:
+        self.remedies.append(TimedCommand(self.simulation.now_us, command))
         with suppress(CommandRefused):
             self.simulation.submit(command)
+
+    def _take_detour(self, detour: Detour) -> None:
+        """Go astray and return. Whatever the two branches wrongly share will make the replay differ."""
+        simulation = self.simulation
+        count = len(self.causes)
+        checkpoint = simulation.freeze()
+        snapshot = write_snapshot(simulation) if detour.way_back == "snapshot" else b""
+        stray = checkpoint() if detour.way_back == "original" else simulation
+        for command in detour.commands:
+            self._give(stray, command)
+        stray.run_until(Span(stray.now_us + SAMPLE_US))
+        del self.causes[count:]
+        if snapshot:
+            simulation.become(read_snapshot(snapshot)[0])
+        elif stray is simulation:
+            simulation.become(checkpoint(detour.way_back == "rewind"))
+        self.checkers.check_news()
 
     def _await_progress(self) -> str:
         """Run until there is progress, or return the reason why none can be expected."""
         simulation = self.simulation
-        while not has_progressed(simulation.world, HEALED_US):
-            waited_us = simulation.now_us - HEALED_US
-            if waited_us >= PATIENCE_US // 10 and (reason := find_halt_reason(simulation, self.finality)):
+        healed_us = simulation.now_us
+        while lack := self._find_lack(healed_us):
+            waited_us = simulation.now_us - healed_us
+            if waited_us >= PATIENCE_US // 10 and (reason := find_halt_reason(simulation, self.checkers.finality)):
                 return reason
             if waited_us >= PATIENCE_US:
-                message = f"{waited_us // SECOND} s after healing, the nodes have not agreed on a new final block"
-                raise Violation("progress", message)
+                raise Violation("progress", f"{waited_us // SECOND} s after healing, {lack}")
             if self.plan.table["consensus"].get("mining") == "manual":
-                self._give(c.MineBlock(0))
+                self._give_remedy(c.MineBlock(0))
             self._advance(simulation.now_us + SAMPLE_US)
         return ""
 
+    def _find_lack(self, healed_us: int) -> str:
+        if not has_progressed(self.simulation.world, healed_us):
+            return "the nodes have not agreed on a new block"
+        if stuck := find_stuck_payment(self.simulation, healed_us):
+            return f"no block has the valid transaction {stuck.hex()[:8]}"
+        return ""
 
-def run_trial(plan: Plan) -> TrialOutcome:
-    """Run a plan under all checkers."""
-    trial = _Trial(plan)
+    def _check_switch(self, switch: Switch) -> None:
+        steps = switch(self.simulation, self.plan.switch_to)
+        other = next(steps)
+        checkers = Checkers(other)
+        try:
+            for _ in steps:
+                checkers.check_news()
+            checkers.check_end()
+            check_replay(other)
+        except Violation as violation:
+            raise Violation(violation.check, f"after a switch to {self.plan.switch_to}, {violation}") from None
+
+
+def run_trial(plan: Plan, switch: Switch | None = None) -> TrialOutcome:
+    """Run a plan under all checkers. Switching protocols belongs to the program, which passes it in."""
+    trial = None
     try:
-        return trial.run()
+        trial = _Trial(plan, build(convert_scenario(plan.table)))
+        return trial.run(switch)
     except Violation as violation:
         check = violation.check
         message = str(violation)
     except Exception as error:
         check = "exception"
         message = f"{type(error).__name__}: {error}"
-    return TrialOutcome(ChaosFailure(check, message, trial.simulation.now_us, tuple(trial.given)))
+    if trial is None:
+        return TrialOutcome(ChaosFailure(check, message, TimeUs(0), ()))
+    given = (*trial.causes, *trial.remedies)
+    return TrialOutcome(ChaosFailure(check, message, trial.simulation.now_us, given, causes=tuple(trial.causes)))
 
 
-def shrink(plan: Plan, failure: ChaosFailure) -> tuple[Plan, ChaosFailure]:
-    """Leave out commands until each remaining one is needed for the same check to fail."""
-    index = 0
-    needed = 0
-    while needed < len(plan.steps):
-        index %= len(plan.steps)
-        shorter = replace(plan, steps=plan.steps[:index] + plan.steps[index + 1 :])
-        found = run_trial(shorter).failure
-        if found is not None and found.check == failure.check:
-            plan = shorter
-            failure = found
-            needed = 0
-        else:
-            index += 1
-            needed += 1
+def shrink(plan: Plan, failure: ChaosFailure, switch: Switch | None = None) -> tuple[Plan, ChaosFailure]:
+    """Leave out commands, at first many at once, until each remaining one is needed for the same check to fail."""
+
+    def adopt(simpler: Plan) -> bool:
+        nonlocal plan, failure
+        found = run_trial(simpler, switch).failure
+        if found is None or found.check != failure.check:
+            return False
+        plan = simpler
+        failure = found
+        return True
+
+    adopt(replace(plan, steps=failure.causes, detour=None, switch_to=""))
+    size = len(plan.steps)
+    while size:
+        count = len(plan.steps)
+        for start in reversed(range(0, count, size)):
+            adopt(replace(plan, steps=plan.steps[:start] + plan.steps[start + size :]))
+        if size > 1 or len(plan.steps) == count:
+            size //= 2
     return plan, failure
 
 

@@ -3,13 +3,18 @@
 import json
 import re
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
 import pytest
 from click.testing import Result
 
+from app.cli.chaos import switch_protocol
 from app.run.sharing import read_line
+from chain.consensus.raft_rules import RaftRules
 from chain.lab.chaos.plans import draw_plan
+from chain.lab.chaos.trials import run_trial
+from chain.ledger.context import Reward
 from chain.simulation import commands as c
 from chain.simulation.world import World
 from chain.units import SECOND, Span
@@ -30,6 +35,15 @@ def test_prints_the_random_seed_it_chose(chainroom: Chainroom, monkeypatch: pyte
     result = chainroom("check", "--chaos", 1)
     assert "--seed 77" in result.stderr
     assert result.stdout.endswith("1 run passed with seed 77.\n")
+
+
+def test_checks_the_run_that_a_switch_of_protocols_makes(monkeypatch: pytest.MonkeyPatch) -> None:
+    plan = replace(draw_plan(1, 1, "proof-of-work"), steps=(), switch_to="raft")
+    assert run_trial(plan, switch_protocol).failure is None
+    monkeypatch.setattr(RaftRules, "compute_rewards", lambda *_: (Reward(bytes(20), 1),))
+    failure = run_trial(plan, switch_protocol).failure
+    assert failure.check == "supply"
+    assert failure.message.startswith("after a switch to raft, block 1")
 
 
 def test_rejects_the_options_of_the_other_checks(chainroom: Chainroom) -> None:

@@ -8,9 +8,16 @@ import pytest
 from chain.consensus import registry
 from chain.consensus.raft_rules import RaftRules
 from chain.consensus.uptime import RunningAgent
-from chain.lab.chaos.plans import Plan, TimedCommand, draw_plan
+from chain.contracts.addresses import compute_create_address
+from chain.encoding import encode
+from chain.lab.chaos.audits.registry import AUDITS
+from chain.lab.chaos.plans import Plan, draw_plan
+from chain.lab.chaos.steps import TimedCommand
+from chain.lab.chaos.transactions import CONTRACT, GAS_LIMIT, INITCODE, Payer
 from chain.lab.chaos.trials import run_trial, shrink
+from chain.ledger.actions import Call, Create
 from chain.ledger.state_changes import StateChanges
+from chain.scenario import build, convert_scenario
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
 from chain.units import SECOND, TimeUs
@@ -41,6 +48,43 @@ def test_plans_have_every_protocol_command_and_behaviour() -> None:
     assert behaviours == set(get_args(c.Behaviour))
 
 
+def test_finds_a_trace_of_a_refusal_that_the_digest_does_not_cover(monkeypatch: pytest.MonkeyPatch) -> None:
+    plan = build_plan("tendermint", c.MineBlock(0), c.Reorg(0, 1), c.StartNode(1))
+    assert get_failed_check(plan) == ""
+    submit = Simulation.submit
+
+    def leave_trace(simulation: Simulation, command: c.Command) -> None:
+        simulation.world.consensus.agents[2].watts += 1
+        submit(simulation, command)
+
+    monkeypatch.setattr(Simulation, "submit", leave_trace)
+    assert run_trial(plan).failure.message.endswith("has changed world.consensus.agents.2.watts")
+
+
+@pytest.mark.parametrize(("rules_version", "goes_on"), [(5, False), (6, True)])
+def test_a_clique_signer_tries_again_after_a_refusal(rules_version: int, goes_on: bool) -> None:
+    table = build_plan("proof-of-authority", nodes=2).table | {"ledger": {"is_for_tests": True}}
+    run = build(convert_scenario(table, rules_version), rules_version=rules_version)
+    run.submit(c.SetNextBlock(0, coinbase=bytes(20)))
+    run.run_until("20s")
+    run.submit(c.SetNextBlock(0, coinbase=run.world.setup.proposers[0]))
+    run.run_until("40s")
+    assert (run.world.get_canonical().height > 5) == goes_on
+
+
+def test_the_contract_of_plans_succeeds_reverts_and_runs_out_of_gas() -> None:
+    run = build(convert_scenario(draw_plan(1, 1, "raft").table))
+    payer = Payer(run.seed, run.world.setup.ledger)
+    contract = compute_create_address(payer.address, 0)
+    for nonce, action in enumerate([Create(0, INITCODE), *(Call(contract, 5, bytes(size)) for size in range(3))]):
+        run.submit(c.SubmitTransaction(0, encode(payer.sign(nonce, action))))
+    run.run_until("20s")
+    receipts = run.world.ledger.receipts(run.world.tree.records[1].hash)
+    assert [receipt.is_success for receipt in receipts] == [True, True, False, False]
+    assert receipts[2].gas_used < receipts[3].gas_used == GAS_LIMIT
+    assert run.world.view(0).get_account_state().get_code(contract) == CONTRACT
+
+
 def test_detects_coins_created_from_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     credit = StateChanges.credit
     monkeypatch.setattr(StateChanges, "credit", lambda self, address, amount: credit(self, address, amount + 1))
@@ -57,6 +101,8 @@ def test_finds_conflicting_final_blocks(monkeypatch: pytest.MonkeyPatch) -> None
         rules.majority = 2
 
     monkeypatch.setattr(RaftRules, "__init__", take_half_for_a_majority)
+    assert get_failed_check(plan) == "protocol"
+    monkeypatch.delitem(AUDITS, RaftRules)
     assert get_failed_check(plan) == "finality"
 
 

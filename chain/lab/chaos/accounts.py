@@ -1,0 +1,132 @@
+"""A second ledger: what each block must do to each account, from its transactions and the published rules.
+
+It shares no arithmetic with chain/ledger. Only the gas and the success of contract code are taken from receipts.
+Unknown contracts may pay anyone, so after them only the total of the balances is compared.
+
+Sources: EIP-1559 (base fee, tip, burning); EIP-2028 and Yellow Paper, appendix G (gas); Bitcoin's halving.
+"""
+
+from collections import Counter
+
+from chain.consensus.block_tree import BlockRecord
+from chain.lab.chaos.audits.base import Audit
+from chain.lab.chaos.transactions import CONTRACT, INITCODE
+from chain.lab.chaos.violation import Violation, check_equal, name_block
+from chain.ledger.actions import Action, Batch, Call, Create, SetBalance, Transfer
+from chain.ledger.block import Header, Receipt
+from chain.ledger.state import State
+from chain.ledger.transaction import SignedTransaction
+from chain.simulation import commands as c
+from chain.units import Address
+
+
+def check_accounts(audit: Audit, parent: BlockRecord, block: BlockRecord) -> None:
+    """Check a block's fees and issuance, and the balances, nonces and storage after it."""
+    ledger = audit.world.ledger
+    parameters = ledger.parameters
+    header = block.block.header
+    before = ledger.state(parent.hash)
+    after = ledger.state(block.hash)
+    books = _Books(before, block)
+    if not audit.was_given(c.SetNextBlock):
+        books.expect("base fee", header.base_fee_per_gas, _compute_base_fee(parent.block.header))
+    if audit.was_given(c.SetAccount) and (before.root, after.root) != (
+        parent.block.header.state_root,
+        header.state_root,
+    ):
+        return  # the block may have been built before or after the edit
+    receipts = ledger.receipts(block.hash)
+    for signed, receipt in zip(block.block.transactions, receipts, strict=True):
+        books.apply(signed, receipt)
+    books.expect("gas used", header.gas_used, sum(receipt.gas_used for receipt in receipts))
+    gwei = 10 ** (parameters.decimals - 9)
+    subsidy = parameters.initial_subsidy * gwei >> block.height // parameters.halving_interval_blocks
+    books.gains[header.proposer] += subsidy
+    for address, amount in audit.list_rewards(parent, block, subsidy // gwei):
+        books.gains[address] += amount * gwei
+    books.compare(after)
+
+
+def _compute_base_fee(parent: Header) -> int:
+    target = parent.gas_limit // 2
+    fee = parent.base_fee_per_gas
+    if parent.gas_used > target:
+        return fee + max(1, fee * (parent.gas_used - target) // (8 * target))
+    return fee - fee * (target - parent.gas_used) // (8 * target)
+
+
+class _Books:
+    """The changes that a block should make."""
+
+    def __init__(self, before: State, block: BlockRecord) -> None:
+        self.gains = Counter[Address]()
+        self._before = before
+        self._block = block
+        self._sent = Counter[Address]()
+        self._stored: dict[Address, int] = {}
+        """For each copy of ``CONTRACT`` that was created or called, the value in its slot."""
+        self._has_unknown_code = False
+
+    def expect(self, subject: str, found: object, expected: object) -> None:
+        check_equal("supply", f"{name_block(self._block)}, {subject}", found, expected)
+
+    def apply(self, signed: SignedTransaction, receipt: Receipt) -> None:
+        header = self._block.block.header
+        transaction = signed.transaction
+        action = transaction.action
+        sender = signed.sender
+        self.expect("a transaction's nonce", transaction.nonce, self._get_nonce(sender))
+        self._sent[sender] += 1
+        if not isinstance(action, Create | Call):
+            further = len(action.transfers) - 1 if isinstance(action, Batch) else 0
+            self.expect("a transaction's gas", receipt.gas_used, 21_000 + 9_000 * further + 16 * action.payload_size)
+        price = min(transaction.max_fee_per_gas, header.base_fee_per_gas + transaction.max_tip_per_gas)
+        if price < header.base_fee_per_gas or not 21_000 <= receipt.gas_used <= transaction.gas_limit:
+            raise Violation("supply", f"{name_block(self._block)} sells {receipt.gas_used} gas at {price}")
+        self.gains[sender] -= receipt.gas_used * price
+        if receipt.is_success:
+            self.gains[sender] -= action.amount
+            self._act(action, receipt)
+        self.gains[header.proposer] += receipt.gas_used * (price - header.base_fee_per_gas)
+
+    def _act(self, action: Action, receipt: Receipt) -> None:
+        match action:
+            case Transfer(recipient, amount):
+                self.gains[recipient] += amount
+            case Batch(transfers):
+                self.expect("a batch's amount", action.amount, sum(transfer.amount for transfer in transfers))
+                for transfer in transfers:
+                    self._act(transfer, receipt)
+            case SetBalance(account, units):
+                self.gains[account] = units - self._before.get_account(account).balance
+            case Create(amount, code) if receipt.created is not None:
+                self.gains[receipt.created] += amount
+                self._sent[receipt.created] += 1  # EIP-161
+                self._stored[receipt.created] = 0
+                self._has_unknown_code |= code != INITCODE
+            case Call(contract, amount):
+                self.gains[contract] += amount
+                self._has_unknown_code |= contract not in self._stored and self._before.get_code(contract) != CONTRACT
+                self._stored[contract] = amount
+
+    def _get_nonce(self, address: Address) -> int:
+        return self._before.get_account(address).nonce + self._sent[address]
+
+    def compare(self, after: State) -> None:
+        before = self._before
+        keys = [key for key, _, _ in before.iterate_differences(after)]
+        addresses = sorted({*self.gains, *(Address(key[:20]) for key in keys)})
+        gains = {
+            address: after.get_account(address).balance - before.get_account(address).balance for address in addresses
+        }
+        self.expect("new units", sum(gains.values()), self.gains.total())
+        if self._has_unknown_code:
+            return
+        for address in addresses:
+            name = f"0x{address.hex()[:8]}"
+            self.expect(f"units gained by {name}", gains[address], self.gains[address])
+            self.expect(f"nonce of {name}", after.get_account(address).nonce, self._get_nonce(address))
+        for contract, value in self._stored.items():
+            self.expect("the value that a contract stores", after.get_storage(contract, 0), value)
+        if any(len(key) > 20 and key[:20] not in self._stored for key in keys):
+            raise Violation("supply", f"{name_block(self._block)} changes a contract without a successful call")

@@ -1,0 +1,135 @@
+"""An audit compares a run with its protocol's specification, without calling the code that it checks.
+
+A mistake in a vote needs a rare schedule to end in two final branches. An audit sees the vote itself. A protocol needs
+none: without one, only its declared rewards are taken on trust.
+"""
+
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any
+
+from msgspec.structs import replace
+
+from chain.consensus.block_tree import BlockRecord
+from chain.consensus.validators import sign_block
+from chain.lab.chaos.violation import Violation, check_equal, name_block
+from chain.ledger.block import Block
+from chain.node.message_records import MessageRecord
+from chain.node.view import NodeView
+from chain.scenario import Scenario, get_consensus_parameters
+from chain.simulation.simulation import Simulation
+from chain.simulation.world import World
+from chain.units import COIN, Address
+
+Payments = Sequence[tuple[Address, int]]
+"""Recipients and amounts in 10⁻⁹ coins."""
+Forgeries = Iterator[tuple[str, Block]]
+"""Invalid blocks, each after what is wrong with it."""
+
+
+class Audit:
+    """The audit of one run. Blocks and messages are passed to it in order of publication."""
+
+    def __init__(self, simulation: Simulation) -> None:
+        scenario = simulation.scenario
+        assert isinstance(scenario, Scenario)
+        self._simulation = simulation
+        self.parameters = get_consensus_parameters(scenario)
+        self.rules: Any = simulation.world.consensus.rules
+        self.genesis = simulation.world.tree.records[0].hash
+        self.accounts = simulation.world.setup.proposers
+        coins = scenario.nodes.stakes_coins or [scenario.nodes.stake_coins] * scenario.network.nodes
+        self.stakes = {self.accounts[node]: stake * COIN for node, stake in enumerate(coins) if stake}
+        """Those at genesis, in order of nodes."""
+        self.traitors: set[int] = set()
+        self.messages: dict[int, MessageRecord] = {}
+        """By number, including those that the run has forgotten."""
+        self.begin()
+
+    @property
+    def world(self) -> World:
+        """The present state of the run."""
+        return self._simulation.world
+
+    @property
+    def has_all_messages(self) -> bool:
+        """Whether no message was forgotten before the audit could read it."""
+        return len(self.messages) == self.world.messages.count
+
+    def was_given(self, *kinds: type) -> bool:
+        """Return whether the run has accepted a command of one of these kinds."""
+        return any(isinstance(entry.command, kinds) for entry in self._simulation.log)
+
+    def read_messages(self) -> None:
+        """Pass the new messages to ``check_message``."""
+        records = self.world.messages.records
+        new = [record for number, record in records.items() if number not in self.messages]
+        self.messages |= records
+        for record in new:
+            self.check_message(record)
+
+    # What an audit overrides -------------------------------------------------------------------------------------
+
+    def begin(self) -> None:
+        """Set up its own records."""
+
+    def check_block(self, parent: BlockRecord, block: BlockRecord) -> None:
+        """Check a block that the rules have accepted, and the state after it."""
+
+    def list_rewards(self, parent: BlockRecord, block: BlockRecord, subsidy: int) -> Payments:
+        """Return what a checked block pays besides subsidy and tips."""
+        return ()
+
+    def check_message(self, record: MessageRecord) -> None:
+        """Check a message that the rules have accepted."""
+
+    def check_view(self, view: NodeView) -> None:
+        """Check the head and the final block of an honest node."""
+
+    def iter_forgeries(self, parent: BlockRecord, block: BlockRecord) -> Forgeries:
+        """Yield variants of a block that the rules must refuse."""
+        yield from ()
+
+    # What audits share -------------------------------------------------------------------------------------------
+
+    def check_heaviest(self, view: NodeView, weigh: Callable[[BlockRecord], Any]) -> None:
+        """Check that a node builds on a block that it knows, and knows no heavier one."""
+        head = view.get_head()
+        best = max(self.list_known(view), key=weigh)
+        is_right = head.known_us[view.node] <= view.now_us and weigh(head) == weigh(best)
+        require(is_right, f"n{view.node:02d} builds on {name_block(head)} instead of {name_block(best)}")
+
+    def list_known(self, view: NodeView) -> list[BlockRecord]:
+        """Return the blocks that a node knows, parents first."""
+        return [block for block in self.world.tree.records if block.known_us.item(view.node) <= view.now_us]
+
+    def sign(self, block: BlockRecord, seal: Any, domain: str, key_of: Address, **changes: Any) -> Block:
+        """Return a block with another seal or header, signed with the key of an account."""
+        keyring = self.rules.keyring
+        index = next(validator.index for validator in keyring.validators if validator.account == key_of)
+        changed = Block(replace(block.block.header, **changes), block.block.transactions)
+        return sign_block(changed, seal, keyring, index, domain)
+
+    def iter_impostors(self, block: BlockRecord, seal: Any, domain: str) -> Forgeries:
+        """Yield a block as signed by another validator than the one whose turn it is."""
+        owner = block.block.header.proposer
+        for other in [account for account in self.stakes if account != owner][:1]:
+            yield "another validator's signature", self.sign(block, seal, domain, other)
+            yield "a proposer out of turn", self.sign(block, seal, domain, other, proposer=other)
+            yield "another account than its signer's", self.sign(block, seal, domain, owner, proposer=other)
+
+
+def require(holds: object, otherwise: str) -> None:
+    """Raise a Violation unless a rule of the protocol holds."""
+    if not holds:
+        raise Violation("protocol", otherwise)
+
+
+def expect(block: BlockRecord, subject: str, found: object, expected: object) -> None:
+    """Raise a Violation unless a value of a block is the one that the audit has computed."""
+    check_equal("protocol", f"{name_block(block)}, {subject}", found, expected)
+
+
+def check_final_height(view: NodeView, height: int) -> None:
+    """Check that a node's final block is its head's ancestor at a height."""
+    head = view.get_head()
+    expect(head, "last final block", name_block(view.get_finalized()), name_block(head.get_ancestor(height)))

@@ -1,0 +1,100 @@
+"""Safety: no two blocks that honest nodes have held final conflict, while the protocol's assumptions hold."""
+
+from itertools import pairwise
+
+from chain.consensus.base import Finality
+from chain.consensus.block_tree import BlockRecord
+from chain.lab.chaos.violation import Violation, name_block
+from chain.simulation import commands as c
+from chain.simulation.simulation import Simulation
+from chain.simulation.world import World
+from chain.units import Hash
+
+
+def find_conflict(blocks: list[BlockRecord]) -> tuple[BlockRecord, BlockRecord] | None:
+    """Return two of the blocks that are not on one branch."""
+    for lower, higher in pairwise(sorted(blocks, key=lambda block: block.height)):
+        if higher.get_ancestor(lower.height) is not lower:
+            return lower, higher
+    return None
+
+
+def find_traitors(simulation: Simulation) -> set[int]:
+    """Return the nodes that have ever been Byzantine, or shared their keys. Wrong clocks and crashes don't count."""
+    traitors = set()
+    for entry in simulation.log:
+        match entry.command:
+            case c.TurnByzantine(node=node, behaviour=behaviour) if behaviour != "honest":
+                traitors.add(node)
+            case c.StartTwin(other=node) | c.DoubleSpend(node=node):
+                traitors.add(node)
+    for fault in simulation.world.faults:
+        if isinstance(fault.command, c.OldKeys | c.Collude | c.LongRange):
+            traitors.update(fault.nodes)
+    return traitors
+
+
+def is_too_strong(world: World, traitors: set[int], block: BlockRecord) -> bool:
+    """Return whether, after a block, nodes hold the share at which the protocol's guarantees end.
+
+    That is the share that it declares. But no protocol that tolerates liars can survive a third of them and partitions.
+    """
+    rules = world.consensus.rules
+    holdings = rules.get_holdings(block.state, world.consensus.agents)
+    held = sum(amount for node, amount in zip(holdings.nodes, holdings.amounts, strict=True) if node in traitors)
+    total = sum(holdings.amounts)
+    if held == 0:
+        return False
+    if rules.tolerates_liars and 3 * held >= total:
+        return True
+    excess = held * holdings.denominator - total * holdings.numerator
+    return excess >= 0 if holdings.is_reached_by_equal else excess > 0
+
+
+class FinalityChecker:
+    """Collects the blocks that honest nodes have considered final, and compares their branches.
+
+    Finality by depth promises nothing while the network is disturbed. There, ``has_progressed`` requires agreement.
+    """
+
+    def __init__(self, simulation: Simulation) -> None:
+        self._simulation = simulation
+        self._witnesses: dict[Hash, int] = {}
+        """For each final block, an honest node that has held it final."""
+        self._heights: dict[int, int] = {}
+        self._is_declared = simulation.world.consensus.rules.finality in (Finality.INSTANT, Finality.ECONOMIC)
+        self.is_promised = self._is_declared
+        """Whether the protocol's assumptions have held so far."""
+
+    def find_conflict(self) -> tuple[BlockRecord, BlockRecord] | None:
+        """Return two final blocks that conflict, rightly or not."""
+        return find_conflict([self._simulation.world.tree[block] for block in self._witnesses])
+
+    def check(self) -> None:
+        """Check the final blocks of this moment against all earlier ones."""
+        if not self._is_declared:
+            return
+        world = self._simulation.world
+        traitors = find_traitors(self._simulation)
+        self.is_promised = self.is_promised and self._do_assumptions_hold(traitors)
+        honest = [node for node in range(world.node_count) if node not in traitors]
+        for block in world.tree.records:  # a node's view shows only the highest of those that its agent has finalized
+            if block.final_us is not None and block.hash not in self._witnesses:
+                self._witnesses.update((block.hash, node) for node in honest if block.final_us[node] <= world.now_us)
+        for node in honest:
+            final = world.view(node).get_finalized()
+            self._witnesses.setdefault(final.hash, node)
+            if self.is_promised and final.height < self._heights.get(node, 0):
+                raise Violation("finality", f"n{node:02d} no longer holds block {self._heights[node]} final")
+            self._heights[node] = final.height
+        if self.is_promised and (conflict := self.find_conflict()):
+            one, other = (f"n{self._witnesses[block.hash]:02d} finalised {name_block(block)}" for block in conflict)
+            raise Violation("finality", f"{one}, and {other} on another branch")
+
+    def _do_assumptions_hold(self, traitors: set[int]) -> bool:
+        world = self._simulation.world
+        kinds = {type(entry.command) for entry in self._simulation.log}
+        if kinds & {c.Collude, c.StartTwin} and not world.consensus.rules.tolerates_liars:
+            return False
+        blocks = world.tree.records if c.LongRange in kinds else [world.get_canonical()]  # old keys count, too
+        return not any(is_too_strong(world, traitors, block) for block in blocks)
