@@ -204,7 +204,7 @@ def _find_step_move(room: Classroom, progress: ClassProgress, values: Values) ->
     if (decision := find_decision(room)) is not None and (decision.vote.count() or decision.vote.ruling):
         return _find_vote_move(room, decision)
     if (form := find_teacher_form(room)) is not None:
-        play = partial(play_entries, room, values)
+        play = partial(play_entries, room, dict(values))
         return NextMove(form.label, play, tuple(form.inputs), progress.step.button, is_commit=True)
     if not room.host.session.is_playing:
         return NextMove("Let the clock run", partial(_resume, room))

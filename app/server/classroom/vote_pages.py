@@ -124,15 +124,15 @@ def _list_offered(decision: Decision) -> list[Answer]:
 def _count_on_controls(decision: Decision, chosen: Answer | None) -> list[CountModel]:
     counts = Counter[tuple[str, int | None]]()
     for answer, count in decision.vote.count().items():
-        counts.update({(control.id, value): count for control, value in _iter_places(decision, answer)})
-    marked = {(control.id, value) for control, value in _iter_places(decision, chosen)} if chosen else set()
+        counts.update({(control.id, value): count for control, value in _iter_controls_of(decision, answer)})
+    marked = {(control.id, value) for control, value in _iter_controls_of(decision, chosen)} if chosen else set()
     return [
         CountModel(control=control_id, value=value, count=count, is_chosen=(control_id, value) in marked)
         for (control_id, value), count in counts.items()
     ]
 
 
-def _iter_places(decision: Decision, answer: Answer) -> Iterator[tuple[Control, int | None]]:
+def _iter_controls_of(decision: Decision, answer: Answer) -> Iterator[tuple[Control, int | None]]:
     """Yield the picks that belong to an answer, and the sliders with its values."""
     entries = to_entries(decision.step, answer)
     for control in list_blank_controls(decision):
