@@ -35,7 +35,7 @@ class Readings:
         """The height that grade changes are measured from."""
         self.design = NetworkDesign(simulation.world)
         self.troubles = dict[str, Grade]()
-        """The grades that events have lowered, without what is so by design."""
+        """Security and service, if they are low even without what is so by design."""
         self.rounds = 0
         """How often the charts have caught up with the present."""
         self._diagnoses = dict[int | None, Diagnosis]()

@@ -126,7 +126,7 @@ def _list_diagnosed(readings: Readings, diagnosis: Diagnosis) -> list[Finding]:
 
 
 def _list_troubles(readings: Readings) -> list[Grade]:
-    """Return the grades of security and service that events have lowered, the most urgent first.
+    """Return the grades of security and service that are low, and not by design, the most urgent first.
 
     Those by the default weights count too, since a user's own may not cover a halt.
     """

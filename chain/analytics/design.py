@@ -1,12 +1,18 @@
 """Tells what a network is by design from what has happened to it."""
 
+from contextlib import suppress
 from dataclasses import replace
+from functools import cached_property
 from typing import Final
 
-from chain.analytics.analysis import Value, compute_metric
+from chain.analytics.analysis import Value
 from chain.analytics.grades import Grade, Weight, compute_grades, read_weights
+from chain.analytics.metrics import METRICS
 from chain.analytics.reader import BranchReader
+from chain.analytics.view import BlockWindow, Missing
+from chain.consensus.validators import Holdings
 from chain.simulation.world import World
+from chain.units import COIN
 
 BY_DESIGN: Final = "by design"
 QUIET: Final = "quiet"
@@ -15,21 +21,37 @@ STRUCTURAL: Final = ("power_nakamoto", "undo_nakamoto", "double_spend_rosenfeld"
 """The graded metrics that follow from the protocol and the distribution of power."""
 
 
+class _EqualShares(BlockWindow):
+    """A window in which all holders run, and have the same power."""
+
+    def get_power(self, resource: str = "") -> Holdings:
+        power = super().get_power(resource)
+        return replace(power, amounts=tuple(COIN if amount else 0 for amount in power.amounts))
+
+    @cached_property
+    def running_power(self) -> Holdings:
+        return self.get_power()
+
+
 class NetworkDesign:
-    """The structural metrics at genesis. As long as one is no worse than then, it is so by design."""
+    """A weakness is by design if the holders at genesis would have it even with equal shares."""
 
     def __init__(self, world: World) -> None:
         reader = BranchReader(world)
         reader.read(world.tree.records[0])
-        self._initial = {name: compute_metric(reader, name, "now") for name in STRUCTURAL}
+        window = _EqualShares(reader)
+        self._designed = dict[str, float]()
+        for name in STRUCTURAL:
+            with suppress(Missing):
+                self._designed[name] = METRICS[name](window)
 
     def _is_by_design(self, name: str, values: dict[str, Value]) -> bool:
-        initial = self._initial.get(name, "")
+        designed = self._designed.get(name)
         value = values.get(name, "")
-        if isinstance(initial, str) or isinstance(value, str):
+        if designed is None or isinstance(value, str):
             return False
         weight = read_weights()[name]
-        return value >= initial if weight.best > weight.worst else value <= initial
+        return value >= designed if weight.best > weight.worst else value <= designed
 
     def list_troubles(self, values: dict[str, Value], weights: dict[str, Weight]) -> list[Grade]:
         """Return the grades of security and service that are below A even without what is so by design."""

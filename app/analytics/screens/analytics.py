@@ -157,13 +157,16 @@ class AnalyticsView(Panels, View):
         self._table.choose(self._table.model.items.index(name))
 
     def get_curve(self) -> Series:
-        """Return the selected grade or metric by minute. For the heading of a group, return the most urgent grade."""
+        """Return the selected grade or metric by minute. For a heading, return the grade that has fallen most."""
         readings = self._readings
         name = self._get_item()
         if isinstance(name, MetricGroup):
-            grades = list(readings.troubles.values()) or [grade for grade in readings.grades.values() if not grade.note]
-            name = min(reversed(grades), key=lambda grade: grade.points).name if grades else "height"
+            name = max(readings.troubles or readings.grades, key=self._measure_fall, default="height")
         return Series(name, tuple((at_us / MINUTE, value) for at_us, value in list_points(readings, name)))
+
+    def _measure_fall(self, grade: str) -> float:
+        points = [value for _, value in list_points(self._readings, grade)]
+        return max(points) - points[-1]
 
     @on(VirtualTable.RowChosen)
     def show_curve(self) -> None:

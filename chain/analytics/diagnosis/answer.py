@@ -88,7 +88,7 @@ def diagnose(simulation: Simulation, node: int | None = None, at_us: int | None 
         raise InvalidInput("node", node, f"0 to {world.node_count - 1}")
     rules = world.consensus.rules
     if type(rules) not in _PROTOCOLS:
-        sentence = "No diagnosis for this protocol: I was trained on proof of work, proof of stake and Tendermint."
+        sentence = "The diagnosis covers only proof of work, proof of stake and Tendermint."
         return Diagnosis(NOT_COVERED, None, (), sentence, node)
     if isinstance(rules, ProofOfWorkRules) and rules.parameters.mining == "manual":
         return Diagnosis(OUTSIDE, None, (), "No diagnosis: blocks are only mined on command.", node)

@@ -286,9 +286,8 @@ async def test_tells_design_and_quiet_from_trouble(start_still: Start) -> None:
         assert "60 % running" in app.get_text()
 
 
-def test_a_majority_that_has_just_formed_is_not_by_design() -> None:
-    boost = {"at": "1m", "command": "set-hash-rate", "node": 0, "hash_rate_per_s": 2 * 10**13}
-    settings = {"nodes.hash_rates_per_s": [10**12] * 12, "event": [boost]}
+def test_a_majority_miner_is_not_by_design() -> None:
+    settings = {"nodes.hash_rates_per_s": [2 * 10**13] + [10**12] * 11}
     simulation = build(apply_settings(read_shipped_scenario("classroom"), settings), 1)
     simulation.run_until("70s")
     readings = Readings(simulation)
