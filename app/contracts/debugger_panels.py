@@ -11,7 +11,7 @@ from app.contracts.console_log import is_log, list_logs, read_log
 from app.contracts.contracts import NO_ABI, describe_data
 from app.contracts.debugger import Debugger
 from app.contracts.debugger_variables import build_variable_table
-from app.contracts.failures import describe_note
+from app.contracts.failure_causes import find_cause
 from app.contracts.storage import describe_path, describe_value
 from app.contracts.values import format_integer, format_value, shorten_integer
 from app.formatting import format_coins, format_count
@@ -160,10 +160,14 @@ def describe_outcome(debugger: Debugger, holders: Holders) -> str:
             for output, value in zip(function.outputs, values, strict=True)
         )
         return f"returned {', '.join(texts)}"
-    if result.error is Halt.REVERT:
-        reason = debugger.library.explain_revert(result.output, abi) if result.output else describe_note(debugger)
-        return f"reverted: {reason or 'the contract gives no reason'}"
-    return str(result.error)
+    line = debugger.sources.failed_line
+    doubt = " (line uncertain)" if line is not None and line.is_uncertain else ""
+    if result.error is not Halt.REVERT:
+        return f"{result.error}{doubt}"
+    if result.output:
+        return f"reverted{doubt}: {debugger.library.explain_revert(result.output, abi)}"
+    cause = find_cause(debugger.sources)
+    return f"reverted{doubt}: {cause.text if cause else 'the contract gives no reason'}"
 
 
 def describe_word(word: int, holders: Holders) -> str:

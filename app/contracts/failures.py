@@ -1,7 +1,7 @@
 """Explain why a call would fail: the reason, the source line, and how to fix it.
 
 The reason is the contract's revert message, panic or custom error (or that of a contract it calls), or else the
-compiler's note about the check that failed. Tracing the message again finds the line.
+cause that the trace shows. Tracing the message again finds the line.
 """
 
 from functools import partial
@@ -9,6 +9,7 @@ from typing import Final
 
 from app.contracts.contracts import ContractLibrary
 from app.contracts.debugger import Debugger
+from app.contracts.failure_causes import FailureCause, find_cause
 from app.formatting import format_coins, format_count
 from app.run.advice import ADVICE
 from app.widgets.text import clean
@@ -25,22 +26,7 @@ MAX_CODE_BYTES: Final = 24_576
 LARGE_BLOCKS: Final = "token-launch"
 """A scenario whose blocks have room for every contract in the library."""
 LARGE_BLOCK_GAS: Final = 30_000_000
-_COMPILER_WORDS: Final = {
-    "safeadd": "a sum would be larger than its type can hold",
-    "safesub": "a difference would be below zero",
-    "safemul": "a product would be larger than its type can hold",
-    "safediv": "a division by zero",
-    "safemod": "a division by zero",
-    "clamp gt 0": "a division by zero, or an empty list",
-    "user assert": "this condition does not hold",
-    "send failed": "the contract has too few coins to send, or the receiver refuses them",
-    "external call failed": "a contract it called failed",
-    "extcodesize is zero": "there is no contract at the address that it calls",
-    "fallback function": "it has no function of this name",
-    "returndatasize too small": "a contract it called returned too little data: is it the right kind?",
-}
-"""Explanations of Vyper's notes about its checks."""
-_TAKES_NO_COINS: Final = "bad calldatasize or callvalue"
+
 
 Words = tuple[str, str, str]
 """Problem, place and advice."""
@@ -91,10 +77,9 @@ def explain_failure(
     if step is not None:
         debugger.go(step)
         location = _describe_location(debugger)
-        noted = describe_note(debugger)
-        problem = noted if noted and not result.output else problem
-    advice = "What to do: change your input so that this condition holds, or wait until it does."
-    return problem, location, advice, debugger if len(trace) else None
+    cause = find_cause(debugger.sources) or FailureCause(problem)
+    advice = f"What to do: {cause.advice or 'change your input so that this condition holds, or wait until it does'}."
+    return cause.text, location, advice, debugger if len(trace) else None
 
 
 def _explain_size(message: Message) -> Words:
@@ -108,24 +93,9 @@ def _explain_size(message: Message) -> Words:
 
 
 def _describe_location(debugger: Debugger) -> str:
-    """Return the source line at the debugger's step; empty if the source is unknown."""
-    line = debugger.sources.find_line(debugger.index)
-    return "" if line is None else clean(f"{line.name}, line {line.number}: {line.text}", 200)
-
-
-def describe_note(debugger: Debugger) -> str:
-    """Return the compiler's note about the last check that ran before a failure; empty if there is none."""
-    if (step := debugger.find_failure()) is None:
+    """Return the source line of the failure; empty if it is unknown."""
+    line = debugger.sources.failed_line
+    if line is None:
         return ""
-    call = debugger.trace.calls[debugger.trace.call_of[step]]
-    artifact = debugger.get_artifact(call)
-    if artifact is None or debugger.creates(call):
-        return ""
-    steps = (
-        step for step in range(call.last_step, call.first_step - 1, -1) if debugger.trace.call_of[step] == call.index
-    )
-    counters = (debugger.trace.pcs[step] for step, _ in zip(steps, range(8), strict=False))
-    note = next((artifact.reasons[pc] for pc in counters if pc in artifact.reasons), "")
-    if note == _TAKES_NO_COINS:
-        return "it does not accept coins: send 0" if call.value else "it needs more data than was sent"
-    return _COMPILER_WORDS.get(note, note)
+    doubt = " (uncertain)" if line.is_uncertain else ""
+    return clean(f"{line.name}, line {line.number}{doubt}: {line.text}", 200)

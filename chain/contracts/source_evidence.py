@@ -105,6 +105,21 @@ def is_on(statement: WriteStatement | CheckStatement, span: SourceRange) -> bool
     return statement.span.file == span.file and statement.span.line <= span.line <= statement.span.end_line
 
 
+def begins_in(span: SourceRange | None, outer: SourceRange | None) -> bool:
+    """Return whether a range begins inside another."""
+    return span is not None and outer is not None and span.file == outer.file and outer[:2] <= span[:2] < outer[2:4]
+
+
+def list_fitting_checks(checks: Sequence[CheckStatement], output: bytes, abi: Abi) -> list[CheckStatement]:
+    """Return the checks that can revert with some data. A reason that none names may be a constant, or computed."""
+    if not output:
+        return [check for check in checks if check.is_bare]
+    if output.startswith(_PANIC):
+        return [check for check in checks if "assert" in check.words & list_panic_causes(output)]
+    reason = read_reason(output, abi)
+    return [check for check in checks if reason in check.words] or [check for check in checks if not check.is_bare]
+
+
 def find_latest(statements: Sequence[CheckStatement | WriteStatement], visited: Iterable[SourceRange]) -> int | None:
     """Return the index of the statement that was visited last. ``visited`` begins with the latest range."""
     for span in visited:

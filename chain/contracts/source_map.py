@@ -50,6 +50,8 @@ class SourceLine(NamedTuple):
     path: str
     number: int
     text: str
+    is_uncertain: bool = False
+    """Whether the failure that is put on this line may have happened on another."""
 
     @property
     def name(self) -> str:
@@ -57,7 +59,7 @@ class SourceLine(NamedTuple):
         return _get_file_name(self.path)
 
     def __str__(self) -> str:
-        return f"{self.name}:{self.number}"
+        return f"{self.name}:{self.number}" + (" (uncertain)" if self.is_uncertain else "")
 
 
 def _get_file_name(path: str) -> str:

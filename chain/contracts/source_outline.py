@@ -87,6 +87,12 @@ class CheckStatement(NamedTuple):
     span: SourceRange
     words: frozenset[str]
     """Its names, and its strings without their quotation marks."""
+    condition: SourceRange | None = None
+    """What decides whether it reverts: the statement itself, or the head of the ``if`` around a ``revert``."""
+    lead_in: SourceRange | None = None
+    """For a ``revert``, the statements before it in its block, which may branch too."""
+    is_bare: bool = False
+    """Whether it gives no reason."""
 
 
 class SourceTokens:
@@ -316,11 +322,38 @@ def _read_literal(word: str) -> int | None:
 
 
 def _iter_checks(tokens: SourceTokens) -> Iterator[CheckStatement]:
+    heads = dict(_iter_branches(tokens))
+    blocks = [0]
     for index, word in enumerate(tokens.words):
-        if word in _CHECKS:
+        if word == "{":
+            blocks.append(index)
+        elif word == "}" and len(blocks) > 1:
+            blocks.pop()
+        elif word in _CHECKS:
             end = min(tokens.find_end(index), index + _MAX_TOKENS)
             words = frozenset(inner.strip("\"'") for inner in tokens.words[index:end])
-            yield CheckStatement(tokens.build_span(index, end - 1), words)
+            span = tokens.build_span(index, end - 1)
+            if word == "revert":
+                start = index if index in heads else blocks[-1]
+                is_bare = words <= {"revert", "(", "0", ",", ")"}
+                lead_in = tokens.build_span(start, index - 1) if start < index else None
+                yield CheckStatement(span, words, heads.get(start), lead_in, is_bare)
+            else:
+                is_bare = word == "require" and tokens.get(tokens.find_end(index + 2, (",", ")"))) == ")"
+                yield CheckStatement(span, words, condition=span, is_bare=is_bare)
+
+
+def _iter_branches(tokens: SourceTokens) -> Iterator[tuple[int, SourceRange]]:
+    """Yield the first token of each branch of an ``if`` in Solidity or its assembly, with the head of that ``if``."""
+    for index, word in enumerate(tokens.words):
+        if word == "if":
+            has_brackets = tokens.get(index + 1) == "("
+            body = tokens.partners.get(index + 1, index) + 1 if has_brackets else tokens.find_end(index, "{;")
+            head = tokens.build_span(index, body - 1)
+            yield body, head
+            end = tokens.partners.get(body, body) if tokens.get(body) == "{" else tokens.find_end(body)
+            if tokens.get(end + 1) == "else":
+                yield end + 2, head
 
 
 def _iter_operations(tokens: SourceTokens) -> Iterator[CheckStatement]:

@@ -10,6 +10,8 @@ from typing import Final, NamedTuple
 
 from chain.contracts.artifact import Artifact
 from chain.contracts.evm.frame import give_way
+from chain.contracts.evm.message import Halt
+from chain.contracts.failure_origin import find_origin
 from chain.contracts.source_evidence import StorageWrite, get_value
 from chain.contracts.source_map import SourceLine, SourceRange
 from chain.contracts.source_outline import SourceFunction
@@ -21,6 +23,7 @@ from chain.contracts.tracer import StorageChange, Trace, TracedCall
 FindArtifact = Callable[[bytes, bool], Artifact | None]
 """Returns the contract of a code, given whether it is initcode: ``partial(find_artifact, artifacts)``."""
 _CREATIONS: Final = ("CREATE", "CREATE2")
+_RETURNDATASIZE: Final = 0x3D
 _UNMAPPED: Final = SourceStep()
 _STEPS_A_TURN: Final = 10_000
 
@@ -39,6 +42,16 @@ def is_creation(trace: Trace, call: TracedCall) -> bool:
     return call.kind in _CREATIONS or (call.parent is None and trace.message.target is None)
 
 
+def _passes_on(trace: Trace, call: TracedCall, inner: TracedCall) -> bool:
+    """Return whether a call fails with the error of its last inner call. Two empty outputs don't show that."""
+    if not inner.error or inner.output != call.output:
+        return False
+    if call.output or call.error is not Halt.REVERT:
+        return True
+    origin = find_origin(trace, call)
+    return origin is not None and (origin == inner.first_step - 1 or trace.opcodes[origin] == _RETURNDATASIZE)
+
+
 def list_failed_calls(trace: Trace) -> list[TracedCall]:
     """Return the calls that passed on the error of a message, from the message to the one that raised it."""
     if trace.result.success or not len(trace):
@@ -46,7 +59,7 @@ def list_failed_calls(trace: Trace) -> list[TracedCall]:
     last_inner = {call.parent: call for call in trace.calls}
     calls = [trace.calls[0]]
     while (inner := last_inner.get(calls[-1].index)) and inner.last_step >= 0:
-        if not inner.error or inner.output != calls[-1].output:
+        if not _passes_on(trace, calls[-1], inner):
             break
         calls.append(inner)
     return calls
@@ -130,6 +143,14 @@ class SourceSteps:
         """Return the line of a step, or None if it is unmapped."""
         artifact = self.get_artifact(self.get_call(step))
         return None if artifact is None else artifact.find_line(self.get(step).span)
+
+    @cached_property
+    def failed_line(self) -> SourceLine | None:
+        """The line that made the message fail, in the innermost call that has a source."""
+        for call in reversed([] if self.trace.truncated else list_failed_calls(self.trace)):
+            if line := self.find_line(call.last_step):
+                return line._replace(is_uncertain=self.get(call.last_step).is_uncertain)
+        return None
 
     def find_file(self, step: int) -> int:
         """Return the index of the file that a step is in. For an unmapped one it is that of its function."""
@@ -226,7 +247,4 @@ class SourceSteps:
 
 def find_revert_line(trace: Trace, find: FindArtifact) -> SourceLine | None:
     """Return the line that made a message fail, in the innermost call that has a source. None if there is none."""
-    steps = SourceSteps(trace, find)
-    calls = [] if trace.truncated else list_failed_calls(trace)
-    lines = (steps.find_line(call.last_step) for call in reversed(calls))
-    return next((line for line in lines if line is not None), None)
+    return SourceSteps(trace, find).failed_line

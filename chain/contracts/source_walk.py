@@ -6,6 +6,7 @@ A source map gives each instruction one range, although it may serve many statem
 - A function that the running one cannot call is code that an optimiser shares between them. It is unmapped, except
   where a call returns into it: that continues the calling statement.
 - Writes and reverts are checked against their statements (see chain/contracts/source_evidence.py).
+- Equal reverts share their code, so the last conditional jump tells which one it was.
 - Unmapped steps between two steps of one line belong to it. All others stay unmapped.
 
 Calls of internal functions are marked in solc's map, but inlining drops marks. So a return is recognised by its jump to
@@ -13,9 +14,9 @@ a destination that was pushed before the call, and an inlined function by its ra
 """
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import groupby, pairwise
+from itertools import dropwhile, groupby, pairwise
 from typing import Final, NamedTuple
 
 from chain.contracts.artifact import Artifact
@@ -24,9 +25,11 @@ from chain.contracts.evm.opcodes import OPCODES
 from chain.contracts.source_evidence import (
     Fit,
     StorageWrite,
+    begins_in,
     compute_fit,
     find_latest,
     is_on,
+    list_fitting_checks,
     list_panic_causes,
     narrow,
     read_reason,
@@ -42,9 +45,11 @@ _JUMPDEST: Final = 0x5B
 _DUP1: Final = 0x80
 _SWAP1: Final = 0x90
 _LOG0: Final = 0xA0
+_REVERT: Final = 0xFD
 _MOVES: Final = frozenset({_POP, *range(0x5F, _LOG0)})
 """Opcodes that only push or move words."""
 _PLUMBING: Final = _MOVES | {_JUMP, _JUMPI, _JUMPDEST}
+_WORK: Final = frozenset(range(256)) - _MOVES - {_JUMP, _JUMPDEST}
 _STEPS_A_TURN: Final = 1_000
 _MAX_VISITED: Final = 8
 """How many lines back a statement is looked for."""
@@ -79,6 +84,8 @@ class SourceStep(NamedTuple):
     """Whether stepping by line may stop here. It doesn't for the jumps at the end of a block or function."""
     target: str = ""
     """What a write assigns to, as in the source."""
+    is_uncertain: bool = False
+    """For the step at which a call fails: whether another line fits the evidence too."""
 
     @property
     def line(self) -> tuple[SourceFrame | None, int, int]:
@@ -186,11 +193,14 @@ class SourceWalk:
                 give_way()
             span = self._follow(index)
             target = ""
+            is_certain = True
             if step in self._writes:
                 span, target = self._locate_write(span, self._writes[step])
             elif own_error is not None and step == self._call.last_step:
-                span = self._locate_failure(span, own_error)
+                span, is_certain = self._locate_failure(span, own_error)
             self._record(index, span, target)
+            if not is_certain:
+                self._found[-1] = self._found[-1]._replace(is_uncertain=True)
             self._jump(index, span)
         self._drop_strays()
         self._bridge_gaps()
@@ -449,17 +459,30 @@ class SourceWalk:
             statements = [statement for statement in following if self._find_function(statement.span) is function]
         return statements[0] if len(statements) == 1 else None
 
-    def _unmap_other_checks(self, failed: CheckStatement) -> None:
-        """Unmap the last steps if they are code that the failed check shares with another."""
-        for index in reversed(range(len(self._found))):
+    def _find_decision(self) -> int | None:
+        """Return the last step that has computed something for a statement, up to the last conditional jump."""
+        indices = reversed(range(len(self._found)))
+        for index in dropwhile(lambda index: self._opcodes[index] != _JUMPI, indices):
             span = self._found[index].span
-            if span is None:
-                continue
-            if is_on(failed, span) or not any(is_on(check, span) for check in self._outline.checks):
-                return
-            if self._opcodes[index] == _JUMPI:  # that check was really made
-                return
-            self._found[index] = SourceStep(None, self._frame)
+            is_work = self._opcodes[index] in _WORK or self._opcodes[index] == _JUMP
+            if is_work and span is not None and not _is_whole(self._find_function(span), span):
+                return index
+        return None
+
+    def _has_own_code(self, outer: SourceRange | None, opcodes: Container[int]) -> bool:
+        """Return whether one of some opcodes is mapped into a range. An optimiser leaves none in a merged copy."""
+        code = self._call.code
+        mapped = self._artifact.creation_spans if self._creates else self._artifact.spans
+        return any(pc < len(code) and code[pc] in opcodes and begins_in(span, outer) for pc, span in mapped.items())
+
+    def _end_at(self, span: SourceRange, decision: int | None) -> SourceRange:
+        """Move to the statement that fails, and unmap the code of other lines that it has ended in."""
+        checks = [check for check in self._outline.checks if not is_on(check, span)]
+        for index in range(len(self._found) if decision is None else decision + 1, len(self._found)):
+            other = self._found[index].span
+            if other is not None and any(is_on(check, other) for check in checks):
+                self._found[index] = SourceStep(None, self._frame)
+        return self._move_to_statement(span)
 
     def _locate_panic(self, latest: SourceRange, causes: frozenset[str]) -> SourceRange:
         """Return the latest range if it can panic in this way, or else the only line that can, or else the function."""
@@ -475,19 +498,71 @@ class SourceWalk:
             return possible[0]
         return function.span if lines else latest
 
-    def _locate_failure(self, span: SourceRange | None, output: bytes) -> SourceRange | None:
-        """Return the range of the step that ends the call with an error."""
-        reason = read_reason(output, self._artifact.abi)
-        checks = [check for check in self._outline.checks if reason and reason in check.words]
-        visited = self._list_visited(span)
-        index = find_latest(checks, visited)
-        checks = [checks[index]] if index is not None else [check for check in checks if self._is_reachable(check.span)]
-        if len(checks) == 1:
-            self._unmap_other_checks(checks[0])
-            return self._move_to_statement(checks[0].span)
-        is_explicit = span is not None and any(is_on(check, span) for check in self._outline.checks)
+    def _locate_failure(self, span: SourceRange | None, output: bytes) -> tuple[SourceRange | None, bool]:
+        """Return the range of the step that ends the call with an error, and whether no other line fits."""
         whole = self._frame.function.span if self._frame is not None else None
-        latest = visited[0] if visited else whole
-        if latest is not None and not is_explicit and (causes := list_panic_causes(output)):
-            latest = self._locate_panic(latest, causes)
-        return None if latest is None else self._move_to_statement(latest)
+        latest = next(iter(self._list_visited(span)), whole)
+        if latest is None:
+            return None, True
+        if self._opcodes[-1] != _REVERT:
+            return self._move_to_statement(latest), span is not None
+        decision = self._find_decision()
+        reason = read_reason(output, self._artifact.abi)
+        fitting = list_fitting_checks(self._outline.checks, output, self._artifact.abi)
+        checks = [check for check in fitting if self._is_reachable(check.span)]
+        named = [check for check in checks if reason and reason in check.words]
+        if len(named) == 1:
+            return self._end_at(named[0].span, decision), True
+        is_clear = decision is None or not self._has_foreign_branch(decision)
+        if suspects := self._list_suspects(checks, span, decision):
+            return self._end_at(suspects[0].span, decision), is_clear and len(suspects) == 1
+        decided = latest if decision is None else self._found[decision].span or latest
+        if guesses := [check for check in checks if self._follows_unmapped(check, decided)] or named:
+            return self._end_at(guesses[0].span, decision), False
+        causes = list_panic_causes(output)
+        found = self._locate_panic(decided, causes) if causes else decided
+        may_be_inside = bool(output or (checks and not self._call.value))  # coins are refused at the function's head
+        is_vague = may_be_inside and _is_whole(self._find_function(found), found)
+        is_certain = is_clear and not (is_vague or reason or self._has_merged_twin(found))
+        return self._end_at(found, decision), is_certain
+
+    def _follows_unmapped(self, check: CheckStatement, span: SourceRange) -> bool:
+        """Return whether a check comes after a range without any mapped code, as ``require(success)`` does via IR."""
+        is_later = check.span.line > span.end_line and self._find_function(check.span) is self._find_function(span)
+        return is_later and not self._has_own_code(check.span._replace(line=span.end_line + 1, column=0), _WORK)
+
+    def _has_foreign_branch(self, decision: int) -> bool:
+        """Return whether a later decision was made in code that is shared with a function that can't be running."""
+        is_foreign = False
+        for index in range(decision + 1, len(self._found)):
+            span = self._spans[index]
+            if span is not None and self._found[index].span is None and self._opcodes[index] in _WORK:
+                is_foreign = is_foreign or self._find_function(span) is not None
+            if is_foreign and self._opcodes[index] == _JUMPI:
+                return True
+        return False
+
+    def _has_merged_twin(self, span: SourceRange) -> bool:
+        """Return whether an equal line can be running, for whose operation the code of this one may stand in."""
+        lines = self._artifact.sources[span.file].text.split("\n")
+        own = "".join(lines[span.line - 1 : span.line]).strip()
+        twins = (
+            SourceRange(number, 0, number, len(line), span.file)
+            for number, line in enumerate(lines, 1)
+            if number != span.line and line.strip() == own
+        )
+        return any(self._is_reachable(twin) and not self._has_own_code(twin, _WORK) for twin in twins)
+
+    def _list_suspects(
+        self, checks: list[CheckStatement], span: SourceRange | None, decision: int | None
+    ) -> list[CheckStatement]:
+        """Return those of the fitting checks that can have reverted, the likeliest first."""
+        mapped = [check for check in checks if begins_in(span, check.span)]
+        if mapped and all(self._has_own_code(check.span, {_REVERT}) for check in checks):
+            return mapped[:1]
+        step = SourceStep() if decision is None else self._found[decision]
+        positions = [step.span, *(frame.called_at for frame in step.frame or ())]
+        decided = [check for check in checks if begins_in(step.span, check.condition)]
+        decided += [check for check in checks if any(begins_in(position, check.lead_in) for position in positions)]
+        merged = [check for check in checks if check.condition and not self._has_own_code(check.condition, _WORK)]
+        return [*dict.fromkeys([*decided, *merged])] if decided else []

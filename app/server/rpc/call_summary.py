@@ -5,19 +5,19 @@ from contextlib import suppress
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
+from app.contracts.failure_causes import find_cause
 from app.contracts.project import BuiltProject
 from chain.contracts.abi import SELECTOR_BYTES, Abi, Function, Parameter
 from chain.contracts.abi_types import AbiType, Array, Tuple, decode_value
 from chain.contracts.artifact import Artifact
-from chain.contracts.compiler_output import dig
 from chain.contracts.disassembler import list_offsets
 from chain.contracts.evm.frame import Frame, Observer
 from chain.contracts.evm.host import Context, Host
 from chain.contracts.evm.journal import get_delegate
 from chain.contracts.evm.message import Halt, Message, Result
 from chain.contracts.evm.transaction import execute_message
-from chain.contracts.source_steps import find_revert_line, is_creation, list_failed_calls
-from chain.contracts.tracer import TracedCall, trace_message
+from chain.contracts.source_steps import SourceSteps, is_creation, list_failed_calls
+from chain.contracts.tracer import trace_message
 from chain.errors import InvalidEncoding
 from chain.units import Address
 from chain.wallet.address import encode_ethereum_address
@@ -144,24 +144,6 @@ def _explain_revert(output: bytes, artifacts: list[Artifact]) -> str:
     return Abi().describe_revert_data(output)
 
 
-def _explain_refusal(artifact: Artifact, call: TracedCall) -> str:
-    """Return why a contract reverts before it enters a function, where compilers give no reason. Else empty."""
-    function = artifact.abi.find_function(call.data)
-    has_fallback = any(dig(entry, "type") == "fallback" for entry in artifact.abi_json)
-    if function is not None:
-        is_library = call.kind == "DELEGATECALL" and function.reads_only  # it accepts its caller's value
-        is_refused = call.value > 0 and function.mutability != "payable" and not is_library
-        return f"{artifact.name}.{function.name} is not payable" if is_refused else ""
-    if has_fallback:
-        return ""
-    if not call.data:
-        return "" if artifact.abi.receives else f"{artifact.name} has no receive function"
-    selector = call.data[:SELECTOR_BYTES]
-    if selector.lstrip(b"\0") in call.code:  # a library's ABI omits the functions that write
-        return ""
-    return f"{artifact.name} has no function 0x{selector.hex()}"
-
-
 def _describe_failure(project: BuiltProject, callee: _Callee, call: ExecutedCall) -> str:
     """Return where and why a call failed. Empty if it ran no code of the project."""
     result = call.result
@@ -171,18 +153,17 @@ def _describe_failure(project: BuiltProject, callee: _Callee, call: ExecutedCall
     artifacts = [artifact for artifact in (*failed, callee.artifact) if artifact is not None]
     if not artifacts:
         return ""
-    line = find_revert_line(trace, project.find)
+    steps = SourceSteps(trace, project.find)
+    line = steps.failed_line
     location = f" at {line}" if line else ""
     is_traced = bool(calls) and not trace.truncated
     error = calls[0].error if is_traced else result.error  # callers pass a halt on as a revert without data
+    cause = find_cause(steps)
     if error is not Halt.REVERT:
-        return f"failed{location}: {error}"
+        return f"failed{location}: {cause.text if cause else error}"
     if result.output:
         return f"reverted{location}: {_explain_revert(result.output, artifacts)}"
-    refuser = failed[0] if is_traced and not is_creation(trace, calls[0]) else None
-    if refuser is not None and (refusal := _explain_refusal(refuser, calls[0])):
-        return f"reverted{location}: {refusal}"
-    return f"reverted{location} without a reason"
+    return f"reverted{location}: {cause.text}" if cause else f"reverted{location} without a reason"
 
 
 def summarise(project: BuiltProject, call: ExecutedCall, *, has_output: bool = False) -> str:

@@ -87,7 +87,7 @@ def test_a_header_has_the_rules_of_its_date(date, rules):
     assert verdict.results["transactions"] == "not checked"
 
 
-def test_an_old_payment_is_told_until_when_it_was_valid():
+def test_shows_until_when_an_old_payment_was_valid():
     funding, spending = pay_before_strict_der()
     verdict = Verdict(spending, "--spent", funding)
     assert verdict.fields["rules"] == "today's consensus rules"
