@@ -1,7 +1,7 @@
 """The explorer's pages for real blocks and transactions."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, Final, NamedTuple
 
@@ -42,7 +42,10 @@ NOUNS: Final = {
 }
 _LOCKS: Final = {"p2ms": "multisig", "nulldata": "data", "unknown": "script", "witness_unknown": "script"}
 REVIEW: Final = "What a wallet would tell its signer"
-REVIEW_CELLS: Final = 72
+NARROW_CELLS: Final = 80
+FRAME_CELLS: Final = 6
+LABEL_CELLS: Final = 23
+"""What a check's mark and name take."""
 MAX_LEVEL_HASHES: Final = 8
 
 
@@ -53,11 +56,19 @@ class RealItem:
     specimen: Specimen
     input: int | None = None
     """The input that is meant, in a transaction."""
+    _pages: dict[int, Page] = field(default_factory=dict, compare=False, repr=False)
 
     @cached_property
     def page(self) -> Page:
         """Its page, which doesn't depend on the run."""
-        return _build_page(self.specimen)
+        return self.fit_page(NARROW_CELLS)
+
+    def fit_page(self, width: int) -> Page:
+        """Return its page with sentences wrapped for a window's width."""
+        if width not in self._pages:
+            self._pages.clear()
+            self._pages[width] = _build_page(self.specimen, width)
+        return self._pages[width]
 
 
 def build_entity(specimen: Specimen, index: int | None = None) -> Entity:
@@ -136,10 +147,10 @@ def _list_transaction_facts(payment: RealTransaction) -> dict[str, str]:
     return facts
 
 
-def _build_page(specimen: Specimen) -> Page:
+def _build_page(specimen: Specimen, width: int) -> Page:
     noun = NOUNS[type(specimen)]
     state, tone = summarize(specimen.checks)
-    tables: list[Table[Any]] = [_build_checks(specimen.checks)]
+    tables: list[Table[Any]] = [_build_checks(specimen.checks, width - FRAME_CELLS)]
     if isinstance(specimen, RealBlock) and specimen.block.transactions:
         tables += [_build_transactions(specimen), _build_tree(specimen)]
     elif isinstance(specimen, RealTransaction):
@@ -147,7 +158,7 @@ def _build_page(specimen: Specimen) -> Page:
         tables += [_build_proof(specimen, specimen.inclusion)] if specimen.inclusion else []
     elif isinstance(specimen, RealEthereumTransaction):
         review = build_review(specimen)
-        tables.insert(len(list_failed(specimen.checks)[:1]), _build_review(review))
+        tables.insert(len(list_failed(specimen.checks)[:1]), _build_review(review, width - FRAME_CELLS))
         if review.warnings and tone == "good":
             state = f"{plural(len(review.warnings), 'warning')}; {state}"
             tone = "warning"
@@ -170,10 +181,10 @@ def _describe_basis(specimen: Specimen) -> str:
     return f"Judged for {specimen.rules.network.name}, under {specimen.rules.describe()}."
 
 
-def _build_review(review: Preview) -> Table[Cell]:
+def _build_review(review: Preview, width: int) -> Table[Cell]:
     cells = [*map(Cell, review.effects)]
     cells += [Cell(text, "warning") for warning in review.warnings for text in (warning.text, *warning.details)]
-    lines = [Cell(line, cell.tone) for cell in cells for line in wrap(cell.text, REVIEW_CELLS)]
+    lines = [Cell(line, cell.tone) for cell in cells for line in wrap(cell.text, width)]
     return Table("Review", (Column(REVIEW, 20, is_flexible=True),), lines, lambda line: (line,))
 
 
@@ -187,13 +198,27 @@ def _build_field(specimen: Specimen, label: str, value: str) -> NamedValue:
     return NamedValue(label, label, value[:200], zeros=zeros, why=Explanation(label, text=value[:600]))
 
 
-def _build_checks(checks: Sequence[DataCheck]) -> Table[DataCheck]:
+class _CheckRow(NamedTuple):
+    """One line of a check's sentence."""
+
+    check: DataCheck
+    cells: tuple[Cell, ...]
+
+
+def _build_checks(checks: Sequence[DataCheck], width: int) -> Table[_CheckRow]:
+    rows = []
+    for check in checks:
+        sentence = _describe_check(check)
+        label = MARKS[check.finding], Cell(check.name, "strong")
+        for line in wrap(sentence.text, width - LABEL_CELLS):
+            rows.append(_CheckRow(check, (*label, Cell(line, sentence.tone))))
+            label = Cell(""), Cell("")
     return Table(
         "Checks",
         (Column("", 1), Column("check", 18), Column("", 20, is_flexible=True)),
-        checks,
-        lambda check: (MARKS[check.finding], Cell(check.name, "strong"), _describe_check(check)),
-        explain=lambda check: Explanation(f"{check.name}: {check.finding}", text=check.text),
+        rows,
+        lambda row: row.cells,
+        explain=lambda row: Explanation(f"{row.check.name}: {row.check.finding}", text=row.check.text),
     )
 
 

@@ -28,8 +28,14 @@ class RealPage(EntityPage):
 
     def show_page(self, page: Page) -> None:
         """Put real data's fields above its tables, since hashes and the checks' sentences need the whole width."""
-        self.set_class(self._entity.kind == "real", "-real")
-        super().show_page(page)
+        is_real = self._entity.kind == "real"
+        self.set_class(is_real, "-real")
+        super().show_page(self._entity.key.fit_page(self.app.size.width) if is_real else page)
+
+    def on_resize(self) -> None:
+        """Wrap the sentences anew."""
+        if self._page is not None:
+            self.show_page(self._page)
 
     def _get_exhibit(self) -> RealItem | None:
         """Return the selected real data, or else the page's; None on a page about the run."""

@@ -48,6 +48,9 @@ async def test_a_large_window_shows_whole_hashes_and_checks(start_still) -> None
         app.post_message(events.Paste(block.raw.hex()))
         await see(app, block.checks[0].text)
         await see(app, block.id.hex())
+        await pilot.resize_terminal(80, 24)
+        await see(app, "  tries on average.")
+        await see(app, "Judged for mainnet, under the consensus rules at height 0")
 
 
 async def test_a_large_block_opens_from_its_file(start_still, real_block) -> None:
