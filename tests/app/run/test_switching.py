@@ -149,7 +149,7 @@ def test_signs_again_if_the_base_fee_is_higher() -> None:
 def test_the_faucet_replaces_coins_that_came_from_mining() -> None:
     original = build(read_shipped_scenario("quiet"), 7)
     original.submit(c.TakeNode(0, "Maya", USER.address))
-    original.submit(c.MineBlock(0))
+    original.submit(c.MineBlock(0, template=()))
     original.run_until("5s")
     replay = switch(original, "raft")
     assert get_balance(replay.simulation, USER.address) == get_balance(original, USER.address) > 0

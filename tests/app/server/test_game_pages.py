@@ -68,6 +68,7 @@ async def test_a_payment_waits_is_hashed_and_wins_the_race(serve, phone, desktop
 
     await press_next(teacher, "A request to sign")
     await expect(phone.get_by_text("Unlimited approval")).to_be_in_viewport(ratio=0.9)
+    assert (await phone.locator("#bait .figure").bounding_box())["height"] >= 400
     await phone.get_by_role("button", name="Sign", exact=True).tap()
     await expect(phone.locator("#bait")).to_contain_text("You signed.")
     await teacher.get_by_text("Add a show of hands").click()

@@ -222,7 +222,7 @@ async def test_a_terminal_follows_the_decisions_of_the_class(host: SessionHost, 
         await start_lesson(room, "money")
         first, second, _ = room.get_progress().lesson.step
         await wait_until(lambda: is_shown(first.task))
-        await press_for_class(room, first.solution)
+        press_for_class(room, first.solution)
         await wait_until(lambda: is_shown(second.task))
 
 
@@ -305,8 +305,10 @@ async def test_a_terminal_reconnects_to_a_restarted_server(
         with socket.create_server(("127.0.0.1", port)) as again:
             server, serving = await serve(again)
             await wait_until(lambda: any("class is back" in notice for notice in joined.notices))
-            await wait_until(lambda: joined.session.is_at_work and joined.submit(MineBlock(node)))
-            await wait_until(lambda: any(entry.command == MineBlock(node) for entry in host.session.simulation.log))
+            order = MineBlock(node, template=(bytes(32),))
+            await wait_until(lambda: joined.session.is_at_work and joined.submit(order))
+            await wait_until(lambda: any(map(host.world.tables.is_by_owner, host.world.tree.records)))
+            assert all(entry.command != order for entry in host.session.simulation.log), "the server sets the template"
             server.should_exit = True
             await serving
     clock.cancel()

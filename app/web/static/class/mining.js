@@ -128,9 +128,8 @@ function describeWinner({ mining: { winner }, node }) {
 export function Tries(me) {
   const { mining } = me;
   if (!mining || mining.closed || !(taps.hashes.length || taps.remark)) return null;
-  const isNews = mining.winner && mining.winner.age_s < NEWS_S;
-  const isOwn = isNews && mining.winner.node === me.node;
-  const news = taps.remark || (isNews && [describeWinner(me), isOwn ? "!" : "."]);
+  const isOwn = mining.winner?.node === me.node && mining.winner.age_s < NEWS_S;
+  const news = taps.remark || (isOwn && "You won the round!");
   return h(
     "div",
     { id: "tries" },
