@@ -85,13 +85,13 @@ def to_entries(step: Step, answer: Answer) -> Values:
     return {field.key: entry for field, entry in zip(step.input, answer, strict=False)}
 
 
-def name_answer(step: Step, answer: Answer) -> str:
-    """Return an answer in the words of its step. Among several entries, a number needs its label."""
+def name_answer(step: Step, answer: Answer, *, is_brief: bool = False) -> str:
+    """Return an answer in the words of its step. A number has its label, or it would read as a count."""
     names = []
     for field, entry in zip(step.input, answer, strict=True):
         name = field.get_label(entry) or "none"
         if [*field.labels.values()].count(name) > 1:  # on the figure, their places tell them apart
             name = f"{name} ({entry})"
-        is_clear = len(answer) == 1 or (entry and not name.isdecimal())
+        is_clear = (is_brief and len(answer) == 1) or (entry and not name.isdecimal())
         names.append(name if is_clear else f"{field.label}: {name}")
     return " · ".join(names)

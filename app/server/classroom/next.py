@@ -200,7 +200,7 @@ def _find_step_move(room: Classroom, progress: ClassProgress, values: Values) ->
         return NextMove("Go back in time", partial(retry_step, room))
     vote = room.lessons.notes.vote
     if progress.objection and vote.step == progress.number and vote.count():
-        return NextMove("Vote again", partial(_vote_again, progress))
+        return NextMove("Vote again", partial(_vote_again, room, progress))
     if (decision := find_decision(room)) is not None and (decision.vote.count() or decision.vote.ruling):
         return _find_vote_move(room, decision)
     if (form := find_teacher_form(room)) is not None:
@@ -235,8 +235,9 @@ def _find_vote_move(room: Classroom, decision: Decision) -> NextMove:
     return NextMove(label, partial(play_choice, room, decision, choice.answer), name="play")
 
 
-async def _vote_again(progress: ClassProgress) -> None:
+async def _vote_again(room: Classroom, progress: ClassProgress) -> None:
     progress.objection = ""
+    progress.get_driver(room.host.session).entries = {}
 
 
 async def _go_on(room: Classroom) -> None:

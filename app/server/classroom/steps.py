@@ -188,7 +188,8 @@ async def retry_step(room: Classroom) -> None:
     progress = room.get_progress()
     if progress is None or progress.attempt is None:
         raise Refusal("", "This step has not been tried yet.")
-    entries = progress.attempt.fields
+    was_voted = bool(room.lessons.notes.vote.count())  # the next vote needs all parts of the figure again
+    entries = {} if was_voted else progress.attempt.fields
     await room.rewind(progress.since_us, "The class tries this step again. What happened since it began is undone.")
     if (again := room.get_progress()) is not None:
         again.get_driver(room.host.session).enter(entries)

@@ -20,10 +20,10 @@ from chain.errors import ChainroomError
 MAX_OFFERED: Final = 6
 """Up to this many choices are listed before they have votes."""
 RULES: Final[dict[Rule, str]] = {
-    "most": "The class chooses: {answer}",
-    "middle": "The middle of all votes: {answer}",
-    "lot": "A tie, decided by lot: {answer}",
-    "teacher": "The teacher's choice: {answer}",
+    "most": "The class chooses “{answer}”",
+    "middle": "The middle of all votes is “{answer}”",
+    "lot": "A tie: the lot falls on “{answer}”",
+    "teacher": "The teacher chooses “{answer}”",
 }
 
 
@@ -52,10 +52,11 @@ class VoteModel(BaseModel):
     number: int = Field(description="Send it with each ballot, gesture and show of hands.")
     voted: int
     is_shown: bool
+    is_closed: bool = Field(default=False, description="Without phones, hands are shown while they are counted.")
     own: str = Field(default="", description="Your answer, in words.")
     options: list[OptionModel] = []
     counts: list[CountModel] = []
-    result: str = Field(default="", examples=["The class chooses: Reject"], description="Empty without votes.")
+    result: str = Field(default="", examples=["The class chooses “Reject”"], description="Empty without votes.")
 
 
 def is_shown(room: Classroom, decision: Decision) -> bool:
@@ -70,8 +71,9 @@ def describe_vote(room: Classroom, node: int | None = None, *, is_teacher: bool 
         return None
     vote = decision.vote
     seen = VoteModel(number=vote.number, voted=vote.count().total(), is_shown=is_shown(room, decision))
+    seen.is_closed = vote.is_closed
     if node in vote.ballots:
-        seen.own = name_answer(decision.step, vote.ballots[node])
+        seen.own = name_answer(decision.step, vote.ballots[node], is_brief=True)
     if not (seen.is_shown or is_teacher):
         return seen
     choice = vote.find_choice(decision.step)
@@ -102,7 +104,7 @@ def _list_options(decision: Decision, chosen: Answer | None, *, is_teacher: bool
     return [
         OptionModel(
             values=to_entries(step, answer),
-            label=name_answer(decision.step, answer),
+            label=name_answer(step, answer, is_brief=not is_teacher),
             count=counts[answer],
             hands=hands.get(answer, 0),
             is_chosen=answer == chosen,

@@ -90,11 +90,12 @@ async def test_scattered_numbers_give_their_middle_and_survive_a_restart(room):
     assert await room.press_next() == "Show the votes"
     assert await cast(room, "90") == [422]
     vote = await read_vote(room)
-    assert vote["result"] == "The middle of all votes: 51"
+    assert vote["result"] == "The middle of all votes is “Your tip per gas: 51”"
     assert {count["value"]: count["is_chosen"] for count in vote["counts"]} == {50: False, 51: True, 200: False}
-    assert await room.press_next() == "Play “51”"
+    assert await room.press_next() == "Play “Your tip per gas: 51”"
     room.run()
     assert await room.press_next() == "Go back in time"
+    assert room.read_entries()["tip"] != "51"
     late = await room.send("PUT", "/class/me/ballot", room.students[0], number=vote["number"], values={"tip": "90"})
     assert (late.status_code, (await read_vote(room))["voted"]) == (422, 0)
 
@@ -108,7 +109,7 @@ async def test_a_tie_is_decided_by_lot_by_hands_or_by_the_teacher(room):
     assert (await read_vote(room))["result"] == "A tie between 2 answers"
     assert await room.press_next() == "Draw lots"
     vote = await read_vote(room)
-    assert vote["result"] in {f"A tie, decided by lot: {field.labels[key]}" for key in (first, second)}
+    assert vote["result"] in {f"A tie: the lot falls on “{field.labels[key]}”" for key in (first, second)}
     await room.do("PUT", "/class/lesson/hands", number=vote["number"], values={field.key: second}, count=4)
     assert [(option["count"], option["is_chosen"]) for option in (await read_vote(room))["options"]] == [
         (5, True),
@@ -117,7 +118,7 @@ async def test_a_tie_is_decided_by_lot_by_hands_or_by_the_teacher(room):
     ruling = {"number": vote["number"], "values": {field.key: third}}
     assert (await room.send("PUT", "/class/lesson/choice", room.students[0], **ruling)).status_code == 403
     await room.do("PUT", "/class/lesson/choice", **ruling)
-    assert (await room.read_phone())["vote"]["result"] == f"The teacher's choice: {field.labels[third]}"
+    assert (await room.read_phone())["vote"]["result"] == f"The teacher chooses “{field.labels[third]}”"
     assert await room.press_next() == f"Play “{field.labels[third]}”"
 
 

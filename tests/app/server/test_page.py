@@ -313,7 +313,7 @@ async def test_teacher_and_student_press_the_buttons_of_their_steps(serve, phone
     await phone.get_by_label("Node (1 to 3)").fill("1")
     await phone.get_by_role("button", name="Vote").tap()
     await press_next(teacher, "Show the votes")
-    await press_next(teacher, "Play “1”")
+    await press_next(teacher, "Play “Node: 1”")
     await expect(phone.locator("#lesson")).to_contain_text("That was the wrong one.")
     await press_next(teacher, "Go back in time")
     await teacher.locator("#next").get_by_label("Node (1 to 3)").fill("2")

@@ -77,7 +77,7 @@ export function BoardScene({ seen: { board, vote, count, is_playing: isBusy }, g
   return h(
     "div",
     { id: "board", key: `board ${board.number}` },
-    counts ? VoteTally(vote) : Words(board, { class: "fit" }),
+    counts ? VoteTally(vote, vote.is_closed ? vote.result : board.task) : Words(board, { class: "fit" }),
     content,
     vote && !counts && VoteTurnout(vote, count),
   );

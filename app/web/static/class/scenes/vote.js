@@ -19,7 +19,7 @@ export function VoteTurnout({ voted }, count) {
   return h("p", { id: "voted", style }, count > 0 && "Vote on your phone. ", describeTurnout(voted, count));
 }
 
-export function VoteTally({ options, voted, result }, letters = LINE_LETTERS) {
+export function VoteTally({ options, voted }, heading, letters = LINE_LETTERS) {
   const leading = listLeading(options, letters);
   const rest = leading.reduce((sum, { count }) => sum - count, voted);
   const drawOption = ({ label, count, is_chosen: isChosen = false }) =>
@@ -27,7 +27,7 @@ export function VoteTally({ options, voted, result }, letters = LINE_LETTERS) {
   return h(
     "div",
     { id: "tally" },
-    h("p", { id: "result", role: "status" }, result),
+    h("p", { id: "result", class: "fit", role: "status" }, heading),
     h("ol", null, leading.map(drawOption), rest > 0 && drawOption({ label: "others", count: rest })),
   );
 }
@@ -37,5 +37,5 @@ export function VoteTally({ options, voted, result }, letters = LINE_LETTERS) {
  * @param {import("../state.js").State} state
  */
 export function VoteScene({ seen: { vote, lesson_words: words } }) {
-  return h("div", { class: "fit" }, h("p", null, words.task), VoteTally(vote, Infinity));
+  return h("div", { class: "fit" }, h("p", null, words.task), VoteTally(vote, vote.result, Infinity));
 }
