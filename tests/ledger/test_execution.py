@@ -6,7 +6,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from chain.errors import InvalidBlock, InvalidTransaction
-from chain.ledger import execution as execution_module
+from chain.ledger import ledger as ledger_module
 from chain.ledger.block import (
     Block,
     compute_transactions_root,
@@ -188,7 +188,7 @@ def test_the_base_fee_follows_the_gas_used(people):
 def test_a_locally_built_block_is_not_reexecuted_after_its_nonce_changes(people, monkeypatch):
     ledger = open_ledger(people)
     block = set_nonce(build(people, ledger), b"12345678")
-    monkeypatch.setattr(execution_module, "execute_block", None)
+    monkeypatch.setattr(ledger_module, "execute_block", None)
     ledger.add(block)
     assert ledger.add(block) is ledger.execution(block.hash)
     assert ledger.state(block.hash).root == block.header.state_root
@@ -197,7 +197,7 @@ def test_a_locally_built_block_is_not_reexecuted_after_its_nonce_changes(people,
 def test_a_locally_built_block_is_not_reexecuted_after_sealing(people, monkeypatch):
     ledger = open_ledger(people)
     block = change_header(consensus=b"signed afterwards")(build(people, ledger))
-    monkeypatch.setattr(execution_module, "execute_block", None)
+    monkeypatch.setattr(ledger_module, "execute_block", None)
     assert ledger.add(block).gas_used == 42_000
 
 
@@ -246,7 +246,7 @@ def test_a_received_block_is_executed_once(people, monkeypatch):
     ledger = open_ledger(people)
     block = decode_block(encode_block(build(people, open_ledger(people))))
     execution = ledger.add(block)
-    monkeypatch.setattr(execution_module, "execute_block", None)
+    monkeypatch.setattr(ledger_module, "execute_block", None)
     assert ledger.add(decode_block(encode_block(block))) is execution
 
 

@@ -56,7 +56,7 @@ def test_old_receipts_survive_packing_and_pickling(ledger, people):
     execution = ledger.execution(first.hash)
     assert execution.receipts is not before.receipts, "they have been packed"
     assert pickle.loads(pickle.dumps(execution)) == execution == before
-    assert execution != ledger.execution(head.hash)
+    assert execution not in [ledger.execution(head.hash), head]
 
 
 def test_reopens_a_block_before_any_of_its_transactions(ledger, people):
@@ -119,6 +119,7 @@ def test_a_test_suite_sets_the_next_block_on_its_own_branch(ledger):
     _, context = branch.open_next(head, SECOND)
     assert context.prev_randao == branch.get_prev_randao(head) == b"\7" * 32
     assert (context.base_fee, ledger.next_base_fee(head)) == (0, 875)
+    assert extend(branch, ledger.genesis).header.base_fee_per_gas == 0
 
 
 def test_a_test_suite_changes_only_what_it_names_of_an_account(ledger):

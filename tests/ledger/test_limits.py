@@ -191,6 +191,13 @@ def test_only_a_chain_for_tests_sets_balances():
         SetBalance(BEN, 1).check(DEFAULT)
 
 
+def test_one_key_cannot_sign_twice_under_a_negative_position(people):
+    policy = build_policy(2, (people[0].public_key, people[1].public_key))
+    payment = replace(PAYMENT, authority=policy)
+    position, signature = sign_for_policy(payment, people[0].seed)
+    assert not is_satisfied(policy, compute_signing_hash(payment), ((position - 2, signature), (position, signature)))
+
+
 def test_a_signature_counts_only_at_the_position_of_its_key(people):
     policy = build_policy(1, (people[0].public_key,))
     assert policy == Policy(1, policy.public_keys) == Policy(1, policy.public_keys, 0)

@@ -10,11 +10,13 @@ from app.homework.grading import TOO_MUCH, grade, grade_submission
 from app.homework.submissions import Submission
 from app.lessons.catalogue import adopt_text
 from app.lessons.lesson import build_start, perform
+from app.lessons.solving import solve
 from app.run.lesson_marks import Mark
 from chain.replay import Replay, record
 from chain.units import SECOND
 from chain.work import limit_work
 from tests.app.homework.homework_files import write_save
+from tests.app.lessons.test_on_figures import OWN_LESSON
 
 LESSON = """
 title = "Stop"
@@ -104,15 +106,29 @@ def test_says_why_a_file_cannot_be_read(monkeypatch):
     assert grade(path).describe_result() == "unreadable: chainroom fails on it (ZeroDivisionError)"
 
 
-def test_a_step_beyond_the_budget_counts_only_with_a_larger_one(monkeypatch):
-    document = play(idle_s=100)
+def measure_work(document):
     with limit_work(10**9, "") as budget:
         replay = Replay(document)
         while not replay.is_finished:
             replay.advance(100)
-    monkeypatch.setattr(grading, "FILE_WORK", budget.spent * 2 // 3)
+    return budget.spent
+
+
+def test_a_step_beyond_the_budget_counts_only_with_a_larger_one(monkeypatch):
+    document = play(idle_s=100)
+    monkeypatch.setattr(grading, "FILE_WORK", measure_work(document) * 2 // 3)
     assert hand_in(document).describe_result().startswith("not done: its run is too long, and counts up to 00:0")
     assert hand_in(document, budgets=2).describe_result() == "done"
+
+
+def test_answers_count_although_the_rest_of_the_run_is_cut_off(monkeypatch):
+    lesson = adopt_text("four", OWN_LESSON)
+    seed = choose_seed(lesson, "Ana")
+    run = build_start(lesson, seed, "Ana")
+    run.run_until(600 * SECOND)
+    damaged_end = record(run, tuple(solve(lesson, seed).session.bookmarks)) | {"digest": "00"}
+    monkeypatch.setattr(grading, "FILE_WORK", 60_000)  # enough for judging one answer
+    assert hand_in(damaged_end).describe_result() == "done"
 
 
 def test_building_the_network_may_take_twice_the_budget(monkeypatch):

@@ -79,6 +79,11 @@ def test_the_largest_file_is_the_one_that_exceeds_the_allowance(size, problem, m
     assert problems == {"all.zip/a.json": problem, "all.zip/b.json": ""}
 
 
+def test_other_files_use_none_of_the_allowance(monkeypatch):
+    monkeypatch.setattr(submissions, "MAX_BYTES", 100)
+    assert find_problems({"all.zip": pack({"film.mp4": bytes(101)})}) == {"all.zip/film.mp4": NO_SAVE}
+
+
 def test_an_error_of_the_file_system_becomes_the_files_problem():
     problems = find_problems({"all.zip": pack({"a.json": HEAD})}, scratch="missing")
     assert problems["all.zip/a.json"].startswith("it can't be unpacked: ")

@@ -8,6 +8,7 @@ from io import BytesIO, TextIOWrapper
 import pytest
 from btclib.block import BlockHeader
 from btclib.block.genesis import genesis_block
+from btclib.hashes import hash160
 from btclib.script.engine import ALL_FLAGS, ScriptFlag
 from btclib.script.witness import Witness
 from btclib.tx import TxOut
@@ -99,9 +100,9 @@ def test_a_proof_holds_only_for_its_own_transaction_and_root(count):
 )
 def test_without_a_height_a_reward_can_only_be_too_high(version, stated, height):
     for reward, finding in (0, "ok" if height else "not checked"), (SUBSIDY + 1, "failed"):
-        block = mine(height=stated, reward=reward)
+        block = mine(SECOND, height=stated, reward=reward)
         block.header.version = version
-        assert (read(block).height, Verdict(block).results["reward"]) == (height, finding)
+        assert (read(block).height, Verdict(block, "--spent", FIRST).results["reward"]) == (height, finding)
 
 
 def test_a_genesis_block_has_height_zero():
@@ -152,6 +153,7 @@ def test_a_block_has_at_most_20000_signature_checks(count, failed):
 def test_the_coinbase_commits_to_the_witnesses():
     block = mine(commits=True)
     assert Verdict(block).results["witnesses"] == "ok"
+    assert read(block).transactions[0].raw.hex() == write(block.transactions[0])
     block.transactions[0].vin[0].script_witness = Witness([b"\1" * 32])
     assert Verdict(block).failed == ["witnesses"]
 
@@ -197,6 +199,12 @@ def test_an_input_must_name_an_output_that_exists(output, finding):
     payment = pay(FIRST, OTHER)
     payment.vin[0].prev_out = replace(payment.vin[0].prev_out, vout=output)
     assert [check.finding for check in read(payment, FIRST).input_checks] == [finding, "not checked"]
+
+
+def test_a_doubtful_copy_excuses_a_witness_behind_a_script_hash():
+    funding, spending = build_spending(b"\xa9\x14" + hash160(P2WSH) + b"\x87")
+    spending.vin[0].script_sig = b"\x22" + P2WSH
+    assert replace(read(spending, funding), is_copy_doubtful=True).check_input(0).finding == "not checked"
 
 
 def test_taproot_is_judged_only_with_all_spent_outputs():

@@ -49,6 +49,7 @@ def run(script):
         *FUNCTIONS,
         "SIZE",
         "NOP",
+        "0 SIZE",
         "IFDUP",
         "0 IFDUP",
         "EQUAL",
