@@ -104,7 +104,8 @@ class Assembler:
                 raise InvalidInput("word", word, f"{push[1]} bytes after this opcode, not {len(item)}")
             return serialize([item])
         if data := _DATA.fullmatch(word):
-            hash_type = [_HASH_TYPES[data[2]] | (_ANYONE_CAN_PAY if data[3] else 0)] if data[2] else []
+            modifier = _ANYONE_CAN_PAY if data[3] else 0
+            hash_type = [_HASH_TYPES[data[2]] | modifier] if data[2] else []
             return serialize([bytes.fromhex(data[1]) + bytes(hash_type)])
         return serialize([self.build_item(word, sign)])
 

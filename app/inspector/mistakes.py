@@ -126,7 +126,7 @@ def _explain_multisig(trace: ScriptTrace, step: _Executed) -> str:
     signers = []
     for number, signature in enumerate(signatures, 1):
         digest = _hash_for(trace, step.phase, int.from_bytes(signature[-1:]))
-        signer = next((place for place, key in enumerate(keys) if _is_signed(digest, key, signature[:-1])), None)
+        signer = next((index for index, key in enumerate(keys) if _is_signed(digest, key, signature[:-1])), None)
         if signer is None:
             return f"signature {number} is not that of any of the keys for this transaction"
         signers.append(signer)

@@ -66,7 +66,7 @@ def read_specimen(raw: bytes, earlier: Sequence[Specimen] = (), network: Network
     known = _collect_transactions(earlier)
     if (transaction := parse_transaction(raw)) is not None:
         payment = RealTransaction(raw, transaction, known, Rules(network or ASSUMED))
-        return _place(payment, [block for block in earlier if isinstance(block, RealBlock)])
+        return _relate_to_blocks(payment, [block for block in earlier if isinstance(block, RealBlock)])
     if (block := parse_block(raw)) is not None:
         return RealBlock(raw, block, known, network=network)
     raise UnreadableData(
@@ -76,7 +76,7 @@ def read_specimen(raw: bytes, earlier: Sequence[Specimen] = (), network: Network
     )
 
 
-def _place(payment: RealTransaction, blocks: Sequence[RealBlock]) -> RealTransaction:
+def _relate_to_blocks(payment: RealTransaction, blocks: Sequence[RealBlock]) -> RealTransaction:
     """Return a transaction with the rules of the block that has it, or the network of one that it spends from."""
     sources = {spending.prev_out.tx_id for spending in payment.transaction.vin}
     for block in blocks:

@@ -1,5 +1,7 @@
 """The explorer's page when it shows real data: the same keys, with the meanings that they have there."""
 
+from textual.events import Resize
+
 from app.entities import Entity
 from app.explorer.model import Page
 from app.explorer.screens.entity import EntityPage
@@ -32,7 +34,7 @@ class RealPage(EntityPage):
         self.set_class(is_real, "-real")
         super().show_page(self._entity.key.fit_page(self.app.size.width) if is_real else page)
 
-    def on_resize(self) -> None:
+    def on_resize(self, event: Resize) -> None:
         """Wrap the sentences anew."""
         if self._page is not None:
             self.show_page(self._page)
