@@ -23,7 +23,8 @@ from app.storage.paths import get_saves
 from app.storage.saves import SUFFIX, SaveDocument, Saves, is_left
 
 _OWN_FILE: Final = re.compile(r".+\.(json(\.bak|\.(damaged|unreadable)-.+|\..+\.tmp)*|journal)")
-_ID: Final = re.compile(rb'\\"id\\": ?\\"(\w+)\\", ?\\"opened_s')
+_ID: Final = re.compile(rb'\\"id\\": ?\\"([0-9a-f]{8})\\", ?\\"opened_s')
+"""As ``Classroom.build_notes`` writes it. No student's name is long enough to imitate this."""
 _ORIGIN: Final = re.compile(rb'"(?:seed|chain_id)": ?(\d+)')
 _ADDRESS: Final = re.compile(rb'"take-node".{0,500}?"address": ?"([A-Za-z0-9+/]{27}=)"', re.DOTALL)
 _LESSON: Final = re.compile(rb'"name": ?"' + LESSON.encode())

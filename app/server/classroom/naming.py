@@ -44,7 +44,7 @@ def fit_names(students: Collection[str], rules_version: int) -> tuple[list[str],
     names: list[str] = []
     notes = []
     for student in students:
-        name = _tell_apart(tidy_name(student, rules_version), names)
+        name = _make_distinct(tidy_name(student, rules_version), names)
         try:
             check_name(name, rules_version)
         except ChainroomError:
@@ -56,7 +56,7 @@ def fit_names(students: Collection[str], rules_version: int) -> tuple[list[str],
     return names, notes
 
 
-def _tell_apart(name: str, others: list[str]) -> str:
+def _make_distinct(name: str, others: list[str]) -> str:
     endings = (f" {number}" if number > 1 else "" for number in count(1))
     forms = (_shorten(name, NAME_LIMIT - len(ending)) + ending for ending in endings)
     taken = set(others)

@@ -33,7 +33,7 @@ def test_all_pairs_of_the_table_are_confusable() -> None:
             assert are_confusable(*pair) or not is_reached, ascii(pair)
 
 
-async def test_refuses_look_alikes_and_mixed_scripts(room: SmallClass) -> None:
+async def test_refuses_confusables_and_mixed_scripts(room: SmallClass) -> None:
     for name in ("\u03f9arla", "\u03f9ARLA", "Lu\u03f2as", "Pau\u04cf"):
         assert "has already joined" in await refuse_join(room, name), ascii(name)
     assert "mixes Cyrillic and Latin" in await refuse_join(room, "M\u0430x")

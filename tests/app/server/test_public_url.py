@@ -1,8 +1,11 @@
 """A server behind a proxy, and a class that moves to another address."""
 
 import json
+import os
+import sys
 
 import httpx2
+import pexpect
 import pytest
 import segno
 from playwright.async_api import expect
@@ -11,10 +14,15 @@ from websockets.asyncio.client import connect as open_socket
 from app.server.api import build_api
 from app.server.join_codes import WRONG_A_MINUTE
 from app.server.public_url import read_public_url
+from app.storage.encryption import CHEAPEST
+from app.storage.keystore import Keystore
 from chain.errors import InvalidInput
+from chain.wallet.secret import Secret
 from tests.app.server.nginx import TRUSTING, Proxy
 from tests.app.server.stage_pages import connect
-from tests.conftest import DESKTOP, PHONE
+from tests.app.server.test_saved_classes import ask
+from tests.conftest import DESKTOP, PATIENCE_MS, PHONE
+from tests.test_browser import PASSWORD, PHRASE
 
 
 @pytest.mark.parametrize(
@@ -111,3 +119,18 @@ async def test_a_class_moves_behind_nginx_and_rejoins_by_itself(serve, open_page
     journal = f"{proxy.url.replace('http', 'ws', 1)}/api/v1/class/run?token={token}"
     async with open_socket(journal, ssl=proxy.tls, proxy=None, open_timeout=None) as socket:
         assert json.loads(await socket.recv())["scenario"]["name"] == "class"
+
+
+def test_a_terminal_joins_through_nginx_once_it_is_approved(serve, proxy: Proxy, tmp_path) -> None:
+    served = serve("--class", *proxy.options)
+    ask(served, "PATCH", "/class/controls", naming="approved")
+    home = tmp_path / "student"
+    Keystore(home / "wallet.json", cost=CHEAPEST).create(Secret(PHRASE), Secret(PASSWORD), label="Tom")
+    environment = os.environ | {"CHAINROOM_HOME": str(home), "SSL_CERT_FILE": str(proxy.certificate), "TERM": "xterm"}
+    command = ["-m", "app", "join", proxy.url, served.code, "--name", "Tom"]
+    with pexpect.spawn(
+        sys.executable, command, env=environment, dimensions=(36, 120), timeout=PATIENCE_MS / 1000
+    ) as terminal:
+        terminal.expect("Waiting for your teacher")
+        ask(served, "POST", "/class/approvals", names=["Tom"], is_approved=True)
+        terminal.expect("Tom")  # on the map, once the run has arrived
