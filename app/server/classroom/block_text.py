@@ -52,10 +52,11 @@ def write_block(world: World, node: int, parent: str) -> BlockText:
     filling = next(iter_fillings(pending, views.base_fee, world.ledger.parameters.gas_limit), None)
     ids = tuple(signed.id for signed in filling.transactions) if filling else ()
     holders = Holders(world)
-    entries = [describe_entry(views.get(record), holders) for record in map(world.transactions.get, ids) if record]
-    entries.sort(key=lambda entry: not entry.is_by_student)
-    named = entries if len(entries) <= NAMED_PAYMENTS else entries[: NAMED_PAYMENTS - 1]
-    lines = [f"{entry.sender} pays {entry.recipient} {entry.amount}" for entry in named] or ["No payments"]
-    if rest := [entry.id for entry in entries[len(named) :]]:
+    records = [record for record in map(world.transactions.get, ids) if record]
+    records.sort(key=lambda record: record.signed.sender not in holders.participants)
+    named = records if len(records) <= NAMED_PAYMENTS else records[: NAMED_PAYMENTS - 1]
+    entries = [describe_entry(views.get(record), holders) for record in named]
+    lines = [f"{entry.sender} pays {entry.recipient} {entry.amount}" for entry in entries] or ["No payments"]
+    if rest := [record.id.hex() for record in records[len(named) :]]:
         lines.append(f"{len(rest)} more payments ({sha256(''.join(rest).encode()).hexdigest()[:8]})")
     return BlockText(parent, "\n".join([parent, *lines, f"Reward to {name_node(world, node, FULL_CELLS)}"]), ids)

@@ -54,12 +54,7 @@ def describe_entry(view: TransactionView, holders: Holders) -> LedgerEntryModel:
 def describe_ledger(world: World, now_us: TimeUs, node: int | None = None) -> list[LedgerBoxModel]:
     """Return the waiting payments and then the newest blocks, as a participant's node or the best chain has them."""
     views = TransactionViews(world, now_us, None if node is None else NodeId(node))
-    known = (
-        record
-        for record in (*world.transactions.open.values(), *world.transactions.iter_above(views.head, world.tree))
-        if (record.submitted_us if views.node is None else record.spread.arrival_us(views.node)) <= now_us
-    )
-    boxes = [_fill_box(views, (record for record in known if views.get(record).is_waiting))]
+    boxes = [_fill_box(views, _find_waiting(views))]
     for block in islice(world.tree.iter_branch(views.head), min(SHOWN_BLOCKS, views.head.height)):
         box = _fill_box(views, filter(None, (world.transactions.get(signed.id) for signed in block.block.transactions)))
         box.height = block.height
@@ -67,6 +62,16 @@ def describe_ledger(world: World, now_us: TimeUs, node: int | None = None) -> li
         box.is_by_student = world.tables.is_by_owner(block)
         boxes.append(box)
     return boxes
+
+
+def _find_waiting(views: TransactionViews) -> Iterable[TransactionRecord]:
+    table = views.world.transactions
+    if views.node is None:
+        known = (*table.open.values(), *table.iter_above(views.head, views.world.tree))
+        return (record for record in known if record.submitted_us <= views.at_us and views.get(record).is_waiting)
+    mempool = views.world.view(views.node, views.at_us).compute_mempool(views.head)  # cheaper than a view of each
+    waiting = (*mempool.pending, *(hindrance.signed for hindrance in mempool.queued))
+    return filter(None, (table.get(signed.id) for signed in waiting))
 
 
 def _fill_box(views: TransactionViews, records: Iterable[TransactionRecord]) -> LedgerBoxModel:
