@@ -39,7 +39,7 @@ class EdgeSchedule:
     def draw(self, number: int) -> list[TimedCommand]:
         """Return the commands in order of time, for a protocol's schedule with this number."""
         dice = self._dice
-        if self._world.consensus.rules.tolerates_liars and not dice.is_one_in(3):
+        if self._world.consensus.rules.tolerates_liars and number % 4 != 1:
             self._start_twins()
         self._split_evenly()  # before the twins have been found out
         episodes = [self._isolate_witness] if number % 2 else [self._reshuffle, self._restart, self._slow_down]
@@ -79,8 +79,8 @@ class EdgeSchedule:
         dice = self._dice
         quorum = self._draw_bare_quorum()
         witness = dice.choose(sorted(quorum - {*self._hosts, *self._hosts.values()} or quorum))
-        self._split(quorum)
-        self._give(c.SetLag(witness, LAG_US), awaits_block=True)
+        self._give(c.SetLag(witness, LAG_US))
+        self._split(quorum, awaits_block=True)
         self._now_us += dice.choose((1, 1, 1, 1, 2, 3)) * (LAG_US + HOP_US) + LAG_US // 2 + dice.below(2 * HOP_US)
         if len(quorum) > 1 and not dice.is_one_in(3):  # until those outside the quorum have given up on the round
             self._give(c.Partition(groups=((witness,), tuple(sorted(quorum - {witness})))))
