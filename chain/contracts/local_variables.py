@@ -38,8 +38,8 @@ class LocalValue(NamedTuple):
 
 
 class _Sighting(NamedTuple):
-    index: int
-    """Among the steps of the call."""
+    step: int
+    """Its index among the steps of the call."""
     position: int
     """Of a group's first word, from the bottom of the stack."""
 

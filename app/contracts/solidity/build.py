@@ -13,6 +13,7 @@ import msgspec
 from app.contracts.compiler import CompileFailed, CompilerProblem, fail
 from app.contracts.console_log import get_console_sources
 from app.contracts.deployment_size import find_misfit
+from app.contracts.linking import list_products
 from app.contracts.solidity import toolchain as tools
 from app.contracts.solidity.diagnostics import read_errors, read_warnings
 from app.contracts.solidity.packages import OPENZEPPELIN_4
@@ -158,6 +159,8 @@ def _read_answer(sources: SourceSet, answer: Mapping[str, Any]) -> SolidityBuild
     own = _list_definitions(answer, sources.main, compiled)
     imported = [found for path in texts for found in _list_definitions(answer, path, compiled)]
     contracts = [artifact for kind, artifact in own or imported if kind == "contract"]
+    products = {product.name for contract in contracts for product in list_products(contract, contracts)}
+    contracts.sort(key=lambda contract: contract.name in products)
     return SolidityBuild(tuple(contracts or [library for _, library in own]), compiled)
 
 

@@ -7,11 +7,12 @@ from typing import Final, NamedTuple
 
 from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, NpmPackage
 
-_VERSIONS: Final = {"5": OPENZEPPELIN, "4": OPENZEPPELIN_4}
+_VERSIONS: Final = {"5": OPENZEPPELIN, "4": OPENZEPPELIN_4, "08": OPENZEPPELIN_4}
+"""Ethernaut calls version 4 after the Solidity that it is for."""
 _SPELLINGS: Final = (
     r"@openzeppelin/contracts(?:@[\^~v]?(?P<major>\d+)[^/]*)?/",
-    r"(?:lib/|@)?openzeppelin(?:-contracts)?/contracts/",
-    r"@?openzeppelin-contracts/|openzeppelin/",
+    r"(?:lib/|@)?openzeppelin-contracts(?:-v?(?P<major>\d+)[\d.]*)?/(?:contracts/)?",
+    r"openzeppelin/(?:contracts/)?",
     r"(?:https://)?github\.com/OpenZeppelin/openzeppelin-contracts/"
     r"(?:blob/(?:master|(?:release-)?v(?P<major>\d+)[^/]*)/)?contracts/",
 )

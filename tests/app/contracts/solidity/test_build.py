@@ -87,10 +87,12 @@ async def test_tells_files_apart_by_location_and_proposes_the_last_derived_contr
     source = """
     import "./X.sol";
     import "@openzeppelin/contracts/utils/Context.sol"; import "@openzeppelin/contracts@5/utils/Context.sol";
-    contract Base is Inner, Outer, Context {} contract Helper {} contract Top is Base {}
+    contract Base is Inner, Outer, Context {} contract Helper {} contract Top is Base { Kid kid = new Kid(); }
+    contract Kid {}
     library Tools {} interface Face {} abstract contract Idea {}
     """
-    assert [contract.name for contract in (await build(tmp_path / "own", source)).offered] == ["Top", "Helper", "Base"]
+    offered = (await build(tmp_path / "own", source)).offered
+    assert [contract.name for contract in offered] == ["Top", "Helper", "Base", "Kid"]
 
 
 async def test_offers_imported_contracts_if_the_source_defines_none(tmp_path: Path) -> None:

@@ -93,6 +93,15 @@ def test_leaves_the_project_only_for_an_allowed_folder(tmp_path: Path, path: str
     assert "private" in SourceSet(source, origin, allowed=[outside.parent]).get_texts().values()
 
 
+@pytest.mark.parametrize(
+    ("alias", "major"),
+    [("lib/openzeppelin-contracts/contracts", "5"), ("openzeppelin-contracts-v4.6.0", "4"), ("openzeppelin", "5")],
+)
+def test_knows_the_usual_aliases_of_openzeppelin(tmp_path: Path, alias: str, major: str) -> None:
+    with pytest.raises(NeedsPackage, match=f"contracts@{major}"):
+        collect(tmp_path, f'import "{alias}/access/Ownable.sol";', {})
+
+
 def test_refuses_a_link_to_a_file_of_another_type(tmp_path: Path) -> None:
     (tmp_path / "L.sol").symlink_to(tmp_path / "notes.txt")
     with pytest.raises(CompileFailed, match=r"only \.sol files can, and this leads to notes\.txt"):
