@@ -1,0 +1,97 @@
+"""A plan on the static site, with a projector alone."""
+
+import re
+from pathlib import Path
+
+from playwright.async_api import Page, expect
+
+from tests.web_host import serve_folder
+
+PROJECTOR = {"viewport": {"width": 1280, "height": 720}}
+PLAN = b"""
+title = "Hands only"
+
+[[part]]
+scene = "lobby"
+
+[[part]]
+ask = "Who checks a payment?"
+answers = ["A bank", "Every node"]
+right = 2
+notes = ["Only the teacher reads this."]
+
+[[part]]
+lesson = "forks"
+
+[[part]]
+drill = "bonus"
+
+[[part]]
+scene = "podium"
+"""
+
+
+async def press_next(page: Page, label: str) -> None:
+    await page.get_by_role("button", name=re.compile(f"^Next: {label}")).press("Enter")
+
+
+async def count_hands(page: Page, *counts: int) -> None:
+    for index, count in enumerate(counts):
+        await page.locator("#hands input").nth(index).fill(str(count))
+
+
+async def test_a_teacher_plays_a_plan_by_a_show_of_hands(site, open_page, request):
+    teacher = await open_page(PROJECTOR)
+    with serve_folder(request.config.rootpath / "try") as host:
+        await teacher.goto(host.url)
+        await expect(teacher.locator("html")).to_have_attribute("data-engine", "ready")
+        assert not {"class.dat", "fastapi.dat", "teacher.js"} & {*host.requested}, "only a class downloads these"
+        await teacher.get_by_role("link", name="Teach with a projector").click()
+        await teacher.get_by_text("Write your own").click()
+        await teacher.locator("#upload input").set_input_files({"name": "a.toml", "mimeType": "", "buffer": PLAN})
+        async with teacher.context.expect_page() as opening:
+            await teacher.get_by_role("link", name="Open the page for the projector").click()
+        projector = await opening.value
+        screen = projector.locator("#screen")
+        await expect(screen).to_contain_text("You need no phone")
+
+        await press_next(teacher, "Who checks")
+        await expect(teacher.locator("body")).to_contain_text("Only the teacher reads this.")
+        await teacher.get_by_role("button", name="Present on this screen").click()
+        await expect(teacher.locator("#screen")).to_contain_text("Who checks a payment?")
+        await count_hands(teacher, 7, 19)
+        await press_next(teacher, "Show the answer")
+        await expect(screen).to_contain_text("19")
+
+        await teacher.reload()
+        await expect(teacher.locator("#screen")).to_contain_text("19")
+        await expect(teacher.locator("body")).not_to_contain_text("Only the teacher reads this.")
+
+        host.is_down = True
+        await press_next(teacher, "")
+        await press_next(teacher, "Go to step 1")
+        await expect(screen).to_have_attribute("data-scene", "figure")
+        await teacher.locator("#board button.part").first.press("Enter")
+        await count_hands(teacher, 22)
+        await expect(screen.locator(".counts")).to_contain_text("22")
+        await press_next(teacher, "Play")
+        await expect(screen.locator(".happened, .setback")).to_be_visible()
+        host.is_down = False
+
+        await teacher.get_by_role("button", name="Your page").click()
+        await teacher.get_by_role("button", name="Skip to the next part").click()
+        await teacher.locator("#sure").get_by_role("button", name="End the lesson").click()
+        await teacher.get_by_label("Hands for Sign").fill("5")
+        await teacher.get_by_label("Hands for Reject").fill("21")
+        await press_next(teacher, "Show how many signed")
+        await expect(screen).to_contain_text("5 signed, and 21 rejected it.")
+        await press_next(teacher, "The podium")
+        async with teacher.expect_download() as download:
+            await teacher.locator("#end-html").click()
+        assert "Who checks a payment?" in Path(await (await download.value).path()).read_text(encoding="utf-8")
+
+        await teacher.get_by_role("button", name="Delete this class").click()
+        await teacher.locator("#sure").get_by_role("button", name="Delete").click()
+        await expect(teacher.get_by_role("button", name="Begin the plan")).to_be_visible()
+        await expect(teacher.locator("#asked li")).to_have_count(0)
+        assert not host.missing
