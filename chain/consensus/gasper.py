@@ -362,7 +362,21 @@ class GasperRules(Rules[BeaconState]):
         """Return the higher of the heaviest block's finalized checkpoint and the node's latest finalized block."""
         declared = view.latest_final()
         reached = view.get_known(view.heaviest().state.justification.finalized.block)
-        return reached if reached is not None and reached.height > declared.height else declared
+        final = reached if reached is not None and reached.height > declared.height else declared
+        return _include_side_branches(view, final) if self.constants.rules_version >= 6 else final
+
+
+def _include_side_branches(view: LocalView, final: BlockRecord) -> BlockRecord:
+    """Return the heaviest block's highest ancestor that any known block has finalized: no reorg undoes that."""
+    tip = view.heaviest()
+    own = tip.state.justification
+    if own.justified.epoch <= own.finalized.epoch + 1:
+        return final  # to finalize more, a block would have to justify more, and so be heavier
+    for checkpoint in dict.fromkeys(record.state.justification.finalized.block for record in view.iter_known(final)):
+        block = view.get_known(checkpoint)
+        if block is not None and block.height > final.height and tip.get_ancestor(block.height) is block:
+            final = block
+    return final
 
 
 def _memoise(memory: dict[tuple[Hash, int], T], key: tuple[Hash, int], compute: Callable[[], T]) -> T:

@@ -56,7 +56,7 @@ def find_halt_reason(simulation: Simulation, finality: FinalityChecker) -> str:
     if any(_is_too_large(world, block) for block in world.tree.records[1:]):
         return "nodes with another block size have rejected a block for good"
     state = world.get_canonical().state
-    if isinstance(state, BeaconState) and not _has_validators_left(state):
+    if isinstance(state, BeaconState) and not _has_validators_left(world, state):
         return "all validators have been slashed or have left"
     if isinstance(state, DelegatedState) and _is_slower_than_a_slot(world):
         return "blocks take longer than a slot to spread, so delegated producers keep forking"
@@ -74,8 +74,9 @@ def _is_slower_than_a_slot(world: World) -> bool:
     return all(slot_us < int(block.arrival_us.max()) - block.published_us < NEVER // 2 for block in newest)
 
 
-def _has_validators_left(state: BeaconState) -> bool:
-    return any(not validator.is_slashed and validator.is_active(state.epoch) for validator in state.registry.validators)
+def _has_validators_left(world: World, state: BeaconState) -> bool:
+    epoch = world.now_us // world.consensus.rules.interval_us // len(state.duties.committees)  # the state may be old
+    return any(not validator.is_slashed and validator.is_active(epoch) for validator in state.registry.validators)
 
 
 def _is_too_large(world: World, block: BlockRecord) -> bool:

@@ -16,6 +16,7 @@ from chain.lab.chaos.steps import TimedCommand
 from chain.lab.chaos.transactions import CONTRACT, GAS_LIMIT, INITCODE, Payer
 from chain.lab.chaos.trials import run_trial, shrink
 from chain.ledger.actions import Call, Create
+from chain.ledger.parameters import LedgerParameters
 from chain.ledger.state_changes import StateChanges
 from chain.scenario import build, convert_scenario
 from chain.simulation import commands as c
@@ -195,6 +196,30 @@ def test_proof_of_stake_follows_the_highest_justified_checkpoint() -> None:
         TimedCommand(TimeUs(34_355_812), c.CutNode(node=0)),
     )
     assert get_failed_check(Plan(table, steps)) == ""
+
+
+def test_a_reorg_under_proof_of_stake_takes_no_finality_back() -> None:
+    table = {
+        "name": "chaos",
+        "seed": 2424517445517552111,
+        "network": {"nodes": 5, "topology": "complete", "delay_model": "uniform"},
+        "consensus": {"protocol": "proof-of-stake", "interval": "2s", "slots_per_epoch": 2, "fork": "bellatrix"},
+    }
+    groups = {
+        1: ((0, 3, 4),),
+        24_650_088: ((4,),),
+        33_450_482: ((1,), (2, 4)),
+        46_000_001: ((0, 1, 2, 3, 4),),
+        49_357_368: ((4,),),
+        64_000_001: ((0, 1, 3, 4),),
+        69_476_020: ((1,),),
+        70_000_001: ((0, 1, 2, 3, 4),),
+    }
+    splits = [TimedCommand(TimeUs(at_us), c.Partition(groups=sides)) for at_us, sides in groups.items()]
+    payer = Payer(table["seed"], LedgerParameters())  # the genesis block decides ties between branches
+    table |= {"traffic": {"people": 2}, "account": [{"address": f"0x{payer.address.hex()}", "coins": 1000}]}
+    table["ledger"] = {"is_for_tests": True}
+    assert get_failed_check(Plan(table, (TimedCommand(TimeUs(1), c.StartTwin(2, 3)), *splits))) == ""
 
 
 def test_a_report_survives_an_election_of_fewer_producers() -> None:
