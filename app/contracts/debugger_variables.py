@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 
 from app.contracts.debugger import Debugger
 from app.contracts.storage import describe_path
-from app.contracts.values import format_value, name_type
+from app.contracts.values import format_integer, format_value, name_type
 from app.run.address_holders import Holders
 from app.widgets.models import Cell, Column, Table
 from app.widgets.text import clean
@@ -82,6 +82,8 @@ def build_variable_table(debugger: Debugger, holders: Holders) -> Table[Variable
     else:
         title = "Call arguments"
         rows = [] if artifact is None else list(_iter_arguments(debugger, artifact, holders))
+    rows.append(VariableRow("msg.sender", "address", holders.describe(debugger.call.caller)))
+    rows.append(VariableRow("msg.value", "uint256", format_integer(debugger.call.value)))
 
     def fit(heading: str, texts: list[str]) -> Column:
         return Column(heading, min(max(map(len, [heading, *texts])) + 1, _MAX_LABEL_CELLS))
@@ -91,7 +93,7 @@ def build_variable_table(debugger: Debugger, holders: Holders) -> Table[Variable
         fit("type", [row.type for row in rows]),
         Column("value", 6, is_flexible=True),
     )
-    return Table(title, columns, rows, _build_cells, empty="None here" if artifact else "Unknown")
+    return Table(title, columns, rows, _build_cells)
 
 
 def _build_cells(row: VariableRow) -> tuple[Cell, ...]:

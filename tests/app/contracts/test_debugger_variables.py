@@ -40,7 +40,9 @@ class Deployment:
         return trace_unsent(self.host, self.context, Message(SENDER, self.address, 5_000_000, data=data), self.library)
 
     def read(self, debugger):
-        return " ".join(f"{row.name.strip()}={row.value}" for row in build_variable_table(debugger, self.holders).items)
+        *rows, sender, value = build_variable_table(debugger, self.holders).items
+        assert (sender.value, value.value) == (self.holders.describe(SENDER), "0")
+        return " ".join(f"{row.name.strip()}={row.value}" for row in rows)
 
     def iter_arrivals(self, debugger, line):
         debugger.go(0)
