@@ -109,9 +109,9 @@ class CallVariables:
         following = bisect_left(sightings, (index + 1,))
         latest = {sighting.position: sighting for sighting in sightings[:following]}
         later = sightings[following : following + 1] if group.reads else []
-        candidates: list[_Sighting] = [*latest.values(), *later]
         # If a modifier is applied twice, the higher one is running.
-        for seen, position in sorted(candidates, key=lambda sighting: -sighting.position):
+        candidates: list[_Sighting] = sorted((*latest.values(), *later), key=lambda sighting: -sighting.position)
+        for seen, position in candidates:
             between = self._heights[min(seen + 1, index) : max(seen, index) + 1]
             if 0 <= position < min(between) and position + group.words <= self._heights[index]:
                 return position
