@@ -110,11 +110,11 @@ class CallVariables:
         latest = {sighting.position: sighting for sighting in sightings[:following]}
         later = sightings[following : following + 1] if group.reads else []
         # If a modifier is applied twice, the higher one is running.
-        candidates: list[_Sighting] = sorted((*latest.values(), *later), key=lambda sighting: -sighting.position)
+        candidates = sorted((*latest.values(), *later), key=lambda sighting: -sighting.position)
         for seen, position in candidates:
             between = self._heights[min(seen + 1, index) : max(seen, index) + 1]
             if 0 <= position < min(between) and position + group.words <= self._heights[index]:
-                return position
+                return int(position)
         return None
 
     def _find_statement(self, index: int) -> int | None:
