@@ -6,6 +6,7 @@ solidity_scopes.py lists, it gives the position of some variables, for one invoc
 Source: Solidity documentation, "Layout in Memory" and "Layout of Call Data".
 """
 
+import itertools
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from typing import Any, Final, NamedTuple
@@ -114,7 +115,7 @@ class CallVariables:
         for seen, position in candidates:
             between = self._heights[min(seen + 1, index) : max(seen, index) + 1]
             if 0 <= position < min(between) and position + group.words <= self._heights[index]:
-                return int(position)
+                return position
         return None
 
     def _find_statement(self, index: int) -> int | None:
@@ -125,7 +126,7 @@ class CallVariables:
         frame = self._sources.get(self._steps[index]).frame
         if frame is None:
             return None
-        for other in (*range(index, -1, -1), *range(index + 1, len(self._steps))):
+        for other in itertools.chain(range(index, -1, -1), range(index + 1, len(self._steps))):
             if other % _STEPS_A_TURN == 0:
                 give_way()
             found = self._sources.get(self._steps[other])
