@@ -12,6 +12,7 @@ from app.cli.base import note, print_json, print_table, print_text, show_progres
 from app.formatting import plural
 from app.run.sharing import write_line
 from app.run.switching import ProtocolSwitch
+from chain.errors import ChainroomError
 from chain.lab.chaos.plans import Plan, draw_plan
 from chain.lab.chaos.trials import ChaosFailure, TrialOutcome, build_failed_run, run_trial, shrink
 from chain.simulation.simulation import Simulation
@@ -62,8 +63,12 @@ def switch_protocol(original: Simulation, protocol: str) -> Iterator[Simulation]
     """Repeat a run as "Try another consensus" does, and yield the new run before and after each step."""
     switch = ProtocolSwitch(original, protocol)
     yield switch.simulation
-    for _ in switch.iter_steps():
-        yield switch.simulation
+    try:
+        for _ in switch.iter_steps():
+            yield switch.simulation
+    except ChainroomError as error:
+        if type(error) is not ChainroomError:  # a plain one declines the switch, as after a hard fork
+            raise
 
 
 def _summarize(protocol: str, outcomes: list[TrialOutcome]) -> dict[str, Any]:
