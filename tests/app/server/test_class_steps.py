@@ -75,7 +75,7 @@ async def test_each_student_makes_the_first_payment(room: Class) -> None:
     await room.do("PUT", "/class/lesson", name="your-first-payment")
     await room.do("POST", "/class/clock", is_playing=True)
     assert (await room.press({})).status_code == 422
-    while not (await room.read_phone())["lesson"][3].startswith("Press “Pay”") or not room.progress.reached:
+    while not (await room.read_phone())["lesson"][3].startswith("Choose a name") or not room.progress.reached:
         room.run(20 * SECOND)
     for token in room.students:
         await room.do("POST", "/class/me/step", token, values={"to": "Omar (simulated)", "amount": "5"})

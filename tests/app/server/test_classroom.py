@@ -425,10 +425,10 @@ async def test_each_person_does_a_lessons_payment(host: SessionHost, room: tuple
         while not all(line in str(seen) for seen in [(await page.read("/class/me"))["lesson"]] for line in lines):
             go_on(host)
 
-    await wait_for(ben, "The network's gift to you is in block", "Press “Pay”")
+    await wait_for(ben, "The network's gift to you is in block", "Choose a name")
     assert await ana.do("/class/me/payments", to="ben", amount="5") == 201
     await wait_for(ana, "Your payment is in block", "1 of 2 have done this step.")
-    await wait_for(ben, "Press “Pay”")
+    await wait_for(ben, "Choose a name")
     seen = await teacher.read("/class")
     assert (seen["lesson"][1], [participant["has_done"] for participant in seen["participants"]]) == (
         "1 of 2 have done this step.",
@@ -436,10 +436,10 @@ async def test_each_person_does_a_lessons_payment(host: SessionHost, room: tuple
     )
     assert await teacher.do("/class/lesson/step") == 200
     await wait_for(ana, "Wait until your payment has six confirmations.")
-    await wait_for(ben, "Press “Pay”")  # the class goes on, but he hasn't paid
+    await wait_for(ben, "Choose a name")  # the class goes on, but he hasn't paid
     assert await teacher.do("/class/lesson/step") == 200
     await wait_for(ana, "All steps are done.")
-    assert "Press “Pay”" in (await ben.read("/class/me"))["lesson"][3]
+    assert "Choose a name" in (await ben.read("/class/me"))["lesson"][3]
     assert await ben.do("/class/me/payments", to="ana ruiz", amount="5") == 201
     await wait_for(ben, "All steps are done.", "with 5 blocks on top")
 
