@@ -31,7 +31,7 @@ from chain.units import SECOND, TimeUs
 
 SceneName = Literal["lobby", "chain", "mining", "thief", "war-game", "podium", "question", "lesson", "bait", "heading"]
 OUTCOME_S: Final = 30
-"""Real time for which the end of a robbery is shown, outside lessons and plans."""
+"""Real time for which the end of a robbery is shown, unless a plan has moved on to another scene."""
 
 
 class RobberyModel(BaseModel):
@@ -92,7 +92,8 @@ def find_scene(room: Classroom) -> SceneName:
     chosen = get_stage(room).scene
     if chosen == "heading":
         return "heading" if get_part(room) else "chain"
-    recent_us = round(OUTCOME_S * SECOND * room.host.session.speed)
+    lingers = chosen in ("lobby", "chain") or get_part(room) is None
+    recent_us = round(OUTCOME_S * SECOND * room.host.session.speed) if lingers else 0
     if (purchase := _find_robbery(world, now_us)) is not None:
         before_us = TimeUs(max(purchase.since_us, now_us - recent_us))
         if chosen == "thief" or not describe_attack(world, before_us).is_over:

@@ -201,3 +201,14 @@ async def test_a_newcomer_doesnt_inherit_the_votes_of_a_node(room: Class) -> Non
     await room.join("Kim")
     assert (await room.do("GET", "/class"))["asked"][0]["counts"] == [0, 1]
     assert '"Kim","0"' in (await room.send("GET", "/class/report.csv")).text
+
+
+async def test_a_finished_robbery_makes_way_for_the_next_part(room: Class) -> None:
+    text = 'title = "T"\n[[part]]\nscene = "thief"\n[[part]]\nscene = "podium"'
+    await room.do("PUT", "/class/plan", name="t.toml", text=text)
+    for _ in range(40):
+        if (await read_stage(room))["robbery"]["phase"] != "robbed":
+            room.run(20 * SECOND)
+    assert (await read_stage(room))["robbery"]["phase"] == "robbed"
+    await press(room, "The podium")
+    assert (await read_stage(room))["scene"] == "podium"
