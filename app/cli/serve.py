@@ -68,7 +68,9 @@ def _read_proxy(text: str) -> str:
     try:
         return str(ip_network(text, strict=False))
     except ValueError:
-        raise click.BadParameter(f"'{text}' is not an IP address or network, such as 127.0.0.1 or 10.0.0.0/24") from None
+        raise click.BadParameter(
+            f"'{text}' is not an IP address or network, such as 127.0.0.1 or 10.0.0.0/24"
+        ) from None
 
 
 def invite(url: str, code: str) -> None:

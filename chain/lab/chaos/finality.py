@@ -1,9 +1,10 @@
 """Safety: no two blocks that honest nodes have held final conflict, while the protocol's assumptions hold."""
 
-from itertools import pairwise
+from itertools import combinations, pairwise, product
 
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.validators import Holdings
 from chain.lab.chaos.violation import Violation, name_block
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
@@ -41,7 +42,7 @@ def is_too_strong(world: World, traitors: set[int], block: BlockRecord) -> bool:
     """
     rules = world.consensus.rules
     holdings = rules.get_holdings(block.state, world.consensus.agents)
-    held = sum(amount for node, amount in zip(holdings.nodes, holdings.amounts, strict=True) if node in traitors)
+    held = _weigh(holdings, traitors)
     total = sum(holdings.amounts)
     if held == 0:
         return False
@@ -49,6 +50,41 @@ def is_too_strong(world: World, traitors: set[int], block: BlockRecord) -> bool:
         return True
     excess = held * holdings.denominator - total * holdings.numerator
     return excess >= 0 if holdings.is_reached_by_equal else excess > 0
+
+
+def have_separate_quorums(one: Holdings, other: Holdings, traitors: set[int]) -> bool:
+    """Return whether two thirds of each of two different sets of validators can vote without a common honest node.
+
+    Stake that moves before it is final can get there: by deposits, exits or the inactivity leak on one side of a split.
+    """
+    honest = {*one.nodes, *other.nodes} - traitors
+    sides = (set(side) for size in range(len(honest) + 1) for side in combinations(honest, size))
+    return any(
+        _has_two_thirds(one, side | traitors) and _has_two_thirds(other, honest - side | traitors) for side in sides
+    )
+
+
+def _has_two_thirds(holdings: Holdings, nodes: set[int]) -> bool:
+    return 3 * _weigh(holdings, nodes) >= 2 * sum(holdings.amounts) > 0
+
+
+def _weigh(holdings: Holdings, nodes: set[int]) -> int:
+    return sum(amount for node, amount in zip(holdings.nodes, holdings.amounts, strict=True) if node in nodes)
+
+
+def _list_holdings(world: World, block: BlockRecord, fork: BlockRecord) -> set[Holdings]:
+    """Return the sets of validators on a block's side of a fork."""
+    first = block.get_ancestor(fork.height + 1)
+    side = [other for other in world.tree.records if other.get_ancestor(first.height) is first]
+    return {world.consensus.rules.get_holdings(other.state, world.consensus.agents) for other in side}
+
+
+def _has_stake_diverged(world: World, conflict: tuple[BlockRecord, BlockRecord], traitors: set[int]) -> bool:
+    if world.consensus.rules.finality is not Finality.ECONOMIC:
+        return False
+    fork = world.tree.get_fork_point(*conflict)
+    pairs = product(*(_list_holdings(world, block, fork) for block in conflict))
+    return any(have_separate_quorums(one, other, traitors) for one, other in pairs)
 
 
 class FinalityChecker:
@@ -88,6 +124,9 @@ class FinalityChecker:
                 raise Violation("finality", f"n{node:02d} no longer holds block {self._heights[node]} final")
             self._heights[node] = final.height
         if self.is_promised and (conflict := self.find_conflict()):
+            if _has_stake_diverged(world, conflict, traitors):
+                self.is_promised = False
+                return
             one, other = (f"n{self._witnesses[block.hash]:02d} finalised {name_block(block)}" for block in conflict)
             raise Violation("finality", f"{one}, and {other} on another branch")
 

@@ -50,7 +50,7 @@ def find_halt_reason(simulation: Simulation, finality: FinalityChecker) -> str:
     """Return why a healed network may rightly stand still or stay split; empty if there is no such reason."""
     world = simulation.world
     if finality.find_conflict():
-        return "Byzantine nodes beyond the protocol's limit made two branches final"
+        return "liars or changes of stake beyond the protocol's limit made two branches final"
     if not finality.is_promised and any(isinstance(fault.command, c.Collude) for fault in world.faults):
         return "nodes beyond the protocol's limit have colluded, and may have split their own nodes for good"
     if any(_is_too_large(world, block) for block in world.tree.records[1:]):
