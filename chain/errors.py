@@ -20,6 +20,7 @@
     │   └── CommandRefused          a command that cannot be applied at the moment
     │       └── NodeRefused         because of the nodes that it is given to
     ├── Missing                     a metric that has no value in a run (chain/analytics/view.py)
+    ├── InvalidProtocol             a mistake in a user's protocol file, with its name and line
     ├── TooMuchWork                 an input that needs more computing than its budget allows (chain/work.py)
     ├── SimulationFailed            a command had no effect because of a bug in the engine or a protocol
     └── InvalidReplay               a saved run that cannot be read
@@ -159,6 +160,10 @@ class NodeRefused(CommandRefused):
 
 class SimulationFailed(ChainroomError):
     """A command that was undone because the engine or a protocol raised an unexpected exception."""
+
+
+class InvalidProtocol(ChainroomError):
+    """A mistake in a user's protocol file. The message names the file, and the line if there is one."""
 
 
 class TooMuchWork(ChainroomError):

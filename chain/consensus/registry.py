@@ -1,10 +1,11 @@
-"""Protocols available as ``consensus.protocol``. To add one, write a module and register it here."""
+"""Protocols available as ``consensus.protocol``. Users' files are added by ``file_loading.register``."""
 
 from collections.abc import Callable
 from importlib import import_module
 from typing import Any, Final, NamedTuple
 
 from chain.consensus.base import Setup
+from chain.consensus.protocol_file import ProtocolFile
 
 
 class ProtocolEntry(NamedTuple):
@@ -13,6 +14,8 @@ class ProtocolEntry(NamedTuple):
     parameters: type[Any]
     """The msgspec struct of its ``[consensus]`` table, with ``protocol`` and ``interval``."""
     build: Callable[..., Setup[Any]]
+    file: ProtocolFile | None = None
+    """The user's file, which another process can register too; None for a shipped protocol."""
 
 
 def _find(module: str, parameters: str) -> ProtocolEntry:

@@ -1,0 +1,20 @@
+"""Reads a protocol file. This executes code, so only the command line and the library's entry points may import it."""
+
+from pathlib import Path
+from typing import Final
+
+from app.storage.texts import find_path, read_text
+from chain.consensus.file_loading import register
+from chain.consensus.protocol_file import ProtocolFile
+
+LIMIT_BYTES: Final = 1024 * 1024
+
+
+def is_protocol_path(text: str) -> bool:
+    """Return whether an argument is the path of a file, not the name of a protocol."""
+    return text.lower().endswith(".py") or "/" in text or "\\" in text
+
+
+def load_protocol(path: str | Path) -> str:
+    """Execute a file, and return its value for ``consensus.protocol``. Raises StorageError, InvalidProtocol."""
+    return register(ProtocolFile(find_path(str(path)).name, read_text(path, LIMIT_BYTES)))
