@@ -10,4 +10,5 @@ import sys
 
 from chain.released_names import ReleasedNames
 
-sys.meta_path.insert(0, ReleasedNames())
+if __name__ == "chain":  # otherwise that name is a user's (chainroom/_packages.py)
+    sys.meta_path.insert(0, ReleasedNames())

@@ -31,7 +31,7 @@ from tools.site.previews import Addresses, build_head, write_lesson_pages, write
 from tools.site.story import build_story
 
 TOOLS = ROOT / "tools/site"
-OURS = [ROOT / name for name in ("app", "chain", "themes", "saves", "docs")]
+OURS = [ROOT / name for name in ("app", "chain", "chainroom", "themes", "saves", "docs")]
 FOLDERS = ("components", "site", "worker")
 CLASS_FOLDERS = ("class", "alone")
 """Only class.html loads these."""

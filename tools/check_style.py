@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 ROOT: Final = Path(__file__).resolve().parents[1]
-SOURCE: Final = ("app", "chain")
+SOURCE: Final = ("app", "chain", "chainroom")
 CHECKED: Final = (*SOURCE, "tools", "tests")
 FROZEN: Final = re.compile(r"tests/.*/make_\w+\.py")
 """Scripts that ran under an earlier release, and record how its files were made."""

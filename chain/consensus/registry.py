@@ -20,7 +20,7 @@ class ProtocolEntry(NamedTuple):
 
 def _find(module: str, parameters: str) -> ProtocolEntry:
     """Return the entry of a module in ``chain.consensus``, given the name of its parameters class."""
-    protocol = import_module(f"chain.consensus.{module}")
+    protocol = import_module(f"{__package__}.{module}")
     return ProtocolEntry(getattr(protocol, parameters), protocol.build)
 
 

@@ -8,6 +8,7 @@ from typing import Any, Final, get_args
 import msgspec
 from msgspec import inspect
 
+from chain.contracts import library
 from chain.encoding import encode
 from chain.errors import InvalidInput
 from chain.lab.chaos.steps import HASH_RATE_PER_S, Dice
@@ -130,7 +131,7 @@ class RandomCommands:
         return encode(Payer(self._dice.seed, self._ledger).sign(self._dice.below(3), payment, max_tip_per_gas=tip))
 
     def _draw_artifact(self) -> bytes:
-        return self._dice.choose((b"{}", files("chain.contracts.library").joinpath("puzzle.json").read_bytes()))
+        return self._dice.choose((b"{}", files(library).joinpath("puzzle.json").read_bytes()))
 
 
 _ATTACKS: Final = (c.TurnByzantine, c.TurnByzantine, c.TurnByzantine, c.DoubleSpend)

@@ -1,0 +1,3 @@
+"""The formulas of an automated market maker."""
+
+from chain.theory.amm import *

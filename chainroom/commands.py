@@ -1,0 +1,3 @@
+"""Everything that ``run.submit`` takes."""
+
+from chain.simulation.commands import *

@@ -1,0 +1,3 @@
+"""The exceptions, all subclasses of ``ChainroomError``."""
+
+from chain.errors import *

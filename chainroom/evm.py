@@ -1,0 +1,3 @@
+"""The Ethereum Virtual Machine on its own (docs/contracts/machine.md)."""
+
+from chain.contracts.evm import *

@@ -1,0 +1,3 @@
+"""Units of time and money."""
+
+from chain.units import *
