@@ -96,6 +96,11 @@ _SENTENCES: Final[dict[type[c.Command], Sentences]] = {
         "{node} no longer votes on {other}",
         "Have {node} stop voting on {other}",
     ),
+    c.HoldMessages: Sentences(
+        "{who} held back messages from {senders} to {receivers} {period}",
+        "Messages from {senders} to {receivers} were held back {period}",
+        "Hold back messages from {senders} to {receivers} {period}",
+    ),
     c.StartTwin: Sentences(
         "{who} started a twin of {other} beside {node}",
         "A twin of {other} was started beside {node}",

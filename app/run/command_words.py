@@ -9,7 +9,7 @@ from typing import Final
 
 import msgspec
 
-from app.formatting import format_coins, format_hashes, format_span, plural, to_sentence
+from app.formatting import format_coins, format_hashes, format_span, join_names, plural, to_sentence
 from app.run.actions import describe_action
 from app.run.address_holders import Holders
 from app.run.command_sentences import ENDINGS, choose_sentences
@@ -164,6 +164,7 @@ def _list_values(world: World, command: c.Command, name: NameNode) -> dict[str, 
     fields = msgspec.structs.asdict(command)
     values = fields | _format_quantity(world, command)
     values |= {key: name(fields[key]) for key in ("node", "other") if key in fields}
+    values |= {key: join_names([*map(name, fields[key])]) for key in ("senders", "receivers") if key in fields}
     if "node" in fields:
         values["number"] = f"n{fields['node']:02d}"
     if "amount" in fields:
@@ -188,6 +189,9 @@ def _format_quantity(world: World, command: c.Command) -> dict[str, object]:
             return {"mine": "mine" if world.consensus.find(HashingAgent, NodeId(node)) else "propose"}
         case c.SetLag(extra_us=span_us) | c.SetLinkLag(extra_us=span_us):
             return {"span": format_span(span_us)}
+        case c.HoldMessages(span_us=span_us, release_us=release_us):
+            limit = "" if span_us == release_us else f", but only those of the first {format_span(span_us)}"
+            return {"period": f"for {format_span(release_us)}{limit}"}
         case c.Lag(by=span) | c.ClockSkew(by=span):
             return {"span": format_span(abs(read_span(span)))}
         case c.SetHashRate(hash_rate_per_s=rate):

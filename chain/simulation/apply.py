@@ -17,6 +17,7 @@ from chain.errors import ChainroomError, CommandRefused, InvalidEncoding, Invali
 from chain.ledger.actions import Deposit, Exit, SetBalance
 from chain.ledger.parameters import MAINNET, MAX_UNITS
 from chain.ledger.transaction import SignedTransaction, decode_transaction
+from chain.network.holds import Hold
 from chain.node.twin import Twin
 from chain.randomness import draw
 from chain.simulation import commands as c
@@ -336,6 +337,9 @@ def _(command: c.Heal, world: World) -> None:
     if not command.fault:
         for host in list(world.twins):
             world.end_twin(host)
+        if world.network.holds:
+            world.network.holds = tuple(hold.release(world.now_us) for hold in world.network.holds)
+            world.refresh_arrivals(world.network.refresh_opened())
         every_link = get_joined_links(world, range(len(world.network.topology.links)))
         world.refresh_arrivals(world.network.open_links(every_link, world.now_us))
 
@@ -422,6 +426,20 @@ def _(command: c.TurnByzantine, world: World) -> None:
         raise CommandRefused("command/byzantine", reason)
     world.record_command(command)
     replace_agent(world, node, turn(agent, command.behaviour, command.accounts))
+
+
+@_apply.register
+def _(command: c.HoldMessages, world: World) -> None:
+    for nodes in (command.senders, command.receivers):
+        if not nodes or len(set(nodes) & set(range(world.node_count))) < len(nodes):
+            raise CommandRefused("command/node", f"name nodes from 0 to {world.node_count - 1}, each once")
+    if not 0 < command.span_us <= command.release_us <= MAX_LAG_US:
+        raise CommandRefused("command/lag", "held messages are released after the span, and within a day")
+    world.record_command(command)
+    now_us = world.now_us
+    hold = Hold(command.senders, command.receivers, now_us, now_us + command.span_us, now_us + command.release_us)
+    world.network.holds += (hold,)
+    world.refresh_arrivals(world.network.refresh_opened())
 
 
 @_apply.register

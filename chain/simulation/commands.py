@@ -166,6 +166,16 @@ class StartTwin(_BetweenNodes, frozen=True):
     """Run a second copy of another node, with its key, beside a node, until that stops or everything is healed."""
 
 
+class HoldMessages(BaseCommand, frozen=True):
+    """Keep from some nodes what reaches them from others within a span. They get it later, or when all is healed."""
+
+    senders: tuple[int, ...]
+    receivers: tuple[int, ...]
+    span_us: int
+    release_us: int
+    """From now until they get it."""
+
+
 class DoubleSpend(AtNode, frozen=True, omit_defaults=True):
     """Make the person at a node pay a merchant, and its miner reverse the payment with a secret branch."""
 

@@ -36,8 +36,11 @@ class EdgeSchedule:
         self._steps: list[TimedCommand] = []
         self._now_us = 1
 
-    def draw(self, number: int) -> list[TimedCommand]:
-        """Return the commands in order of time, for a protocol's schedule with this number."""
+    def draw(self, number: int, halts: bool = True) -> list[TimedCommand]:
+        """Return the commands in order of time, for a protocol's schedule with this number.
+
+        With ``halts``, it ends with faults of any number of nodes, from which the shipped protocols recover.
+        """
         dice = self._dice
         if self._world.consensus.rules.tolerates_liars and number % 4 != 1:
             self._start_twins()
@@ -46,7 +49,9 @@ class EdgeSchedule:
         end_us = self._now_us // 2 + DISTURBED_US * 3 // 4
         while self._now_us < end_us:
             dice.choose(episodes)()
-        self._halt(number)
+        if halts:
+            self._halt(number)
+        self._give(c.Heal())
         return self._steps
 
     def _start_twins(self) -> None:
@@ -134,7 +139,6 @@ class EdgeSchedule:
         for command in (c.Heal(), *ways[number % len(ways)]):
             self._give(command)
         self._now_us += 4 * INTERVAL_US
-        self._give(c.Heal())
 
     # Sides -------------------------------------------------------------------------------------------------------
 

@@ -1,15 +1,21 @@
 """Safety: no two blocks that honest nodes have held final conflict, while the protocol's assumptions hold."""
 
 from itertools import combinations, pairwise, product
+from typing import Any
 
-from chain.consensus.base import Finality
+from chain.consensus.base import Finality, Rules, Topic
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.validators import Holdings
-from chain.lab.chaos.violation import Violation, name_block
+from chain.consensus.validators import HasKeyring, Holdings
+from chain.lab.chaos.violation import Violation
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import Hash
+
+
+def promises_finality(rules: Rules[Any]) -> bool:
+    """Return whether a protocol declares that final blocks never conflict."""
+    return rules.finality in (Finality.INSTANT, Finality.ECONOMIC)
 
 
 def find_conflict(blocks: list[BlockRecord]) -> tuple[BlockRecord, BlockRecord] | None:
@@ -87,6 +93,18 @@ def _has_stake_diverged(world: World, conflict: tuple[BlockRecord, BlockRecord],
     return any(have_separate_quorums(one, other, traitors) for one, other in pairs)
 
 
+def _name_voters(world: World, block: BlockRecord) -> str:
+    """Return the signers of the messages that support a block, on the topic where they are most."""
+    senders: dict[Topic, set[int]] = {}
+    for message in world.messages.records.values():
+        if message.value == block.hash:
+            senders.setdefault(message.topic, set()).add(message.sender)
+    indices = sorted(max(senders.values(), key=len, default=()))
+    rules = world.consensus.rules
+    nodes = rules.keyring.get_nodes(indices) if isinstance(rules, HasKeyring) else indices
+    return ", ".join(f"n{node:02d}" for node in nodes)
+
+
 class FinalityChecker:
     """Collects the blocks that honest nodes have considered final, and compares their branches.
 
@@ -95,10 +113,10 @@ class FinalityChecker:
 
     def __init__(self, simulation: Simulation) -> None:
         self._simulation = simulation
-        self._witnesses: dict[Hash, int] = {}
-        """For each final block, an honest node that has held it final."""
+        self._witnesses: dict[Hash, set[int]] = {}
+        """For each final block, honest nodes that have held it final."""
         self._heights: dict[int, int] = {}
-        self._is_declared = simulation.world.consensus.rules.finality in (Finality.INSTANT, Finality.ECONOMIC)
+        self._is_declared = promises_finality(simulation.world.consensus.rules)
         self.is_promised = self._is_declared
         """Whether the protocol's assumptions have held so far."""
 
@@ -116,10 +134,12 @@ class FinalityChecker:
         honest = [node for node in range(world.node_count) if node not in traitors]
         for block in world.tree.records:  # a node's view shows only the highest of those that its agent has finalized
             if block.final_us is not None and block.hash not in self._witnesses:
-                self._witnesses.update((block.hash, node) for node in honest if block.final_us[node] <= world.now_us)
+                for node in honest:
+                    if block.final_us[node] <= world.now_us:
+                        self._witnesses.setdefault(block.hash, set()).add(node)
         for node in honest:
             final = world.view(node).get_finalized()
-            self._witnesses.setdefault(final.hash, node)
+            self._witnesses.setdefault(final.hash, set()).add(node)
             if self.is_promised and final.height < self._heights.get(node, 0):
                 raise Violation("finality", f"n{node:02d} no longer holds block {self._heights[node]} final")
             self._heights[node] = final.height
@@ -127,8 +147,24 @@ class FinalityChecker:
             if _has_stake_diverged(world, conflict, traitors):
                 self.is_promised = False
                 return
-            one, other = (f"n{self._witnesses[block.hash]:02d} finalised {name_block(block)}" for block in conflict)
-            raise Violation("finality", f"{one}, and {other} on another branch")
+            raise Violation("finality", self._describe(conflict))
+
+    def _describe(self, conflict: tuple[BlockRecord, BlockRecord]) -> str:
+        """Say who finalised what at the height where two branches part, and who voted for it."""
+        world = self._simulation.world
+        height = world.tree.get_fork_point(*conflict).height + 1
+        blocks = sorted((block.get_ancestor(height) for block in conflict), key=lambda block: block.index)
+        pairs = product(*map(self._list_witnesses, blocks))
+        first, second = max(pairs, key=lambda pair: pair[0] != pair[1])
+        one, other = (block.hash.hex()[:8] for block in blocks)
+        text = f"n{first:02d} finalised {one} at height {height}, and n{second:02d} finalised {other}"
+        voters = [_name_voters(world, block) for block in blocks]
+        return f"{text}. The first had votes from {voters[0]}; the second from {voters[1]}" if all(voters) else text
+
+    def _list_witnesses(self, block: BlockRecord) -> list[int]:
+        tree = self._simulation.world.tree
+        finals = [final for final in self._witnesses if tree[final].get_ancestor(block.height) is block]
+        return sorted({node for final in finals for node in self._witnesses[final]})
 
     def _do_assumptions_hold(self, traitors: set[int]) -> bool:
         world = self._simulation.world

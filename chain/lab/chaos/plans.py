@@ -74,6 +74,10 @@ class Plan:
     """In which process its save is verified."""
     switch_to: str = ""
     """Another protocol, under which the run is repeated afterwards."""
+    absent: tuple[int, ...] = ()
+    """Nodes that are switched off in the end. The others must go on without them."""
+    checks_refusals: bool = True
+    """Whether the whole state is compared around each refused command."""
 
     @property
     def protocol(self) -> str:
@@ -84,11 +88,11 @@ class Plan:
 def draw_plan(seed: int, number: int, protocol: str = "") -> Plan:
     """Return the plan of a batch's run. Unless one is named, protocols take turns."""
     dice = Dice(draw_below(seed, MAX_SEED, "chaos-run", number))
-    protocols = [protocol] if protocol else list(registry.PROTOCOLS)
+    protocols = [protocol] if protocol else [name for name, entry in registry.PROTOCOLS.items() if not entry.file]
     turn, position = divmod(number, len(protocols))
-    table = _draw_scenario(dice, protocols[position])
+    table = draw_scenario(dice, protocols[position])
     is_edge = turn % 2 == 1
-    table |= _draw_edge_setting(dice) if is_edge else _draw_mixed_setting(dice)
+    table |= draw_edge_setting(dice) if is_edge else _draw_mixed_setting(dice)
     try:
         world = build(convert_scenario(table)).world
     except Exception:  # the trial will run into it again, and report it
@@ -101,7 +105,7 @@ def draw_plan(seed: int, number: int, protocol: str = "") -> Plan:
     kinds = get_args(c.Command)
     featured = kinds[(seed + turn // 2 * len(protocols) + position) % len(kinds)]  # each kind has its turn
     given = [*commands.draw_series(featured), *(commands.draw() for _ in range(dice.below(MAX_COMMANDS)))]
-    steps = [*_spread(dice, given, DISTURBED_US), *_spread(dice, _iter_business(dice, world), DISTURBED_US // 2)]
+    steps = [*spread(dice, given, DISTURBED_US), *spread(dice, _iter_business(dice, world), DISTURBED_US // 2)]
     tried = [command for _ in range(3) for command in commands.draw_series(dice.choose(kinds))]
     others = [other for other in protocols if other != protocols[position]]
     return Plan(
@@ -113,7 +117,8 @@ def draw_plan(seed: int, number: int, protocol: str = "") -> Plan:
     )
 
 
-def _spread(dice: Dice, commands: Iterable[c.Command], until_us: int) -> list[TimedCommand]:
+def spread(dice: Dice, commands: Iterable[c.Command], until_us: int) -> list[TimedCommand]:
+    """Return the commands at random times."""
     return [TimedCommand(TimeUs(SECOND + dice.below(until_us - SECOND)), command) for command in commands]
 
 
@@ -134,7 +139,8 @@ def _iter_business(dice: Dice, world: World) -> Iterator[c.Command]:
         yield from (c.ProposeSigner(node, leaving, authorize=False) for node in range(nodes))
 
 
-def _draw_scenario(dice: Dice, protocol: str) -> dict[str, Any]:
+def draw_scenario(dice: Dice, protocol: str) -> dict[str, Any]:
+    """Return a scenario with a random variant of a protocol, and without a network."""
     parameters = registry.PROTOCOLS[protocol].parameters
     consensus = _draw_variant(dice, parameters) | {"protocol": protocol}
     consensus |= {name: dice.choose(_PARAMETERS[name]) for name in parameters.__struct_fields__ if name in _PARAMETERS}
@@ -149,7 +155,7 @@ def _draw_scenario(dice: Dice, protocol: str) -> dict[str, Any]:
     }
 
 
-def _draw_edge_setting(dice: Dice) -> dict[str, Any]:
+def draw_edge_setting(dice: Dice) -> dict[str, Any]:
     """Return a full mesh of equals. Its sizes have every remainder of a half and a third, for one liar or two."""
     nodes = dice.choose((4, 4, 4, 5, 5, 6, 7))
     return {

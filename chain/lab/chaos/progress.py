@@ -1,5 +1,6 @@
 """Liveness: a healed network agrees on new blocks, and takes payments again."""
 
+from collections.abc import Iterable
 from functools import reduce
 from typing import Final
 
@@ -8,6 +9,7 @@ from chain.consensus.beacon_chain import BeaconState
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.delegated_proof_of_stake import DelegatedState
 from chain.lab.chaos.finality import FinalityChecker, find_conflict
+from chain.lab.chaos.violation import name_block
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -23,9 +25,30 @@ def has_progressed(world: World, since_us: int) -> bool:
     """
     views = [world.view(node) for node in range(world.node_count)]
     if world.consensus.rules.finality is Finality.NONE:
-        return reduce(world.tree.get_fork_point, [view.get_head() for view in views]).published_us > since_us
+        return share_new_block(world, range(world.node_count), since_us)
     finals = [view.get_finalized() for view in views]
     return all(final.published_us > since_us for final in finals) and find_conflict(finals) is None
+
+
+def share_new_block(world: World, nodes: Iterable[int], since_us: int) -> bool:
+    """Return whether some nodes all build on a block that was published after a time."""
+    heads = [world.view(node).get_head() for node in nodes]
+    return reduce(world.tree.get_fork_point, heads).published_us > since_us
+
+
+def describe_standstill(world: World, since_us: int) -> str:
+    """Return the first thing that a network without progress lacks: blocks, agreement or finality."""
+    count = len(world.tree) - world.tree.count_published(TimeUs(since_us))
+    if not count:
+        return "no node has published a valid block"
+    if share_new_block(world, range(world.node_count), since_us):
+        return "the chain grows, but not every node holds a new block final"
+    heads = {world.view(node).get_head().hash: node for node in reversed(range(world.node_count))}
+    if len(heads) == 1:
+        return f"there are new blocks, but every node still builds on {name_block(world.view(0).get_head())}"
+    lowest, *_, highest = sorted((world.tree[head] for head in heads), key=lambda head: head.height)
+    one, other = (f"n{heads[head.hash]:02d} builds on {name_block(head)}" for head in (lowest, highest))
+    return f"the nodes have not agreed on a new block: {one}, and {other}"
 
 
 def find_stuck_payment(simulation: Simulation, before_us: int) -> Hash | None:

@@ -32,6 +32,8 @@ _VALUES: Final[dict[str, Sequence[Any]]] = {
     "per_1000_s": (0, 1000),
     "per_s": (0, 2),
     "percent": (1, 30, 60, 95, 200),
+    "release_us": (5 * SECOND, 20 * SECOND),
+    "span_us": (0, 2 * SECOND, 5 * SECOND),
     "team": (0,),
 }
 """Choices for the fields of commands, by name. Others get small values of their type."""
@@ -58,6 +60,8 @@ class RandomCommands:
             "victim": self._draw_node,
             "where": self._draw_location,
             "groups": lambda: ((self._draw_node(),), (self._draw_node(),)),
+            "senders": lambda: (self._draw_node(),),
+            "receivers": lambda: (self._draw_node(),),
             "transaction": self._draw_transaction,
             "amount": lambda: dice.choose((0, 1, COIN, 32 * COIN, 100 * COIN)) * ledger.gwei,
             "artifact": self._draw_artifact,

@@ -22,9 +22,9 @@ CACHES: Final = {
 """By class, the attributes that reading or copying may change. In ``Rules``, which are pure, all of them may."""
 
 
-def give_command(simulation: Simulation, command: c.Command) -> None:
+def give_command(simulation: Simulation, command: c.Command, is_checked: bool = True) -> None:
     """Give a command. If it is refused, check that it has left the run as it was."""
-    if _is_routine(command):
+    if not is_checked or _is_routine(command):
         with suppress(CommandRefused):
             simulation.submit(command)
         return

@@ -4,10 +4,13 @@ import atexit
 import json
 import subprocess
 import sys
+from dataclasses import astuple
 from functools import cache
 from typing import Any, Final
 
 from chain.consensus import registry
+from chain.consensus.file_loading import register
+from chain.consensus.protocol_file import ProtocolFile
 from chain.errors import InvalidReplay, ReplayDiverged
 from chain.lab.chaos.violation import Violation
 from chain.replay import Replay, record
@@ -42,8 +45,9 @@ def _ask_other_process(save: dict[str, Any]) -> str | None:
     """Return what differs there; None if the protocol is registered only in this process."""
     process = _start_process()
     assert process.stdout is not None
+    file = registry.PROTOCOLS[save["scenario"]["consensus"]["protocol"]].file
     try:
-        print(json.dumps(save), file=process.stdin, flush=True)
+        print(json.dumps([save, file and astuple(file)]), file=process.stdin, flush=True)
         answer: str | None = json.loads(process.stdout.readline())
     except BaseException:  # after an interruption, its answer would be taken for that to the next save
         process.kill()
@@ -72,10 +76,12 @@ def _end_process(process: "subprocess.Popen[str]") -> None:
 
 
 def serve() -> None:
-    """Be the other process: read a save from each line, and answer with what differs."""
+    """Be the other process: read a save and its protocol's file from each line, and answer with what differs."""
     answers = sys.stdout
     sys.stdout = sys.stderr  # a protocol may print
     for line in sys.stdin:
-        save = json.loads(line)
+        save, file = json.loads(line)
+        if file:
+            register(ProtocolFile(*file))
         is_known = save["scenario"]["consensus"]["protocol"] in registry.PROTOCOLS
         print(json.dumps(_find_difference(save) if is_known else None), file=answers, flush=True)

@@ -10,11 +10,18 @@ from typing import Final
 
 import msgspec
 
+from chain.consensus.protocol_file import describe_file_error
 from chain.errors import CommandRefused
 from chain.lab.chaos.checkers import Checkers
 from chain.lab.chaos.healing import list_remedies
 from chain.lab.chaos.plans import Detour, Plan
-from chain.lab.chaos.progress import find_halt_reason, find_stuck_payment, has_progressed
+from chain.lab.chaos.progress import (
+    describe_standstill,
+    find_halt_reason,
+    find_stuck_payment,
+    has_progressed,
+    share_new_block,
+)
 from chain.lab.chaos.refusals import give_command
 from chain.lab.chaos.replaying import check_replay
 from chain.lab.chaos.steps import DISTURBED_US, INTERVAL_US, TimedCommand
@@ -79,6 +86,8 @@ class _Trial:
         for remedy in list_remedies(self.simulation):
             self._give_remedy(remedy)
         halt_reason = self._await_progress()
+        if self.plan.absent:
+            self._go_on_without(self.plan.absent)
         self.checkers.check_end()
         if self.plan.replay != "never":
             check_replay(self.simulation, is_elsewhere=self.plan.replay == "elsewhere")
@@ -114,7 +123,7 @@ class _Trial:
 
     def _give(self, simulation: Simulation, command: c.Command) -> None:
         self.causes.append(TimedCommand(simulation.now_us, command))
-        give_command(simulation, command)
+        give_command(simulation, command, self.plan.checks_refusals)
 
     def _give_remedy(self, command: c.Command) -> None:
         self.remedies.append(TimedCommand(self.simulation.now_us, command))
@@ -147,15 +156,27 @@ class _Trial:
             if waited_us >= PATIENCE_US // 10 and (reason := find_halt_reason(simulation, self.checkers.finality)):
                 return reason
             if waited_us >= PATIENCE_US:
-                raise Violation("progress", f"{waited_us // SECOND} s after healing, {lack}")
+                raise Violation("progress", f"after {waited_us // SECOND} s without faults, {lack}")
             if self.plan.table["consensus"].get("mining") == "manual":
                 self._give_remedy(c.MineBlock(0))
             self._advance(simulation.now_us + SAMPLE_US)
         return ""
 
+    def _go_on_without(self, absent: tuple[int, ...]) -> None:
+        simulation = self.simulation
+        since_us = simulation.now_us
+        names = " ".join(f"n{node:02d}" for node in absent)
+        self._give_remedy(c.Stop(where=names))
+        others = [node for node in range(simulation.world.node_count) if node not in absent]
+        while not share_new_block(simulation.world, others, since_us):
+            if simulation.now_us >= since_us + PATIENCE_US:
+                lack = f"the others have agreed on no block for {PATIENCE_US // SECOND} s"
+                raise Violation("progress", f"with {names} off, {lack}, although get_quorum says that they are enough")
+            self._advance(simulation.now_us + SAMPLE_US)
+
     def _find_lack(self, healed_us: int) -> str:
         if not has_progressed(self.simulation.world, healed_us):
-            return "the nodes have not agreed on a new block"
+            return describe_standstill(self.simulation.world, healed_us)
         if stuck := find_stuck_payment(self.simulation, healed_us):
             return f"no block has the valid transaction {stuck.hex()[:8]}"
         return ""
@@ -184,7 +205,7 @@ def run_trial(plan: Plan, switch: Switch | None = None) -> TrialOutcome:
         message = str(violation)
     except Exception as error:
         check = "exception"
-        message = f"{type(error).__name__}: {error}"
+        message = describe_file_error(error) or f"{type(error).__name__}: {error}"
     if trial is None:
         return TrialOutcome(ChaosFailure(check, message, TimeUs(0), ()))
     given = (*trial.causes, *trial.remedies)

@@ -55,6 +55,7 @@ EXAMPLES = [
     c.PublishContract(3, b""),
     c.DropTransactions(),
     c.StartTwin(3, 4),
+    c.HoldMessages((0, 1), (2,), 10**6, 10**7),
     c.GrantSending(b""),
 ]
 
