@@ -62,3 +62,5 @@ from chainroom import errors as errors
 from chainroom import evm as evm
 from chainroom import settings as settings
 from chainroom import units as units
+from chainroom._files import load_run as load_run
+from chainroom._files import save_run as save_run

@@ -2,7 +2,7 @@
 
 The names stay the user's: their modules are neither run, changed nor hidden. Ours are then loaded as
 ``chainroom._chain`` and ``chainroom._app``, with an ``__import__`` of their own that leads there. Worker processes
-find pickled functions under these names, since that imports ``chainroom`` first. Without a clash, nothing is installed.
+find pickled functions under these names, since that imports ``chainroom`` first. Without a clash, nothing moves.
 
 Only import statements are redirected. Code that names a module in a string has to derive it from ``__package__``.
 """
@@ -10,6 +10,7 @@ Only import statements are redirected. Code that names a module in a string has 
 import builtins
 import sys
 from collections.abc import Mapping, Sequence
+from functools import cache
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from importlib.util import find_spec, spec_from_file_location
 from pathlib import Path
@@ -17,22 +18,24 @@ from types import ModuleType
 from typing import Final
 
 _ROOT: Final = Path(__file__).parents[1]
-_aliases: dict[str, str] = {}
+_ALIASES: Final = {"chain": "chainroom._chain", "app": "chainroom._app"}
 
 
 def install() -> None:
-    """Move our packages out of the way of the user's, if there are any."""
-    if _is_taken("chain"):
-        _aliases["chain"] = "chainroom._chain"
-    if _aliases or _is_taken("app"):  # ``app`` imports ``chain``, so it moves too
-        _aliases["app"] = "chainroom._app"
-        sys.meta_path.insert(0, _Finder())
+    """Redirect the imports of all modules within ``chainroom``."""
+    sys.meta_path.insert(0, _Finder())
 
 
 def resolve(name: str) -> str:
     """Return the name under which one of our modules can be imported."""
     package, dot, rest = name.partition(".")
-    return _aliases.get(package, package) + dot + rest
+    return _ALIASES[package] + dot + rest if package in _ALIASES and _must_move(package) else name
+
+
+@cache
+def _must_move(package: str) -> bool:
+    """Decide at a package's first use, since a notebook may write files after its imports."""
+    return _is_taken(package) or (package == "app" and _must_move("chain"))  # ``app`` imports ``chain``
 
 
 def _get_file(package: str) -> Path:
@@ -56,10 +59,10 @@ def _import(
 ) -> ModuleType:
     package = name.partition(".")[0]
     is_statement = not isinstance(fromlist, list)  # C code passes a list, as when pickle looks up a user's function
-    if level or package not in _aliases or not is_statement:
+    if level or not is_statement or resolve(name) == name:
         return __import__(name, global_names, local_names, fromlist or (), level)
     module = __import__(resolve(name), fromlist=fromlist or ())
-    return module if fromlist else sys.modules[_aliases[package]]
+    return module if fromlist else sys.modules[_ALIASES[package]]
 
 
 _BUILTINS: Final = vars(builtins) | {"__import__": _import}
@@ -75,8 +78,8 @@ class _Finder:
     def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
         if not name.startswith("chainroom."):
             return None
-        files = {alias: _get_file(package) for package, alias in _aliases.items()}
+        files = {alias: _get_file(package) for package, alias in _ALIASES.items()}
         spec = spec_from_file_location(name, files[name]) if name in files else PathFinder.find_spec(name, path)
-        if spec is not None and spec.origin is not None:
-            spec.loader = _Loader(name, spec.origin)
+        if spec is not None and isinstance(spec.loader, SourceFileLoader):
+            spec.loader = _Loader(name, spec.loader.path)
         return spec

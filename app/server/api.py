@@ -27,6 +27,7 @@ from app.server.host import SessionHost
 from app.server.monitor import Monitor
 from app.server.public_url import PublicUrl
 from app.server.routes.analytics import analytics
+from app.server.routes.docs import docs
 from app.server.routes.jobs import jobs
 from app.server.routes.joining import joining
 from app.server.routes.ledger import addresses, blocks, contracts, transactions
@@ -73,7 +74,7 @@ def build_api(
     accounts and console. ``public_url`` is accepted, too, whichever host name a proxy passes on.
     """
     about: Any = {"title": "chainroom", "version": version("chainroom"), "openapi_url": f"{PREFIX}/openapi.json"}
-    about |= {"docs_url": None, "redoc_url": None}  # these pages load scripts from other sites
+    about |= {"docs_url": None, "redoc_url": None}  # FastAPI's own pages load scripts from other sites
     if public_url is not None:  # redirects would name the server's own address
         about |= {"servers": [{"url": str(public_url)}], "redirect_slashes": False}
     max_body_bytes = DEV_BODY_LIMIT_BYTES if is_dev else BODY_LIMIT_BYTES
@@ -83,7 +84,7 @@ def build_api(
     api.state.service = service or Service(
         host, access, list_accounts() if is_dev else {}, console=Console(print_line) if print_line else None
     )
-    for router in (page, rpc):
+    for router in (page, docs, rpc):
         api.include_router(router)
 
     @api.get(HEALTH[0])

@@ -60,6 +60,8 @@ class FileKind(NamedTuple):
     """Whether the header contains a checksum."""
     begins_anew: bool = False
     """Whether a change may replace a damaged file that has no good backup. It is kept beside the new one."""
+    bare: tuple[str, str] | None = None
+    """The ``format`` of a document that may also stand alone in a file, and the table that it belongs in."""
 
 
 def read_database(path: Path, kind: FileKind, on_notice: Notice = log_notice) -> TinyDB:
@@ -278,6 +280,10 @@ def read_tables(path: Path, kind: FileKind, limit_bytes: int = LIMIT_BYTES) -> T
 def parse_tables(data: bytes, kind: FileKind, where: str) -> Tables:
     """Parse the tables in ``data``. ``where`` names the source in errors. Raises DamagedFile, NewerFile."""
     tables: Any = _parse_json(data, where)
+    if kind.bare and isinstance(tables, dict):
+        bare_format, table = kind.bare
+        if tables.get("format") == bare_format:
+            return {table: {"1": tables}}
     header = tables.pop(HEADER_TABLE, None) if isinstance(tables, dict) else None
     header = header.get("1") if isinstance(header, dict) else None
     if not isinstance(header, dict):

@@ -49,7 +49,8 @@ from chain.errors import InvalidInput
 SaveDocument = dict[str, Any]
 """A run as a JSON object, defined by ``chain.replay``."""
 
-SAVE = FileKind("save", format=1)
+_TABLE = "run"
+SAVE = FileKind("save", format=1, bare=("chainroom-run", _TABLE))
 SUFFIX = ".json"
 NAME_LIMIT = 64
 LAST = "last"
@@ -60,7 +61,6 @@ IMPORT_LIMIT_BYTES = LIMIT_BYTES
 CLASS_TABLE = "class"
 """Table of an exported class that holds its encrypted keys. It is never copied into a save."""
 _CLASS_LETTERS = 20  # of the name of a class, in those of its saves
-_TABLE = "run"
 _TIME_TABLE = "saved"
 _LATEST_S = 2**34  # a time that every system can convert
 _LEFT_AT = re.compile(r" (\d{4}-\d\d-\d\d \d\d\.\d\d( \d+)?$|\d\d? [A-Z][a-z]{2}( \d\d\.\d\d( \d+)?)?, )")
@@ -113,6 +113,11 @@ def build_stem(scenario: object) -> str:
 def read_save_file(path: Path, limit_bytes: int = IMPORT_LIMIT_BYTES) -> SaveDocument:
     """Read a run from any file. Raises MissingFile, DamagedFile, NewerFile, StorageError."""
     return _get_run(open_save_file(path, limit_bytes), path)
+
+
+def encode_save(document: SaveDocument, other_tables: Tables | None = None) -> bytes:
+    """Return the content of a run's file."""
+    return write_tables({_TABLE: {"1": document}} | (other_tables or {}), SAVE)
 
 
 def open_save_file(path: Path, limit_bytes: int = IMPORT_LIMIT_BYTES) -> TinyDB:
@@ -248,8 +253,7 @@ class Saves:
         """
         path, _ = self._find(name)
         database = open_save_file(path)
-        tables = {_TABLE: {"1": _get_run(database, path)}} | get_other_tables(database) | (more or {})
-        data = write_tables(tables, SAVE)
+        data = encode_save(_get_run(database, path), get_other_tables(database) | (more or {}))
         if target.is_dir():
             target = target / path.name
         if overwrite and str(target) != STANDARD_STREAM:

@@ -15,29 +15,17 @@ from app.run.lesson_marks import read_mark, read_marks
 from app.run.session import Session
 from app.storage.saves import SaveDocument
 from app.timeline.captions import build_caption, is_caption
-from app.web.blocks import HEIGHTS, ClassBlockModel, get_leading_head, list_blocks
+from app.web.blocks import get_leading_head, list_blocks
+from app.web.chain_picture import CHAIN_STYLE, draw_chain, draw_key
 from app.web.files import read_colours
 from app.web.nodes import BRANCH_LETTERS, HEIGHT, OTHER_BRANCHES, WIDTH, build_map, group_nodes
-from app.widgets.text import clean_lines, cut
+from app.widgets.text import clean_lines
 from chain.errors import ChainroomError
 from chain.simulation.world import World
 from chain.units import TimeUs
 
 MAX_UNMARKED: Final = 7
 """Number of commands that become scenes in a run without bookmarks."""
-MAX_ROWS: Final = 4
-COLUMN: Final = 60
-ROW: Final = 50
-BLOCK_WIDTH: Final = 48
-BLOCK_HEIGHT: Final = 42
-"""Lengths in the picture of the chain."""
-NAME_CELLS: Final = 8
-STATES: Final = {
-    "final": "hard to reverse",
-    "chain": "in the chain",
-    "rival": "on a rival branch",
-    "lost": "stale",
-}
 STYLE: Final = """
 body { font: 11pt/1.4 sans-serif; margin: 1.5cm auto; padding: 0 .5cm; max-width: 18cm; color: #111 }
 h1 { margin-bottom: .1cm } h2 { font-size: 12pt } p { margin: .1cm 0 }
@@ -46,9 +34,6 @@ time, .note, .key { color: #555 } time { margin-right: .2cm } .note { font-style
 .pictures { display: grid; grid-template-columns: 2fr 1fr; gap: .1cm .4cm; align-items: center; margin-top: .15cm }
 .key { font-size: 8.5pt; align-self: start } .key span { display: inline-block; margin-right: .3cm }
 .key svg { width: .9em; margin-right: .3em; vertical-align: -.1em } svg { width: 100% }
-text { text-anchor: middle; font-size: 8.5px } text.height { font-size: 13px; font-weight: bold }
-.link { fill: none; stroke: #555 } rect { fill: #fff; stroke: #111; stroke-width: 1.2 }
-rect.final { fill: #e4e4e4 } rect.rival { stroke-width: 3 } rect.lost { stroke: #777; stroke-dasharray: 3 2 }
 .land { stroke: #bbb; stroke-width: .6; stroke-linecap: round } .answers { list-style: "☐  "; margin: .1cm 0 }
 .teacher { break-before: page }
 @page { margin: 1.2cm } @media print { body { margin: 0 auto } h1 { margin-top: 0 } }
@@ -80,9 +65,9 @@ def build_handout(document: SaveDocument) -> str:
         review = _ask(lesson.review, "What follows from this?") if lesson.review else ""
         parts = [guess, *parts, review, _build_teachers_page(lesson)]
     title = _to_html(scenario.title)
-    head = f'<meta charset="utf-8"><title>{title}</title><style>{STYLE}</style>'
+    head = f'<meta charset="utf-8"><title>{title}</title><style>{STYLE}{CHAIN_STYLE}</style>'
     body = f"<h1>{title}</h1><p>{_to_html(scenario.description)}</p>{''.join(parts)}"
-    return f'<!doctype html><html lang="en"><head>{head}</head><body>{body}</body></html>\n'
+    return f'<!doctype html><html lang="en"><head>{head}</head><body class="chainroom">{body}</body></html>\n'
 
 
 def _to_html(text: str) -> str:
@@ -158,57 +143,13 @@ def _build_teachers_page(lesson: Lesson) -> str:
 def _draw_pictures(world: World, at_us: TimeUs) -> str:
     blocks = list_blocks(world, at_us, get_leading_head(world, at_us))
     groups, legend = group_nodes(world, at_us)
-    states = {block.state for block in blocks}
-    chain_key = "".join(
-        f'<span><svg viewBox="0 0 14 14"><rect class="{state}" x="2" y="2" width="10" height="10"/></svg>{text}</span>'
-        for state, text in STATES.items()
-        if state in states
-    )
     map_key = "".join(
         f'<span><svg viewBox="-2 -2 4 4">{_draw_nodes(letter, [(0, 0)])}</svg>'
         f"{plural(groups.count(letter), 'node')} {_to_html(text)}</span>"
         for letter, text in legend.items()
     )
-    keys = f'<div class="key">{chain_key}</div><div class="key">{map_key}</div>'
-    return f'<div class="pictures">{_draw_chain(blocks)}{_draw_map(world, groups)}{keys}</div>'
-
-
-def _assign_rows(blocks: list[ClassBlockModel]) -> dict[str | None, int]:
-    """Give each block the row of its parent, or the first free one below."""
-    rows: dict[str | None, int] = {}
-    ends: dict[int, int] = {}
-    for block in blocks:
-        row = rows.get(block.parent, 0)
-        if ends.get(row, -1) >= block.height:
-            while row in ends and ends[row] >= block.height - 1:
-                row += 1
-        rows[block.id] = row
-        ends[row] = block.height
-    return rows
-
-
-def _draw_chain(blocks: list[ClassBlockModel]) -> str:
-    rows = _assign_rows(blocks)
-    shown = [block for block in blocks if rows[block.id] < MAX_ROWS]
-    gap = COLUMN - BLOCK_WIDTH
-    parts = []
-    for block in shown:
-        x = (block.height - blocks[0].height) * COLUMN + gap
-        y = rows[block.id] * ROW + 2
-        if block.parent is not None:
-            rise = (rows[block.id] - rows.get(block.parent, rows[block.id])) * ROW
-            parts.append(f'<path class="link" d="M{x} {y + BLOCK_HEIGHT // 2}h{-gap // 2}v{-rise}h{-gap // 2}"/>')
-        size = f'width="{BLOCK_WIDTH}" height="{BLOCK_HEIGHT}"'
-        parts.append(
-            f'<g transform="translate({x + BLOCK_WIDTH // 2} {y})">'
-            f'<rect class="{block.state}" x="{-BLOCK_WIDTH // 2}" {size} rx="4"/>'
-            f'<text class="height" y="15">{block.height}</text>'
-            f'<text y="26">{_to_html(cut(block.name or "start", NAME_CELLS))}</text>'
-            f'<text y="36">{block.payments} tx</text></g>'
-        )
-    height = (max(rows[block.id] for block in shown) + 1) * ROW
-    label = f"Blocks {blocks[0].height} to {blocks[-1].height}"
-    return f'<svg role="img" aria-label="{label}" viewBox="0 0 {HEIGHTS * COLUMN + 2} {height}">{"".join(parts)}</svg>'
+    keys = f'<div class="key">{draw_key(blocks)}</div><div class="key">{map_key}</div>'
+    return f'<div class="pictures">{draw_chain(blocks)}{_draw_map(world, groups)}{keys}</div>'
 
 
 def _draw_map(world: World, groups: str) -> str:

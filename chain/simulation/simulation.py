@@ -7,6 +7,7 @@ changing the result, so the interface can run it a few milliseconds at a time.
 import hashlib
 import sys
 from collections.abc import Callable, Iterator, Sequence
+from importlib import import_module
 from typing import Any, Literal, NamedTuple, NoReturn, Protocol
 
 from chain.encoding import encode
@@ -71,6 +72,10 @@ class Simulation:
     def __repr__(self) -> str:
         blocks = len(self.world.tree) - 1
         return f"<Simulation of {self.scenario.name}, seed {self.seed}: {format_time(self.now_us)}, {blocks} blocks>"
+
+    def _repr_html_(self) -> str:
+        """Let notebooks show the chain. They ask the run itself, so this is the engine's one call to a layer above."""
+        return str(import_module("chainroom._notebook").draw_run(self))
 
     def __reduce__(self) -> NoReturn:
         raise TypeError("A run can't be pickled. Pass on its scenario and seed and build it there, or use run_sweep.")

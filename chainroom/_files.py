@@ -1,0 +1,34 @@
+"""Runs as files, which the program opens too."""
+
+from os import PathLike
+from pathlib import Path
+
+from app.storage.atomic import SHARED_MODE, write_whole
+from app.storage.errors import DamagedFile, ExistingFile
+from app.storage.saves import encode_save, read_save_file
+from chain.replay import Replay, record
+from chain.simulation.simulation import Simulation
+
+
+def save_run(run: Simulation, path: str | PathLike[str]) -> Path:
+    """Write a save that ``chainroom replay`` opens, and return its path.
+
+    It replaces an earlier save, but no other kind of file. Raises ChainroomError, with no changes made.
+    """
+    target = Path(path).expanduser()
+    if target.exists() and target.stat().st_size:
+        try:
+            read_save_file(target)
+        except DamagedFile:
+            raise ExistingFile("exists and is not a save; it was not overwritten", target) from None
+    write_whole(target, encode_save(record(run)), mode=SHARED_MODE)
+    return target
+
+
+def load_run(path: str | PathLike[str]) -> Simulation:
+    """Execute a save again, verify it, and return the run at its end, ready to continue. Raises ChainroomError."""
+    replay = Replay(read_save_file(Path(path).expanduser()))
+    replay.check_comparable()
+    while not replay.advance():
+        pass
+    return replay.simulation

@@ -1,0 +1,37 @@
+"""The page that describes the API."""
+
+import re
+
+import pytest
+from playwright.async_api import expect
+
+from tests.app.server.nginx import TRUSTING
+from tests.conftest import DESKTOP
+
+
+@pytest.mark.parametrize("is_proxied", [False, True])
+async def test_tries_a_request_without_asking_other_hosts(serve, open_page, request, is_proxied: bool) -> None:
+    proxy = request.getfixturevalue("proxy") if is_proxied else None
+    served = serve(*proxy.options) if proxy else serve()
+    url = (proxy or served).url
+    page = await open_page(DESKTOP | TRUSTING)
+    requested = []
+    page.on("request", lambda sent: requested.append(sent.url))
+    await page.add_init_script("blocked = []; onsecuritypolicyviolation = (event) => blocked.push(event.blockedURI)")
+
+    response = await page.goto(f"{url}/docs")
+    assert "script-src 'self';" in response.headers["content-security-policy"]
+    await page.get_by_role("link", name="blocks", exact=True).click()
+    await page.locator('[data-path="/api/v1/blocks"]').click()
+    await page.get_by_role("button", name="Execute").click()
+    status = page.locator(".live-responses-table tbody .response-col_status")
+    await expect(status).to_contain_text("401")
+
+    await page.get_by_role("button", name="Authorize", exact=True).click()
+    await page.locator(".auth-container input").fill(re.search(r"token=([^&]+)", served.teacher)[1])
+    await page.get_by_role("button", name="Apply credentials").click()
+    await page.locator(".btn-done").click()
+    await page.get_by_role("button", name="Execute").click()
+    await expect(status).to_have_text("200")
+    assert [address for address in requested if not address.startswith(f"{url}/")] == []
+    assert await page.evaluate("blocked") == []
