@@ -125,6 +125,18 @@ async def test_the_second_of_a_double_tap_does_not_skip_the_outcome(bridge: Brid
     await expect(page.locator("#lesson")).to_have_attribute("data-stage", "reached", timeout=1)
 
 
+async def test_a_tap_elsewhere_ends_a_double_tap(bridge: Bridge, player: Player, page: Page) -> None:
+    await player.perform(Gesture(await page.get_by_role("slider").get_attribute("data-control"), "5"))
+    await page.evaluate("Object.defineProperty(Event.prototype, 'timeStamp', { value: 0 })")  # all taps come at once
+    await player.tap(player.find("commit"))
+    await bridge.finish_attempt()
+    await player.tap(page.locator("#continue"))
+    assert list_touched(bridge)[-1] == "commit"
+    await player.tap(page.locator(".figure-caption"))
+    await player.tap(page.locator("#continue"))
+    assert list_touched(bridge)[-1] == "continue"
+
+
 async def test_the_figure_is_beside_the_words_when_there_is_room(player: Player, page: Page) -> None:
     for size in (SIDEWAYS, {"width": 1366, "height": 768}):
         await page.set_viewport_size(size)

@@ -69,11 +69,15 @@ let lastTap = null;
 export function ignoreSecondTap(event) {
   const { x, y, timeStamp } = event;
   const button = event.target.closest?.(".figures button, .figure-bar button");
-  if (!button || event.detail === 0) return;
+  if (event.detail === 0) return;
   const isSecond =
     lastTap &&
     timeStamp - lastTap.timeStamp < DOUBLE_TAP_MS &&
     Math.hypot(x - lastTap.x, y - lastTap.y) < DOUBLE_TAP_PX;
+  if (!button) {
+    if (!isSecond) lastTap = null; // the finger has been elsewhere, such as in a field
+    return;
+  }
   const isRepeat = button === lastTap?.button && !button.matches("[aria-pressed], [data-commits], .leading");
   if (isSecond && !isRepeat) event.stopPropagation();
   else lastTap = { button, x, y, timeStamp };
