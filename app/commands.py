@@ -151,8 +151,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("debugger.opcode", "full_stop", "Next opcode", "Run one opcode.", "move('opcode', 1)", scope="debugger", back_key="comma"),
     CommandSpec("debugger.over", "n", "Step over", "Run to the next line without entering functions.", "move('over')", scope="debugger"),
     CommandSpec("debugger.out", "u", "Step out", "Run to the end of this function.", "move('out')", scope="debugger"),
-    CommandSpec("debugger.write", "w", "Next write", "Run to the next write to storage.", "move('write', 1)", scope="debugger"),
-    CommandSpec("debugger.write-back", "W", "Previous write", "Go back to the previous write to storage.", "move('write', -1)", scope="debugger"),
+    CommandSpec("debugger.write", "w", "Next write", "Run to the next write to storage.", "move('write', 1)", scope="debugger", back_key="W"),
     CommandSpec("debugger.first", "home", "First step", "Go to the first step.", "move('end', -1)", scope="debugger"),
     CommandSpec("debugger.last", "end", "Final step", "Go to the final step, or to the failure.", "move('end', 1)", scope="debugger"),
     # Analytics
