@@ -2,13 +2,13 @@
 import { createWorker } from "../site/create-worker.js";
 import { CHANNEL } from "./channel.js";
 
-/** Apart from the visitor's own files, so that a class's lessons don't count as theirs. */
-const HOME = "/home/class";
+/** Apart from the visitor's own files, so that a class's lessons don't count as theirs. It also names the database. */
+const FOLDER = "/chainroom-class";
 
 /** Stop the class, wherever it runs, and begin again without its files. */
 export async function eraseClass() {
   new BroadcastChannel(CHANNEL).postMessage({ name: "takeOver" });
-  const deletion = indexedDB.deleteDatabase(HOME);
+  const deletion = indexedDB.deleteDatabase(FOLDER);
   await new Promise((resolve, reject) => {
     deletion.onsuccess = resolve;
     deletion.onerror = () => reject(deletion.error);
@@ -48,5 +48,5 @@ export function hostClass(listeners) {
     else listeners.error(event.message ?? "A script could not be downloaded.");
   };
   channel.postMessage({ name: "takeOver" });
-  call("start", new URL(".", location.href).href, HOME);
+  call("start", new URL(".", location.href).href, FOLDER);
 }
