@@ -377,10 +377,12 @@ class RunApp(WalletProgram):
         if failure is None or failure is self._reported_failure:
             return
         from app.formatting import to_sentence
+        from chain.consensus.protocol_file import describe_file_error
 
         self._reported_failure = failure
         advice = "The clock is paused just before, and your run is intact."
-        offer = f"Press {describe_way(self, 'run.share')} to copy a line that reproduces it, for a bug report."
+        purpose = "" if describe_file_error(failure.error) else ", for a bug report"
+        offer = f"Press {describe_way(self, 'run.share')} to copy a line that reproduces it{purpose}."
         self.show_notice(f"{to_sentence(failure.describe())} {advice} {offer}", "error", lasts_s=FAILURE_NOTICE_S)
 
     def _pay_due(self) -> None:

@@ -24,6 +24,7 @@
     ├── TooMuchWork                 an input that needs more computing than its budget allows (chain/work.py)
     ├── SimulationFailed            a command had no effect because of a bug in the engine or a protocol
     └── InvalidReplay               a saved run that cannot be read
+        ├── MissingProtocol         an intact one that needs a protocol file (chain/consensus/protocol_file.py)
         └── ReplayDiverged          a re-execution that differs from the recorded run
 
 ``assert`` is reserved for bugs in chainroom. Invalid input must not change any state.

@@ -26,7 +26,8 @@ from typing import Any, Final
 import msgspec
 
 from chain import scenario as scenarios
-from chain.errors import ChainroomError, InvalidReplay, ReplayDiverged
+from chain.consensus.protocol_file import MissingProtocol
+from chain.errors import ChainroomError, InvalidProtocol, InvalidReplay, ReplayDiverged
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION
 from chain.simulation.commands import CommandEntry
 from chain.simulation.history import SHORT_DIGEST_BYTES, History
@@ -190,6 +191,8 @@ class Replay:
             scenario = scenarios.convert_scenario(self.document.scenario, version)
             self.simulation = scenarios.build(scenario, self.document.seed, rules_version=version)
             self._short = _read_hex(self.document.digests.short)
+        except (MissingProtocol, InvalidProtocol):
+            raise
         except (ChainroomError, ValueError) as error:
             self.check_comparable()
             raise InvalidReplay(f"this run is damaged: {error}") from None

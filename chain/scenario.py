@@ -14,6 +14,7 @@ from msgspec import Meta
 
 from chain.access import AccessParameters
 from chain.consensus import registry
+from chain.consensus.protocol_file import find_file_name
 from chain.consensus.validators import ProtocolContext
 from chain.consortium import MEMBER_COINS, build_access, build_members, check_access, merge_public_table
 from chain.contracts.evm.forks import get_fork_in_version
@@ -306,7 +307,13 @@ def get_consensus_parameters(scenario: Scenario, rules_version: int = RULES_VERS
 
 def _read_consensus(reader: TomlReader, table: dict[str, Any], rules_version: int) -> Any:
     names: Any = Literal[*registry.PROTOCOLS]
-    protocol = reader.convert(table.get("protocol", "proof-of-work"), names, "consensus.protocol")
+    protocol = table.get("protocol", "proof-of-work")
+    if isinstance(protocol, str) and find_file_name(protocol):
+        protocol = registry.find_loaded(protocol)
+    elif isinstance(protocol, str) and protocol.endswith(".py"):
+        allowed = "a protocol's name. Files are loaded only by --protocol, --set or chainroom.load_protocol"
+        raise InvalidScenario("consensus.protocol", protocol, allowed)
+    protocol = reader.convert(protocol, names, "consensus.protocol")
     kind = registry.PROTOCOLS[protocol].parameters
     defaults = read_earlier_defaults(rules_version).get("consensus", {}).get(protocol, {})
     own = _leave_out_other_protocols(table, kind) | {"protocol": protocol}
@@ -422,7 +429,15 @@ def build(
             if account.code
         },
     )
-    return Simulation(setup, scenario)
+    return Simulation(setup, _leave_out_other_files(scenario, protocol))
+
+
+def _leave_out_other_files(scenario: Scenario, protocol: registry.ProtocolEntry) -> Scenario:
+    """Drop the keys of protocol files that the run doesn't use, so that its save opens without them."""
+    entries = [entry for entry in registry.PROTOCOLS.values() if entry.file is None or entry is protocol]
+    known = {key for entry in entries for key in entry.parameters.__struct_fields__}
+    table = {key: value for key, value in scenario.consensus.items() if key in known}
+    return scenario if table == scenario.consensus else msgspec.structs.replace(scenario, consensus=table)
 
 
 def _build_actors(

@@ -60,6 +60,7 @@ from chainroom import amm as amm
 from chainroom import commands as commands
 from chainroom import errors as errors
 from chainroom import evm as evm
+from chainroom import protocol as protocol
 from chainroom import settings as settings
 from chainroom import units as units
 from chainroom._files import load_run as load_run

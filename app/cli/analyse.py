@@ -10,7 +10,7 @@ from msgspec import to_builtins
 from app.analytics.market_tables import build_backtest_table, build_frontier_table, describe_portfolio
 from app.analytics.readings import Readings
 from app.analytics.verdict import NetworkVerdict, build_verdict, describe_weakest, get_mark
-from app.cli.base import json_option, print_json, print_table, print_text, saves_option
+from app.cli.base import json_option, print_json, print_table, print_text, protocol_option, saves_option
 from app.cli.completion import offer
 from app.cli.root import cli
 from app.cli.run import reopen, run_to
@@ -68,6 +68,7 @@ class AnalysisReport(NamedTuple):
 @click.option("--node", type=int, metavar="N", help="Node to diagnose from [default: the last running one].")
 @json_option
 @click.option("--csv", "as_csv", is_flag=True, help="Print CSV.")
+@protocol_option
 @saves_option
 def analyse(
     run: str, names: tuple[str, ...], file: str, basis: str, address: str, node: int | None, as_json: bool, as_csv: bool

@@ -43,6 +43,8 @@ class GlobalOptions:
     """``--saves DIR``: folder of the user's saved runs."""
     ascii: bool = False
     """``--ascii``: use only ASCII glyphs in the interface."""
+    protocol: str = ""
+    """``--protocol FILE``: the loaded file's value for ``consensus.protocol``."""
 
 
 class LazyGroup(click.Group):
@@ -109,7 +111,7 @@ class RootGroup(LazyGroup):
         except Exception as error:
             if state.debug:
                 traceback.print_exc()
-            text, code = _describe(error)
+            text, code = _describe(error, sys.argv[1:] if args is None else args)
             has_many = isinstance(error, ChainroomError) and len(error.list_mistakes()) > 1
             with contextlib.suppress(OSError):  # standard error may be what has failed
                 for line in text.split("\n") if has_many else [text]:
@@ -124,8 +126,14 @@ class RootGroup(LazyGroup):
             raise click.ClickException(_describe(error)[0]) from error
 
 
-def _describe(error: Exception) -> tuple[str, int]:
+def _describe(error: Exception, arguments: Sequence[str] = ()) -> tuple[str, int]:
     """Return the error message and the exit code."""
+    from chain.consensus.protocol_file import MissingProtocol, describe_file_error
+
+    if isinstance(error, MissingProtocol):
+        from app.cli.protocol_files import name_without_files
+
+        return error.describe(name_without_files(arguments)), 1
     if isinstance(error, click.Abort):
         is_interrupt = isinstance(error.__cause__ or error.__context__, KeyboardInterrupt)
         return ("interrupted", 130) if is_interrupt else ("stopped: end of input, or interrupted", 1)
@@ -137,7 +145,7 @@ def _describe(error: Exception) -> tuple[str, int]:
         return error.format_message(), error.exit_code
     if isinstance(error, ChainroomError):
         return str(error), 1
-    if failure := describe_outside_failure(error):
+    if failure := describe_file_error(error) or describe_outside_failure(error):
         return failure, 1
     return f"This is a bug ({type(error).__name__}). Repeat the command with --debug to see where.", 1
 
@@ -233,6 +241,21 @@ def _store(name: str) -> Callable[[click.Context, click.Parameter, Any], None]:
     return callback
 
 
+def _load_settings(ctx: click.Context, _parameter: click.Parameter, settings: tuple[str, ...]) -> tuple[str, ...]:
+    if not settings or ctx.resilient_parsing:  # completing a word must not run a file
+        return settings
+    from app.cli.protocol_files import resolve_setting
+
+    return tuple(map(resolve_setting, settings))
+
+
+def _load_protocol(ctx: click.Context, _parameter: click.Parameter, argument: str | None) -> None:
+    if argument and not ctx.resilient_parsing:
+        from app.cli.protocol_files import resolve_protocol
+
+        ctx.find_root().ensure_object(GlobalOptions).protocol = resolve_protocol(argument)
+
+
 debug_option = click.option(
     "--debug",
     is_flag=True,
@@ -259,7 +282,20 @@ ascii_option = click.option(
 json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 force_option = click.option("--force", is_flag=True, help="Overwrite an existing one.")
 settings_option = click.option(
-    "--set", "settings", multiple=True, metavar="A.B=VALUE", help="Set a key of the scenario. May be repeated."
+    "--set",
+    "settings",
+    multiple=True,
+    metavar="A.B=VALUE",
+    callback=_load_settings,
+    help="Set a key of the scenario. May be repeated.",
+)
+protocol_option = click.option(
+    "--protocol",
+    metavar="FILE",
+    type=click.Path(),
+    expose_value=False,
+    callback=_load_protocol,
+    help="Run the consensus protocol in this Python file.",
 )
 fault_option = click.option(
     "--fault",

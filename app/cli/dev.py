@@ -9,7 +9,16 @@ from typing import TYPE_CHECKING, Any, Final
 
 import click
 
-from app.cli.base import note, open_saves, print_text, saves_option, seed_option, settings_option, show_progress
+from app.cli.base import (
+    note,
+    open_saves,
+    print_text,
+    protocol_option,
+    saves_option,
+    seed_option,
+    settings_option,
+    show_progress,
+)
 from app.cli.completion import offer
 from app.cli.root import cli, version_option
 from app.storage.paths import get_home
@@ -269,6 +278,7 @@ async def _serve(server: "Server", service: "Service", listeners: list["socket"]
 @version_option
 @seed_option
 @settings_option
+@protocol_option
 @saves_option
 def dev(
     source: str,

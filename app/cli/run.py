@@ -15,6 +15,7 @@ from app.cli.base import (
     print_json,
     print_table,
     print_text,
+    protocol_option,
     saves_option,
     seed_option,
     settings_option,
@@ -30,6 +31,7 @@ from app.run.sharing import is_line
 from app.run.starting import name_chain
 from app.storage.errors import ExistingFile, MissingFile
 from app.storage.saves import check_name
+from chain.consensus.protocol_file import MissingProtocol
 from chain.errors import InvalidReplay
 from chain.ledger.parameters import LedgerParameters
 from chain.replay import Replay, record
@@ -47,6 +49,7 @@ SLICE_EVENTS = 2_000
 @seed_option
 @click.option("--until", metavar="SPAN", help="Virtual time to run, such as 30m or 2h [default: set by the scenario]")
 @settings_option
+@protocol_option
 @fault_option
 @click.option("--save", metavar="NAME", help="Save the run under this name.")
 @force_option
@@ -159,6 +162,7 @@ def _show(value: float | None, unit: str) -> str:
 @click.argument("save", shell_complete=offer("save"))
 @click.option("--verify", is_flag=True, help="Print only whether all digests match.")
 @json_option
+@protocol_option
 @saves_option
 def replay_save(save: str, verify: bool, as_json: bool) -> None:
     """Replay SAVE, a name or the path of a .json file, and compare every digest.
@@ -186,6 +190,8 @@ def reopen(save: str, *, uses_cache: bool = True) -> Replay:
     try:
         replay = Replay(read_save(save))
         replay.check_comparable()
+    except MissingProtocol:
+        raise
     except InvalidReplay as error:
         if is_line(save):  # thousands of characters would hide the reason
             raise

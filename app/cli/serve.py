@@ -12,7 +12,16 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import click
 
-from app.cli.base import note, open_saves, print_text, saves_option, seed_option, settings_option, show_progress
+from app.cli.base import (
+    note,
+    open_saves,
+    print_text,
+    protocol_option,
+    saves_option,
+    seed_option,
+    settings_option,
+    show_progress,
+)
 from app.cli.completion import offer
 from app.cli.root import cli
 from app.formatting import plural
@@ -214,6 +223,7 @@ async def serve_until_signal(
 @click.option("--log", "has_log", is_flag=True, help="Log requests and errors to standard error as JSON lines.")
 @seed_option
 @settings_option
+@protocol_option
 @saves_option
 def serve(
     source: str | None,

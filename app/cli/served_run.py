@@ -9,6 +9,7 @@ from typing import NamedTuple
 import click
 
 from app.cli.base import note
+from app.cli.protocol_files import leave_out_files
 from app.cli.sources import is_scenario, read_save, read_scenario
 from app.formatting import format_clock, plural
 from app.run.last_run import find_save, get_notes, is_requested, open_session, read_run, save_killed
@@ -48,7 +49,7 @@ class ServeRequest(NamedTuple):
         source = self.source or ("class" if self.is_class else None)
         if source is not None and is_scenario(source):
             return read_scenario(source, self.settings)
-        if self.seed is not None or self.settings:
+        if self.seed is not None or leave_out_files(self.settings):
             raise click.UsageError("--seed and --set need a SCENARIO")
         if source is None:
             return None

@@ -11,7 +11,8 @@ from pathlib import Path
 
 import click
 
-from app.cli.base import note, open_saves
+from app.cli.base import get_state, note, open_saves
+from app.cli.protocol_files import KEY, leave_out_files
 from app.run.new_run import warn_of_line, warn_of_memory
 from app.run.sharing import describe_failure, is_line, is_link, read_line
 from app.run.starting import list_scenarios
@@ -19,6 +20,8 @@ from app.storage.errors import MissingFile
 from app.storage.paths import get_shipped_scenarios
 from app.storage.saves import SaveDocument, read_save_file
 from app.storage.texts import read_text
+from chain.consensus.protocol_file import find_file_name
+from chain.consensus.registry import find_loaded
 from chain.errors import InvalidInput
 from chain.replay import record
 from chain.scenario import Scenario, apply_settings, load_scenario
@@ -45,9 +48,24 @@ def read_source(
         return source, None
     if is_scenario(source):
         return read_scenario(source, settings), None
-    if seed is not None or settings:
+    if seed is not None or leave_out_files(settings):
         raise click.UsageError("A saved run has its own seed and settings", click.get_current_context())
-    return None, read_save(source)
+    document = read_save(source)
+    _check_protocol(document, is_given=bool(settings or _get_given_protocol()))
+    return None, document
+
+
+def _get_given_protocol() -> str:
+    return get_state().protocol if click.get_current_context(silent=True) else ""
+
+
+def _check_protocol(document: SaveDocument, *, is_given: bool) -> None:
+    """Raise MissingProtocol if a save needs a file that is not loaded, and UsageError if it has no use for one."""
+    match document:
+        case {"scenario": {"consensus": {"protocol": str(protocol)}}} if find_file_name(protocol):
+            find_loaded(protocol)
+        case _ if is_given:
+            raise click.UsageError("This saved run uses no protocol file", click.get_current_context())
 
 
 def find_scenario(source: str) -> Path:
@@ -70,6 +88,8 @@ def read_scenario(source: str, settings: Iterable[str] = ()) -> Scenario:
     Raises MissingFile, StorageError, InvalidScenario.
     """
     path = find_scenario(source)
+    if protocol := _get_given_protocol():
+        settings = [*settings, f"{KEY}={protocol}"]
     scenario = apply_settings(load_scenario(read_text(path, SCENARIO_LIMIT_BYTES), path.stem), settings)
     if warning := warn_of_memory(scenario):
         note(warning)

@@ -6,12 +6,15 @@ import signal
 import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import redirect_stderr
+from functools import partial
 from multiprocessing import active_children, get_context, parent_process
 from threading import Thread
 from typing import TypeVar
 
 from app.background import IS_POSSIBLE
 from app.lab.cluster import WorkInterrupted, work_on_cluster
+from chain.consensus.file_loading import call_with_files
+from chain.consensus.registry import list_files
 from chain.lab.sweep import WORKER_KILLED
 
 T = TypeVar("T")
@@ -23,6 +26,8 @@ def work_on(tasks: Iterable[T], work: Callable[[T], R], address: str = "") -> It
 
     Raises WorkInterrupted if workers are lost or memory runs out, and any other exception of ``work``.
     """
+    if files := list_files():
+        work = partial(call_with_files, files, work)
     try:
         if not IS_POSSIBLE:
             yield from map(work, tasks)

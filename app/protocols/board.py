@@ -15,6 +15,7 @@ from app.widgets.glyphs import get_bar
 from app.widgets.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Tone
 from chain.consensus.base import Topic
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.protocol_file import find_file_name
 from chain.node.message_records import MessageRecord
 from chain.node.view import ObserverView
 from chain.simulation.world import World
@@ -137,7 +138,11 @@ class Board:
     def explain(self, text: str, title: str, numbers: Iterable[Number]) -> Explanation:
         """Return an explanation that refers to the protocol's documentation."""
         rule, words = self.texts[text]
-        more = ("read more", f"docs/protocols/{self.world.consensus.name}.md")
+        protocol = self.world.consensus.name
+        more = (
+            "read more",
+            "docs/adding-a-protocol.md" if find_file_name(protocol) else f"docs/protocols/{protocol}.md",
+        )
         return Explanation(title, rule, (*((name, str(number)) for name, number in numbers), more), words)
 
     def add_running(self) -> None:

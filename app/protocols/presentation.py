@@ -19,6 +19,7 @@ from app.run.heads import get_canonical
 from app.widgets.models import NamedValue
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent
+from chain.consensus.protocol_file import find_file_name
 from chain.consensus.registry import PROTOCOLS
 from chain.consensus.validators import HasKeyring
 from chain.ledger.actions import Action
@@ -42,6 +43,17 @@ Not final yet.
 members: consensus/fork-choice
 The block this node builds on, and the last one it considers final.
 """
+FILE_TEXTS: Final = """
+head: consensus/fork-choice
+The block that Rules.head chooses. Unless the protocol's file overrides that, it is the tip of the heaviest branch.
+
+final:
+The protocol's file has declared it final. To test that promise, run chainroom check --chaos 100 --protocol FILE.
+
+not final:
+The protocol's file has not declared it final.
+"""
+SHORT_CELLS: Final = 12
 
 
 EventKind = Literal[
@@ -194,11 +206,29 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
 @cache
 def find_presentation(protocol: str) -> Presentation:
     """Return the presentation in ``app/protocols/NAME.py``, or the defaults if there is no such file."""
+    if name := find_file_name(protocol):
+        return _present_file(name)
     module = f"app.protocols.{protocol.replace('-', '_')}"
     presentation = (
         getattr(import_module(module), "PRESENTATION", Presentation()) if find_spec(module) else Presentation()
     )
     return presentation if presentation.title else replace(presentation, title=protocol)
+
+
+def _present_file(name: str) -> Presentation:
+    """Return what can be said of a protocol about which nothing is known."""
+    return Presentation(
+        title=name,
+        short=name if len(name) <= SHORT_CELLS else f"{name[: SHORT_CELLS - 1]}…",
+        brief="your own protocol",
+        suits=("your own", f"The protocol in your file {name}."),
+        texts=FILE_TEXTS,
+        final=("as declared", "declared final"),
+        beginning="There is no block yet.",
+        nonce="up to the protocol",
+        is_compared=True,
+        describe_weight=lambda record: ("weight", str(record.weight)),
+    )
 
 
 def rank_protocols() -> list[str]:

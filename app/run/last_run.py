@@ -34,9 +34,10 @@ from app.run.starting import (
 from app.storage.database import set_aside
 from app.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
 from app.storage.import_export import read_path
-from app.storage.installation import name_program
+from app.storage.installation import name_command, name_program
 from app.storage.saves import LAST, SaveDocument, Saves, is_left, read_save_file
 from app.widgets.models import ExperimentResult
+from chain.consensus.protocol_file import MissingProtocol
 from chain.errors import ChainroomError, InvalidReplay
 from chain.ledger.parameters import MAINNET
 from chain.replay import LINE, Replay, read, record
@@ -246,7 +247,11 @@ def continue_run(saves: Saves, on_progress: Callable[[int], None], unsaved: Sequ
         if latest is None:
             return None
         document = latest.document
-    session = continue_document(document, on_progress, MAX_EVENTS)
+    try:
+        session = continue_document(document, on_progress, MAX_EVENTS)
+    except MissingProtocol as error:
+        name = find_save(saves, document)  # the next run replaces the last one
+        raise InvalidReplay(error.describe(name_command("play", name))) from None
     session.saved = session.changes
     return session
 

@@ -35,6 +35,7 @@ from app.run.index import RunIndex, get_index
 from app.storage.atomic import explain_errors, make_directory, read_whole, write_whole
 from app.storage.errors import StorageError
 from app.storage.paths import get_cache, get_home
+from chain.consensus.protocol_file import find_file_name
 from chain.errors import ChainroomError
 from chain.replay import Replay, RunDocument
 from chain.scenario import Scenario, convert_scenario, to_table
@@ -90,6 +91,8 @@ def take_snapshot(simulation: Simulation) -> CachedRun | None:
 
 def _has_foreign_code(world: World) -> bool:
     """Return whether a run has someone's own protocol or actors. Their code can change without breaking the seal."""
+    if find_file_name(world.consensus.name):
+        return True
     parts = (world.consensus.rules, *world.consensus.agents.values(), *world.actors)
     return any(not type(part).__module__.startswith("chain.") for part in parts)
 

@@ -16,9 +16,11 @@ from urllib.parse import parse_qsl, unquote
 import msgspec
 
 from app.run.session import LESSON
+from app.storage.installation import name_command
 from app.storage.paths import get_shipped_scenarios
+from chain.consensus.protocol_file import find_file_name
 from chain.encoding import build_reader, encode
-from chain.errors import ChainroomError, InvalidInput, InvalidReplay
+from chain.errors import ChainroomError, InvalidInput, InvalidProtocol, InvalidReplay
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION, merge_tables
 from chain.scenario import Scenario, build, convert_scenario, to_table
 from chain.schema import read_toml
@@ -128,13 +130,18 @@ def write_line(simulation: Simulation, at_us: TimeUs) -> str:
 
 
 def describe_failure(simulation: Simulation) -> str:
-    """Return what has stopped a run, and the line for a bug report."""
+    """Return what has stopped a run, and the line that reproduces it."""
     assert simulation.failure is not None
     what = simulation.failure.describe()
+    file_name = find_file_name(simulation.world.consensus.name)
     try:
-        return f"{what}. For a bug report, this line reproduces it: {write_line(simulation, simulation.now_us)}"
+        line = write_line(simulation, simulation.now_us)
     except InvalidInput:
-        return f"{what}. The run has too many commands for a line that reproduces it: report it with its save."
+        advice = "" if file_name else ": report it with its save"
+        return f"{what}. The run has too many commands for a line that reproduces it{advice}."
+    if file_name:
+        return f"{what}. To see that moment, run: {name_command('play', line, '--protocol', f'./{file_name}')}"
+    return f"{what}. For a bug report, this line reproduces it: {line}"
 
 
 def read_line(text: str) -> MomentLine:
@@ -178,7 +185,7 @@ def _unpack(text: str) -> tuple[_Packed, Scenario]:
 def _explaining_errors() -> Iterator[None]:
     try:
         yield
-    except InvalidReplay:
+    except (InvalidReplay, InvalidProtocol):
         raise
     except ChainroomError as error:
         raise InvalidReplay(f"this line is invalid: {error}") from None

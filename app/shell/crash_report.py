@@ -14,6 +14,10 @@ def describe_crash(error: BaseException | None) -> str:
     cause = getattr(error, "error", error)  # a worker's exception wraps the original one
     if isinstance(cause, MemoryError):
         return f"{OUT_OF_MEMORY} Your saved runs and your wallet are unchanged."
+    from chain.consensus.protocol_file import describe_file_error
+
+    if isinstance(cause, BaseException) and (mistake := describe_file_error(cause)):
+        return f"The protocol failed: {mistake}\nYour saved runs and your wallet are unchanged."
     lines = ["chainroom failed; this is a bug. Your saved runs and your wallet are unchanged."]
     if isinstance(cause, BaseException):
         lines.append(f"{type(cause).__name__} at:")

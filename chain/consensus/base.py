@@ -5,8 +5,8 @@ state after it. An ``Agent`` runs the protocol on one node. It performs no I/O: 
 this node knows now) and return effects. The simulation collects all effects of a handler before it applies any. Neither
 class sees the network or the ledger's state. Stake and votes are passed in as data.
 
-A protocol is a module that provides ``Rules`` and builds an ``Agent`` per active node. It is listed in
-chain/consensus/registry.py. An ``Ensemble`` acts for all nodes at once, where single agents would be too slow.
+A protocol is a module that provides ``Rules`` and builds an ``Agent`` per active node. See
+docs/adding-a-protocol.md. An ``Ensemble`` acts for all nodes at once, where single agents would be too slow.
 """
 
 from abc import ABC, abstractmethod
@@ -304,7 +304,9 @@ class Rules(ABC, Generic[S]):
 
     def get_holdings(self, state: S, agents: Agents) -> Holdings:
         """Return how block production is distributed after this state, and the share that breaks the protocol."""
-        return Holdings("nodes", (1,) * len(agents), 1, 2, is_reached_by_equal=False, nodes=tuple(agents))
+        is_bft = self.tolerates_liars and self.finality in (Finality.INSTANT, Finality.ECONOMIC)
+        parts = 3 if is_bft else 2
+        return Holdings("nodes", (1,) * len(agents), 1, parts, is_reached_by_equal=is_bft, nodes=tuple(agents))
 
     def get_quorum(self, total: int) -> Quorum:
         """Return how much of the holdings must take part, given their total. By default, any one holder is enough."""
@@ -369,7 +371,7 @@ class Agent:
         return 0
 
     def copy(self) -> "Agent":
-        """Return an independent copy. Override this to copy mutable containers."""
+        """Return an independent copy. Shipped agents override it to copy containers; files get deep copies."""
         return copy(self)
 
     def build_twin(self) -> "Agent":
@@ -443,7 +445,7 @@ class Setup(Generic[S]):
     """Shared by all nodes."""
     agents: dict[NodeId, Agent]
     """The agents of active nodes."""
-    depth: int
+    depth: int = 0
     """Confirmations until a block is final under Finality.DEPTH; otherwise 0."""
     ensemble: Ensemble | None = None
     rules_version: int = RULES_VERSION

@@ -3,43 +3,67 @@
 import hashlib
 import linecache
 import sys
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial
 from types import ModuleType
-from typing import Any
-
-import msgspec
+from typing import Any, TypeVar
 
 from chain.consensus.base import Setup
-from chain.consensus.protocol_file import ProtocolFile, describe_file_error
+from chain.consensus.file_guards import guard_setup
+from chain.consensus.file_parameters import build_parameters, build_table_type, find_parameters
+from chain.consensus.protocol_file import ProtocolFile
 from chain.consensus.registry import PROTOCOLS, ProtocolEntry
 from chain.consensus.validators import ProtocolContext
 from chain.errors import InvalidProtocol
+
+R = TypeVar("R")
 
 
 def register(file: ProtocolFile) -> str:
     """Execute a file once, and return its value for ``consensus.protocol``. Raises InvalidProtocol."""
     if file.protocol not in PROTOCOLS:
-        module = _execute(file)
-        [own] = [value for name, value in vars(module).items() if name.endswith("Parameters")]
-        fields = [("protocol", str, file.protocol)]
-        table = msgspec.defstruct("_Table", fields, bases=(own,), module=module.__name__)
-        vars(module)["_Table"] = table
-        PROTOCOLS[file.protocol] = ProtocolEntry(table, partial(_build, module.build), file)
+        with file.blaming():
+            module = _execute(file)
+        if not callable(getattr(module, "build", None)):
+            raise InvalidProtocol(f"{file.name} has no function build(parameters, context)")
+        with file.blaming():
+            own_type = find_parameters(module)
+        with file.blaming(own_type):
+            table_type = build_table_type(own_type, file.protocol)
+        PROTOCOLS[file.protocol] = ProtocolEntry(table_type, partial(_build, file, module.build, own_type), file)
     return file.protocol
 
 
+def call_with_files(files: Iterable[ProtocolFile], work: Callable[..., R], *arguments: Any) -> R:
+    """Call a function in a worker process, with the files that its parent has loaded."""
+    for file in files:
+        register(file)
+    return work(*arguments)
+
+
 def _execute(file: ProtocolFile) -> ModuleType:
-    module = ModuleType(f"{__name__}.file_{hashlib.sha256(file.protocol.encode()).hexdigest()}")
+    # Not named after the file, which may be called chain.py. Dataclasses and type hints look the module up.
+    module = ModuleType(f"protocol_file_{hashlib.sha256(file.protocol.encode()).hexdigest()[:16]}")
     sys.modules[module.__name__] = module
+    vars(module).update(__file__=file.protocol, print=_print)
+    # Without a time, tracebacks show this text even after the file has been edited.
     linecache.cache[file.protocol] = (len(file.text), None, file.text.splitlines(keepends=True), file.protocol)
-    try:
-        exec(compile(file.text, file.protocol, "exec"), vars(module))  # noqa: S102  # the user has named the file
-    except Exception as error:
-        raise InvalidProtocol(describe_file_error(error) or f"{file.name}: {error}") from error
+    exec(compile(file.text, file.protocol, "exec"), vars(module))  # noqa: S102  # the user has named the file
     return module
 
 
-def _build(build: Any, parameters: Any, context: ProtocolContext) -> Setup[Any]:
-    setup: Setup[Any] = build(parameters, context)
-    return replace(setup, name=parameters.protocol)
+def _print(*values: object, file: Any = None, **options: Any) -> None:
+    """Print on standard error, since standard output may be JSON."""
+    print(*values, file=file or sys.stderr, **options)
+
+
+def _build(
+    file: ProtocolFile, build: Callable[..., Any], own_type: type, table: Any, context: ProtocolContext
+) -> Setup[Any]:
+    with file.blaming(own_type):
+        parameters = build_parameters(own_type, table)
+    with file.blaming(build):
+        setup: Setup[Any] = build(parameters, context)
+        guard_setup(file, setup, context, table.interval)
+    return replace(setup, name=file.protocol)

@@ -5,7 +5,7 @@ from importlib import import_module
 from typing import Any, Final, NamedTuple
 
 from chain.consensus.base import Setup
-from chain.consensus.protocol_file import ProtocolFile
+from chain.consensus.protocol_file import MissingProtocol, ProtocolFile
 
 
 class ProtocolEntry(NamedTuple):
@@ -39,3 +39,18 @@ ONE_VOTE_EACH: Final = ("proof-of-authority", "raft")
 """Protocols whose members need neither stake nor hash rate."""
 MANY_VOTES: Final = {"proof-of-stake": 100_000_000, "raft": 25_000_000, "tendermint": 1_000_000}
 """Voters times nodes from which a run can take gigabytes, for protocols in which all voters send votes to all nodes."""
+
+
+def list_files() -> list[ProtocolFile]:
+    """Return the protocol files that this process has loaded."""
+    return [entry.file for entry in PROTOCOLS.values() if entry.file is not None]
+
+
+def find_loaded(protocol: str) -> str:
+    """Return the registered value for a protocol file, which may have been renamed. Raises MissingProtocol."""
+    if protocol in PROTOCOLS:
+        return protocol
+    for file in list_files():
+        if file.sha256.startswith(protocol.rpartition("@")[2]):
+            return file.protocol
+    raise MissingProtocol(protocol, list_files())

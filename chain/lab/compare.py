@@ -16,7 +16,7 @@ from typing import Any
 from chain.consensus import registry
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.errors import ChainroomError, InvalidInput, InvalidScenario
+from chain.errors import ChainroomError, InvalidInput, InvalidProtocol, InvalidScenario
 from chain.lab.attack_cost import compute_majority_cost, compute_nakamoto_coefficient, describe_holdings, get_holdings
 from chain.lab.energy import MODELLED, get_network
 from chain.scenario import Scenario, apply_settings, build
@@ -76,6 +76,8 @@ class Comparison:
             if self._running.run_until(self.until_us, max_events):
                 self.scores.append(compute_score(self._running))
                 self._running = None
+        except InvalidProtocol:
+            raise
         except ChainroomError as error:
             raise InvalidScenario("consensus.protocol", self.protocol, f"a protocol that runs here ({error})") from None
         return self.is_done

@@ -3,6 +3,7 @@
 import concurrent.futures  # loads its processes when used: browsers have none
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 from hashlib import blake2b
 from itertools import product
 from multiprocessing import get_context
@@ -10,6 +11,8 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
+from chain.consensus.file_loading import call_with_files
+from chain.consensus.registry import list_files
 from chain.errors import ChainroomError
 from chain.lab.compare import compute_score
 from chain.lab.spawning import find_obstacle
@@ -109,7 +112,7 @@ def _run_trials(trials: list[Trial], measures: list[Measure]) -> Iterator[Row]:
     context = get_context("fork" if can_fork else "spawn")
     try:
         with concurrent.futures.ProcessPoolExecutor(None, context, _add_measures, (measures,)) as pool:
-            yield from pool.map(run_trial, trials)
+            yield from pool.map(partial(call_with_files, list_files(), run_trial), trials)
     except concurrent.futures.BrokenExecutor:
         raise ChainroomError(WORKER_KILLED) from None
 

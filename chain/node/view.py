@@ -122,6 +122,14 @@ class NodeView:
         record = self._tables.tree.get(block)
         return record if record is not None and self.get_known_us(record) <= self.now_us else None
 
+    def get_published(self, block: Hash) -> BlockRecord | None:
+        """Return a valid block, even if this node lacks it. For the checks of protocol files, not for protocols."""
+        return self._tables.tree.get(block)
+
+    def get_true_us(self) -> TimeUs:
+        """Return the time, even through a view with a wrong clock. For the same checks."""
+        return self.now_us
+
     def get_known_us(self, record: BlockRecord) -> int:
         return record.known_us.item(self.node)
 

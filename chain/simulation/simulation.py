@@ -10,8 +10,9 @@ from collections.abc import Callable, Iterator, Sequence
 from importlib import import_module
 from typing import Any, Literal, NamedTuple, NoReturn, Protocol
 
+from chain.consensus.protocol_file import describe_file_error
 from chain.encoding import encode
-from chain.errors import ChainroomError, CommandRefused, InvalidInput, ReplayDiverged
+from chain.errors import ChainroomError, CommandRefused, InvalidInput, InvalidProtocol, ReplayDiverged
 from chain.rules_version import RULES_VERSION as RULES_VERSION  # noqa: PLC0414  # re-exported
 from chain.simulation.apply import apply_command, leave_stray
 from chain.simulation.commands import Command, CommandEntry, get_node
@@ -48,7 +49,9 @@ class Failure(NamedTuple):
     sound_steps: int
 
     def describe(self) -> str:
-        """Name the time and the type of the exception. Its message may contain secrets."""
+        """Name the time and the type of the exception. Unless it is a protocol file's, its message may hold secrets."""
+        if mistake := describe_file_error(self.error):
+            return f"the protocol failed at {format_time(self.at_us)}: {mistake}"
         return f"the simulation failed at {format_time(self.at_us)} because of a bug ({type(self.error).__name__})"
 
 
@@ -207,9 +210,9 @@ class Simulation:
         entry = CommandEntry(self.now_us, self.world.kernel.steps, command)
         try:
             apply_command(self.world, command)
-        except ChainroomError:
-            raise
         except Exception as error:
+            if isinstance(error, ChainroomError) and not isinstance(error, InvalidProtocol):
+                raise  # a refusal, which has changed nothing
             self._note_failure(
                 Failure(error=error, at_us=entry.time_us, entry=entry, sound_us=entry.time_us, sound_steps=entry.step)
             )

@@ -158,6 +158,7 @@ class World(WorldBase):
         self.tree.add(genesis, state, weight, origin=NodeId(0), published_us=TimeUs(0), arrival_us=everywhere)
         for index, (time_us, _) in enumerate(self.setup.events):
             self.kernel.schedule(time_us, LANE_SCENARIO, "scenario", data=index)
+        self.listeners = tuple(node for node, agent in self.consensus.agents.items() if agent.hears_blocks)
         begin_admission(self)
         for node in self.consensus.agents:
             if is_active(self, node):
@@ -270,7 +271,7 @@ class World(WorldBase):
                 case Forget(topics):
                     settle_quorums(self)
                     self.network.forget(self.messages.forget(topics))
-                case Finalize(block_hash):
+                case Finalize(block_hash) if block_hash in self.tree:  # its own block may have been refused or withheld
                     self.finalize(node, block_hash)
                 case FinalizeFor(block_hash, nodes):
                     self.tree.finalize_for(self.tree[block_hash], nodes, self.now_us)

@@ -15,6 +15,7 @@ from app.cli.base import (
     json_option,
     print_result,
     print_text,
+    protocol_option,
     saves_option,
     seed_option,
     settings_option,
@@ -22,6 +23,7 @@ from app.cli.base import (
 )
 from app.cli.completion import offer
 from app.cli.lab import lab
+from app.cli.protocol_files import resolve_protocol, resolve_value
 from app.cli.sources import is_scenario, read_save, read_scenario
 from app.formatting import plural
 from app.lab.chart_export import DataPoint, DataSeries, build_svg
@@ -31,6 +33,7 @@ from app.lab.sweep_table import read_table, write_table
 from app.lab.workers import work_on
 from app.storage.atomic import explain_errors, write_new
 from app.storage.database import get_free_name, lock_file
+from chain.consensus.protocol_file import find_file_name
 from chain.errors import InvalidInput
 from chain.lab.compare import Comparison
 from chain.lab.experiments import build_estimate
@@ -52,17 +55,21 @@ _COMMA = re.compile(r",(?![^\[]*\])")
     epilog="Example: chainroom lab compare classroom --consensus proof-of-work,tendermint,raft --seed 7 --until 1h",
 )
 @click.argument("scenario", shell_complete=offer("scenario"))
-@click.option("--consensus", required=True, metavar="A,B,C", help="Protocols to compare.")
+@click.option("--consensus", required=True, metavar="A,B,C", help="Protocols to compare: names or .py files.")
 @seed_option
 @click.option("--until", metavar="SPAN", default="1h", show_default=True, help="Virtual time to run each protocol.")
 @settings_option
+@protocol_option
 @json_option
 def compare_protocols(
     scenario: str, consensus: str, seed: int | None, until: str, settings: tuple[str, ...], as_json: bool
 ) -> None:
     """Run SCENARIO under several protocols with the same seed, payments and network, and print a scoreboard."""
-    protocols = tuple(name.strip() for name in consensus.split(",") if name.strip())
+    protocols = tuple(resolve_protocol(name.strip()) for name in consensus.split(",") if name.strip())
     described = read_scenario(scenario, settings)
+    chosen = described.consensus.get("protocol", "")
+    if find_file_name(chosen) and chosen not in protocols:
+        protocols = (chosen, *protocols)
     comparison = Comparison(described, protocols, seed, TimeUs(parse_span(until)))
     with show_progress("comparing", PROGRESS_STEPS) as advance:
         while not comparison.advance():
@@ -94,6 +101,7 @@ def build_table(scores: list[dict[str, Any]]) -> list[tuple[str, ...]]:
 @click.option("--until", metavar="SPAN", required=True, help="End of each future, such as 20m.")
 @click.option("--count", type=click.IntRange(1, 100_000), default=100, show_default=True, help="Number of futures.")
 @json_option
+@protocol_option
 @saves_option
 def sample_futures(run: str, at: str, until: str, count: int, as_json: bool) -> None:
     """Continue SAVE, a saved run or a scenario, many times from one moment with different randomness."""
@@ -129,6 +137,7 @@ def sample_futures(run: str, at: str, until: str, count: int, as_json: bool) -> 
 @click.option("--plot", metavar="X,Y", default="capacity_per_s,stale_rate", show_default=True, help="Columns to plot.")
 @click.option("--dask", default="", metavar="ADDRESS", help="Run on a Dask cluster, such as tcp://127.0.0.1:8786.")
 @settings_option
+@protocol_option
 def sweep_settings(
     scenario: str,
     vary: tuple[str, ...],
@@ -145,7 +154,8 @@ def sweep_settings(
     varied = dict[str, list[str]]()
     for key, _, values in (option.partition("=") for option in vary or SHIPPED.get(described.name, ())):
         known = varied.setdefault(key.strip(), [])
-        known += [value for value in dict.fromkeys(_COMMA.split(values)) if value not in known]
+        resolved = [resolve_value(key, value) for value in _COMMA.split(values)]
+        known += [value for value in dict.fromkeys(resolved) if value not in known]
     until_us = TimeUs(int(described.until) if until is None else parse_span(until))
     trials = build_trials(described, varied, seeds, until_us)
     table = table or Path(f"{described.name}.csv")

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 import click
 import msgspec
 
-from app.cli.base import note, open_saves, print_result, saves_option
+from app.cli.base import note, open_saves, print_result, protocol_option, saves_option
 from app.cli.run import check_is_free, reopen, run_to
 from app.cli.sources import is_path, read_save
 from app.formatting import format_coins
@@ -148,6 +148,7 @@ def run_options(function: Callable[..., Any]) -> Callable[..., Any]:
 
     @click.option("--run", "save", required=True, metavar="SAVE", help="Saved run: a name or the path of a .json file.")
     @click.option("--node", type=NodeType(min=0), default=0, show_default=True, help="Node to query.")
+    @protocol_option
     @saves_option
     @functools.wraps(function)
     def wrapper(*args: Any, save: str, node: int, span: str = "0s", save_as: str | None = None, **options: Any) -> Any:

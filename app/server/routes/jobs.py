@@ -14,6 +14,7 @@ from pydantic import BaseModel, Field
 from app.server.authentication import is_teacher
 from app.server.host import SessionHost
 from app.server.routes.base import ListPage, Part, Run, build_router
+from chain.consensus.protocol_file import NO_FILES
 
 jobs = build_router("jobs")
 MAX_RUNNING: Final = 2
@@ -68,9 +69,9 @@ async def _read_result(host: SessionHost, job: JobModel) -> Any:
 
 
 def _build_settings() -> dict[str, str]:
-    """Return variables that let a process import the same modules, but nothing from the working directory."""
+    """Return variables that let a process import the same modules, but load none of the user's files."""
     path = os.pathsep.join(filter(None, sys.path))
-    return {"CHAINROOM_PROGRESS": "1", "PYTHONPATH": path, "PYTHONSAFEPATH": "1"}
+    return {"CHAINROOM_PROGRESS": "1", "PYTHONPATH": path, "PYTHONSAFEPATH": "1", NO_FILES: "1"}
 
 
 @jobs.get("")

@@ -1,0 +1,42 @@
+"""The arguments that name a protocol file. They are the command line's only way to load one."""
+
+from collections.abc import Iterable
+
+from app.storage.installation import name_command
+from app.storage.protocol_files import is_protocol_path, load_protocol
+from chain.consensus.protocol_file import find_file_name
+
+KEY = "consensus.protocol"
+
+
+def resolve_protocol(argument: str) -> str:
+    """Load a file and return its value for ``consensus.protocol``. Names stay as they are."""
+    plain = argument.strip().strip("'\"")
+    return load_protocol(plain) if is_protocol_path(plain) else argument
+
+
+def resolve_value(key: str, value: str) -> str:
+    """Return the value of a setting, after loading the protocol file that it may name."""
+    return resolve_protocol(value) if key.strip() == KEY else value
+
+
+def resolve_setting(setting: str) -> str:
+    """Return ``key=value`` with the result of ``resolve_value``."""
+    key, equals, value = setting.partition("=")
+    return key + equals + resolve_value(key, value)
+
+
+def leave_out_files(settings: Iterable[str]) -> list[str]:
+    """Return resolved settings without those for a protocol file, which a saved run accepts too."""
+    return [setting for setting in settings if not find_file_name(setting.partition("=")[2])]
+
+
+def name_without_files(arguments: Iterable[str]) -> str:
+    """Return a command line without the options that choose a protocol."""
+    kept: list[str] = []
+    for argument in arguments:
+        if kept and (kept[-1] == "--protocol" or argument.startswith(f"{KEY}=")):
+            kept.pop()
+        elif not argument.startswith(("--protocol=", f"--set={KEY}=")):
+            kept.append(argument)
+    return name_command(*kept)
