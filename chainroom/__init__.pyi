@@ -64,4 +64,5 @@ from chainroom import protocol as protocol
 from chainroom import settings as settings
 from chainroom import units as units
 from chainroom._files import load_run as load_run
+from chainroom._files import read_scenario as read_scenario
 from chainroom._files import save_run as save_run

@@ -1,13 +1,21 @@
-"""Runs as files, which the program opens too."""
+"""Scenarios and runs as files, which the program opens too."""
 
-from os import PathLike
+from os import PathLike, fspath
 from pathlib import Path
 
 from app.storage.atomic import SHARED_MODE, write_whole
 from app.storage.errors import DamagedFile, ExistingFile
 from app.storage.saves import encode_save, read_save_file
 from chain.replay import Replay, record
+from chain.scenario import Scenario
 from chain.simulation.simulation import Simulation
+
+
+def read_scenario(source: str | PathLike[str]) -> Scenario:
+    """Return a shipped scenario by its name, or the one in a ``.toml`` file. Raises ChainroomError."""
+    from app.cli import sources
+
+    return sources.read_scenario(fspath(source))
 
 
 def save_run(run: Simulation, path: str | PathLike[str]) -> Path:

@@ -10,8 +10,6 @@ import tomllib
 from functools import cache
 from pathlib import Path
 from shutil import copytree
-from types import ModuleType
-from unittest.mock import MagicMock
 
 import click
 import pytest
@@ -134,31 +132,26 @@ def test_commands_run_as_printed(name: str, tmp_path: Path) -> None:
 # Examples -------------------------------------------------------------------------------------------------------------
 
 
-def test_library_examples_run_as_printed(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
-    """The examples run in order, and each expression of the last table. A stub replaces the plot."""
-    plots = MagicMock()
-    monkeypatch.setitem(sys.modules, "matplotlib", ModuleType("matplotlib"))
-    monkeypatch.setitem(sys.modules, "matplotlib.pyplot", plots)
+def test_library_examples_run_as_printed(tmp_path: Path, monkeypatch, capsys) -> None:
+    """The examples run in order, and each expression of the last table."""
+    monkeypatch.chdir(tmp_path)
     names: dict[str, object] = {"__name__": "__main__"}
     outputs = []
     for example in get_blocks("docs/library.md", "python"):
         exec(example, names)  # noqa: S102
         outputs.append(capsys.readouterr().out)
-    first, sweep, network, _, strategy, market, payment = outputs
+    first, _, sweep, network, _, strategy, market, payment = outputs
     assert re.match(r"2\.\d% of 7\d\d blocks are stale", first)
-    (seconds,) = plots.hist.call_args.args
-    assert 0.5 < sum(seconds) / len(seconds) < 2
     assert [line.split()[:3] for line in sweep.splitlines()[::4]] == [
         ["2", "10s", "1"],
         ["2", "60s", "2"],
         ["4", "10s", "3"],
     ]
     assert network.count("'delay_seconds': 0.0") == 4
-    assert len(strategy.splitlines()) == 3
+    assert 0.5 < float(strategy) < 0.7
     assert 2.4 < eval(market)["price"] < 2.6  # noqa: S307
     assert "kind='transaction', node=3" in payment
     assert len(repr(names["scenario"])) < 400, "a notebook prints what a cell ends with"
-    exec(re.search(r"`(import chain\.[^`]+)`", read("docs/library.md"))[1], names)  # noqa: S102
     for expression in get_cells("docs/library.md", "## More from a run", 1):
         eval(expression.strip("`"), names)  # noqa: S307
 

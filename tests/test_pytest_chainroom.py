@@ -17,6 +17,7 @@ from urllib.request import Request, urlopen
 
 from app import PRICE
 from chain import DEPTH
+from chainroom.units import SECOND
 
 def ask(url, method, *params):
     body = json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params}).encode()

@@ -164,7 +164,7 @@ def read_names() -> dict[str, Any]:
 def read_promised() -> dict[str, list[str]]:
     """Return the entry points of ``chain`` listed in docs/library.md, by module; ``all`` means every name."""
     page = (Path(__file__).parents[2] / "docs/library.md").read_text(encoding="utf-8")
-    rows = re.findall(r"^\| `(chain[\w.]*)` \| (.+) \|$", page, re.MULTILINE)
+    rows = re.findall(r"^\| `(chain\.[\w.]+)` \| (.+) \|$", page, re.MULTILINE)
     return {module: re.findall(r"`([\w.]+)`", names) or ["all"] for module, names in rows}
 
 

@@ -6,10 +6,10 @@ import pytest
 from playwright.async_api import expect
 
 from tests.app.server.nginx import TRUSTING
-from tests.conftest import DESKTOP
+from tests.conftest import DESKTOP, IS_FULL
 
 
-@pytest.mark.parametrize("is_proxied", [False, True])
+@pytest.mark.parametrize("is_proxied", [True, False] if IS_FULL else [True])
 async def test_tries_a_request_without_asking_other_hosts(serve, open_page, request, is_proxied: bool) -> None:
     proxy = request.getfixturevalue("proxy") if is_proxied else None
     served = serve(*proxy.options) if proxy else serve()

@@ -1,7 +1,5 @@
 // The server's page /docs, which shows its API in Swagger UI.
 
-export {};
-
 const response = await fetch("api/v1/openapi.json");
 // Requests go to where the page came from. The policy would refuse the public address, if that is another one.
 const servers = [{ url: new URL(".", location.href).href }];
