@@ -208,7 +208,7 @@ def find_presentation(protocol: str) -> Presentation:
     """Return the presentation in ``app/protocols/NAME.py``, or the defaults if there is no such file."""
     if name := find_file_name(protocol):
         return _present_file(name)
-    module = f"app.protocols.{protocol.replace('-', '_')}"
+    module = f"{__package__}.{protocol.replace('-', '_')}"
     presentation = (
         getattr(import_module(module), "PRESENTATION", Presentation()) if find_spec(module) else Presentation()
     )
