@@ -10,6 +10,7 @@ from app.run.healing import heal
 from app.run.session import Session
 from app.run.starting import Source, save_session
 from app.shell.accessibility import takes_letters
+from app.shell.input_queue import DROPPED
 from app.timeline.screens.bookmarks import share
 from app.timeline.screens.switching import replay_under
 from app.tour.tour import SUGGESTED_COINS, Scene, Step, choose_cut, choose_rival, find_scene
@@ -40,6 +41,12 @@ class TourGuide:
         self.scene: Scene | None = None
         self._held: Session | None = None
         """The run whose clock the tour has stopped."""
+        self._is_racing = False
+        """Whether the race is under way. The page shows between its dialogs, and must offer nothing then."""
+
+    @property
+    def _step(self) -> Step | None:
+        return None if self.scene is None else self.scene.step
 
     @property
     def is_on(self) -> bool:
@@ -53,18 +60,22 @@ class TourGuide:
 
     def follow_run(self) -> None:
         """Find the scene, and stop the clock if it is one to look at."""
+        session = self._app.run_shown
+        before = self._step
+        self._find_scene()
+        if self._step in HOLDING and self._step is not before and session.is_playing:
+            session.go_live()
+            self._find_scene()  # a payment's page may have gone back to a step that is over by now
+            if self._step in HOLDING:
+                session.is_playing = False
+                self._held = session
+
+    def _find_scene(self) -> None:
         app = self._app
-        session = app.run_shown
-        before = self.scene
         account = app.wallets.account
         address = None if account is None else account.address
         has_raced = bool(app.settings["story"])
-        self.scene = find_scene(session, address, app.payments.node, has_raced=has_raced) if self.is_on else None
-        step = None if self.scene is None else self.scene.step
-        if step in HOLDING and (before is None or before.step is not step) and session.is_playing:
-            session.go_live()
-            session.is_playing = False
-            self._held = session
+        self.scene = find_scene(app.run_shown, address, app.payments.node, has_raced=has_raced) if self.is_on else None
 
     # The line ---------------------------------------------------------------------------------------------------------
 
@@ -82,6 +93,8 @@ class TourGuide:
 
     def _name_button(self, scene: Scene) -> str:
         session = self._app.run_shown
+        if self._is_racing:
+            return ""
         if self._is_in_past():
             return "Go to now"
         if scene.step is Step.UNDONE and session.is_playing:
@@ -108,7 +121,10 @@ class TourGuide:
             return False
         if self._is_enter_taken():
             return False
-        self.take()
+        if self._app.input_queue.is_double:
+            self._app.show_notice(DROPPED["enter"])
+        else:
+            self.take()
         return True
 
     # What the offers do -----------------------------------------------------------------------------------------------
@@ -177,7 +193,11 @@ class TourGuide:
         name = next(name for name in names if name not in taken)
         save_session(app.saves, session, name)
         self._remember("story", name)
-        await replay_under(app, choose_rival(app.world))
+        self._is_racing = True
+        try:
+            await replay_under(app, choose_rival(app.world))
+        finally:
+            self._is_racing = False
 
     def _watch(self) -> None:
         name = str(self._app.settings["story"])
@@ -191,7 +211,7 @@ class TourGuide:
         """End the tour for good, with a running clock and a whole network."""
         app = self._app
         session = app.run_shown
-        step = None if self.scene is None else self.scene.step
+        step = self._step
         self._remember("tour", "over")
         self.scene = None
         if self._held is session:

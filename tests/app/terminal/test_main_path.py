@@ -47,6 +47,10 @@ class Newcomer(ABC):
         """Read for a moment, act, and return the first screen that matches a pattern."""
         due_s = time.monotonic() + READING_S
         self.terminal.wait_until(lambda _: time.monotonic() > due_s, "time stood still")
+        return self.act_at_once(act, expected)
+
+    def act_at_once(self, act: Callable[[], None], expected: str) -> str:
+        """Like ``confirm``, on a screen that has been read."""
         act()
         patience_s = AGAIN_AFTER_S
         due_s = time.monotonic() + patience_s
@@ -228,9 +232,21 @@ def test_a_newcomer_walks_the_main_path(kind: type[Newcomer], protocol: str, tmp
     assert [entry["command"]["command"] for entry in run["commands"]] == ["request-coins", "submit-transaction"]
 
 
-def wait_for_offer(terminal: Terminal) -> str:
-    offers = "See what happens next|Race it under Tendermint|Go on with Tendermint"
-    return re.findall(offers, terminal.wait_until(lambda shown: bool(re.search(offers, shown)), "no offer came"))[0]
+def read_offer(terminal: Terminal) -> str:
+    """Return the first offer that stays long enough to be read. The run goes on, and may withdraw one."""
+    offers: list[str] = []
+    due_s = 0.0
+
+    def has_stayed(shown: str) -> bool:
+        nonlocal offers, due_s
+        found = re.findall("See what happens next|Race it under Tendermint|Go on with Tendermint", shown)[:1]
+        if found != offers:
+            offers = found
+            due_s = time.monotonic() + READING_S
+        return bool(offers) and time.monotonic() > due_s
+
+    terminal.wait_until(has_stayed, "no offer came")
+    return offers[0]
 
 
 def test_enter_and_typed_values_go_through_the_whole_tour(tmp_path: Path) -> None:
@@ -243,8 +259,8 @@ def test_enter_and_typed_values_go_through_the_whole_tour(tmp_path: Path) -> Non
             user.press_button("Review and sign ↵", "Sign and send")
             user.press_button("Sign and send", "mempool of")
         user.press_button("Heal the network  ↵", "went stale")
-        while (offer := wait_for_offer(terminal)) != "Go on with Tendermint":  # a fork may undo the payment again
-            user.press_enter(rf"(?s)\A(?!.*{offer})")
+        while (offer := read_offer(terminal)) != "Go on with Tendermint":  # a fork may undo the payment again
+            user.act_at_once(lambda: terminal.press(ENTER), rf"(?s)\A(?!.*{offer})")
         terminal.wait_for("5 CR to Omar")
         user.press_button("Go on with Tendermint", NO_DIALOG)
         user.press_button("Watch your story  ↵", "replaying")

@@ -7,6 +7,7 @@ from app.follow.screens.follow import FollowPage
 from app.storage.encryption import CHEAPEST
 from app.storage.keystore import Keystore
 from app.storage.settings import Settings
+from app.tour.tour import Scene, Step
 from app.wallet.screens.create import CreateWallet
 from app.wallet.screens.dialogs import ReviewDialog
 from chain.simulation.fault_base import find_active
@@ -81,6 +82,7 @@ async def test_a_double_press_takes_one_offer(begun, monkeypatch):
         await player.press("enter")
         assert len(player.session.simulation.log) == 1
         assert not player.wallet.form.to_field.value
+        await player.see("too fast")
 
 
 async def test_enter_returns_from_the_past(begun):
@@ -91,3 +93,44 @@ async def test_enter_returns_from_the_past(begun):
         await player.press("enter")
         assert player.session.is_live
         assert not player.session.simulation.log
+
+
+async def skip_to_the_race(player, monkeypatch):
+    """Let a payment be undone in all of the past, and included again now."""
+
+    def find_scene(session, *_, has_raced):
+        if has_raced:
+            return Scene(Step.WATCH, "Saved.", "Watch")
+        return Scene(Step.RACE, "Included.", "Race") if session.is_live else Scene(Step.UNDONE, "Undone.", "Go on")
+
+    await player.advance(5)
+    monkeypatch.setattr("app.tour.screens.guide.find_scene", find_scene)
+    await wait_for_offer(player, "Race")
+
+
+async def test_the_clock_does_not_stop_for_a_step_that_is_over(begun, monkeypatch):
+    async with play(begun, SIZE, VIEWS) as player:
+        await skip_to_the_race(player, monkeypatch)
+        player.session.seek(0)  # as a payment's page does, to show how a block spreads
+        player.session.is_playing = True
+        player.app.follow_run()
+        assert player.app.tour.build_invitation().button == "Race"
+        assert player.session.is_playing
+
+
+async def test_nothing_is_offered_between_the_dialogs_of_the_race(begun, monkeypatch):
+    async with play(begun, SIZE, VIEWS) as player:
+        await skip_to_the_race(player, monkeypatch)
+        switch_future = player.app.switch_future
+        offers = []
+
+        async def switch_and_look(session):
+            await switch_future(session)
+            offers.append(player.app.tour.build_invitation().button)
+
+        monkeypatch.setattr(player.app, "switch_future", switch_and_look)
+        await player.press("enter")
+        await player.see("Go on with Tendermint")
+        assert offers == [""]
+        await player.press("enter")
+        await player.see("Watch  ↵")
