@@ -7,7 +7,7 @@ from app.formatting import format_clock, plural
 from app.run.heads import get_finalized
 from app.run.index import get_index
 from app.web.blocks import list_blocks
-from app.web.chain_picture import CHAIN_STYLE, draw_chain, draw_key
+from app.web.chain_picture import CHAIN_STYLE, STATES, draw_chain, draw_key
 from chain.simulation.simulation import Simulation
 
 COLUMNS: Final = 10
@@ -29,9 +29,8 @@ def draw_run(run: Simulation) -> str:
         blocks = list_blocks(world, run.now_us, head, heights=heights)
         parts.append(f"<div>{title}</div>{draw_chain(blocks, COLUMNS)}")
         shown += blocks
-    return (
-        f'<div class="chainroom"><style>{STYLE}{CHAIN_STYLE}</style>{"".join(parts)}<div>{draw_key(shown)}</div></div>'
-    )
+    key = draw_key(shown, STATES | {"final": "final"})
+    return f'<div class="chainroom"><style>{STYLE}{CHAIN_STYLE}</style>{"".join(parts)}<div>{key}</div></div>'
 
 
 def _summarize(run: Simulation) -> str:
@@ -47,7 +46,8 @@ def _choose_stretches(run: Simulation) -> dict[str, range]:
     tree = run.world.tree
     head = run.world.get_canonical()
     index = get_index(run.world)
-    newest = range(head.height + 1)[-COLUMNS:]
+    top = max(head.height, tree.records[-1].height)  # a proposal or a lighter branch may be above the head
+    newest = range(top + 1)[-COLUMNS:]
     rival = next((record for record in reversed(tree.records) if not index.is_on_branch(record, head)), head)
     fork_height = tree.get_fork_point(head, rival).height
     stretches = {"Newest blocks": newest}

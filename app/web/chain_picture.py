@@ -70,11 +70,11 @@ def draw_chain(blocks: list[ClassBlockModel], columns: int = HEIGHTS) -> str:
     return f'<svg role="img" aria-label="{label}" viewBox="0 0 {columns * COLUMN + 2} {height}">{"".join(parts)}</svg>'
 
 
-def draw_key(blocks: list[ClassBlockModel]) -> str:
+def draw_key(blocks: list[ClassBlockModel], labels: dict[str, str] = STATES) -> str:
     """Return HTML that explains the states of these blocks."""
     states = {block.state for block in blocks}
     return "".join(
         f'<span><svg viewBox="0 0 14 14"><rect class="{state}" x="2" y="2" width="10" height="10"/></svg>{text}</span>'
-        for state, text in STATES.items()
+        for state, text in labels.items()
         if state in states
     )

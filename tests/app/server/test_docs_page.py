@@ -21,7 +21,6 @@ async def test_tries_a_request_without_asking_other_hosts(serve, open_page, requ
 
     response = await page.goto(f"{url}/docs")
     assert "script-src 'self';" in response.headers["content-security-policy"]
-    await page.get_by_role("link", name="blocks", exact=True).click()
     await page.locator('[data-path="/api/v1/blocks"]').click()
     await page.get_by_role("button", name="Execute").click()
     status = page.locator(".live-responses-table tbody .response-col_status")
