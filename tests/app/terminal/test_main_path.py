@@ -55,13 +55,17 @@ class Newcomer(ABC):
         patience_s = AGAIN_AFTER_S
         due_s = time.monotonic() + patience_s
         was_dropped = False
+        had_notice = False
 
         def has_come(shown: str) -> bool:
-            nonlocal due_s, patience_s, was_dropped
+            nonlocal due_s, patience_s, was_dropped, had_notice
             if re.search(expected, shown):
                 return True
-            was_dropped = was_dropped or "too fast" in shown  # outside dialogs, that is only shown for a moment
-            if was_dropped and time.monotonic() > due_s:
+            # A page shows the notice for a moment. A dialog keeps it, also just after the press that does count.
+            has_notice = "too fast" in shown
+            was_dropped = was_dropped or (has_notice and not had_notice)
+            had_notice = has_notice
+            if (was_dropped or has_notice) and time.monotonic() > due_s:
                 was_dropped = False
                 act()
                 patience_s *= 2

@@ -19,7 +19,7 @@ SILVER = (ROOT / "tests/contracts/material/Silver.sol").read_text(encoding="utf-
 COMPILE = "\x12"
 WITHOUT_FORKS = "consensus.protocol=proof-of-authority"
 CLIPBOARD = re.compile(rb"\x1b]52;c;(.*?)\a")
-STEP = re.compile(r"step +(\d+) of")
+STEP = re.compile(r"step +(\d+) of \d+ · \S+ · (\w+)")
 
 
 def send(mouse: Clicker) -> None:
@@ -28,12 +28,15 @@ def send(mouse: Clicker) -> None:
     mouse.click_text("Sign and send  ↵", r"Sent\.|● donate")
 
 
-def step_to(terminal: Terminal, key: str, text: str) -> None:
-    """Step through the call until the debugger marks a line with a text."""
-    while not re.search(rf"▸ *\d+ .*{text}", shown := terminal.wait_until(STEP.search, "no step was shown")):
-        before = STEP.findall(shown)
+def step_to(terminal: Terminal, key: str, function: str, text: str) -> None:
+    """Step through the call until it is in a function, where the debugger must mark a line with a text.
+
+    Only the line with the step's number decides on another key, because the source is painted separately.
+    """
+    while (before := STEP.findall(terminal.wait_until(STEP.search, "no step was shown")))[0][1] != function:
         terminal.press(key)
-        terminal.wait_until(lambda now, before=before: STEP.findall(now) not in ([], before), f"{text} never came")
+        terminal.wait_until(lambda now, before=before: STEP.findall(now) not in ([], before), f"{function} never came")
+    terminal.wait_until(re.compile(rf"▸ *\d+ .*{text}").search, f"{text} was not marked")
 
 
 @pytest.mark.usefixtures("without_solc", "solidity_cache")  # npm then has the packages in its own cache
@@ -62,8 +65,8 @@ def test_a_pasted_token_is_compiled_deployed_called_and_debugged(tmp_path: Path)
         send(mouse)
         terminal.wait_until(re.compile(r"\(Silver\) +2 ").search, "no block took the call")
         terminal.press("d")
-        step_to(terminal, RIGHT, "function _transfer")
-        step_to(terminal, LEFT, r"_transfer\(msg\.sender")
+        step_to(terminal, RIGHT, "_transfer", "function _transfer")
+        step_to(terminal, LEFT, "donate", r"_transfer\(msg\.sender")
 
         user.go_back("to deploy")
         terminal.press("MCopy this moment\r")
