@@ -27,6 +27,8 @@ FAULTS: Final = (
 )
 """Actions on the teacher's page, with their titles and effects."""
 HEAL: Final = "heal"
+HEAL_EVERYTHING: Final = "heal everything"
+"""Also ends the attacks of simulated nodes. ``heal`` does so only once students have joined."""
 
 
 def list_menu() -> list[tuple[str, str, str]]:
@@ -57,9 +59,10 @@ async def perform_action(host: SessionHost, text: str) -> None:
     text = find_people(host.world, text)
     if stranger := re.search(r"@\S+", text):
         raise Refusal("text", f"There is no “{stranger[0][1:]}” in this class.")
-    for _, plan in parse_actions([f"0s {text}"]):
+    ends_attacks = text == HEAL_EVERYTHING or (text == HEAL and bool(host.world.tables.owners))
+    for _, plan in parse_actions([f"0s {HEAL if ends_attacks else text}"]):
         commands = plan(host.session.simulation)
-        if text == HEAL and host.world.tables.owners:  # a class has no other way to end a simulated pool's attack
+        if ends_attacks:
             commands = [*list_endings(host.world), *commands]
         host.session.is_playing |= text.startswith("attack")  # it takes time, as in the program
         is_game = any(isinstance(command, PlayWarGame) for command in commands)  # its replay ends with the result

@@ -9,7 +9,7 @@ from pydantic import BaseModel, Field
 from app.lab.war_game import PRICES, compute_scores, get_team
 from app.lessons.catalogue import find_lesson
 from app.lessons.lesson import get_lesson_name
-from app.server.actions import HEAL, perform_action
+from app.server.actions import HEAL_EVERYTHING, perform_action
 from app.server.classroom.bait import Bait
 from app.server.classroom.plans import (
     SCENE_CONTROLS,
@@ -226,7 +226,7 @@ async def _clear_stage(room: Classroom) -> None:
     if compute_scores(room.host.world, room.host.now_us):
         await end_war_game(room)
     if part is not None and part.scene == "thief":
-        await perform_action(room.host, HEAL)
+        await perform_action(room.host, HEAL_EVERYTHING)
 
 
 async def _begin_part(room: Classroom, position: int) -> None:
@@ -287,4 +287,4 @@ async def end_war_game(room: Classroom) -> None:
     """End the war game, and the strikes that are still active. The projector keeps the result."""
     set_scene(room, "war-game")
     await perform_action(room.host, f"play-war-game coins={TEAM_COINS} teams=0")
-    await perform_action(room.host, HEAL)
+    await perform_action(room.host, HEAL_EVERYTHING)

@@ -13,6 +13,7 @@ import pytest_asyncio
 
 from app.lessons.catalogue import iter_lessons, read_lesson
 from app.lessons.lesson import Lesson
+from app.run.faults import list_endings
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
@@ -26,6 +27,7 @@ from tests.app.server.class_driver import Class
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 NAMES = ("Ana", "=1+1", "<b>Leo</b>")
 UNDONE = "Your payment is in the chain. Can it still be undone?"
+BEFORE_PODIUM = 'title = "T"\n[[part]]\nscene = "{}"\n[[part]]\nscene = "podium"'
 LED_BY_TEACHER = [
     lesson
     for lesson in iter_lessons()
@@ -34,14 +36,19 @@ LED_BY_TEACHER = [
 
 
 @pytest_asyncio.fixture
-async def room(saves: Saves, access: Authenticator) -> AsyncIterator[Class]:
+async def empty_room(saves: Saves, access: Authenticator) -> AsyncIterator[Class]:
     session = Session(build(read_shipped_scenario("class"), 5))
     session.go_live()
     room = Class(SessionHost(session, saves), access)
-    for name in NAMES:
-        await room.join(name)
     yield room
     await room.host.close()
+
+
+@pytest_asyncio.fixture
+async def room(empty_room: Class) -> Class:
+    for name in NAMES:
+        await empty_room.join(name)
+    return empty_room
 
 
 def read_released_plan(name: str) -> str:
@@ -203,12 +210,35 @@ async def test_a_newcomer_doesnt_inherit_the_votes_of_a_node(room: Class) -> Non
     assert '"Kim","0"' in (await room.send("GET", "/class/report.csv")).text
 
 
+async def finish_robbery(room: Class) -> None:
+    for _ in range(160):
+        if (await read_stage(room))["robbery"]["phase"] == "robbed":
+            return
+        room.run(5 * SECOND)
+    raise AssertionError("the shop was never robbed")
+
+
 async def test_a_finished_robbery_makes_way_for_the_next_part(room: Class) -> None:
-    text = 'title = "T"\n[[part]]\nscene = "thief"\n[[part]]\nscene = "podium"'
-    await room.do("PUT", "/class/plan", name="t.toml", text=text)
-    for _ in range(40):
-        if (await read_stage(room))["robbery"]["phase"] != "robbed":
-            room.run(20 * SECOND)
-    assert (await read_stage(room))["robbery"]["phase"] == "robbed"
+    await room.do("PUT", "/class/plan", name="t.toml", text=BEFORE_PODIUM.format("chain"))
+    await room.do("POST", "/run/actions", text="attack double-spend")  # not the plan's own, which it would end
+    await finish_robbery(room)
     await press(room, "The podium")
     assert (await read_stage(room))["scene"] == "podium"
+
+
+@pytest.mark.parametrize("is_finished", [False, True])
+async def test_the_thief_stops_with_his_part_in_a_class_without_phones(empty_room: Class, is_finished: bool) -> None:
+    room = empty_room
+    await room.do("PUT", "/class/plan", name="t.toml", text=BEFORE_PODIUM.format("thief"))
+    if is_finished:
+        await finish_robbery(room)
+    await press(room, "The podium")
+    assert (await read_stage(room))["scene"] == "podium"
+    assert list_endings(room.host.world) == []
+
+
+@pytest.mark.parametrize(("text", "goes_on"), [("heal", True), ("heal everything", False)])
+async def test_without_students_heal_alone_ends_no_attack(empty_room: Class, text: str, goes_on: bool) -> None:
+    await empty_room.do("POST", "/run/actions", text="attack double-spend")
+    await empty_room.do("POST", "/run/actions", text=text)
+    assert ((await read_stage(empty_room))["scene"] == "thief") == goes_on

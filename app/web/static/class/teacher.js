@@ -198,7 +198,7 @@ function FaultForm(state) {
       onSubmit: ({ text }) => act("break", () => run(text)),
     },
     h("p", { class: "weak" }, actions[state.chosen.action][2]),
-    Action("heal", "Heal everything", () => run("heal")),
+    Action("heal", "Heal everything", () => run("heal everything")),
   );
   const typing = Form({
     id: "typed",
