@@ -20,8 +20,9 @@ import numpy as np
 
 from chain.analytics.diagnosis.cases import RECIPES
 from chain.analytics.diagnosis.dataset import COLUMNS, PREVIOUS_COLUMNS
-from chain.analytics.diagnosis.features import FEATURES, Array
+from chain.analytics.diagnosis.features import FEATURES
 from chain.analytics.diagnosis.model import HEALTHY, OUTSIDE, ModelFile, ProtocolModel, expand
+from chain.analytics.diagnosis.symptoms.facts import Array
 
 ROOT: Final = Path(__file__).resolve().parents[1]
 MODEL: Final = ROOT / "chain/analytics/diagnosis/model.json"

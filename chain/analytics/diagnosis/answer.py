@@ -4,9 +4,10 @@ from dataclasses import dataclass
 from typing import Final
 
 from chain.access import Right
-from chain.analytics.diagnosis.features import FEATURES, Symptom, measure_features
+from chain.analytics.diagnosis.features import FEATURES, measure_features
 from chain.analytics.diagnosis.model import HEALTHY, OUTSIDE, ModelOutput, read_models
 from chain.analytics.diagnosis.observation import MIN_SPAN, STEP, observe
+from chain.analytics.diagnosis.symptoms.facts import Symptom
 from chain.consensus.gasper import GasperRules
 from chain.consensus.proof_of_work import ProofOfWorkRules
 from chain.consensus.tendermint_rules import TendermintRules

@@ -16,7 +16,8 @@ from typing import Final, NamedTuple
 import msgspec
 import numpy as np
 
-from chain.analytics.diagnosis.features import FEATURES, Array
+from chain.analytics.diagnosis.features import FEATURES
+from chain.analytics.diagnosis.symptoms.facts import Array
 
 HEALTHY: Final = "healthy"
 OUTSIDE: Final = "outside"

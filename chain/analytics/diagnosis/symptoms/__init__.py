@@ -1,0 +1,1 @@
+"""The measurements behind the features, by subject. Each turns ``WindowFacts`` into a ``Symptom``."""
