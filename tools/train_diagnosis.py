@@ -21,7 +21,7 @@ import numpy as np
 from chain.analytics.diagnosis.cases import RECIPES
 from chain.analytics.diagnosis.dataset import COLUMNS, PREVIOUS_COLUMNS
 from chain.analytics.diagnosis.features import FEATURES
-from chain.analytics.diagnosis.model import HEALTHY, OUTSIDE, ModelFile, ProtocolModel, expand
+from chain.analytics.diagnosis.model import HEALTHY, OUTSIDE, OVERLOAD, ModelFile, ProtocolModel, expand
 from chain.analytics.diagnosis.symptoms.facts import Array
 
 ROOT: Final = Path(__file__).resolve().parents[1]
@@ -32,7 +32,7 @@ REGULARISATION: Final = 0.2
 SETTLED: Final = 30
 """The age, in block intervals, from which a fault counts in the main figures."""
 CONFIDENT: Final = 0.8
-CEILING: Final = 0.98
+CEILING: Final = 0.95
 """The quantile of a cause's windows that is its ceiling."""
 ALSO_TRUE: Final = {"collude": "partition", "long-range": "partition"}
 """These attacks do cut links, so that answer is incomplete but not wrong."""
@@ -86,16 +86,17 @@ def fit(windows: Windows) -> ProtocolModel:
 
     is_proof = [feature.is_proof for feature in FEATURES.values()]
     windows = windows.select(~windows.values[:, is_proof].any(axis=1))  # these never reach the regression
+    labels = np.where(windows.faults == OVERLOAD, OVERLOAD, windows.causes)
     inputs = expand(windows.values)
     mean = inputs.mean(axis=0)
     scale = np.maximum(inputs.std(axis=0), 0.02)  # a feature that hardly varies must not get a huge weight
-    regression = LogisticRegression(C=REGULARISATION, max_iter=2000).fit((inputs - mean) / scale, windows.causes)
+    regression = LogisticRegression(C=REGULARISATION, max_iter=2000).fit((inputs - mean) / scale, labels)
     causes = regression.classes_.tolist()
     weights = (regression.coef_ - regression.coef_[causes.index(HEALTHY)]) / scale
     biases = regression.intercept_ - regression.intercept_[causes.index(HEALTHY)] - weights @ mean
-    healthy = windows.values[windows.causes == HEALTHY]
+    healthy = windows.values[labels == HEALTHY]
     is_low_bad = [feature.is_low_bad for feature in FEATURES.values()]
-    ceilings = {cause: np.quantile(windows.values[windows.causes == cause], CEILING, axis=0) for cause in causes}
+    ceilings = {cause: np.quantile(windows.values[labels == cause], CEILING, axis=0) for cause in causes}
     ceilings[HEALTHY] = healthy.max(axis=0)
     harmless = np.quantile(healthy, 0.995, axis=0)
     return ProtocolModel(

@@ -2,7 +2,6 @@
 
 import csv
 import io
-from itertools import product
 from pathlib import Path
 
 import click
@@ -12,7 +11,7 @@ from app.cli.lab import lab
 from app.formatting import plural
 from app.storage.atomic import STANDARD_STREAM, write_new
 from app.storage.errors import ExistingFile
-from chain.analytics.diagnosis.cases import MAX_NODES
+from chain.analytics.diagnosis.cases import MAX_NODES, list_balanced_seeds
 from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
 
 
@@ -27,6 +26,7 @@ from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
     help="May be repeated.",
 )
 @click.option("--runs", type=click.IntRange(1, 10**5), default=100, show_default=True, help="Runs of each protocol.")
+@click.option("--balanced", "is_balanced", is_flag=True, help="Make that many runs of each fault, by skipping seeds.")
 @click.option(
     "--seed", type=click.IntRange(0, 10**15), default=0, metavar="N", help="Seed of the first run; the others follow."
 )
@@ -39,11 +39,14 @@ from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
     metavar="FILE",
     help="New file for the table, or - to print it.",
 )
-def write_dataset(protocols: tuple[str, ...], runs: int, seed: int, table: Path) -> None:
+def write_dataset(protocols: tuple[str, ...], runs: int, is_balanced: bool, seed: int, table: Path) -> None:
     """Run random networks with and without faults, and write what single nodes saw, with the true cause."""
     if str(table) != STANDARD_STREAM and table.exists():  # say so before the work, not after it
         raise ExistingFile("exists already; it was not overwritten", table)
-    cases = list(product(dict.fromkeys(protocols), range(seed, seed + runs)))
+    cases = []
+    for protocol in dict.fromkeys(protocols):
+        seeds = list_balanced_seeds(protocol, seed, runs) if is_balanced else range(seed, seed + runs)
+        cases += [(protocol, run_seed) for run_seed in seeds]
     tables = work_through("running", cases, lambda case: [window.to_row() for window in iter_windows(*case)])
     rows = [row for rows in tables for row in rows]
     text = io.StringIO()

@@ -6,6 +6,7 @@ has the same networks and disturbances, and large pools, so that nothing but the
 
 import math
 from base64 import b64encode
+from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import accumulate
@@ -55,9 +56,7 @@ class _CaseBuilder:
         self.seed = seed
         self.draws = 0
         self.events: list[tuple[float, dict[str, Any]]] = []
-        faults = [fault for fault, recipe in RECIPES.items() if protocol in recipe.protocols]
-        weights = list(accumulate(RECIPES[fault].weight for fault in faults))
-        self.fault = faults[draw_weighted(seed, weights, "case-fault")]
+        self.fault = _draw_fault(protocol, seed)
         self.recipe = RECIPES[self.fault]
         self.nodes = round(self.draw_scale(4, MAX_NODES[protocol]))
         intervals_s = (4, 10, 10, 15, 30, 60, 150, 600) if protocol == WORK else (2, 4, 6, 6, 12, 30)
@@ -319,6 +318,30 @@ RECIPES: Final[dict[str, Recipe]] = {
     "block-size": Recipe("outside", _CaseBuilder.add_rule_change, needs_payments=True, fills_blocks=True),
 }
 """By the name of the fault or behaviour, except that too much `traffic` is called overload."""
+
+
+def _list_faults(protocol: str) -> list[str]:
+    return [fault for fault, recipe in RECIPES.items() if protocol in recipe.protocols]
+
+
+def _draw_fault(protocol: str, seed: int) -> str:
+    faults = _list_faults(protocol)
+    weights = list(accumulate(RECIPES[fault].weight for fault in faults))
+    return faults[draw_weighted(seed, weights, "case-fault")]
+
+
+def list_balanced_seeds(protocol: str, first: int, runs: int) -> list[int]:
+    """Return the lowest seeds, from the first on, that give this many runs of each fault and of none."""
+    missing = Counter(dict.fromkeys(_list_faults(protocol), runs))
+    seeds = []
+    seed = first
+    while missing.total():
+        fault = _draw_fault(protocol, seed)
+        if missing[fault]:
+            missing[fault] -= 1
+            seeds.append(seed)
+        seed += 1
+    return seeds
 
 
 def build_case(protocol: str, seed: int) -> LabelledCase:

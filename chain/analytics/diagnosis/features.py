@@ -48,9 +48,7 @@ FEATURES: Final = {
     "boycott": Feature(forks.measure_boycott, ("censorship",), notable=2),
     "lasting_rival": Feature(forks.measure_lasting_rival, ("outside",), notable=2),
     "uneven_timing": Feature(timing.measure_uneven_timing, ("outside",), subject="timing", notable=0.7),
-    "outdated_blocks": Feature(
-        timing.measure_outdated_blocks, ("outside", "selfish-mining"), subject="timing", notable=2
-    ),
+    "outdated_blocks": Feature(timing.measure_outdated_blocks, ("outside",), subject="timing", notable=2),
     "overtaken": Feature(payments.measure_overtaken, ("censorship",)),
     "growth": Feature(
         lambda facts: pace.measure_growth(facts, facts.span), ("partition", "slow"), is_low_bad=True, subject="pace"
@@ -72,18 +70,19 @@ FEATURES: Final = {
     "partial_skips": Feature(payments.measure_partial_skips, ("slow", "partition")),
     "delay": Feature(payments.measure_delay, ("slow",)),
     "full_blocks": Feature(
-        lambda facts: payments.measure_full_blocks(facts, WINDOW), ("slow",), subject="full", notable=0.3
+        lambda facts: payments.measure_full_blocks(facts, WINDOW), ("overload",), subject="full", notable=0.3
     ),
     "recent_full_blocks": Feature(
-        lambda facts: payments.measure_full_blocks(facts, RECENT_BLOCKS), ("slow",), subject="full", notable=0.3
+        lambda facts: payments.measure_full_blocks(facts, RECENT_BLOCKS), ("overload",), subject="full", notable=0.3
     ),
-    "demand": Feature(payments.measure_demand, ("slow",), notable=0.6),
-    "backlog": Feature(payments.measure_backlog, ("slow", "censorship", "partition")),
+    "demand": Feature(payments.measure_demand, ("overload",), notable=0.6),
+    "backlog": Feature(payments.measure_backlog, ("slow", "overload", "censorship", "partition")),
     "payment_clump": Feature(payments.measure_payment_clump, ("partition",), notable=5),
     "absent_senders": Feature(pace.measure_absent_senders, ("partition",), subject="silence"),
     "traffic": Feature(payments.measure_traffic),
     "span": Feature(lambda facts: Symptom(facts.span / WINDOW)),
     "past_convictions": Feature(rules.measure_past_convictions, ("outside",)),
+    "size_limits": Feature(rules.measure_size_limits, ("outside",)),
 }
 
 

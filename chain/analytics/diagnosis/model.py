@@ -21,6 +21,8 @@ from chain.analytics.diagnosis.symptoms.facts import Array
 
 HEALTHY: Final = "healthy"
 OUTSIDE: Final = "outside"
+OVERLOAD: Final = "overload"
+"""Reported as "slow", but learned apart from slow links. As one cause, full blocks would excuse any number of forks."""
 MAX_REASONS: Final = 3
 MIN_REASON_SHARE: Final = 0.2
 """A further reason must weigh this much of the first. Smaller ones are mostly noise."""
@@ -92,7 +94,7 @@ class ProtocolModel(msgspec.Struct, frozen=True):
             doubts = [] if cause == OUTSIDE else self._list_unexplained(values, cause)
             probability = probabilities[cause] * DOUBT ** len(doubts)
             if cause != OUTSIDE and probability >= MIN_PROBABILITY and (reasons := self._list_reasons(values, cause)):
-                return ModelOutput(cause, probability, reasons)
+                return ModelOutput("slow" if cause == OVERLOAD else cause, probability, reasons)
             if reasons := doubts or self._list_reasons(values, OUTSIDE) or extreme:
                 return ModelOutput(OUTSIDE, None, reasons[:MAX_REASONS])
         return ModelOutput(HEALTHY, probabilities[HEALTHY], [])

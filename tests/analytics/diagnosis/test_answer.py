@@ -7,6 +7,9 @@ import pytest
 from app.run.faults import add_faults
 from app.run.starting import read_shipped_scenario
 from chain.analytics.diagnosis import diagnose
+from chain.analytics.diagnosis.features import measure_features
+from chain.analytics.diagnosis.model import DOUBT, read_models
+from chain.analytics.diagnosis.observation import observe
 from chain.errors import InvalidInput
 from chain.scenario import apply_settings, build
 from chain.simulation.simulation import Simulation
@@ -85,6 +88,22 @@ def test_invalid_blocks_are_something_else() -> None:
     diagnosis = diagnose(run("attack-selfish-mining", "4m", settings=settings))
     assert (diagnosis.cause, diagnosis.probability) == ("outside", None)
     assert diagnosis.sentence.startswith("Something else is wrong, as n11 sees it: this node rejected")
+
+
+@pytest.mark.parametrize(("rule", "node"), [("n00 n01 n02 n03 200%", 0), ("n00 n01 n02 n03 n04 n05 n06 n07 50%", 11)])
+def test_a_change_of_rules_shows_on_the_side_that_rejects_nothing(rule: str, node: int) -> None:
+    diagnosis = diagnose(run("classroom", "8m", "2m traffic 3/s", f"2m block-size {rule}"), node=node)
+    assert diagnosis.cause == "outside"
+    assert "size_limits" in [reason.feature for reason in diagnosis.reasons]
+
+
+def test_an_overload_does_not_explain_forks() -> None:
+    world = run("classroom", "8m", "2m traffic 4/s").world
+    overloaded = {name: symptom.value for name, symptom in measure_features(observe(world, 11, world.now_us)).items()}
+    forking = overloaded | {"stale_share": 0.25, "recent_races": 0.3}
+    model = read_models()["proof-of-work"]
+    assert model.judge(list(overloaded.values())).probability > 0.9
+    assert (model.judge(list(forking.values())).probability or 0) <= DOUBT
 
 
 def test_a_chain_that_races_is_not_called_healthy() -> None:

@@ -11,17 +11,17 @@ from chain.analytics.diagnosis import CAUSE_NAMES
 from chain.analytics.diagnosis.cases import MAX_NODES
 from chain.analytics.diagnosis.dataset import iter_windows
 from chain.analytics.diagnosis.features import FEATURES, measure_features
-from chain.analytics.diagnosis.model import DOUBT, ProtocolModel, read_models
+from chain.analytics.diagnosis.model import DOUBT, OVERLOAD, ProtocolModel, read_models
 
 IS_FULL = os.environ.get("CHAINROOM_FULL") == "1"
-FIRST_SEED = 1_000_000
+FIRST_SEED = 2_000_000
 """That of the figures in docs/diagnosis.md, far from those of the training."""
 
 
 def test_is_a_few_kilobytes_and_covers_three_protocols() -> None:
     assert len((files("chain.analytics.diagnosis") / "model.json").read_bytes()) < 16_000
     assert read_models().keys() == MAX_NODES.keys()
-    assert all(model.biases.keys() <= CAUSE_NAMES.keys() for model in read_models().values())
+    assert all(model.biases.keys() <= {*CAUSE_NAMES, OVERLOAD} for model in read_models().values())
 
 
 def build_values(default: float = 0, **values: float) -> list[float]:

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from click.testing import Result
 
-from chain.analytics.diagnosis.cases import RECIPES, build_case
+from chain.analytics.diagnosis.cases import RECIPES, WORK, build_case
 from chain.analytics.diagnosis.features import FEATURES
 
 Chainroom = Callable[..., Result]
@@ -24,6 +24,14 @@ def test_writes_the_same_labelled_windows_to_a_file_and_to_a_pipe(chainroom: Cha
         assert row["cause"] == RECIPES[case.fault if float(row["at"]) > case.start + 1 else case.earlier_fault].cause
         assert all(float(row[name]) >= 0 for name in FEATURES)
     assert chainroom(*command, "-").stdout == table.read_text("utf-8")
+
+
+def test_a_balanced_table_has_equally_many_runs_of_each_fault(chainroom: Chainroom) -> None:
+    table = chainroom("lab", "dataset", "--balanced", "--runs", 1, "--seed", 5, "--csv", "-").stdout
+    seeds = {int(row["seed"]) for row in csv.DictReader(table.splitlines())}
+    faults = [fault for fault, recipe in RECIPES.items() if WORK in recipe.protocols]
+    assert min(seeds) == 5
+    assert sorted(build_case(WORK, seed).fault for seed in seeds) == sorted(faults)
 
 
 def test_keeps_an_existing_file(chainroom: Chainroom, check_failure: Callable[..., None], tmp_path: Path) -> None:

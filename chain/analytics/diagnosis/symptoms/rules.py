@@ -1,5 +1,7 @@
 """Signs that somebody breaks the rules, or follows other ones."""
 
+from itertools import pairwise
+
 from chain.analytics.diagnosis.observation import SeenBlock
 from chain.analytics.diagnosis.symptoms.facts import AT_ONCE, Symptom, WindowFacts, format_count
 from chain.units import Address
@@ -33,3 +35,10 @@ def measure_past_convictions(facts: WindowFacts) -> Symptom:
 def measure_rejected_blocks(facts: WindowFacts) -> Symptom:
     count = facts.observation.rejected_blocks
     return Symptom(count, f"this node rejected {format_count(count, 'invalid block')}")
+
+
+def measure_size_limits(facts: WindowFacts) -> Symptom:
+    """Return how often the limit in the headers changed. The side with the larger one has no block to reject."""
+    blocks = [block for before, block in pairwise(facts.blocks) if block.gas_limit != before.gas_limit]
+    sentence = f"the size limit that blocks declare changed {format_count(len(blocks), 'time')}"
+    return Symptom(min(len(blocks), 4), sentence, blocks)
