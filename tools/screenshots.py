@@ -11,6 +11,7 @@ screenshots change only if the program or its rules do.
 
 import argparse
 import asyncio
+import math
 import os
 import sys
 import tempfile
@@ -104,6 +105,7 @@ SHOTS: Final = (
     Shot("contracts-80x24", size=(80, 24), scenario="supply-chain", after_s=3600, moment="quiet", keys=("5",)),
     Shot("debugger", scenario="attack-reentrancy", after_s=3600, moment="quiet", keys=("a", "enter")),
     Shot("lab", moment="quiet", keys=("6",)),
+    Shot("analytics", scenario="attack-censorship", after_s=420, moment="quiet", keys=("7",)),
     *build_consensus_shots(),
 )
 """All screenshots."""
@@ -153,6 +155,7 @@ def find_moment(shot: Shot) -> int:
 
 async def take(shot: Shot) -> str:
     """Return the screenshot as SVG."""
+    from app.analytics.screens.analytics import AnalyticsView
     from app.app import ChainroomApp
     from chain.units import TimeUs
 
@@ -176,6 +179,8 @@ async def take(shot: Shot) -> str:
         for key in shot.keys:
             await pilot.press(key)
             app.show()
+        for view in app.screen.query(AnalyticsView):
+            view._readings.read(math.inf)  # how much it reads in a frame depends on the machine
         for _ in range(8):  # slow views update only every few frames
             app.show()
             await pilot.pause()
