@@ -3,7 +3,7 @@
 const response = await fetch("api/v1/openapi.json");
 const spec = await response.json();
 spec.info.description =
-  "To try a request, press Authorize and enter a token: what follows `token=` in the server's link.";
+  "To try a request, press Authorize and enter a token: what follows “token=” in the server's link.";
 spec.security = [{ HTTPBearer: [] }]; // also for /metrics and others that don't declare it
 // Requests go to where the page came from. The policy would refuse the public address, if that is another one.
 spec.servers = [{ url: new URL(".", location.href).href }];
