@@ -6,7 +6,7 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from chain.consensus.base import Await, Broadcast, CancelTimer, Effect, Finalize, Forget, Publish, SetTimer, Submit
+from chain.consensus.base import Await, Broadcast, CancelTimer, Effect, Finalize, Forget, Publish, Rules, SetTimer, Submit
 from chain.consensus.protocol_file import Misuse
 from chain.encoding import encode
 from chain.errors import format_value
@@ -45,7 +45,7 @@ def check_topic(topic: object) -> None:
         raise Misuse(f"a topic must be a tuple of strings and integers, not {format_value(topic)}") from None
 
 
-def read_effects(result: Any, view: Any, nodes: int, *, has_clock_jumped: bool) -> list[Effect]:
+def read_effects(result: Any, view: Any, rules: Rules[Any], nodes: int, *, has_clock_jumped: bool) -> list[Effect]:
     """Return what a handler has returned or yielded as a list. Raises Misuse."""
     check_type("the result", result, (Iterable, "a list of effects ([] for none)"))
     effects: list[Effect] = []
@@ -64,7 +64,7 @@ def read_effects(result: Any, view: Any, nodes: int, *, has_clock_jumped: bool) 
                     )
                 effects[-1] = replace(effect, at_us=view.now_us)
             case Broadcast():
-                _check_broadcast(effect, nodes)
+                _check_broadcast(effect, rules, nodes)
             case Await():
                 check_topic(effect.topic)
             case Finalize(block) if view.get_published(block) is None:
@@ -74,7 +74,9 @@ def read_effects(result: Any, view: Any, nodes: int, *, has_clock_jumped: bool) 
     return effects
 
 
-def _check_broadcast(effect: Broadcast, nodes: int) -> None:
+def _check_broadcast(effect: Broadcast, rules: Rules[Any], nodes: int) -> None:
+    if type(rules).check_message is Rules.check_message:
+        raise Misuse("Broadcast needs Rules.check_message, which returns the message's Envelope")
     if effect.target is not None and not 0 <= effect.target < nodes:
         raise Misuse(f"Broadcast.target must be a node from 0 to {nodes - 1}, not {effect.target}")
     try:

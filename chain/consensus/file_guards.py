@@ -113,7 +113,7 @@ def _guard_agents(file: ProtocolFile, setup: Setup[Any], nodes: int) -> None:
     guarded = {}
     for kind in dict.fromkeys(map(type, setup.agents.values())):
         members: dict[str, Any] = _guard_methods(file, kind, Agent, _AGENT_RESULTS)
-        members |= {name: _guard_handler(file, kind, name, nodes) for name in MAX_CALLS_AT_ONCE}
+        members |= {name: _guard_handler(file, kind, name, setup.rules, nodes) for name in MAX_CALLS_AT_ONCE}
         members["copy"] = _build_copy(file, kind)
         if kind.on_block is not Agent.on_block and not chooses_woken:  # it would never be called
             members["hears_blocks"] = True
@@ -163,7 +163,7 @@ def _check_envelope(envelope: Envelope) -> None:
     check_type("Envelope.weight", envelope.weight, INTEGER)
 
 
-def _guard_handler(file: ProtocolFile, kind: type, name: str, nodes: int) -> Method:
+def _guard_handler(file: ProtocolFile, kind: type, name: str, rules: Rules[Any], nodes: int) -> Method:
     handler = getattr(kind, name)
 
     @wraps(handler)
@@ -176,7 +176,7 @@ def _guard_handler(file: ProtocolFile, kind: type, name: str, nodes: int) -> Met
             true_us = view.get_true_us()
             watch.has_clock_jumped |= view.now_us != true_us
             result = handler(agent, view, *arguments, **options)
-            effects = read_effects(result, view, nodes, has_clock_jumped=watch.has_clock_jumped)
+            effects = read_effects(result, view, rules, nodes, has_clock_jumped=watch.has_clock_jumped)
             if effects:
                 watch.count(name, true_us)
         except (Exception, SystemExit) as error:

@@ -13,8 +13,6 @@ from typing import Any
 
 import pytest
 
-import app.protocols
-import chain.consensus
 from app.entities import Entity
 from app.explorer.pages import LISTS
 from app.lab.screens.lab import LabView
@@ -30,68 +28,23 @@ from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.commands import StopNode
 from chain.units import MINUTE, TimeUs
 
-ROOT = Path(__file__).parents[3]
-PAGE = ROOT / "docs" / "adding-a-protocol.md"
-STEP = re.compile(r"^## \d\. [^`]+`(\S+)`\n.*?^```\w+\n(.*?)^```", re.MULTILINE | re.DOTALL)
-"""The heading of a step names a file, and its first code block is the content."""
-NAME = "taking-turns"
-REGISTRY = "chain/consensus/registry.py"
-RULES = "app/shell/rules.toml"
+from app.timeline.screens.switching import replay_under
+from chain.consensus.file_loading import register
+from chain.consensus.protocol_file import ProtocolFile
+from chain.errors import InvalidProtocol
+from app.run.last_run import save_killed
+from tests.protocol_files import RELEASED, TUTORIAL, VOTING, edit
+
+NAME = "raft.py"
 
 
-def read_steps() -> dict[str, str]:
-    """Return the code of each step by file. Another name avoids conflicts if the protocol exists already."""
-    text = PAGE.read_text(encoding="utf-8").replace("round_robin", "taking_turns").replace("round-robin", NAME)
-    return dict(STEP.findall(text))
+def load(source: str) -> Scenario:
+    settings = [f"consensus.protocol={register(ProtocolFile(NAME, source))}", "consensus.interval=5s", "network.nodes=5"]
+    return apply_settings(read_shipped_scenario("classroom"), settings)
 
 
-def insert_below(path: Path, heading: str, line: str) -> None:
-    before, found, after = path.read_text(encoding="utf-8").partition(f"{heading}\n")
-    assert found, heading
-    path.write_text(f"{before}{found}{line}\n{after}", encoding="utf-8")
-
-
-def follow_steps(project: Path) -> None:
-    steps = read_steps()
-    insert_below(project / REGISTRY, "PROTOCOLS: dict[str, ProtocolEntry] = {", steps.pop(REGISTRY).rstrip())
-    for table in steps.pop(RULES).split("\n\n"):
-        heading, line = table.splitlines()
-        insert_below(project / RULES, heading, line)
-    for name, code in steps.items():
-        (project / name).write_text(code, encoding="utf-8")
-
-
-@pytest.fixture
-def add_protocol(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Callable[[], Scenario]]:
-    """Add the protocol to this process, in an additional package folder."""
-    steps = read_steps()
-    line = steps.pop(REGISTRY)
-    del steps[RULES]
-
-    def add(*left_out: str) -> Scenario:
-        assert len(steps) == 3
-        for location, code in steps.items():
-            if location not in left_out:
-                (tmp_path / location).parent.mkdir(parents=True, exist_ok=True)
-                (tmp_path / location).write_text(code, encoding="utf-8")
-        for package in (chain.consensus, app.protocols):
-            folder = tmp_path / package.__name__.replace(".", "/")
-            monkeypatch.setattr(package, "__path__", [*package.__path__, str(folder)])
-        importlib.invalidate_caches()
-        find_presentation.cache_clear()
-        for name, entry in eval(f"{{{line}}}", vars(registry)).items():  # noqa: S307  # the page's own line
-            monkeypatch.setitem(registry.PROTOCOLS, name, entry)
-        settings = [f"consensus.protocol={NAME}", "consensus.interval=5s", "network.nodes=5"]
-        return apply_settings(read_shipped_scenario("classroom"), settings)
-
-    yield add
-    find_presentation.cache_clear()
-    for package in (chain.consensus, app.protocols):
-        sys.modules.pop(f"{package.__name__}.taking_turns", None)
-
-
-def test_the_nodes_take_turns_and_a_saved_run_replays(add_protocol: Callable[..., Scenario]) -> None:
-    simulation = build(add_protocol(), 1)
+def test_the_nodes_take_turns_and_a_saved_run_replays() -> None:
+    simulation = build(load(TUTORIAL), 1)
     simulation.run_until(TimeUs(MINUTE))
     simulation.submit(StopNode(2))
     simulation.run_until(TimeUs(2 * MINUTE))
@@ -101,8 +54,9 @@ def test_the_nodes_take_turns_and_a_saved_run_replays(add_protocol: Callable[...
     list(iter_verification(saved))  # raises if a digest differs
 
 
-def test_the_protocol_can_be_compared_with_others(add_protocol: Callable[..., Scenario]) -> None:
-    comparison = Comparison(add_protocol(), (NAME, "tendermint"), 1, TimeUs(MINUTE))
+def test_the_released_tutorial_can_be_compared_with_others() -> None:
+    scenario = load(RELEASED)
+    comparison = Comparison(scenario, (scenario.consensus["protocol"], "tendermint"), 1, TimeUs(MINUTE))
     while not comparison.advance():
         pass
     score, other = comparison.scores
@@ -111,13 +65,11 @@ def test_the_protocol_can_be_compared_with_others(add_protocol: Callable[..., Sc
     assert score["energy_kwh"] == other["energy_kwh"] > 0
 
 
-@pytest.mark.parametrize(("left_out", "title"), [((), "Round Robin"), (("app/protocols/taking_turns.py",), NAME)])
-async def test_every_screen_works_with_and_without_a_presentation(
-    start_still: Any, add_protocol: Callable[..., Scenario], left_out: tuple[str, ...], title: str
-) -> None:
-    async with start_still((120, 36), 41, add_protocol(*left_out)) as (app, pilot):
-        assert title in app.get_text()
-        for view in "123456":
+@pytest.mark.parametrize("source", [TUTORIAL, VOTING], ids=["tutorial", "voting"])
+async def test_every_screen_works(start_still: Any, source: str) -> None:
+    async with start_still((120, 36), 41, load(source)) as (app, pilot):
+        assert NAME in app.get_text()
+        for view in "1234567":
             await pilot.press(view)
             app.play(1)
             await pilot.press("question_mark", "escape")
@@ -147,39 +99,30 @@ async def test_every_screen_works_with_and_without_a_presentation(
         await pilot.press("escape", "6")
         view = app.home.get_view("lab")
         assert isinstance(view, LabView)
-        view._chosen = [NAME]
+        view._chosen = [app.world.consensus.name]
         view.query_one("Input").value = "40s"
         await pilot.press("c")
         await app.wait_until(lambda: view._worker is None)
         app.show()
         assert "Nakamoto coefficient" in app.get_text()
-        assert title in app.get_text()
+        assert NAME in app.get_text()
 
 
-@pytest.mark.statistics
-def test_the_protocol_passes_the_tests_that_cover_all_protocols(tmp_path: Path) -> None:
-    """Tests that drive the interface are left out: the test above visits the screens."""
-    for folder in ("app", "chain", "docs", "tests", "tools"):
-        shutil.copytree(ROOT / folder, tmp_path / folder, ignore=shutil.ignore_patterns("node_modules"))
-    shutil.copy(ROOT / "pyproject.toml", tmp_path)
-    follow_steps(tmp_path)
+async def test_a_run_can_be_replayed_under_a_file(start_still: Any) -> None:
+    protocol = load(VOTING).consensus["protocol"]
+    async with start_still((80, 24), 30, views=("network",)) as (app, _):
+        app.start(replay_under, app, protocol)
+        await app.wait_until(lambda: app.world.consensus.name == protocol and NAME in app.get_text())
 
-    def run_python(*arguments: str) -> str:
-        environment = os.environ | {"PYTHONPATH": str(tmp_path)}
-        done = subprocess.run(
-            [sys.executable, *arguments], cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
-        )
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
 
-    run_python("tools/check_style.py", "chain/consensus/taking_turns.py", "app/protocols/taking_turns.py")
-    run_python("tools/make_rules.py")
-    run_python("tools/make_scenarios.py")
-    page = f"docs/protocols/{NAME}.md"
-    assert (tmp_path / page).read_text(encoding="utf-8") == read_steps()[page]
-
-    # Collecting only the files that use the registry is much faster than collecting all.
-    files = [str(path) for path in tmp_path.glob("tests/*/**/test_*.py") if "PROTOCOLS" in path.read_text("utf-8")]
-    selection = f"{NAME} or test_rules.py or test_presentation.py"
-    output = run_python("-m", "pytest", "-vv", "-m", "not ui and not e2e", "-k", selection, *files)
-    assert f"[{NAME}] PASSED" in output
+async def test_a_mistake_while_drawing_names_its_line_and_keeps_the_run(start_still: Any, capsys: Any) -> None:
+    source = edit("return view.heaviest()", "return view.heaviest() if view.now_us else 1 / 0")
+    run = build(load(source))
+    run.run_until("20s")
+    with pytest.raises(InvalidProtocol):  # noqa: PT012  # raised when the program ends
+        async with start_still((80, 24), 1, views=("network",), run=run) as (app, pilot):
+            app.submit(StopNode(2))
+            await pilot.press("home")
+    assert "raft.py, line 41, in head: ZeroDivisionError" in capsys.readouterr().err
+    save_killed(app.saves)
+    assert len(app.saves.read("last")["commands"]) == 1

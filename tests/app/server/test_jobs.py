@@ -88,3 +88,15 @@ async def test_a_failed_job_reports_its_error_and_frees_its_slot(
 async def test_a_job_writes_no_files(ask: Ask, more: str) -> None:
     command = {"command": f"attack double-spend {more}"}
     assert (await ask("teacher").post("/jobs", json=command)).status_code == 422
+
+
+@pytest.mark.parametrize("options", ["--consensus mine.py", "--consensus raft --set consensus.protocol=mine.py"])
+async def test_a_job_loads_no_protocol_file(
+    ask: Ask, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, options: str
+) -> None:
+    (tmp_path / "mine.py").write_text("open('loaded', 'w')")
+    monkeypatch.chdir(tmp_path)
+    await ask("teacher").post("/jobs", json={"command": f"compare classroom {options}"})
+    job = await wait(ask)
+    assert not (tmp_path / "loaded").exists()
+    assert "a request can't load a file" in job["result"]
