@@ -33,6 +33,7 @@ from hypothesis.internal.conjecture import providers
 
 from app.contracts.contracts import ContractLibrary, get_library
 from chain.consensus import mining
+from chain.consensus.registry import PROTOCOLS
 from chain.crypto import signatures
 
 if TYPE_CHECKING:
@@ -138,6 +139,16 @@ def repeated_work() -> Iterator[None]:
         for module, name in (signatures, "crypto_sign"), (mining, "grind"):
             monkeypatch.setattr(module, name, lru_cache(1 << 17)(getattr(module, name)))
         yield
+
+
+@pytest.fixture(autouse=True)
+def protocol_files() -> Iterator[None]:
+    """Forget the protocol files that a test has loaded, which other tests would find in every list."""
+    before = set(PROTOCOLS)
+    yield
+    for protocol in PROTOCOLS.keys() - before:
+        if PROTOCOLS[protocol].file is not None:
+            del PROTOCOLS[protocol]
 
 
 HOME = os.environ.get("CHAINROOM_HOME")

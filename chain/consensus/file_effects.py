@@ -6,7 +6,18 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
-from chain.consensus.base import Await, Broadcast, CancelTimer, Effect, Finalize, Forget, Publish, Rules, SetTimer, Submit
+from chain.consensus.base import (
+    Await,
+    Broadcast,
+    CancelTimer,
+    Effect,
+    Finalize,
+    Forget,
+    Publish,
+    Rules,
+    SetTimer,
+    Submit,
+)
 from chain.consensus.protocol_file import Misuse
 from chain.encoding import encode
 from chain.errors import format_value

@@ -95,7 +95,9 @@ def test_byzantine_behaviours_change_the_run_and_replay(source: str) -> None:
         if not get_refusal(run.world.consensus.rules, behaviour):
             run.submit(c.TurnByzantine(1, behaviour))
             finish(run)
-            assert [block.hash for block in run.world.tree.records] != [block.hash for block in honest.world.tree.records]
+            assert [block.hash for block in run.world.tree.records] != [
+                block.hash for block in honest.world.tree.records
+            ]
             list(iter_verification(record(run)))
 
 

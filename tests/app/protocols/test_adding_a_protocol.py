@@ -1,14 +1,6 @@
 """The protocol in docs/adding-a-protocol.md works exactly as printed, on every screen."""
 
-import importlib
 import json
-import os
-import re
-import shutil
-import subprocess
-import sys
-from collections.abc import Callable, Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -16,30 +8,31 @@ import pytest
 from app.entities import Entity
 from app.explorer.pages import LISTS
 from app.lab.screens.lab import LabView
-from app.protocols.presentation import find_presentation
+from app.run.last_run import save_killed
 from app.run.starting import read_shipped_scenario
+from app.timeline.screens.switching import replay_under
 from app.widgets.explanation import ExplanationModal
 from app.widgets.field_list import FieldList
 from app.widgets.virtual_table import VirtualTable
-from chain.consensus import registry
+from chain.consensus.file_loading import register
+from chain.consensus.protocol_file import ProtocolFile
+from chain.errors import InvalidProtocol
 from chain.lab.compare import Comparison
 from chain.replay import iter_verification, record
 from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.commands import StopNode
 from chain.units import MINUTE, TimeUs
-
-from app.timeline.screens.switching import replay_under
-from chain.consensus.file_loading import register
-from chain.consensus.protocol_file import ProtocolFile
-from chain.errors import InvalidProtocol
-from app.run.last_run import save_killed
 from tests.protocol_files import RELEASED, TUTORIAL, VOTING, edit
 
 NAME = "raft.py"
 
 
 def load(source: str) -> Scenario:
-    settings = [f"consensus.protocol={register(ProtocolFile(NAME, source))}", "consensus.interval=5s", "network.nodes=5"]
+    settings = [
+        f"consensus.protocol={register(ProtocolFile(NAME, source))}",
+        "consensus.interval=5s",
+        "network.nodes=5",
+    ]
     return apply_settings(read_shipped_scenario("classroom"), settings)
 
 
