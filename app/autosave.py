@@ -62,6 +62,15 @@ class Autosave:
         if line or self._journal.is_behind:
             await run_beside(self._journal.write, line)
 
+    async def rescue(self) -> None:
+        """Append what was done just before a crash to the journal, unless the crash has affected the run itself."""
+        session = self._app.session
+        if session is None or not self.is_on or self._lock.locked() or session.simulation.is_damaged:
+            return
+        with suppress(Exception):  # the first error is the one to report
+            self._journal.write(self._journal.build_line(session, "", session.get_notes(), None))
+            await self.end_journal()
+
     async def end_journal(self) -> None:
         """Close the journal of an unsaved run, for recovery at the next start."""
         async with self._lock:

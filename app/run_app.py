@@ -371,6 +371,10 @@ class RunApp(WalletProgram):
             self._busy_since_s = -1.0
             self.show_notice("This part of the run takes long to compute. You can look around meanwhile.")
 
+    async def on_unmount(self) -> None:
+        if self.return_code == 1 and self.session is not None:
+            await self.autosave.rescue()
+
     def _report_failure(self) -> None:
         """Report the error in the engine that has paused the clock, once."""
         failure = None if self.session is None else self.session.simulation.failure

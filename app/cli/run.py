@@ -31,7 +31,7 @@ from app.run.sharing import is_line
 from app.run.starting import name_chain
 from app.storage.errors import ExistingFile, MissingFile
 from app.storage.saves import check_name
-from chain.consensus.protocol_file import MissingProtocol
+from chain.consensus.protocol_file import MissingProtocol, find_file_name
 from chain.errors import InvalidReplay
 from chain.ledger.parameters import LedgerParameters
 from chain.replay import Replay, record
@@ -106,6 +106,12 @@ def run_to(simulation: Simulation, until_us: TimeUs, label: str = "running") -> 
         advance(until_us)
 
 
+def _describe_energy(report: dict[str, Any]) -> str:
+    if find_file_name(report["consensus"]) and not report["energy_kwh"]:
+        return "not counted by this protocol"
+    return f"{report['energy_kwh']:.3f} kWh"
+
+
 def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
     """Print the report of a run as a table."""
     blocks = report["blocks"]
@@ -134,7 +140,7 @@ def print_report(report: dict[str, Any], ledger: LedgerParameters) -> None:
                 f"half {_show(propagation['t50_ms'], 'ms')}, nine tenths {_show(propagation['t90_ms'], 'ms')}",
             ),
             ("supply", f"{format_amount(report['supply'], ledger)} {COIN_SYMBOL}"),
-            ("energy", f"{report['energy_kwh']:.3f} kWh"),
+            ("energy", _describe_energy(report)),
             *(("fault", _describe_fault(fault)) for fault in report["faults"]),
             ("digest", report["digest"]),
         ]

@@ -251,7 +251,8 @@ def describe_role(world: World, node: int) -> str:
     """Return the name of a node's role."""
     if get_hash_rate(world, node):
         return "miner"
-    return get_presentation(world).role if get_power(world, node) else "full node"
+    takes_part = node in world.consensus.agents if find_file_name(world.consensus.name) else get_power(world, node)
+    return get_presentation(world).role if takes_part else "full node"
 
 
 def count_proposers(world: World, at_us: TimeUs) -> tuple[int, str]:

@@ -14,10 +14,10 @@ from chain.adversary.selfish_mining import SecretMiner, Selfish
 from chain.consensus.base import Agent, Rules
 from chain.consensus.delegated_proof_of_stake import DelegatedRules
 from chain.consensus.gasper import GasperRules
+from chain.consensus.mining import HashingRules
 from chain.consensus.proof_of_work import ProofOfWorkRules
 from chain.consensus.raft_rules import RaftRules
 from chain.consensus.tendermint_rules import TendermintRules
-from chain.consensus.validators import HasKeyring
 
 NO_OLD_KEYS: Final = "old keys are of use where producers are elected and take turns"
 BEHAVIOURS: dict[str, type[Byzantine]] = {
@@ -34,7 +34,7 @@ WITH_LIST: Final[dict[str, Callable[[Agent, frozenset[bytes]], Byzantine]]] = {
 def get_refusal(rules: Rules[Any], behaviour: str) -> str:
     """Return why a behaviour or attack is impossible under a protocol, or an empty string if it is possible."""
     kind = BEHAVIOURS.get(behaviour, SecretMiner if behaviour == "double-spend" else Byzantine)
-    if issubclass(kind, Equivocating) and not isinstance(rules, HasKeyring):
+    if issubclass(kind, Equivocating) and isinstance(rules, HashingRules):
         return "a miner signs nothing: two blocks at once are twice the work"
     if behaviour == "old-keys" and not isinstance(rules, DelegatedRules | TendermintRules):
         return NO_OLD_KEYS

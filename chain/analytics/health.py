@@ -16,7 +16,6 @@ from chain.consensus.block_tree import BlockRecord
 from chain.consensus.delegated_proof_of_stake import DelegatedRules
 from chain.consensus.gasper import GasperRules
 from chain.consensus.proof_of_authority import CliqueRules
-from chain.consensus.raft_rules import RaftRules
 from chain.consensus.tendermint_rules import TendermintRules
 from chain.consensus.validators import Holdings
 from chain.lab.attack_cost import compute_nakamoto_coefficient
@@ -298,8 +297,7 @@ def count_undoers(view: BlockWindow) -> int:
             running, numerator=running.numerator * total, denominator=running.denominator * sum(running.amounts)
         )
     count = compute_nakamoto_coefficient(running) or sum(amount > 0 for amount in running.amounts)
-    trusts_members = isinstance(rules, RaftRules)  # it tolerates crashes, but no lies
-    return min(1, count) if trusts_members else count
+    return count if rules.tolerates_liars else min(1, count)
 
 
 def _count_double_voters(amounts: tuple[int, ...], quorum: int) -> int:

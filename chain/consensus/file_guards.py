@@ -11,12 +11,12 @@ from functools import wraps
 from typing import Any, Final
 
 from chain.consensus.agent_copies import copy_into
-from chain.consensus.base import Agent, Effect, Envelope, Finality, Rules, Setup
+from chain.consensus.base import Agent, Envelope, Finality, Rules, Setup
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.file_effects import INTEGER, Expected, check_topic, check_type, read_effects
 from chain.consensus.protocol_file import Misuse, ProtocolFile
 from chain.consensus.quorums import Quorum
-from chain.consensus.validators import Holdings, ProtocolContext
+from chain.consensus.validators import HasKeyring, Holdings, Keyring, ProtocolContext
 from chain.errors import CommandRefused, InvalidBlock, InvalidEncoding, InvalidMessage
 from chain.units import TimeUs, format_time
 
@@ -67,6 +67,7 @@ class _Watch:
     """How often each handler has acted at ``now_us``."""
     has_clock_jumped: bool = False
     """If so, a timer in the past need not be the author's mistake."""
+    is_acting: bool = False
     is_copy: bool = False
     """Whether its block records may still be those of the run that it was copied from."""
 
@@ -103,6 +104,8 @@ def _guard_rules(file: ProtocolFile, rules: Rules[Any], interval_us: int) -> Non
     with file.blaming(kind):
         kinds = ", ".join(map(str, Finality))
         check_type("the attribute finality", getattr(rules, "finality", None), (Finality, f"one of {kinds}"))
+        if isinstance(rules, HasKeyring):
+            check_type("the attribute keyring", rules.keyring, (Keyring, "the result of build_keyring"))
     if not hasattr(rules, "interval_us"):
         object.__setattr__(rules, "interval_us", int(interval_us))
     object.__setattr__(rules, "__class__", _derive(kind, _guard_methods(file, kind, Rules, _RULES_RESULTS)))
@@ -167,20 +170,25 @@ def _guard_handler(file: ProtocolFile, kind: type, name: str, rules: Rules[Any],
     handler = getattr(kind, name)
 
     @wraps(handler)
-    def guarded(agent: Any, /, view: Any, *arguments: Any, **options: Any) -> list[Effect]:
+    def guarded(agent: Any, /, view: Any, *arguments: Any, **options: Any) -> Any:
+        if agent._guard_watch.is_acting:  # one handler calls another, and may do what it likes with the result
+            return handler(agent, view, *arguments, **options)
+        if agent._guard_watch.is_copy:
+            copy_into(agent, agent, lambda record: view.get_published(record.hash) or record)
+        watch = agent._guard_watch
+        watch.is_copy = False
+        true_us = view.get_true_us()
+        watch.has_clock_jumped |= view.now_us != true_us
+        watch.is_acting = True
         try:
-            if agent._guard_watch.is_copy:
-                copy_into(agent, agent, lambda record: view.get_published(record.hash) or record)
-            watch = agent._guard_watch
-            watch.is_copy = False
-            true_us = view.get_true_us()
-            watch.has_clock_jumped |= view.now_us != true_us
             result = handler(agent, view, *arguments, **options)
             effects = read_effects(result, view, rules, nodes, has_clock_jumped=watch.has_clock_jumped)
             if effects:
                 watch.count(name, true_us)
         except (Exception, SystemExit) as error:
             file.blame(error, handler, _REFUSALS.get(name, ()))
+        finally:
+            watch.is_acting = False
         return effects
 
     return guarded
@@ -194,6 +202,7 @@ def _build_copy(file: ProtocolFile, kind: type) -> Method:
                 copy_into(agent, other)
             except TypeError as error:
                 raise Misuse(f"an attribute can't be copied, which going back in time needs ({error})") from None
+        other._guard_watch.is_acting = False
         other._guard_watch.is_copy = True
         return other
 

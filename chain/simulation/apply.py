@@ -13,7 +13,15 @@ from chain.adversary.byzantine import OtherView
 from chain.consensus.base import Effects, LocalView
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent
-from chain.errors import ChainroomError, CommandRefused, InvalidEncoding, InvalidInput, InvalidTransaction, NodeRefused
+from chain.errors import (
+    ChainroomError,
+    CommandRefused,
+    InvalidEncoding,
+    InvalidInput,
+    InvalidProtocol,
+    InvalidTransaction,
+    NodeRefused,
+)
 from chain.ledger.actions import Deposit, Exit, SetBalance
 from chain.ledger.parameters import MAINNET, MAX_UNITS
 from chain.ledger.transaction import SignedTransaction, decode_transaction
@@ -57,7 +65,7 @@ def apply_command(world: World, command: c.Command) -> None:
     try:
         _apply(command, world)
     except ChainroomError as error:
-        if len(world.history.records) == count:
+        if len(world.history.records) == count or isinstance(error, InvalidProtocol):
             raise
         raise RuntimeError(f"a command was refused after it had taken effect: {error}") from error
 

@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from chain.consensus.base import Finality, Rules
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.protocol_file import find_file_name
 from chain.simulation.facts import get_online_heads, is_ancestor
 from chain.simulation.world import World
 from chain.units import NEVER, NodeId, TimeUs
@@ -58,7 +59,8 @@ def find_reorgs(world: World) -> Iterator[ObservedReorg]:
     """
     rules = world.consensus.rules
     is_heaviest = type(rules).head is Rules.head
-    if rules.finality is Finality.INSTANT and not is_heaviest:
+    is_shipped = not find_file_name(world.consensus.name)  # the head of a user's protocol need not be final
+    if rules.finality is Finality.INSTANT and not is_heaviest and is_shipped:
         ranges = [(1, len(world.tree))]
         iter_changes = _iter_final_changes
     elif is_heaviest:

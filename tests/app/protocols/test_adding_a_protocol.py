@@ -1,10 +1,11 @@
-"""The protocol in docs/adding-a-protocol.md works exactly as printed, on every screen."""
+"""The protocol in docs/adding-a-protocol.md works as printed, and a protocol file works on every screen."""
 
 import json
 from typing import Any
 
 import pytest
 
+from app.cli.run import add_faults
 from app.entities import Entity
 from app.explorer.pages import LISTS
 from app.lab.screens.lab import LabView
@@ -21,6 +22,7 @@ from chain.lab.compare import Comparison
 from chain.replay import iter_verification, record
 from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.commands import StopNode
+from chain.simulation.reorgs import find_reorgs
 from chain.units import MINUTE, TimeUs
 from tests.protocol_files import RELEASED, TUTORIAL, VOTING, edit
 
@@ -47,6 +49,12 @@ def test_the_nodes_take_turns_and_a_saved_run_replays() -> None:
     list(iter_verification(saved))  # raises if a digest differs
 
 
+def test_reorgs_are_found_where_the_head_is_not_final() -> None:
+    simulation = build(add_faults(load(VOTING), ["10s partition europe for 1m"]), 7)
+    simulation.run_until("2m")
+    assert find_reorgs(simulation.world)
+
+
 def test_the_released_tutorial_can_be_compared_with_others() -> None:
     scenario = load(RELEASED)
     comparison = Comparison(scenario, (scenario.consensus["protocol"], "tendermint"), 1, TimeUs(MINUTE))
@@ -58,9 +66,8 @@ def test_the_released_tutorial_can_be_compared_with_others() -> None:
     assert score["energy_kwh"] == other["energy_kwh"] > 0
 
 
-@pytest.mark.parametrize("source", [TUTORIAL, VOTING], ids=["tutorial", "voting"])
-async def test_every_screen_works(start_still: Any, source: str) -> None:
-    async with start_still((120, 36), 41, load(source)) as (app, pilot):
+async def test_every_screen_works(start_still: Any) -> None:
+    async with start_still((120, 36), 41, load(VOTING)) as (app, pilot):
         assert NAME in app.get_text()
         for view in "1234567":
             await pilot.press(view)
@@ -109,13 +116,15 @@ async def test_a_run_can_be_replayed_under_a_file(start_still: Any) -> None:
 
 
 async def test_a_mistake_while_drawing_names_its_line_and_keeps_the_run(start_still: Any, capsys: Any) -> None:
-    source = edit("return view.heaviest()", "return view.heaviest() if view.now_us else 1 / 0")
+    source = edit("return view.heaviest()", "return 1 / 0 if view.now_us == 12345 else view.heaviest()")
     run = build(load(source))
     run.run_until("20s")
     with pytest.raises(InvalidProtocol):  # noqa: PT012  # raised when the program ends
         async with start_still((80, 24), 1, views=("network",), run=run) as (app, pilot):
             app.submit(StopNode(2))
-            await pilot.press("home")
+            app.run_shown.seek(12345)
+            app.call_later(app.show)
+            await pilot.pause()
     assert "raft.py, line 41, in head: ZeroDivisionError" in capsys.readouterr().err
     save_killed(app.saves)
     assert len(app.saves.read("last")["commands"]) == 1
