@@ -68,7 +68,8 @@ class Autosave:
         if session is None or not self.is_on or self._lock.locked() or session.simulation.is_damaged:
             return
         with suppress(Exception):  # the first error is the one to report
-            self._journal.write(self._journal.build_line(session, "", session.get_notes(), None))
+            if line := self._journal.build_line(session, notes=session.get_notes()):
+                self._journal.write(line)
             await self.end_journal()
 
     async def end_journal(self) -> None:

@@ -114,7 +114,7 @@ def _guard_rules(file: ProtocolFile, rules: Rules[Any], interval_us: int) -> Non
 def _guard_agents(file: ProtocolFile, setup: Setup[Any], nodes: int) -> None:
     chooses_woken = setup.ensemble is not None or type(setup.rules).wakes_agents is not Rules.wakes_agents
     guarded = {}
-    for kind in dict.fromkeys(map(type, setup.agents.values())):
+    for kind in dict.fromkeys(type(agent) for agent in setup.agents.values()):
         members: dict[str, Any] = _guard_methods(file, kind, Agent, _AGENT_RESULTS)
         members |= {name: _guard_handler(file, kind, name, setup.rules, nodes) for name in MAX_CALLS_AT_ONCE}
         members["copy"] = _build_copy(file, kind)

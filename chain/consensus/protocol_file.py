@@ -69,10 +69,10 @@ class ProtocolFile:
         if isinstance(definition, type):
             for node in ast.walk(ast.parse(self.text)):
                 if isinstance(node, ast.ClassDef) and node.name == definition.__name__:
-                    return describe_place(self.name, node.lineno, node.name)
+                    return describe_location(self.name, node.lineno, node.name)
         code = getattr(inspect.unwrap(definition), "__code__", None)
         if code is not None and code.co_filename == self.protocol:
-            return describe_place(self.name, code.co_firstlineno, code.co_name)
+            return describe_location(self.name, code.co_firstlineno, code.co_name)
         return self.name
 
 
@@ -109,12 +109,12 @@ def describe_file_error(error: BaseException) -> str | None:
         return f"{name}, line {error.lineno}: {kind}: {error.msg}"
     for frame, line in reversed(list(walk_tb(error.__traceback__))):
         if name := find_file_name(frame.f_code.co_filename):
-            place = describe_place(name, line, frame.f_code.co_name)
-            return f"{place}: {kind}: {error}" if str(error) else f"{place}: {kind}"
+            location = describe_location(name, line, frame.f_code.co_name)
+            return f"{location}: {kind}: {error}" if str(error) else f"{location}: {kind}"
     return None
 
 
-def describe_place(name: str, line: int, function: str) -> str:
+def describe_location(name: str, line: int, function: str) -> str:
     """Return a place in a file, such as ``mine.py, line 12, in on_timer``."""
     is_anonymous = function.startswith("<")
     return f"{name}, line {line}" if is_anonymous else f"{name}, line {line}, in {function}"

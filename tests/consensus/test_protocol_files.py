@@ -102,7 +102,7 @@ def test_byzantine_behaviours_change_the_run_and_replay(source: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "place", "reason"),
+    ("old", "new", "location", "reason"),
     [
         ("return effects", "return effects)", "return effects", "SyntaxError"),
         ("from collections", "from nowhere", "from nowhere", "No module named 'nowhere'"),
@@ -131,9 +131,9 @@ def test_byzantine_behaviours_change_the_run_and_replay(source: str) -> None:
         ("self.tip = None", "self.tip = None; self.turns = (n for n in [1])", "class Voter", "can't be copied"),
     ],
 )
-def test_a_mistake_names_its_line(old: str, new: str, place: str, reason: str) -> None:
+def test_a_mistake_names_its_line(old: str, new: str, location: str, reason: str) -> None:
     source = edit(old, new)
-    line = source[: source.index(place)].count("\n") + 1
+    line = source[: source.index(location)].count("\n") + 1
     with pytest.raises(InvalidProtocol, match=rf"^mine\.py, line {line}\b") as caught:
         finish(start(source).copy())
     assert reason in str(caught.value)

@@ -1,7 +1,6 @@
 """Protocol files on the command line, which loads them only where the user names them."""
 
 import json
-import re
 import shlex
 from pathlib import Path
 from typing import Any
@@ -93,8 +92,7 @@ def test_the_workers_of_a_sweep_run_the_file(shell: Any) -> None:
 
 def test_the_server_runs_the_file(shell: Any, serve: Any) -> None:
     served = serve("classroom", "--protocol", "mine.py")
-    token = re.search(r"TOKENRE", served.output.read_text())[1]
-    assert "mine.py" in httpx2.get(f"{served.url}/api/v1/run", headers={"Authorization": f"Bearer {token}"}).text
+    assert "mine.py" in httpx2.get(served.teacher).text
 
 
 @pytest.mark.parametrize("is_path", [True, False])
