@@ -2,6 +2,7 @@
 
 import json
 import shlex
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -90,9 +91,13 @@ def test_the_workers_of_a_sweep_run_the_file(shell: Any) -> None:
     assert "2 rows" in shell("lab", "sweep", "classroom", *varied, "--seeds", "1", "--until", "30s").output
 
 
-def test_the_server_runs_the_file(shell: Any, serve: Any) -> None:
+@pytest.mark.skipif(sys.platform == "win32", reason="no signals")
+def test_the_server_runs_the_file_and_names_it_for_next_time(shell: Any, serve: Any) -> None:
     served = serve("classroom", "--protocol", "mine.py")
-    assert "mine.py" in httpx2.get(served.teacher).text
+    assert httpx2.get(served.teacher).status_code == 200
+    served.process.terminate()
+    served.process.wait()
+    assert "--protocol ./mine.py" in served.output.read_text()
 
 
 @pytest.mark.parametrize("is_path", [True, False])
