@@ -76,6 +76,7 @@ def run(
     for event in simulation.history.records:
         if event.kind == "refused-command":
             note(f"{format_time(event.time_us)}: {event.detail}")
+    _note_refusals(simulation)
     report = compute_report(simulation) | {"wall_seconds": round(time.perf_counter() - started_s, 3)}
     if as_json:
         print_json(report)
@@ -86,6 +87,13 @@ def run(
         cache_run(simulation)
         if not as_json:
             print_text(f"saved as {save}")
+
+
+def _note_refusals(simulation: Simulation) -> None:
+    """Tell the author of a protocol file what the nodes have refused, which is often why nothing happens."""
+    refused = simulation.world.refusals.items
+    if refused and find_file_name(simulation.world.consensus.name):
+        note(f"Refused blocks and messages: {len(refused)}. The first, a {refused[0].kind}: {refused[0].error}")
 
 
 def check_is_free(name: str) -> None:

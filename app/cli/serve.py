@@ -142,13 +142,16 @@ def _print_welcome(request: "ServeRequest", room: "Classroom", url: str) -> None
 def _print_farewell(request: "ServeRequest", room: "Classroom", problem: str) -> None:
     """Print how to continue. Raises ClickException if a problem has kept the run from being saved."""
     from app.server.classroom.room import name_serve
+    from chain.consensus.protocol_file import find_file_name
 
+    file_name = find_file_name(room.host.world.consensus.name)
+    protocol = ("--protocol", f"./{file_name}") if file_name else ()
     if request.is_class:
-        command = room.name_command()
+        command = room.name_command(*protocol)
     elif request.is_dev:
-        command = name_serve(room.host.saves, "--dev", "last", *room.options)
+        command = name_serve(room.host.saves, "--dev", "last", *room.options, *protocol)
     else:
-        command = name_serve(room.host.saves, *room.options)
+        command = name_serve(room.host.saves, *room.options, *protocol)
     if problem:
         raise click.ClickException(f"{problem} Its journal is kept. To continue it, run: {command}")
     subject = "class" if request.is_class else "run"

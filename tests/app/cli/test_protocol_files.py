@@ -86,6 +86,11 @@ def test_a_mistake_comes_with_its_moment_and_is_not_called_a_bug(shell: Any, che
         assert " bug" not in result.stderr
 
 
+def test_a_run_names_the_authors_rule_that_refuses_its_blocks(shell: Any) -> None:
+    Path("mine.py").write_text(edit("<= parent", "> parent"))
+    assert "a block: the epoch is too early; rule: my rule" in shell(*RUN).stderr
+
+
 def test_the_workers_of_a_sweep_run_the_file(shell: Any) -> None:
     varied = ("--vary", "consensus.protocol=./mine.py,raft")
     assert "2 rows" in shell("lab", "sweep", "classroom", *varied, "--seeds", "1", "--until", "30s").output

@@ -24,7 +24,7 @@ from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.commands import StopNode
 from chain.simulation.reorgs import find_reorgs
 from chain.units import MINUTE, TimeUs
-from tests.protocol_files import RELEASED, TUTORIAL, VOTING, edit
+from tests.protocol_files import PAGE, RELEASED, TUTORIAL, VOTING, edit
 
 NAME = "raft.py"
 
@@ -47,6 +47,14 @@ def test_the_nodes_take_turns_and_a_saved_run_replays() -> None:
     assert [record.origin for record in simulation.world.tree.records[1:]] == [turn % 5 for turn in turns]
     saved = json.loads(json.dumps(record(simulation)))
     list(iter_verification(saved))  # raises if a digest differs
+
+
+def test_the_tutorials_votes_are_counted() -> None:
+    votes = PAGE.split("```python\n")[2].partition("```")[0]
+    simulation = build(load(f"{TUTORIAL}{votes}RoundRobinRules = VotingRules\nRoundRobinAgent = VotingAgent"))
+    simulation.run_until("9s")
+    block = simulation.world.get_canonical().hash
+    assert simulation.world.view(0).get_weight(("vote", block), block) == 5
 
 
 def test_reorgs_are_found_where_the_head_is_not_final() -> None:
