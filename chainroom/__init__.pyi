@@ -1,5 +1,6 @@
 # The names that `import chainroom` offers. _exports.py reads this file, so a line here is all that a new one needs.
 
+from app.lab.chaos import check_protocol as check_protocol
 from app.storage.protocol_files import load_protocol as load_protocol
 from chain.analytics.analysis import Analysis as Analysis
 from chain.analytics.analysis import find_metrics as find_metrics

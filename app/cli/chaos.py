@@ -1,121 +1,90 @@
-"""``chainroom check --chaos``: random short runs under the checkers of chain/lab/chaos."""
+"""``chainroom check --chaos``: random short runs of all protocols, of one, or of each file in a folder."""
 
 import secrets
+import sys
 from collections import Counter
-from collections.abc import Iterator
+from contextlib import redirect_stdout
 from typing import Any, Final
 
 import click
-import msgspec
 
 from app.cli.base import note, print_json, print_table, print_text, show_progress
+from app.cli.submitted_protocols import check_folder
 from app.formatting import plural
-from app.run.sharing import write_line
-from app.run.switching import ProtocolSwitch
-from chain.errors import ChainroomError
-from chain.lab.chaos.plans import Plan, draw_plan
-from chain.lab.chaos.trials import ChaosFailure, TrialOutcome, build_failed_run, run_trial, shrink
-from chain.simulation.simulation import Simulation
-from chain.units import SECOND
+from app.lab.chaos import run_batch
+from app.lab.watchdog import stop_endless_calls
+from app.storage.installation import name_command
+from app.storage.protocol_files import is_protocol_path, load_protocol
+from app.storage.texts import find_path
+from chain.consensus.protocol_file import find_file_name
+from chain.consensus.registry import PROTOCOLS
+from chain.lab.compare import check_protocols
 
-MAX_FAILURES: Final = 5
-"""A batch ends after this many, because shrinking takes long and one bug fails many runs."""
 FRESH_SEEDS: Final = 10**9
-FIELD_WIDTH: Final = 40
-"""Transactions and contracts are cut off after this many characters."""
+PROMISES: Final = {
+    "progress": "It doesn't promise that final blocks never conflict, so that was not tested.",
+    "crash-tolerant finality": "It doesn't claim to tolerate liars, so finality was tested without them.",
+    "Byzantine finality": "Finality was tested against partitions, late messages, crashes and twins.",
+}
 
 
-def check_chaos(count: int, seed: int | None, as_json: bool, protocol: str = "") -> None:
-    """Test runs, of all protocols or one, and print the result. Raises ClickException if one fails."""
+def check_chaos(count: int, seed: int | None, as_json: bool, argument: str = "") -> None:
+    """Test runs and print the result. ``argument`` is that of ``--protocol``. Raises ClickException if one fails."""
     if seed is None:
         seed = secrets.randbelow(FRESH_SEEDS)
         note(f"To repeat these runs, add --seed {seed}.")
-    outcomes: dict[str, list[TrialOutcome]] = {}
-    failures: list[dict[str, Any]] = []
-    with show_progress("checking", count) as advance:
-        for number in range(count):
-            plan = draw_plan(seed, number, protocol)
-            outcome = run_trial(plan, switch_protocol)
-            outcomes.setdefault(plan.protocol, []).append(outcome)
-            if outcome.failure is not None:
-                failures.append(
-                    {"run": number + 1} | _describe_failure(*shrink(plan, outcome.failure, switch_protocol))
-                )
-            advance(number + 1)
-            if len(failures) == MAX_FAILURES:
-                break
-    rows = [_summarize(name, found) for name, found in outcomes.items()]
-    runs = sum(row["runs"] for row in rows)
+    if argument and argument not in PROTOCOLS and find_path(argument).is_dir():
+        check_folder(find_path(argument), count, seed, as_json)
+        return
+    with stop_endless_calls(), redirect_stdout(sys.stderr):  # a protocol may print
+        protocol = load_protocol(argument) if is_protocol_path(argument) else argument
+        if protocol:
+            check_protocols([protocol])
+        with show_progress("checking", count) as advance:
+            report = run_batch(count, seed, protocol, advance)
+    failures = report["failures"]
+    runs = report["runs"]
     if as_json:
-        print_json({"seed": seed, "runs": runs, "protocols": rows, "failures": failures})
+        print_json(report)
     else:
-        _print_rows(rows)
+        _print_rows(report["protocols"])
         for failure in failures:
-            _print_failure(failure)
+            _print_failure(failure, argument)
     if failures:
         stopped = f" The other {count - runs} were not made." if runs < count else ""
         raise click.ClickException(f"{len(failures)} of {plural(runs, 'run')} failed with seed {seed}.{stopped}")
     if not as_json:
-        print_text(f"{plural(runs, 'run')} passed with seed {seed}.")
+        promise = f" {PROMISES[report['protocols'][0]['promise']]}" if protocol else ""
+        print_text(f"{plural(runs, 'run')} passed with seed {seed}.{promise}")
 
 
-def switch_protocol(original: Simulation, protocol: str) -> Iterator[Simulation]:
-    """Repeat a run as "Try another consensus" does, and yield the new run before and after each step."""
-    switch = ProtocolSwitch(original, protocol)
-    yield switch.simulation
-    try:
-        for _ in switch.iter_steps():
-            yield switch.simulation
-    except ChainroomError as error:
-        if type(error) is not ChainroomError:  # a plain one declines the switch, as after a hard fork
-            raise
-
-
-def _summarize(protocol: str, outcomes: list[TrialOutcome]) -> dict[str, Any]:
-    return {
-        "protocol": protocol,
-        "runs": len(outcomes),
-        "failed": sum(outcome.failure is not None for outcome in outcomes),
-        "finality_held": sum(outcome.is_finality_checked for outcome in outcomes),
-        "progressed": sum(outcome.failure is None and not outcome.halt_reason for outcome in outcomes),
-        "halted": dict(Counter(outcome.halt_reason for outcome in outcomes if outcome.halt_reason)),
-    }
-
-
-def _describe_failure(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
-    simulation = build_failed_run(plan, failure)
-    return {
-        "protocol": plan.protocol,
-        "check": failure.check,
-        "message": failure.message,
-        "seconds": failure.at_us / SECOND,
-        "commands": [{"seconds": step.at_us / SECOND} | msgspec.to_builtins(step.command) for step in failure.causes],
-        "moment": write_line(simulation, simulation.now_us),
-    }
+def _name(protocol: str) -> str:
+    return find_file_name(protocol) or protocol
 
 
 def _print_rows(rows: list[dict[str, Any]]) -> None:
-    keys = ("protocol", "runs", "failed", "finality_held", "progressed")
-    table = [[key.upper().replace("_", " ") for key in keys]]
+    keys = ("runs", "failed", "finality_held", "progressed")
+    table = [[key.upper().replace("_", " ") for key in ("protocol", *keys)]]
     halted = Counter[str]()
     for row in rows:
-        table.append([str(row[key]) for key in keys])
+        table.append([_name(row["protocol"]), *(str(row[key]) for key in keys)])
         halted.update(row["halted"])
     print_table(table)
     for reason, runs in halted.items():
         print_text(f"No progress was required of {plural(runs, 'run')}: {reason}.")
 
 
-def _write_field(key: str, value: object) -> str:
-    text = f"{key}={value}"
-    return text if len(text) <= FIELD_WIDTH else f"{text[:FIELD_WIDTH]}…"
-
-
-def _print_failure(failure: dict[str, Any]) -> None:
+def _print_failure(failure: dict[str, Any], argument: str) -> None:
     print_text("")
-    print_text(f"Run {failure['run']}, {failure['protocol']}, {failure['check']}: {failure['message']}")
-    for command in failure["commands"]:
-        fields = " ".join(_write_field(key, command[key]) for key in command if key not in ("seconds", "command"))
-        print_text(f"  at {command['seconds']:.2f} s: {command['command']} {fields}".rstrip())
-    print_text("To open it, paste this line after 'chainroom play':")
-    print_text(failure["moment"])
+    print_text(
+        f"Run {failure['run']}, {_name(failure['protocol'])}, {failure['check']}: {failure['message'].rstrip('.')}."
+    )
+    if failure["moment"] is None:
+        return
+    cause = "after this:" if failure["story"] else "without any disturbance before."
+    print_text(f"That was at {failure['seconds']:.1f} s, among {plural(failure['nodes'], 'node')}, {cause}")
+    for command, sentence in zip(failure["commands"], failure["story"], strict=True):
+        print_text(f"{command['seconds']:8.2f} s  {sentence}")
+    option = ("--protocol", argument) if is_protocol_path(argument) else ()
+    print_text("To open that moment:")
+    print_text(name_command("play", *option, failure["moment"]))

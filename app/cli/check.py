@@ -1,5 +1,6 @@
 """``chainroom check``: compare simulated with known values (chain/lab/checks.py), or test random runs."""
 
+from pathlib import Path
 from typing import Any
 
 import click
@@ -7,6 +8,9 @@ import click
 from app.cli.base import json_option, print_result, print_text, seed_option, work_through
 from app.cli.root import cli
 from app.cli.sources import read_scenario
+from app.storage.atomic import write_new
+from app.storage.installation import name_command
+from app.storage.paths import get_shipped_manual
 from chain.errors import InvalidInput
 from chain.lab.all_checks import CHECKS
 from chain.lab.checks import Check, CheckContext, compute_row
@@ -26,16 +30,36 @@ EXAMPLE = (
     metavar="N",
     help="Instead, test N short runs with random faults, attacks and commands.",
 )
+@click.option(
+    "--protocol",
+    default="",
+    metavar="NAME|PATH",
+    help="With --chaos: test one protocol, or each file in a folder. Runs the files' code.",
+)
+@click.option("--starter", metavar="FILE", type=click.Path(path_type=Path), help="Write the workshop's starter file.")
 @seed_option
 @json_option
-def check_theory(quick: bool, only: tuple[str, ...], chaos: int | None, seed: int | None, as_json: bool) -> None:
+def check_theory(
+    quick: bool,
+    only: tuple[str, ...],
+    chaos: int | None,
+    protocol: str,
+    starter: Path | None,
+    seed: int | None,
+    as_json: bool,
+) -> None:
     """Compare the simulation with theory and published values. Exits with 1 if a check fails."""
+    if starter is not None:
+        write_starter(starter)
+        return
+    if protocol and chaos is None:
+        raise click.UsageError("--protocol needs a number of runs, such as --chaos 100", click.get_current_context())
     if chaos is not None:
         if quick or only:
             raise click.UsageError("--chaos can't be combined with --quick or --only", click.get_current_context())
         from app.cli.chaos import check_chaos  # slow to import
 
-        check_chaos(chaos, seed, as_json)
+        check_chaos(chaos, seed, as_json, protocol)
         return
     chosen = choose_checks(quick, only)
     bench = CheckContext(DEFAULT_SEED if seed is None else seed, quick, read_scenario)
@@ -47,6 +71,13 @@ def check_theory(quick: bool, only: tuple[str, ...], chaos: int | None, seed: in
         raise click.ClickException(f"{outside} of {len(rows)} checks are outside their tolerance.")
     if not as_json:
         print_text(f"All {len(rows)} checks have passed.")
+
+
+def write_starter(target: Path) -> None:
+    """Write the file with which the exercise of docs/workshop.md begins."""
+    write_new(target, (get_shipped_manual() / "starter.py").read_bytes())
+    command = name_command("check", "--chaos", "100", "--protocol", str(target))
+    print_text(f"Wrote {target}. To test it: {command}", target)
 
 
 def choose_checks(quick: bool, only: tuple[str, ...]) -> list[Check]:

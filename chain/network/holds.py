@@ -34,8 +34,8 @@ def apply_holds(holds: Iterable[Hold], origin: int, arrival: IntArray) -> IntArr
         if origin not in hold.senders:
             continue
         for node in hold.receivers:
-            at_us = delivery.item(node)
+            at_us = arrival.item(node)
             if node != origin and hold.after_us < at_us < min(hold.until_us, hold.release_us):
                 delivery = delivery.copy() if delivery is arrival else delivery
-                delivery[node] = hold.release_us
+                delivery[node] = max(delivery.item(node), hold.release_us)
     return delivery

@@ -4,12 +4,12 @@ As many nodes as may lie get a twin (chain/node/twin.py). Then a few episodes fo
 each twin from its original, so that the liars vote on both sides.
 """
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection
 from itertools import combinations
 from typing import Final
 
 from chain.lab.chaos.finality import is_too_strong
-from chain.lab.chaos.steps import DISTURBED_US, INTERVAL_US, Dice, TimedCommand
+from chain.lab.chaos.steps import DISTURBED_US, INTERVAL_US, Dice, TimedCommand, name_nodes
 from chain.lab.chaos.transactions import STRANGER
 from chain.simulation import commands as c
 from chain.simulation.world import World
@@ -111,7 +111,7 @@ class EdgeSchedule:
         self._split(self._draw_bare_quorum(), awaits_block=True)
         self._now_us += HOP_US + dice.below(3 * HOP_US)
         nodes = dice.shuffle(sorted(self._nodes - set(self._hosts.values())))
-        self._give(c.Crash(where=_name(nodes[: 1 + dice.below(len(nodes))]), duration="300ms"))
+        self._give(c.Crash(where=name_nodes(nodes[: 1 + dice.below(len(nodes))]), duration="300ms"))
         self._split(self._draw_bare_quorum())
         self._now_us += 2 * INTERVAL_US
 
@@ -120,7 +120,9 @@ class EdgeSchedule:
         duration_us = 6 * INTERVAL_US
         side = self._draw_bare_quorum()
         self._split(side)
-        self._give(c.Lag(where=_name(sorted(side)), by=self._dice.choose(("1s", "3s")), duration=f"{duration_us}us"))
+        self._give(
+            c.Lag(where=name_nodes(sorted(side)), by=self._dice.choose(("1s", "3s")), duration=f"{duration_us}us")
+        )
         self._now_us += duration_us
         self._split(self._nodes)
         self._now_us += INTERVAL_US // 2
@@ -134,7 +136,7 @@ class EdgeSchedule:
         ways: tuple[list[c.Command], ...] = (
             [c.SetNextBlock(node, coinbase=STRANGER) for node in nodes],
             [c.TurnByzantine(node, behaviour) for node in nodes],
-            [dice.choose((c.Stop(where=_name(nodes)), c.ClockSkew(where=_name(nodes), by=skew)))],
+            [dice.choose((c.Stop(where=name_nodes(nodes)), c.ClockSkew(where=name_nodes(nodes), by=skew)))],
         )
         for command in (c.Heal(), *ways[number % len(ways)]):
             self._give(command)
@@ -172,7 +174,3 @@ class EdgeSchedule:
 
     def _give(self, command: c.Command, awaits_block: bool = False) -> None:
         self._steps.append(TimedCommand(TimeUs(self._now_us), command, awaits_block))
-
-
-def _name(nodes: Iterable[int]) -> str:
-    return " ".join(f"n{node:02d}" for node in nodes)

@@ -18,6 +18,13 @@ def promises_finality(rules: Rules[Any]) -> bool:
     return rules.finality in (Finality.INSTANT, Finality.ECONOMIC)
 
 
+def name_promise(rules: Rules[Any]) -> str:
+    """Return the strongest thing that a protocol is tested for."""
+    if not promises_finality(rules):
+        return "progress"
+    return "Byzantine finality" if rules.tolerates_liars else "crash-tolerant finality"
+
+
 def find_conflict(blocks: list[BlockRecord]) -> tuple[BlockRecord, BlockRecord] | None:
     """Return two of the blocks that are not on one branch."""
     for lower, higher in pairwise(sorted(blocks, key=lambda block: block.height)):

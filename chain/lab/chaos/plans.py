@@ -76,6 +76,8 @@ class Plan:
     """Another protocol, under which the run is repeated afterwards."""
     absent: tuple[int, ...] = ()
     """Nodes that are switched off in the end. The others must go on without them."""
+    patience_us: int = 300 * INTERVAL_US
+    """How long a healed network may take to finalize a new block."""
     checks_refusals: bool = True
     """Whether the whole state is compared around each refused command."""
 

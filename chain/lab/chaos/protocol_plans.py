@@ -13,14 +13,16 @@ from chain.lab.chaos.edges import EdgeSchedule
 from chain.lab.chaos.finality import is_too_strong, promises_finality
 from chain.lab.chaos.hunting import hunt
 from chain.lab.chaos.plans import PEOPLE, Detour, Plan, draw_edge_setting, draw_plan, draw_scenario, spread
-from chain.lab.chaos.steps import DISTURBED_US, INTERVAL_US, Dice
+from chain.lab.chaos.steps import DISTURBED_US, INTERVAL_US, Dice, name_nodes
 from chain.randomness import draw_below
 from chain.scenario import MAX_SEED, build, convert_scenario
 from chain.simulation import commands as c
 from chain.simulation.world import World
 from chain.units import Span, TimeUs
 
+FAULTS: Final[tuple[type[c.LocalFault], ...]] = (c.Partition, c.Stop, c.Crash, c.Lag, c.Loss)
 MAX_FAULTS: Final = 5
+CALM_PATIENCE_US: Final = 100 * INTERVAL_US
 
 
 def draw_protocol_plan(seed: int, number: int, protocol: str) -> Plan:
@@ -43,6 +45,9 @@ def draw_protocol_plan(seed: int, number: int, protocol: str) -> Plan:
         return draw_plan(seed, 2 * turn + position if has_hunts else number, protocol)
     if position:
         return replace(plan, steps=tuple(EdgeSchedule(dice, start.world).draw(turn, halts=False)))
+    plan = replace(plan, absent=_list_absent(start.world, first=turn))
+    if number == 0:  # a first draft needs no faults to fail, and its author shouldn't have to wait
+        return replace(plan, patience_us=CALM_PATIENCE_US)
     return _draw_everyday_plan(dice, plan, start.world)
 
 
@@ -65,18 +70,16 @@ def _draw_everyday_plan(dice: Dice, plan: Plan, world: World) -> Plan:
         steps=tuple(sorted(spread(dice, commands, DISTURBED_US), key=lambda step: step.at_us)),
         detour=Detour(TimeUs(dice.below(DISTURBED_US // 2)), (_draw_fault(dice, world),), "branch"),
         replay="elsewhere",
-        absent=_draw_absent(dice, world),
     )
 
 
 def _draw_fault(dice: Dice, world: World) -> c.Command:
     nodes = dice.shuffle(range(world.node_count))[: 1 + dice.below(world.node_count - 1)]
-    where = " ".join(f"n{node:02d}" for node in sorted(nodes))
-    kind = dice.choose((c.Partition, c.Stop, c.Crash, c.Lag, c.Loss))
-    return kind(where=where, duration=dice.choose(("2s", "5s", "15s")))
+    kind = dice.choose(FAULTS)
+    return kind(where=name_nodes(sorted(nodes)), duration=dice.choose(("2s", "5s", "15s")))
 
 
-def _draw_absent(dice: Dice, world: World) -> tuple[int, ...]:
+def _list_absent(world: World, first: int) -> tuple[int, ...]:
     """Return as many neighbouring nodes as the protocol says it can do without; none if it doesn't say."""
     rules = world.consensus.rules
     if type(rules).get_quorum is Rules.get_quorum:
@@ -84,7 +87,7 @@ def _draw_absent(dice: Dice, world: World) -> tuple[int, ...]:
     holdings = rules.get_holdings(world.tree.records[0].state, world.consensus.agents)
     spare = sum(holdings.amounts) - max(1, rules.get_quorum(sum(holdings.amounts)).amount)
     holders = list(zip(holdings.nodes, holdings.amounts, strict=True))
-    first = dice.below(len(holders))
+    first %= len(holders)
     absent = []
     for node, amount in holders[first:] + holders[:first]:
         spare -= amount

@@ -24,6 +24,11 @@ class TimedCommand(NamedTuple):
     """Whether it waits for the next block, which begins a round under any protocol. Later commands are put off too."""
 
 
+def name_nodes(nodes: Iterable[int]) -> str:
+    """Return nodes as the location of a fault."""
+    return " ".join(f"n{node:02d}" for node in nodes)
+
+
 class Dice:
     """The random values of one plan."""
 

@@ -13,6 +13,7 @@ import msgspec
 from chain.consensus.protocol_file import describe_file_error
 from chain.errors import CommandRefused
 from chain.lab.chaos.checkers import Checkers
+from chain.lab.chaos.finality import name_promise
 from chain.lab.chaos.healing import list_remedies
 from chain.lab.chaos.plans import Detour, Plan
 from chain.lab.chaos.progress import (
@@ -24,7 +25,7 @@ from chain.lab.chaos.progress import (
 )
 from chain.lab.chaos.refusals import give_command
 from chain.lab.chaos.replaying import check_replay
-from chain.lab.chaos.steps import DISTURBED_US, INTERVAL_US, TimedCommand
+from chain.lab.chaos.steps import DISTURBED_US, INTERVAL_US, TimedCommand, name_nodes
 from chain.lab.chaos.violation import Violation
 from chain.scenario import EventParameters, build, convert_scenario
 from chain.simulation import commands as c
@@ -34,8 +35,6 @@ from chain.units import SECOND, Span, TimeUs
 
 HEALED_US: Final = TimeUs(DISTURBED_US + 1)
 """Between the protocols' timers, so that it doesn't matter whether a scenario or a user gives the commands."""
-PATIENCE_US: Final = 300 * INTERVAL_US
-"""How long a healed network may take to finalize a new block."""
 SAMPLE_US: Final = 2 * INTERVAL_US
 """Time between two checks of the run."""
 ROUND_US: Final = 4 * INTERVAL_US
@@ -67,6 +66,8 @@ class TrialOutcome:
     """Whether the protocol promises that final blocks never conflict, and its assumptions held."""
     halt_reason: str = ""
     """Why the run was allowed to make no progress."""
+    promise: str = ""
+    """What the protocol declares; empty if it couldn't be built."""
 
 
 class _Trial:
@@ -76,6 +77,7 @@ class _Trial:
         self.plan = plan
         self.simulation = simulation
         self.checkers = Checkers(simulation)
+        self.promise = name_promise(simulation.world.consensus.rules)
         self.causes: list[TimedCommand] = []
         self.remedies: list[TimedCommand] = []
         self._detour = plan.detour
@@ -93,7 +95,9 @@ class _Trial:
             check_replay(self.simulation, is_elsewhere=self.plan.replay == "elsewhere")
         if switch is not None and self.plan.switch_to:
             self._check_switch(switch)
-        return TrialOutcome(is_finality_checked=self.checkers.finality.is_promised, halt_reason=halt_reason)
+        return TrialOutcome(
+            is_finality_checked=self.checkers.finality.is_promised, halt_reason=halt_reason, promise=self.promise
+        )
 
     def _disturb(self) -> None:
         delay_us = 0
@@ -153,9 +157,11 @@ class _Trial:
         healed_us = simulation.now_us
         while lack := self._find_lack(healed_us):
             waited_us = simulation.now_us - healed_us
-            if waited_us >= PATIENCE_US // 10 and (reason := find_halt_reason(simulation, self.checkers.finality)):
+            if waited_us >= self.plan.patience_us // 10 and (
+                reason := find_halt_reason(simulation, self.checkers.finality)
+            ):
                 return reason
-            if waited_us >= PATIENCE_US:
+            if waited_us >= self.plan.patience_us:
                 raise Violation("progress", f"after {waited_us // SECOND} s without faults, {lack}")
             if self.plan.table["consensus"].get("mining") == "manual":
                 self._give_remedy(c.MineBlock(0))
@@ -165,12 +171,12 @@ class _Trial:
     def _go_on_without(self, absent: tuple[int, ...]) -> None:
         simulation = self.simulation
         since_us = simulation.now_us
-        names = " ".join(f"n{node:02d}" for node in absent)
+        names = name_nodes(absent)
         self._give_remedy(c.Stop(where=names))
         others = [node for node in range(simulation.world.node_count) if node not in absent]
         while not share_new_block(simulation.world, others, since_us):
-            if simulation.now_us >= since_us + PATIENCE_US:
-                lack = f"the others have agreed on no block for {PATIENCE_US // SECOND} s"
+            if simulation.now_us >= since_us + self.plan.patience_us:
+                lack = f"the others have agreed on no block for {self.plan.patience_us // SECOND} s"
                 raise Violation("progress", f"with {names} off, {lack}, although get_quorum says that they are enough")
             self._advance(simulation.now_us + SAMPLE_US)
 
@@ -209,7 +215,8 @@ def run_trial(plan: Plan, switch: Switch | None = None) -> TrialOutcome:
     if trial is None:
         return TrialOutcome(ChaosFailure(check, message, TimeUs(0), ()))
     given = (*trial.causes, *trial.remedies)
-    return TrialOutcome(ChaosFailure(check, message, trial.simulation.now_us, given, causes=tuple(trial.causes)))
+    failure = ChaosFailure(check, message, trial.simulation.now_us, given, causes=tuple(trial.causes))
+    return TrialOutcome(failure, promise=trial.promise)
 
 
 def shrink(plan: Plan, failure: ChaosFailure, switch: Switch | None = None) -> tuple[Plan, ChaosFailure]:
@@ -224,7 +231,8 @@ def shrink(plan: Plan, failure: ChaosFailure, switch: Switch | None = None) -> t
         failure = found
         return True
 
-    adopt(replace(plan, steps=failure.causes, detour=None, switch_to=""))
+    if plan.steps or plan.detour or plan.switch_to:
+        adopt(replace(plan, steps=failure.causes, detour=None, switch_to=""))
     size = len(plan.steps)
     while size:
         count = len(plan.steps)

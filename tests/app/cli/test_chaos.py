@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from click.testing import Result
 
-from app.cli.chaos import switch_protocol
+from app.lab.chaos import switch_protocol
 from app.run.sharing import read_line
 from chain.consensus.raft_rules import RaftRules
 from chain.lab.chaos.plans import draw_plan
@@ -67,7 +67,7 @@ def test_prints_a_command_that_opens_the_run_just_before_an_exception(
     result = chainroom("check", "--chaos", 1, "--seed", seed)
     assert result.exit_code == 1
     assert "exception: OverflowError: planted" in result.stdout
-    assert re.findall(r"at [\d.]+ s: (\S+)", result.stdout) == ["lag"]
+    assert re.findall(r"(?m)^ +[\d.]+ s  (.*)", result.stdout) == ["The command lag was given."]
     text = result.stdout.split()[-1]
     assert chainroom("replay", text).exit_code == 0
     line = read_line(text)

@@ -1,0 +1,48 @@
+"""Interrupts a function of a protocol's file that doesn't return, and says where it was."""
+
+import sys
+import threading
+from _thread import interrupt_main
+from collections.abc import Iterator
+from contextlib import contextmanager
+from traceback import walk_stack
+from types import FrameType
+from typing import Final
+
+from chain.consensus.protocol_file import describe_place, find_file_name
+from chain.errors import InvalidProtocol
+
+PATIENCE_S: Final = 10
+
+
+@contextmanager
+def stop_endless_calls() -> Iterator[None]:
+    """Raise InvalidProtocol if the main thread stays in one call for too long. Other threads can't be interrupted."""
+    if threading.current_thread() is not threading.main_thread():
+        yield
+        return
+    done = threading.Event()
+    places: list[str] = []
+    threading.Thread(target=_watch, args=(threading.get_ident(), done, places), daemon=True).start()
+    try:
+        yield
+    except KeyboardInterrupt:
+        if places:
+            raise InvalidProtocol(
+                f"{places[0]}: still running after {PATIENCE_S} s; is this an endless loop?"
+            ) from None
+        raise
+    finally:
+        done.set()
+
+
+def _watch(thread: int, done: threading.Event, places: list[str]) -> None:
+    earlier: list[FrameType] = []
+    while not done.wait(PATIENCE_S):
+        frames = [frame for frame, _ in walk_stack(sys._current_frames()[thread])]
+        for frame in frames:
+            if frame in earlier and (name := find_file_name(frame.f_code.co_filename)):
+                places.append(describe_place(name, frame.f_lineno, frame.f_code.co_name))
+                interrupt_main()
+                return
+        earlier = frames
