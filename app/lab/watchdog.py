@@ -9,7 +9,7 @@ from traceback import walk_stack
 from types import FrameType
 from typing import Final
 
-from chain.consensus.protocol_file import describe_place, find_file_name
+from chain.consensus.protocol_file import describe_location, find_file_name
 from chain.errors import InvalidProtocol
 
 PATIENCE_S: Final = 10
@@ -42,7 +42,7 @@ def _watch(thread: int, done: threading.Event, places: list[str]) -> None:
         frames = [frame for frame, _ in walk_stack(sys._current_frames()[thread])]
         for frame in frames:
             if frame in earlier and (name := find_file_name(frame.f_code.co_filename)):
-                places.append(describe_place(name, frame.f_lineno, frame.f_code.co_name))
+                places.append(describe_location(name, frame.f_lineno, frame.f_code.co_name))
                 interrupt_main()
                 return
         earlier = frames
