@@ -124,11 +124,11 @@ async def test_nothing_is_offered_between_the_dialogs_of_the_race(begun, monkeyp
         switch_future = player.app.switch_future
         offers = []
 
-        async def switch_and_look(session):
+        async def switch_and_record(session):
             await switch_future(session)
             offers.append(player.app.tour.build_invitation().button)
 
-        monkeypatch.setattr(player.app, "switch_future", switch_and_look)
+        monkeypatch.setattr(player.app, "switch_future", switch_and_record)
         await player.press("enter")
         await player.see("Go on with Tendermint")
         assert offers == [""]
