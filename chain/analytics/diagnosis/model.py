@@ -21,6 +21,7 @@ from chain.analytics.diagnosis.symptoms.facts import Array
 
 HEALTHY: Final = "healthy"
 OUTSIDE: Final = "outside"
+SLOW: Final = "slow"
 OVERLOAD: Final = "overload"
 """Reported as "slow", but learned apart from slow links. As one cause, full blocks would excuse any number of forks."""
 MAX_REASONS: Final = 3
@@ -94,7 +95,7 @@ class ProtocolModel(msgspec.Struct, frozen=True):
             doubts = [] if cause == OUTSIDE else self._list_unexplained(values, cause)
             probability = probabilities[cause] * DOUBT ** len(doubts)
             if cause != OUTSIDE and probability >= MIN_PROBABILITY and (reasons := self._list_reasons(values, cause)):
-                return ModelOutput("slow" if cause == OVERLOAD else cause, probability, reasons)
+                return ModelOutput(SLOW if cause == OVERLOAD else cause, probability, reasons)
             if reasons := doubts or self._list_reasons(values, OUTSIDE) or extreme:
                 return ModelOutput(OUTSIDE, None, reasons[:MAX_REASONS])
         return ModelOutput(HEALTHY, probabilities[HEALTHY], [])
@@ -103,7 +104,10 @@ class ProtocolModel(msgspec.Struct, frozen=True):
         """Return the strong signs of something else, and other symptoms that exceed what a cause showed in training."""
         signs = [name for name in self._list_beyond(values, self.rare) if OUTSIDE in FEATURES[name].causes]
         names = signs + self._list_above(values, self.ceilings[cause])
-        return _drop_repetitions([name for name in names if cause not in FEATURES[name].causes])
+        unexplained = _drop_repetitions([name for name in names if cause not in FEATURES[name].causes])
+        # Any fault can strike a slow network, whose many symptoms are then only one reason for doubt.
+        of_slowness = [name for name in unexplained if SLOW in FEATURES[name].causes]
+        return [name for name in unexplained if name not in of_slowness[1:]]
 
     def _list_above(self, values: Sequence[float], ceilings: Sequence[float]) -> list[str]:
         return [

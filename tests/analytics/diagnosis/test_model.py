@@ -65,6 +65,15 @@ def test_unexplained_symptoms_lower_the_probability_until_it_is_something_else()
     assert model.judge(build_values(delay=1, boycott=7, challenger=7, mixed_batch=7, own_batches=7)).cause == "outside"
 
 
+def test_the_symptoms_of_a_slow_network_cast_doubt_on_an_attack_only_once() -> None:
+    model = build_model()
+    model.biases["selfish-mining"] = -2
+    model.weights["selfish-mining"] = build_values(challenger=10) + build_values()
+    model.ceilings["selfish-mining"] = build_values()
+    certain = model.judge(build_values(challenger=1)).probability
+    assert model.judge(build_values(challenger=1, lateness=1, backlog=1)).probability == DOUBT * certain
+
+
 def test_a_cause_that_the_previous_window_disputes_is_only_possible() -> None:
     model = build_model()
     slow = build_values(delay=1)
