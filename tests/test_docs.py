@@ -204,7 +204,7 @@ def test_every_report_key_is_documented() -> None:
 
 def test_documented_layers_match_the_import_linter() -> None:
     contracts = tomllib.loads(read("pyproject.toml"))["tool"]["importlinter"]["contracts"]
-    layers = {contract["containers"][0]: contract["layers"] for contract in contracts if contract["type"] == "layers"}
+    layers = {contract["containers"][0]: contract["layers"] for contract in contracts if "containers" in contract}
     for package, heading in (("chain", "### The engine"), ("app", "### The program")):
         written = [re.findall(r"`([\w.]+)`", cell) for cell in get_cells("docs/design.md", heading)]
         assert written == [layer.split(" | ") for layer in layers[package]]
