@@ -98,11 +98,11 @@ def _describe_failure(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
         simulation = build_failed_run(plan, failure)
         report["moment"] = write_line(simulation, simulation.now_us)
     if report["moment"]:
-        report["story"] = list(_tell(simulation, failure))
+        report["story"] = list(_describe_causes(simulation, failure))
     return report
 
 
-def _tell(simulation: Simulation, failure: ChaosFailure) -> Iterator[str]:
+def _describe_causes(simulation: Simulation, failure: ChaosFailure) -> Iterator[str]:
     """Yield a sentence for each command that the failure needs."""
     accepted = list(simulation.history.commands.values())
     for step in failure.causes:

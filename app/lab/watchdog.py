@@ -22,27 +22,27 @@ def stop_endless_calls() -> Iterator[None]:
         yield
         return
     done = threading.Event()
-    places: list[str] = []
-    threading.Thread(target=_watch, args=(threading.get_ident(), done, places), daemon=True).start()
+    locations: list[str] = []
+    threading.Thread(target=_watch, args=(threading.get_ident(), done, locations), daemon=True).start()
     try:
         yield
     except KeyboardInterrupt:
-        if places:
+        if locations:
             raise InvalidProtocol(
-                f"{places[0]}: still running after {PATIENCE_S} s; is this an endless loop?"
+                f"{locations[0]}: still running after {PATIENCE_S} s; is this an endless loop?"
             ) from None
         raise
     finally:
         done.set()
 
 
-def _watch(thread: int, done: threading.Event, places: list[str]) -> None:
+def _watch(thread: int, done: threading.Event, locations: list[str]) -> None:
     earlier: list[FrameType] = []
     while not done.wait(PATIENCE_S):
         frames = [frame for frame, _ in walk_stack(sys._current_frames()[thread])]
         for frame in frames:
             if frame in earlier and (name := find_file_name(frame.f_code.co_filename)):
-                places.append(describe_location(name, frame.f_lineno, frame.f_code.co_name))
+                locations.append(describe_location(name, frame.f_lineno, frame.f_code.co_name))
                 interrupt_main()
                 return
         earlier = frames

@@ -22,9 +22,8 @@ class Hold(NamedTuple):
 
     def release(self, now_us: int) -> "Hold":
         """Return the hold as ended now, unless it has ended before."""
-        return self._replace(
-            release_us=min(self.release_us, now_us + 1)
-        )  # this moment's arrivals may have been handled
+        next_us = now_us + 1  # this moment's arrivals may have been handled
+        return self._replace(release_us=min(self.release_us, next_us))
 
 
 def apply_holds(holds: Iterable[Hold], origin: int, arrival: IntArray) -> IntArray:

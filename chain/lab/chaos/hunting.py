@@ -188,7 +188,7 @@ class _Attempt:
             if next_us is None or next_us > since_us + FIRST_ACT_US:
                 return {}
             self._advance(next_us + HOP_US // 2)
-        times_us = {node: {since_us} for node in self._cast.middle}
+        times_us: dict[int, set[int]] = {node: {since_us} for node in self._cast.middle}
         for sender, at_us in _list_sent(run.world):
             if sender in times_us and since_us < at_us < run.now_us - HOP_US // 2:  # later ones can't have arrived
                 times_us[sender].add(at_us)

@@ -56,7 +56,7 @@ def test_a_mistake_fails_within_100_runs(check, name) -> None:
     assert complaint in result.stdout
 
 
-def test_a_conflict_is_told_briefly_and_its_command_leads_to_it(chainroom, check) -> None:
+def test_a_conflict_is_described_briefly_and_its_command_leads_to_it(chainroom, check) -> None:
     text = check(solve(may_vote=ONCE)).stdout
     assert re.search(r"(n\d\d) finalised \w{8} at height \d+, and (?!\1)n\d\d finalised \w{8}", text)
     assert 1 <= len(re.findall(r"(?m)^ +[\d.]+ s  ", text)) <= 6
