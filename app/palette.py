@@ -62,13 +62,13 @@ class Commands(Provider):
 
     @cached_property
     def _lessons(self) -> list[PaletteEntry]:
-        from app.lessons.catalogue import iter_lessons
-        from app.lessons.screens.lesson import open_lesson
+        from app.lessons.catalogue import list_headings
+        from app.lessons.screens.lesson import open_listed
 
-        begin = partial(partial, open_lesson, self.app)  # type: ignore[arg-type]  # Textual knows only App
+        begin = partial(partial, open_listed, self.app)  # type: ignore[arg-type]  # Textual knows only App
         return [
-            PaletteEntry(f"Lesson: {lesson.title}", begin(lesson), lesson.idea, lesson.words)
-            for lesson in iter_lessons()
+            PaletteEntry(f"Lesson: {lesson.title}", begin(lesson.name), lesson.idea, lesson.words)
+            for lesson in list_headings()
         ]
 
     async def discover(self) -> Hits:

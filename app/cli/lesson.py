@@ -37,12 +37,12 @@ def lesson() -> None:
 @json_option
 def list_lessons(lists_units: bool, as_json: bool) -> None:
     """List the lessons of the course, then your own."""
-    from app.lessons.catalogue import find_lessons, iter_lessons
+    from app.lessons.catalogue import find_lessons, list_headings
 
     if lists_units:
         _list_groups(as_json)
         return
-    lessons = list(iter_lessons())
+    lessons = list_headings()
     files = find_lessons()
     fields = [
         {
@@ -131,7 +131,7 @@ def check_lesson(file: str, seeds: int, lists_outcomes: bool) -> None:
     from app.cli.lesson_check import check
     from app.lessons.catalogue import find_lesson
 
-    check(find_lesson(file), seeds, lists_outcomes=lists_outcomes)
+    check(find_lesson(file, checks_shipped=True), seeds, lists_outcomes=lists_outcomes)
 
 
 @lesson.command("draft", short_help="Draft a lesson from a saved run with bookmarks.")

@@ -5,18 +5,19 @@ it belongs to. A file that was opened by its path is copied into the data direct
 (``lesson-mine@1f3a9c07``).
 """
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import suppress
 from functools import cache
 from hashlib import sha256
 from pathlib import Path
-from typing import Final
+from typing import Final, TypeVar
 
 import msgspec
 from msgspec.structs import replace
 
 from app.lessons import editions
 from app.lessons.lesson import Lesson, parse_scenario_name
-from app.lessons.validation import parse_lesson
+from app.lessons.validation import InvalidLesson, parse_lesson
 from app.storage.atomic import SHARED_MODE, make_directory, write_new
 from app.storage.errors import MissingFile
 from app.storage.paths import get_home, get_shipped_lessons
@@ -24,12 +25,28 @@ from app.storage.texts import read_text
 from chain.errors import ChainroomError
 from chain.rules_version import RULES_VERSION
 from chain.simulation.simulation import Simulation
+from chain.toml_reader import TomlReader
 
 COURSE: Final = get_shipped_lessons()
 UNITS: Final = COURSE.with_name("units")
 ANY_FILE: Final = "*.[tT][oO][mM][lL]"
 MAX_BYTES: Final = 64 * 1024
 UNNUMBERED: Final = 1000
+
+
+class Heading(msgspec.Struct, frozen=True):
+    """The fields of a lesson that lists show and search."""
+
+    name: str
+    title: str
+    idea: str
+    kind: str = "lesson"
+    words: str = ""
+    number: int | None = None
+    part: str = ""
+
+
+Listed = TypeVar("Listed", Lesson, Heading)
 
 
 class Task(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -136,27 +153,51 @@ def find_names() -> dict[str, Path]:
     return files
 
 
+def list_headings() -> list[Heading]:
+    """Return the headings of the valid lessons in course order."""
+    return _read_in_order(_read_heading)
+
+
 def iter_lessons() -> Iterator[Lesson]:
     """Yield the valid lessons in course order."""
+    yield from _read_in_order(read_lesson)
+
+
+def _read_in_order(read: Callable[[Path], Listed]) -> list[Listed]:
     lessons = []
     for path in find_lessons().values():
-        try:
-            lessons.append(read_lesson(path))
-        except ChainroomError:  # "lesson check" reports the problem
-            continue
-    yield from sorted(lessons, key=_get_position)
+        with suppress(ChainroomError):  # "lesson check" reports the problem
+            lessons.append(read(path))
+    return sorted(lessons, key=_get_position)
 
 
-def _get_position(lesson: Lesson) -> tuple[bool, int, str]:
+def _get_position(lesson: Lesson | Heading) -> tuple[bool, int, str]:
     return not lesson.part, UNNUMBERED if lesson.number is None else lesson.number, lesson.name
 
 
-def read_lesson(path: Path) -> Lesson:
-    """Read and check a file. Raises MissingFile, StorageError, InvalidLesson."""
-    return _number(parse_lesson(read_text(path, MAX_BYTES), path))
+def _is_shipped(path: Path) -> bool:
+    return path.parent == COURSE or path.parent.parent == editions.FOLDER
 
 
-def _number(lesson: Lesson) -> Lesson:
+def _read_heading(path: Path) -> Heading:
+    """Of a shipped lesson, parse only the keys above its first table."""
+    if not _is_shipped(path):
+        return msgspec.convert(read_lesson(path), Heading, from_attributes=True)
+    with TomlReader(InvalidLesson, read_text(path, MAX_BYTES).partition("\n[")[0], path.name) as reader:
+        heading = reader.convert(reader.parse() | {"name": path.stem}, Heading)
+    return _number(heading)
+
+
+def read_lesson(path: Path, *, checks_shipped: bool = False) -> Lesson:
+    """Read and check a file. Raises MissingFile, StorageError, InvalidLesson.
+
+    Checking takes far longer than reading, so shipped lessons are left to the tests and to ``lesson check``.
+    """
+    is_trusted = _is_shipped(path) and not checks_shipped
+    return _number(parse_lesson(read_text(path, MAX_BYTES), path, is_trusted=is_trusted))
+
+
+def _number(lesson: Listed) -> Listed:
     """Add a lesson's position in the course, if it has one."""
     course = [(name, unit.title) for unit in read_units() for name in unit.lessons]
     for number, (name, title) in enumerate(course):
@@ -204,16 +245,14 @@ def is_known(name: str) -> bool:
     return name in find_names() or name in list_tasks()
 
 
-def find_lesson(name: str) -> Lesson:
+def find_lesson(name: str, *, checks_shipped: bool = False) -> Lesson:
     """Return a lesson by its name or path. Raises MissingFile and the errors of ``read_lesson``."""
     if name in list_tasks():
         return _read_task(name)
     files = find_names()
-    if name in files:
-        return read_lesson(files[name])
-    if not _is_file_name(name):
+    if name not in files and not _is_file_name(name):
         raise MissingFile(f"{name}: there is no lesson with this name. Choose one of {', '.join(find_lessons())}")
-    return read_lesson(Path(name))
+    return read_lesson(files.get(name, Path(name)), checks_shipped=checks_shipped)
 
 
 def _is_file_name(name: str) -> bool:

@@ -35,23 +35,28 @@ class InvalidLesson(ChainroomError):
 
 
 @lru_cache(maxsize=128)
-def parse_lesson(text: str, path: Path) -> Lesson:
-    """Return the lesson in a file's text. Raises InvalidLesson."""
+def parse_lesson(text: str, path: Path, *, is_trusted: bool = False) -> Lesson:
+    """Return the lesson in a file's text. Of a trusted one, only the types are checked. Raises InvalidLesson."""
     with TomlReader(InvalidLesson, text, path.name) as reader:
         derived = {"name": path.stem, "fingerprint": "", "part": "", "exam": ""}
         lesson = reader.convert(reader.parse() | derived, Lesson)
-        _check_lesson(reader, lesson)
+        _convert_goals(reader, lesson)
+        if not is_trusted:
+            _check_lesson(reader, lesson)
     return lesson
+
+
+def _convert_goals(reader: TomlReader, lesson: Lesson) -> None:
+    with reader.at("step"):
+        for index, step in enumerate(lesson.step):
+            with reader.at(f"step[{index}].goal"):
+                _convert_parameters(reader, step.goal, f"step[{index}].goal")
 
 
 def _check_lesson(reader: TomlReader, lesson: Lesson) -> None:
     """Check what the types can't express. Each ``at`` is one check, which is left out if it needs a faulty key."""
     with reader.at("begin"):
         parse_span(lesson.begin)
-    with reader.at("step"):
-        for index, step in enumerate(lesson.step):
-            with reader.at(f"step[{index}].goal"):
-                _convert_parameters(reader, step.goal, f"step[{index}].goal")
     shown = _check_dice(reader, lesson)
     with reader.at("seed"):
         lesson = _fill(lesson, lesson.seed, shown)

@@ -5,8 +5,7 @@ from typing import Final
 
 from textual.content import Content
 
-from app.lessons.catalogue import Unit, list_exams, read_short_path, read_units
-from app.lessons.lesson import Lesson
+from app.lessons.catalogue import Heading, Unit, list_exams, read_short_path, read_units
 from app.lessons.marks import Independence
 from app.lessons.screens.questions import OptionsForm, ScrollingText
 from app.lessons.sets import EXAM_RULE
@@ -32,7 +31,7 @@ class CourseMap(ChoiceDialog):
     """Lists the units, or the lessons that match a search. Returns ``unit/NUMBER``, ``next/NAME`` or another key."""
 
     def __init__(
-        self, first: Choice, others: Sequence[Choice], lessons: Sequence[Lesson], marks: Marks, results: Results
+        self, first: Choice, others: Sequence[Choice], lessons: Sequence[Heading], marks: Marks, results: Results
     ) -> None:
         units = [_build_unit_line(number, unit, marks, results) for number, unit in enumerate(list_units())]
         own = [_build_lesson_line(lesson, marks) for lesson in lessons if not lesson.part]
@@ -66,7 +65,7 @@ def _build_unit_line(number: int, unit: Unit, marks: Marks, results: Results) ->
     return Choice(f"unit/{number}", f"{number or '':>2} {unit.title}", note, detail=unit.question)
 
 
-def _build_lesson_line(lesson: Lesson, marks: Marks) -> Choice:
+def _build_lesson_line(lesson: Heading, marks: Marks) -> Choice:
     title = f"{DOTS[marks.get(lesson.name)]} {lesson.title}"
     return Choice(f"next/{lesson.name}", title, lesson.part, more=f"{lesson.name} {lesson.words}", detail=lesson.idea)
 
@@ -83,7 +82,7 @@ def _get_exam_dot(unit: Unit, results: Results) -> str:
 class UnitDialog(Dialog):
     """A unit's question, lessons and exam, and its objectives and reading. Returns the name of what is chosen."""
 
-    def __init__(self, unit: Unit, lessons: Mapping[str, Lesson], marks: Marks, results: Results) -> None:
+    def __init__(self, unit: Unit, lessons: Mapping[str, Heading], marks: Marks, results: Results) -> None:
         names = [name for name in unit.lessons if name in lessons]
         options = []
         for name in names:

@@ -4,7 +4,7 @@ from functools import partial
 from typing import Final
 
 from app.commands import name_key
-from app.lessons.catalogue import choose_next, iter_lessons, list_exams
+from app.lessons.catalogue import choose_next, find_lesson, list_exams, list_headings
 from app.lessons.editions.answers import find_question
 from app.lessons.glossary import find_entries, find_terms
 from app.lessons.hints import count_hints, iter_entries
@@ -280,7 +280,7 @@ def leave_task(app: Program, attempt: Attempt) -> None:
 
 def show_course(app: Program) -> None:
     """Show the map of the course, beginning with the next lesson, and open the selected one."""
-    lessons = {lesson.name: lesson for lesson in iter_lessons()}
+    lessons = {lesson.name: lesson for lesson in list_headings()}
     attempt = get_attempt(app.run_shown)
     attempts = read_attempts(app.saves)
     finished, begun = read_history(attempts)
@@ -308,7 +308,7 @@ def show_course(app: Program) -> None:
         elif name in exams:
             app.action_page(f"{SET_LIST}:show_set", build_set([name]), "")
         else:
-            open_lesson(app, lessons[name])
+            open_listed(app, name)
 
     def choose(key: str | None) -> None:
         kind, _, name = (key or "").partition("/")
@@ -317,7 +317,7 @@ def show_course(app: Program) -> None:
         elif kind == "unit":
             app.push_screen(UnitDialog(list_units()[int(name)], lessons, finished, results), open_named)
         elif kind == "save" and begun is not None:
-            app.attempt(lambda: continue_lesson(app, lessons[name], begun.student))
+            app.attempt(lambda: continue_lesson(app, find_lesson(name), begun.student))
         elif attempt is not None:
             _do_other(app, attempt, kind)
 
@@ -358,6 +358,11 @@ def continue_lesson(app: Program, lesson: Lesson, student: str) -> bool:
     if save := gather_attempt(app.saves, read_attempts(app.saves), lesson, student):
         app.open_run(Source(LIVE, save))
     return bool(save)
+
+
+def open_listed(app: Program, name: str) -> None:
+    """Begin a lesson that was chosen from a list. Its file may have changed since."""
+    app.attempt(lambda: open_lesson(app, find_lesson(name)))
 
 
 def open_lesson(app: Program, lesson: Lesson) -> None:

@@ -8,7 +8,7 @@ import re
 from contextlib import suppress
 from typing import Any, Final
 
-from app.lessons.catalogue import find_names, iter_lessons
+from app.lessons.catalogue import find_names, list_headings
 from app.run.address_holders import fold_name
 from chain.schema import read_toml
 from chain.toml_statements import Statement, list_statements
@@ -139,7 +139,7 @@ def _name_lessons(parts: list[dict[str, Any]]) -> None:
     """A lesson may be given by its title or its file."""
     known = find_names()
     unknown = [part for part in parts if isinstance(part.get("lesson"), str) and part["lesson"] not in known]
-    titles = {fold_name(lesson.title): lesson.name for lesson in iter_lessons()} if unknown else {}
+    titles = {fold_name(lesson.title): lesson.name for lesson in list_headings()} if unknown else {}
     for part in unknown:
         written = fold_name(part["lesson"])
         part["lesson"] = titles.get(written, written.removesuffix(".toml").replace(" ", "-"))

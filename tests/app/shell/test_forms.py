@@ -16,7 +16,7 @@ from textual.widgets import Button, Input, OptionList, TextArea
 import app
 from app.contracts.screens.editor import ArtifactDialog
 from app.lab.screens.strikes import StrikeDialog
-from app.lessons.catalogue import iter_lessons, read_units
+from app.lessons.catalogue import list_headings, read_units
 from app.lessons.marks import Independence
 from app.lessons.screens.course_map import CourseMap, UnitDialog
 from app.lessons.screens.questions import GuessDialog, SummaryDialog
@@ -89,7 +89,7 @@ DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "create": lambda given: CreateWallet(given.wallets),
     "fault": lambda _: FaultDialog("What goes wrong?", LINES, "c"),
     "first run": lambda _: FirstRunScreen(),
-    "guess": lambda _: GuessDialog(iter_lessons().__next__().question),
+    "guess": lambda _: GuessDialog(list_headings().__next__().question),
     "manual": lambda _: ManualContents(),
     "name": lambda _: NameDialog("Save", "A name.", "run", lambda _: "no"),
     "new run": lambda _: NewRunScreen(),
@@ -106,8 +106,8 @@ DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "save": lambda _: build_save_dialog("a.txt", "text"),
     "strike": lambda _: StrikeDialog("What do you do?", [Choice("partition n03 for 1m", "Cut n03 off")]),
     "summary": lambda _: SummaryDialog("Lesson", SummaryView(Independence.ALONE, "", RESULT, RESULT, ("Background.",))),
-    "course": lambda _: CourseMap(Choice("next", "Next"), (), [*iter_lessons()], {}, {}),
-    "unit": lambda _: UnitDialog(read_units()[0], {lesson.name: lesson for lesson in iter_lessons()}, {}, {}),
+    "course": lambda _: CourseMap(Choice("next", "Next"), (), list_headings(), {}, {}),
+    "unit": lambda _: UnitDialog(read_units()[0], {lesson.name: lesson for lesson in list_headings()}, {}, {}),
     "text": lambda _: TextDialog("Read", "A text.", "line\n" * 30, file_name="a.txt", extra="More"),
     "unlock": lambda given: UnlockDialog(given.wallets),
     "write": lambda _: TextDialog("Write", "A text.", "", "Sign", lambda _: None),

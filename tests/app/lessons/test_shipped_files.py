@@ -1,0 +1,48 @@
+"""The program trusts the lessons that it ships, and lists them by their first lines. These tests justify both."""
+
+from pathlib import Path
+
+import msgspec
+import pytest
+from click.testing import CliRunner
+
+from app.cli.root import cli
+from app.lessons import catalogue, editions
+from app.lessons.catalogue import COURSE, Heading, get_own, iter_lessons, list_headings, read_lesson
+
+SHIPPED = sorted([*COURSE.glob("*.toml"), *editions.FOLDER.glob("*/*.toml")])
+SOUND = """
+title = "Mine"
+idea = "Blocks come by themselves."
+[[step]]
+text = "Miners are at work."
+task = "Wait."
+goal = { is = "condition", holds = "seconds > 50", says = "There they are." }
+"""
+FAULTY = f'scenario = "nowhere"{SOUND}'
+
+
+@pytest.mark.parametrize("path", SHIPPED, ids=lambda path: f"{path.parent.name}/{path.stem}")
+def test_a_shipped_lesson_passes_all_checks(path: Path) -> None:
+    assert read_lesson(path, checks_shipped=True) == read_lesson(path)
+
+
+def test_headings_agree_with_the_whole_files() -> None:
+    assert list_headings() == msgspec.convert([*iter_lessons()], list[Heading], from_attributes=True)
+
+
+def test_lists_only_the_valid_ones_of_the_users_lessons(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    get_own().mkdir()
+    (get_own() / "my-sound.toml").write_text(SOUND, encoding="utf-8")
+    (get_own() / "my-faulty.toml").write_text(FAULTY, encoding="utf-8")
+    listed = CliRunner().invoke(cli, ["lesson", "list"]).output
+    assert "my-sound" in listed
+    assert "my-faulty" not in listed
+
+
+def test_lesson_check_does_not_trust_the_course(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(catalogue, "COURSE", tmp_path)
+    (tmp_path / "faulty.toml").write_text(FAULTY, encoding="utf-8")
+    assert read_lesson(tmp_path / "faulty.toml").scenario == "nowhere"
+    assert "faulty.toml, line 1: scenario" in CliRunner().invoke(cli, ["lesson", "check", "faulty"]).output
