@@ -125,8 +125,10 @@ def record(simulation: Simulation, bookmarks: tuple[Bookmark, ...] = ()) -> dict
 def compute_highlights(simulation: Simulation) -> tuple[Highlight, ...]:
     """Return commands, rejections and the latest blocks, at most ``MAX_HIGHLIGHTS``."""
     world = simulation.world
-    chosen = []
-    for entry in world.history.records:
+    chosen: list[Highlight] = []
+    for entry in reversed(world.history.records):
+        if len(chosen) == MAX_HIGHLIGHTS:
+            break
         if entry.kind == "block":
             block = world.tree[entry.subject].block  # type: ignore[index]  # a block record's subject is its hash
             text = (
@@ -135,7 +137,7 @@ def compute_highlights(simulation: Simulation) -> tuple[Highlight, ...]:
             chosen.append(Highlight(entry.time_us, entry.kind, text))
         elif entry.kind != "transaction":
             chosen.append(Highlight(entry.time_us, entry.kind, f"{entry.detail} n{entry.node:02d}"))
-    return tuple(chosen[-MAX_HIGHLIGHTS:])
+    return tuple(reversed(chosen))
 
 
 # Reading ---------------------------------------------------------------------------------------------------------

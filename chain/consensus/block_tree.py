@@ -8,8 +8,9 @@ present, are queries over this table. Blocks are in order of publication, genesi
 from bisect import bisect_right, insort
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from itertools import islice
-from typing import Any
+from typing import Any, NamedTuple
 
 import numpy as np
 import numpy.typing as npt
@@ -67,6 +68,17 @@ class BlockRecord:
         while record.height > height and record.parent is not None:
             record = record.parent
         return record
+
+
+class _Frozen(NamedTuple):
+    """The parts of a tree that change."""
+
+    blocks: int
+    times: list[tuple[Times, Times]]
+    """Shared with the tree, since only ``update_known`` changes times."""
+    finals: list[int]
+    marks: dict[int, tuple[Any, Any]]
+    """``final_us`` and ``choices``, by block index."""
 
 
 class BlockTree:
@@ -268,61 +280,59 @@ class BlockTree:
 
         If its argument is true, this tree itself goes back to its current state, which takes less time.
         """
-        count = len(self.records)
-        times = self._times
-        finals = self._finals.copy()  # only update_known changes times
         marks = {index: (self.records[index].final_us, self.records[index].choices) for index in self._marked}
+        return partial(self._thaw, _Frozen(len(self.records), self._times, self._finals.copy(), marks))
 
-        def go_back() -> BlockTree:
-            for record in self.records[count:]:
-                del self._index[record.hash]
-            for entries in (self.records, self._published_us, self._total_weights, self._best, times):
-                del entries[count:]
-            if self._times is not times:
-                for record, (arrival_us, known_us) in zip(self.records, times, strict=True):
-                    record.arrival_us = arrival_us
-                    record.known_us = known_us
-            for index in filter(count.__gt__, self._marked):
-                self.records[index].final_us, self.records[index].choices = marks.get(index, (None, None))
-            self._times = times
-            self._finals = finals.copy()
-            self._marked = dict.fromkeys(marks)
-            return self
+    def _go_back(self, frozen: _Frozen) -> "BlockTree":
+        count, times, finals, marks = frozen
+        for record in self.records[count:]:
+            del self._index[record.hash]
+        for entries in (self.records, self._published_us, self._total_weights, self._best, times):
+            del entries[count:]
+        if self._times is not times:
+            for record, (arrival_us, known_us) in zip(self.records, times, strict=True):
+                record.arrival_us = arrival_us
+                record.known_us = known_us
+        for index in filter(count.__gt__, self._marked):
+            self.records[index].final_us, self.records[index].choices = marks.get(index, (None, None))
+        self._times = times
+        self._finals = finals.copy()
+        self._marked = dict.fromkeys(marks)
+        return self
 
-        def build(is_over: bool = False) -> BlockTree:
-            if is_over:
-                return go_back()
-            other = BlockTree()
-            records = other.records
-            for index, original in enumerate(self.records[:count]):
-                parent = None if original.parent is None else records[original.parent.index]
-                final_us, choices = marks.get(index, (None, None))
-                arrival_us, known_us = times[index]
-                # Positional arguments are faster, and this runs for every block of every copy.
-                record = BlockRecord(
-                    index,
-                    original.hash,
-                    original.block,
-                    original.height,
-                    parent,
-                    original.state,
-                    original.weight,
-                    original.origin,
-                    original.published_us,
-                    arrival_us,
-                    known_us,
-                    final_us,
-                    original.lead,
-                    choices,
-                )
-                records.append(record)
-            other._finals = finals.copy()
-            other._marked = dict.fromkeys(marks)
-            other._index = dict(islice(self._index.items(), count))
-            other._published_us = self._published_us[:count]
-            other._total_weights = self._total_weights[:count]
-            other._times = times[:count]
-            other._best = [records[record.index] for record in self._best[:count]]
-            return other
-
-        return build
+    def _thaw(self, frozen: _Frozen, is_over: bool = False) -> "BlockTree":
+        if is_over:
+            return self._go_back(frozen)
+        count, times, finals, marks = frozen
+        other = BlockTree()
+        records = other.records
+        for index, original in enumerate(self.records[:count]):
+            parent = None if original.parent is None else records[original.parent.index]
+            final_us, choices = marks.get(index, (None, None))
+            arrival_us, known_us = times[index]
+            # Positional arguments are faster, and this runs for every block of every copy.
+            record = BlockRecord(
+                index,
+                original.hash,
+                original.block,
+                original.height,
+                parent,
+                original.state,
+                original.weight,
+                original.origin,
+                original.published_us,
+                arrival_us,
+                known_us,
+                final_us,
+                original.lead,
+                choices,
+            )
+            records.append(record)
+        other._finals = finals.copy()
+        other._marked = dict.fromkeys(marks)
+        other._index = dict(islice(self._index.items(), count))
+        other._published_us = self._published_us[:count]
+        other._total_weights = self._total_weights[:count]
+        other._times = times[:count]
+        other._best = [records[record.index] for record in self._best[:count]]
+        return other

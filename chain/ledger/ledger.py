@@ -193,6 +193,10 @@ class Ledger:
         prev_randao = self._set.get(("prev_randao", parent))
         return msgspec.structs.replace(context, base_fee_per_gas=fee, prev_randao=prev_randao)
 
+    def count_blocks(self) -> int:
+        """Return the number of known blocks, including those of other branches of the run."""
+        return len(self._blocks)
+
     def branch(self) -> "Ledger":
         """Return a ledger for a branch of the run. Shares all blocks, but not what a test suite has set."""
         other = copy(self)

@@ -8,6 +8,8 @@ on another branch, those included above the fork are open too.
 from bisect import bisect_left
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from functools import partial
+from typing import NamedTuple
 
 from chain.consensus.block_tree import BlockRecord, BlockTree
 from chain.ledger.transaction import SignedTransaction
@@ -18,6 +20,20 @@ from chain.units import Address, Hash, NodeId, TimeUs
 
 def _get_slot(record: TransactionRecord) -> tuple[Address, int]:
     return record.signed.sender, record.signed.transaction.nonce
+
+
+class _Frozen(NamedTuple):
+    """The parts of a table that change, and the lengths of those that only grow."""
+
+    transactions: int
+    blocks: int
+    best: BlockRecord | None
+    changed_us: int
+    expired: int
+    moved: int
+    waiting: list[int]
+    slots: dict[tuple[Address, int], tuple[int, ...]]
+    forgotten: set[int]
 
 
 @dataclass(slots=True, repr=False)
@@ -157,51 +173,54 @@ class TransactionTable:
         The factory takes a copy of the block tree in the same state, or this table's own tree with all later blocks if
         this table is no longer needed and can itself go back to its current state. Only mutable parts are saved now.
         """
-        count = len(self.records)
-        best = self.best
-        changed_us = self.changed_us
-        expired = self._expired
-        moved = len(self._spreads)
-        waiting = list(self.open)
-        slots = self._slots
-        forgotten = self._forgotten.copy()
         self._is_shared = True
+        frozen = _Frozen(
+            transactions=len(self.records),
+            blocks=blocks,
+            best=self.best,
+            changed_us=self.changed_us,
+            expired=self._expired,
+            moved=len(self._spreads),
+            waiting=list(self.open),
+            slots=self._slots,
+            forgotten=self._forgotten.copy(),
+        )
+        return partial(self._thaw, frozen)
 
-        def go_back(tree: BlockTree) -> TransactionTable:
-            for index, spread in reversed(self._spreads[moved:]):
-                self.records[index].spread = spread
-            for block in tree.records[blocks:]:
-                for changed in [self.records.change(record) for record in self._iter_records(block)]:
-                    changed.blocks = changed.blocks[: bisect_left(changed.blocks, blocks)]
-            for record in self.records[count:]:
-                slots[_get_slot(record)] = tuple(index for index in slots.get(_get_slot(record), ()) if index < count)
-            self.records.cut(count)
-            del self._spreads[moved:]
-            self.open = {index: self.records[index] for index in waiting}
-            self.changed_us = changed_us
-            self.best = best
-            self._forgotten = forgotten.copy()
-            return self
+    def _go_back(self, frozen: _Frozen, tree: BlockTree) -> "TransactionTable":
+        for index, spread in reversed(self._spreads[frozen.moved :]):
+            self.records[index].spread = spread
+        for block in tree.records[frozen.blocks :]:
+            for changed in [self.records.change(record) for record in self._iter_records(block)]:
+                changed.blocks = changed.blocks[: bisect_left(changed.blocks, frozen.blocks)]
+        for record in self.records[frozen.transactions :]:
+            slot = _get_slot(record)
+            frozen.slots[slot] = tuple(index for index in frozen.slots.get(slot, ()) if index < frozen.transactions)
+        self.records.cut(frozen.transactions)
+        del self._spreads[frozen.moved :]
+        self.open = {index: self.records[index] for index in frozen.waiting}
+        self.changed_us = frozen.changed_us
+        self.best = frozen.best
+        self._forgotten = frozen.forgotten.copy()
+        return self
 
-        def build(tree: BlockTree, is_over: bool = False) -> TransactionTable:
-            if is_over and self._expired == expired:
-                return go_back(tree)
-            records = self.records.copy(count, expired, blocks)
-            for index, spread in reversed(self._spreads[moved:]):
-                if index < count:
-                    records.change(records[index]).spread = spread
-            known_slots = {}
-            for slot, indices in slots.items():
-                if known := tuple(index for index in indices if index < count):
-                    known_slots[slot] = known
-            return TransactionTable(
-                records=records,
-                open={index: records[index] for index in waiting},
-                changed_us=changed_us,
-                best=None if best is None else tree.records[best.index],
-                _slots=known_slots,
-                _expired=expired,
-                _forgotten=forgotten.copy(),
-            )
-
-        return build
+    def _thaw(self, frozen: _Frozen, tree: BlockTree, is_over: bool = False) -> "TransactionTable":
+        if is_over and self._expired == frozen.expired:
+            return self._go_back(frozen, tree)
+        records = self.records.copy(frozen.transactions, frozen.expired, frozen.blocks)
+        for index, spread in reversed(self._spreads[frozen.moved :]):
+            if index < frozen.transactions:
+                records.change(records[index]).spread = spread
+        known_slots = {}
+        for slot, indices in frozen.slots.items():
+            if known := tuple(index for index in indices if index < frozen.transactions):
+                known_slots[slot] = known
+        return TransactionTable(
+            records=records,
+            open={index: records[index] for index in frozen.waiting},
+            changed_us=frozen.changed_us,
+            best=None if frozen.best is None else tree.records[frozen.best.index],
+            _slots=known_slots,
+            _expired=frozen.expired,
+            _forgotten=frozen.forgotten.copy(),
+        )

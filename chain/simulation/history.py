@@ -7,6 +7,7 @@ every record, so that a replay can name the first one that differs.
 import hashlib
 from array import array
 from collections.abc import Callable
+from functools import partial
 from itertools import islice
 from typing import Any, Final
 
@@ -169,26 +170,21 @@ class History:
         If its argument is true, this history itself goes back to its current state.
         """
         self._settle()
-        count = len(self.records)
-        rolled = len(self.rolling)
-        commands = len(self.commands)
-        state = self._hash.copy()
+        return partial(self._thaw, len(self.records), len(self.rolling), len(self.commands), self._hash.copy())
 
-        def build(is_over: bool = False) -> History:
-            if is_over:
-                self.records.cut(count)
-                del self.rolling[rolled:], self.short_digests[count * SHORT_DIGEST_BYTES :]
-                while len(self.commands) > commands:
-                    self.commands.popitem()
-                self._hash = state.copy()
-                self._noted = []
-                return self
-            other = History()
-            other.records = self.records.copy(count)
-            other.rolling = self.rolling[:rolled]
-            other.short_digests = self.short_digests[: count * SHORT_DIGEST_BYTES]
-            other.commands = dict(islice(self.commands.items(), commands))
-            other._hash = state.copy()
-            return other
-
-        return build
+    def _thaw(self, count: int, rolled: int, commands: int, state: Any, is_over: bool = False) -> "History":
+        if is_over:
+            self.records.cut(count)
+            del self.rolling[rolled:], self.short_digests[count * SHORT_DIGEST_BYTES :]
+            while len(self.commands) > commands:
+                self.commands.popitem()
+            self._hash = state.copy()
+            self._noted = []
+            return self
+        other = History()
+        other.records = self.records.copy(count)
+        other.rolling = self.rolling[:rolled]
+        other.short_digests = self.short_digests[: count * SHORT_DIGEST_BYTES]
+        other.commands = dict(islice(self.commands.items(), commands))
+        other._hash = state.copy()
+        return other

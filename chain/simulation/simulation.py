@@ -258,6 +258,11 @@ class Simulation:
         """Queue the commands of a recorded log that have not been applied yet."""
         self._inputs = list(reversed(entries[len(self.log) :]))
 
+    @property
+    def has_inputs(self) -> bool:
+        """Whether recorded commands are still to be applied."""
+        return bool(self._inputs)
+
     def compute_digest(self) -> str:
         """Return the digest of the run so far, in hex. It covers seed, history and current time."""
         run = encode((self.seed, self.history.compute_digest(), self.now_us, self.world.kernel.steps))
@@ -279,30 +284,37 @@ class Simulation:
         """Return an independent copy."""
         return self.freeze()()
 
-    def freeze(self) -> "Callable[..., Simulation]":
+    def freeze(self) -> "FrozenRun":
         """Return a function that builds independent copies of the current state: a checkpoint for branches.
 
         This is fast for runs of any length, so it does not interrupt the interface. Building a copy takes longer,
         unless the argument is true: then this run must not be used afterwards.
         """
-        scenario = self.scenario
-        build_world = self.world.freeze()
-        log = self.log
-        count = len(self.log)
-        inputs = self._inputs.copy()
+        return FrozenRun(self.scenario, self.world.freeze(), self.log, len(self.log), self._inputs.copy())
 
-        def build(is_over: bool = False) -> Simulation:
-            other = Simulation.__new__(Simulation)
-            other.scenario = scenario
-            other.world = build_world(is_over)
-            other._inputs = inputs.copy()
-            other.failure = None
-            other.is_damaged = False
-            other.log = log if is_over else log[:count]
-            del other.log[count:]
-            return other
 
-        return build
+class FrozenRun(NamedTuple):
+    """An earlier state of a run. It refers to the run's tables, and can be part of its snapshot."""
+
+    scenario: ScenarioTexts
+    build_world: Callable[..., World]
+    log: list[CommandEntry]
+    """The run's own log, which goes on."""
+    commands: int
+    """The length that the log had."""
+    inputs: list[CommandEntry]
+
+    def __call__(self, is_over: bool = False) -> Simulation:
+        """Return a run in this state."""
+        other = Simulation.__new__(Simulation)
+        other.scenario = self.scenario
+        other.world = self.build_world(is_over)
+        other._inputs = self.inputs.copy()
+        other.failure = None
+        other.is_damaged = False
+        other.log = self.log if is_over else self.log[: self.commands]
+        del other.log[self.commands :]
+        return other
 
 
 def _is_unlikely(time_us: int) -> bool:

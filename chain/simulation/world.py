@@ -7,6 +7,7 @@ agents and the ledger. Commands and faults act on the world, which only keeps th
 from collections.abc import Callable, Mapping
 from copy import copy
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Any, Protocol, Self
 
 import numpy as np
@@ -409,17 +410,21 @@ class World(WorldBase):
         tree = self.tree.freeze()
         transactions = self.transactions.freeze(len(self.tree))
         history = self.history.freeze()
-        frozen = self._copy_around()
+        return partial(self._copy_around()._thaw, tree, transactions, history)
 
-        def build(is_over: bool = False) -> World:
-            other = frozen._copy_around()
-            own = self.tree if is_over else tree()
-            other.tables.transactions = transactions(own, is_over)  # needs the later blocks, which are then removed
-            other.tables.tree = tree(is_over) if is_over else own
-            other.history = history(is_over)
-            return other
-
-        return build
+    def _thaw(
+        self,
+        tree: Callable[..., BlockTree],
+        transactions: Callable[..., TransactionTable],
+        history: Callable[..., History],
+        is_over: bool = False,
+    ) -> "World":
+        other = self._copy_around()
+        own = self.tree if is_over else tree()
+        other.tables.transactions = transactions(own, is_over)  # needs the later blocks, which are then removed
+        other.tables.tree = tree(is_over) if is_over else own
+        other.history = history(is_over)
+        return other
 
     def _copy_around(self) -> "World":
         """Return a copy that still shares blocks, transactions and history."""
