@@ -164,7 +164,8 @@ def _list_values(world: World, command: c.Command, name: NameNode) -> dict[str, 
     fields = msgspec.structs.asdict(command)
     values = fields | _format_quantity(world, command)
     values |= {key: name(fields[key]) for key in ("node", "other") if key in fields}
-    values |= {key: join_names([*map(name, fields[key])]) for key in ("senders", "receivers") if key in fields}
+    for key in fields.keys() & {"senders", "receivers"}:
+        values[key] = "all nodes" if len(fields[key]) == world.node_count else join_names([*map(name, fields[key])])
     if "node" in fields:
         values["number"] = f"n{fields['node']:02d}"
     if "amount" in fields:

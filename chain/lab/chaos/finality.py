@@ -6,7 +6,7 @@ from typing import Any
 from chain.consensus.base import Finality, Rules, Topic
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.validators import HasKeyring, Holdings
-from chain.lab.chaos.violation import Violation
+from chain.lab.chaos.violation import Violation, shorten_hash
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -163,7 +163,7 @@ class FinalityChecker:
         blocks = sorted((block.get_ancestor(height) for block in conflict), key=lambda block: block.index)
         pairs = product(*map(self._list_witnesses, blocks))
         first, second = max(pairs, key=lambda pair: pair[0] != pair[1])
-        one, other = (block.hash.hex()[:8] for block in blocks)
+        one, other = map(shorten_hash, blocks)
         text = f"n{first:02d} finalised {one} at height {height}, and n{second:02d} finalised {other}"
         voters = [_name_voters(world, block) for block in blocks]
         return f"{text}. The first had votes from {voters[0]}; the second from {voters[1]}" if all(voters) else text

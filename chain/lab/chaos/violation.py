@@ -17,6 +17,11 @@ def check_equal(check: str, subject: str, found: object, expected: object) -> No
         raise Violation(check, f"{subject}: {found}, not {expected}")
 
 
+def shorten_hash(block: BlockRecord) -> str:
+    """Return both ends of a block's hash, as the screens show it."""
+    return f"{block.hash[:2].hex()}…{block.hash[-2:].hex()}"
+
+
 def name_block(block: BlockRecord) -> str:
-    """Return a block's height and the beginning of its hash."""
-    return f"block {block.height} ({block.hash.hex()[:8]})"
+    """Return a block's height and its short hash."""
+    return f"block {block.height} ({shorten_hash(block)})"

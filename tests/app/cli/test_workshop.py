@@ -58,7 +58,7 @@ def test_a_mistake_fails_within_100_runs(check, name) -> None:
 
 def test_a_conflict_is_described_briefly_and_its_command_leads_to_it(chainroom, check) -> None:
     text = check(solve(may_vote=ONCE)).stdout
-    assert re.search(r"(n\d\d) finalised \w{8} at height \d+, and (?!\1)n\d\d finalised \w{8}", text)
+    assert re.search(r"(n\d\d) finalised \S{9} at height \d+, and (?!\1)n\d\d finalised \S{9}", text)
     assert 1 <= len(re.findall(r"(?m)^ +[\d.]+ s  ", text)) <= 6
     _, command, *arguments = shlex.split(text.splitlines()[-1])
     assert (command, *arguments[:2]) == ("play", "--protocol", "./mine.py")
@@ -67,7 +67,7 @@ def test_a_conflict_is_described_briefly_and_its_command_leads_to_it(chainroom, 
     moment.simulation.run_until(moment.at_us)
     with pytest.raises(Violation) as caught:
         FinalityChecker(moment.simulation).check()
-    assert re.findall(r"finalised (\w{8})", str(caught.value)) == re.findall(r"finalised (\w{8})", text)
+    assert re.findall(r"finalised (\S{9})", str(caught.value)) == re.findall(r"finalised (\S{9})", text)
 
 
 def test_a_majority_is_enough_where_no_liars_are_tolerated(check) -> None:
