@@ -50,7 +50,7 @@ def pack_program(target: Path, third_party: Path, work: Path) -> None:
         (pyodide / name).write_bytes(lzma.decompress((pyodide / f"{name}.pack").read_bytes()))
     for folder in OURS:
         shutil.copytree(folder, modules / folder.name, ignore=shutil.ignore_patterns("__pycache__", "screenshots"))
-    for name in ("pyproject.toml", "README.md", "LICENSE", "pytest_chainroom.py"):
+    for name in ("pyproject.toml", "setup.py", "README.md", "LICENSE", "NOTICE.md", "pytest_chainroom.py"):
         shutil.copy(ROOT / name, modules)
     shutil.make_archive(str(target / "program"), "zip", modules)
     packages.compile_all(pyodide, modules, 0)

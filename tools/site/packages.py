@@ -66,7 +66,8 @@ COMPRESSED = ("python_stdlib.zip", "pyodide.asm.wasm")
 UNUSED = re.compile(
     r"/(tests|f2py|distutils|_pyinstaller|demo|drivers/(linux|windows|web)\w*|app/cli)(/|\.py)"
     r"|/app/web/static/(?!scorm)"
-    r"|^/(README\.md|LICENSE|pyproject\.toml)$|\.(pyi|pxd|scm|typed|md5|h|a|exe|lib|map)$|\.dist-info/(?!METADATA|entry_points)|/numpy/(polynomial|fft|testing|ctypeslib)/"
+    r"|^/(README\.md|LICENSE|NOTICE\.md|pyproject\.toml|setup\.py)$"
+    r"|\.(pyi|pxd|scm|typed|md5|h|a|exe|lib|map)$|\.dist-info/(?!METADATA|entry_points)|/numpy/(polynomial|fft|testing|ctypeslib)/"
     r"|/numpy/.*(_tests|lapack_lite|_simd)\.cpython|/numpy/random/(_bounded|_generator|_mt19937|_pcg64|_sfc64|mtrand)"
     r"|/pygments/(lexers/(?!_mapping|__init__|python|special)|styles/(?!_|default)|formatters/(?!_))"
     r"|/rich/_unicode_data/unicode(?!17)"

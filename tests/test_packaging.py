@@ -1,0 +1,79 @@
+"""What the package declares and credits, and what its wheel and source distribution contain."""
+
+import re
+import shutil
+import subprocess
+import sys
+import tarfile
+import tomllib
+from importlib.metadata import packages_distributions
+from pathlib import Path
+from zipfile import ZipFile
+
+import pytest
+from packaging.requirements import Requirement
+from packaging.utils import canonicalize_name
+from packaging.version import Version
+
+ROOT = Path(__file__).parents[1]
+PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+OURS = ("app", "chain", "chainroom")
+OF_PYODIDE = ("js", "pyodide")
+NOT_EVERYWHERE = {"blake2b": ["blake2b-py"], "sha3": ["safe-pysha3"]}
+"""Modules that may not be installed, and whose packages have other names."""
+IMPORT = re.compile(r"^ *(?:from (\w+)[\w.]* import |import (\w+)[\w.]*(?: as \w+)?(?: +#.*)?$)", re.MULTILINE)
+
+
+def read(name: str) -> str:
+    return (ROOT / name).read_text(encoding="utf-8")
+
+
+def test_every_imported_package_is_declared() -> None:
+    extras = PROJECT["optional-dependencies"]
+    lines = [*PROJECT["dependencies"], *extras["fast"], *extras["cluster"]]
+    declared = {canonicalize_name(Requirement(line).name) for line in lines}
+    sources = [path.read_text(encoding="utf-8") for folder in OURS for path in (ROOT / folder).rglob("*.py")]
+    imported = {match[1] or match[2] for source in sources for match in IMPORT.finditer(source)}
+    imported -= {*sys.stdlib_module_names, *OURS, *OF_PYODIDE}
+    assert {"numpy", "nacl", "uvicorn"} <= imported
+
+    packages = {**packages_distributions(), **NOT_EVERYWHERE}
+    missing = {name for name in imported if declared.isdisjoint(map(canonicalize_name, packages.get(name, [name])))}
+    assert missing == set()
+
+
+def test_the_description_has_no_link_that_only_works_in_a_clone() -> None:
+    assert not re.search(r"\]\((?!https://)", PROJECT["readme"]["text"])
+
+
+def test_contributors_are_told_of_every_pinned_pre_release() -> None:
+    pins = re.findall(r"([\w-]+)==([\w.]+)", read("requirements.lock") + read("tools/site/packages.txt"))
+    early = {f"{name}=={version}" for name, version in pins if Version(version).is_prerelease}
+    assert early == set(re.findall(r"`([\w-]+==[\w.]+)`", read("CONTRIBUTING.md")))
+
+
+def test_the_notice_names_every_test_vector_and_only_files_that_exist() -> None:
+    named = {ROOT / name for name in re.findall(r"`((?:app|chain|tests|themes)/[^`]+)`", read("NOTICE.md"))}
+    assert [path for path in named if not path.exists()] == []
+    vectors = (ROOT / "tests" / "vectors").rglob("*.json*")
+    assert [path for path in vectors if named.isdisjoint({path, path.parent})] == []
+
+
+@pytest.mark.e2e
+def test_a_build_in_a_used_folder_has_no_stale_files_and_no_tests(tmp_path: Path) -> None:
+    pytest.importorskip("uv")
+    documents = {"README.md", "LICENSE", "NOTICE.md", "CHANGELOG.md", "requirements.lock"}
+    for name in ("pyproject.toml", "setup.py", "MANIFEST.in", "pytest_chainroom.py", *documents):
+        shutil.copy(ROOT / name, tmp_path)
+    for name in ("app/kept.py", "build/lib/app/deleted.py", "tests/test_kept.py"):
+        (tmp_path / name).parent.mkdir(parents=True)
+        (tmp_path / name).touch()
+
+    subprocess.run([sys.executable, "-m", "uv", "build", "--quiet", "--sdist", "--wheel"], cwd=tmp_path, check=True)
+    with ZipFile(next(tmp_path.glob("dist/*.whl"))) as wheel:
+        assert [name for name in wheel.namelist() if name.startswith("app/")] == ["app/kept.py"]
+        assert any(name.endswith("licenses/NOTICE.md") for name in wheel.namelist())
+    with tarfile.open(next(tmp_path.glob("dist/*.tar.gz"))) as archive:
+        names = {name.partition("/")[2] for name in archive.getnames()}
+    assert names >= documents
+    assert not names & {"tests", "build"}
