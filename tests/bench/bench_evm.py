@@ -3,7 +3,7 @@
 Run it by hand::
 
     pip install pyrevm==0.3.7                   # for this benchmark only
-    python tests/bench/bench_evm.py [calls] [transactions] [--anvil FILE] [--only TEXT]
+    python tests/bench/bench_evm.py [calls | short-calls] [transactions] [--anvil FILE] [--only TEXT]
 
 It gets solc, Anvil and Uniswap's compiled contracts from npm, in the versions below. Both sides of a comparison run in
 turns, so that other work on the machine matters little. Each row has the median and the range of the turns' ratios, and
@@ -68,6 +68,13 @@ ALLOCATING = {"Vectors": 5000, "Encoding": 5000, "HashChain": 20_000, "Sha256Cha
 
 The hash chain is longer than the cache of hashes, so that a later turn gains nothing from an earlier one.
 """
+LONG_CALLS = {
+    "ordinary code (target: none above 8, median 5)": ORDINARY,
+    "allocating, copying, hashing (target: 12)": ALLOCATING,
+    "creating contracts": {"Factory": 60},
+}
+SHORT_CALLS = {"short calls": {name: argument // 50 for name, argument in ORDINARY.items()}}
+"""Measured in a process of their own, since long calls would leave the contracts translated."""
 COMPILE = """
 const compile = require(process.argv[1]).cwrap("solidity_compile", "string", ["string", "number", "number"]);
 process.stdout.write(compile(require("fs").readFileSync(0, "utf8"), 0, 0));
@@ -100,7 +107,7 @@ def compare(name: str, ours: Turn, theirs: Turn, peer: str) -> float:
         ratios.append(our_s / their_s)
     first, *later = ratios
     spread = f"{min(later):4.1f} to {max(later):4.1f}"
-    print(f"{name:38} {median(later):5.1f} × {peer}   {spread}   first turn {first:4.1f}", flush=True)
+    print(f"{name:38} {median(later):5.1f} × {peer}   {spread}   first turn {first:4.1f}   {our_gas} gas", flush=True)
     return median(later)
 
 
@@ -143,10 +150,9 @@ def call_revm(code: bytes, data: bytes) -> tuple[float, int]:
     return time.process_time() - started_s, machine.result.gas_used
 
 
-def bench_calls(only: str) -> None:
+def bench_calls(groups: dict[str, dict[str, int]], only: str) -> None:
     workloads = list(compile_workloads())
-    groups = (("ordinary code", ORDINARY, "none above 8, median 5"), ("allocating, copying, hashing", ALLOCATING, "12"))
-    for group, arguments, target in groups:
+    for group, arguments in groups.items():
         ratios = []
         for compiler, name, code, function in workloads:
             label = f"{compiler}, {name}"
@@ -154,9 +160,7 @@ def bench_calls(only: str) -> None:
                 data = compute_keccak(f"{function}(uint256)".encode())[:4] + arguments[name].to_bytes(32)
                 ratios.append(compare(label, partial(call_ours, code, data), partial(call_revm, code, data), "revm"))
         if ratios:
-            print(
-                f"= {group}: {min(ratios):.1f} to {max(ratios):.1f}, median {median(ratios):.1f} (target: {target})\n"
-            )
+            print(f"= {group}: {min(ratios):.1f} to {max(ratios):.1f}, median {median(ratios):.1f}\n")
 
 
 # Transactions, beside Anvil -------------------------------------------------------------------------------------------
@@ -177,6 +181,7 @@ class DevNode:
             except OSError:
                 time.sleep(0.1)
         self.ask("anvil_setBlockTimestampInterval", 1)  # Uniswap does less in blocks with the same timestamp
+        self.start_s = time.clock_gettime(self._clock)
 
     def ask(self, method: str, *params: Any) -> Any:
         body = json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params})
@@ -311,6 +316,7 @@ def bench_transactions(anvil: str | None, only: str) -> None:
         if only in name:
             # New chains for each, because Anvil slows down with the number of blocks.
             with open_node([*CHAINROOM, "dev"]) as ours, open_node([anvil]) as theirs:
+                print(f"starting: {ours.start_s:.2f} s, and {theirs.start_s:.2f} s for Anvil")
                 compare(
                     name, partial(ours.time_turn, prepare(ours)), partial(theirs.time_turn, prepare(theirs)), "Anvil"
                 )
@@ -323,7 +329,9 @@ def main() -> None:
     parser.add_argument("--only", default="", help="measure only the rows with this text")
     asked = parser.parse_args()
     if "calls" in asked.parts:
-        bench_calls(asked.only)
+        bench_calls(LONG_CALLS, asked.only)
+    elif "short-calls" in asked.parts:
+        bench_calls(SHORT_CALLS, asked.only)
     if "transactions" in asked.parts:
         bench_transactions(asked.anvil, asked.only)
 

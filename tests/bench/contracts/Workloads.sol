@@ -176,3 +176,22 @@ contract HashChain {
         for (uint256 i; i < n; i++) link = keccak256(abi.encodePacked(link, i));
     }
 }
+
+contract Ticket {
+    bool used;
+
+    function use() external {
+        require(!used, "already used");
+        used = true;
+    }
+}
+
+contract Factory {
+    function run(uint256 n) external returns (uint256 refusals) {
+        for (uint256 i; i < n; i++) {
+            Ticket ticket = new Ticket();
+            ticket.use();
+            try ticket.use() {} catch { refusals++; }
+        }
+    }
+}
