@@ -1,4 +1,7 @@
-"""The functions that the page calls. A tab runs the terminal program, the run of a web page, or a class."""
+"""The functions that the page calls. A tab runs the terminal program, the run of a web page, or a class.
+
+A web page needs neither Textual nor the program's screens, so the functions that do import them.
+"""
 
 import asyncio
 import io
@@ -12,9 +15,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import msgspec
-from textual import events
 
-from app.app import ChainroomApp
 from app.formatting import to_sentence
 from app.homework.hand_in import build_set_hand_in
 from app.homework.links import read_set
@@ -25,12 +26,10 @@ from app.storage.archives import UnreadableArchive
 from app.storage.paths import get_home
 from app.storage.persistence import PERSISTENCE
 from app.tab.bridge import open_saves, send, send_file
-from app.tab.desk import DeskHost
-from app.tab.driver import TabDriver
 from app.tab.loop import TabLoop
 from app.tab.merge import Merge, import_archive, read_export
 from app.tab.page import PageHost
-from app.tab.program import Opening, build_program, continue_throwaway, report_state, send_link
+from app.tab.start import import_terminal
 from app.web.history import is_overtaken, read_visits
 from app.web.hosted import HostedSet
 from app.web.web_set import describe_list, retake_exam
@@ -38,6 +37,8 @@ from chain.errors import ChainroomError
 from chain.wallet.secret import Secret
 
 if TYPE_CHECKING:
+    from app.app import ChainroomApp
+    from app.tab.desk import DeskHost
     from app.tab.projector import TabServer
 
 
@@ -45,9 +46,9 @@ if TYPE_CHECKING:
 class Visit:
     """What runs in this tab."""
 
-    app: ChainroomApp | None = None
+    app: "ChainroomApp | None" = None
     page: PageHost | None = None
-    desk: DeskHost | None = None
+    desk: "DeskHost | None" = None
     """The teacher's. It stays while others come and go."""
     server: "TabServer | None" = None
     """A class with a projector alone. Its tab runs nothing else."""
@@ -154,6 +155,8 @@ def act(action: str, values: str) -> None:
 
 def at_desk(action: str, *values: object) -> None:
     """Pass on what the teacher has done at the desk."""
+    from app.tab.desk import DeskHost
+
     visit.desk = visit.desk or DeskHost()
     try:
         getattr(visit.desk, action)(*values)
@@ -196,10 +199,15 @@ def ask_class(request: str) -> None:
 
 def open_program(opening: str) -> None:
     """Open the program as an ``Opening`` in JSON describes."""
-    _switch(partial(_run_program, msgspec.json.decode(opening, type=Opening)))
+    _switch(partial(_run_program, opening))
 
 
-async def _run_program(opening: Opening) -> None:
+async def _run_program(described: str) -> None:
+    import_terminal()
+    from app.tab.driver import TabDriver
+    from app.tab.program import Opening, build_program, continue_throwaway, report_state
+
+    opening = msgspec.json.decode(described, type=Opening)
     TabDriver.size = opening.size
     start = build_program(opening)
     app = visit.app = start.app
@@ -216,12 +224,16 @@ async def _run_program(opening: Opening) -> None:
 
 def key(data: str, at_ms: float) -> None:
     """Process keys and clicks. They may have waited for Python, and mustn't answer what has appeared since."""
+    from app.tab.driver import TabDriver
+
     if TabDriver.current is not None:
         TabDriver.current.feed(data, time.time() - at_ms / 1000)
 
 
 def resize(columns: int, rows: int) -> None:
     """Resize the terminal."""
+    from app.tab.driver import TabDriver
+
     TabDriver.size = (columns, rows)
     if TabDriver.current is not None:
         TabDriver.current.resize(columns, rows)
@@ -236,6 +248,10 @@ def open_own() -> None:
 
 def press(name: str) -> None:
     """Press the key with this name, after what was typed before. What it opens belongs to the program's task."""
+    from textual import events
+
+    from app.tab.driver import TabDriver
+
     app = visit.app
     if app is not None and TabDriver.current is not None:
         turn = events.Callback(partial(app.action_press, name))
@@ -244,6 +260,8 @@ def press(name: str) -> None:
 
 def share() -> None:
     """Send a link to the moment on the screen."""
+    from app.tab.program import send_link
+
     if visit.app is not None:
         send_link(visit.app)
 
@@ -257,7 +275,7 @@ def save() -> None:
         visit.app.run_worker(_save(visit.app))
 
 
-async def _save(app: ChainroomApp) -> None:
+async def _save(app: "ChainroomApp") -> None:
     if app.session is not None:
         await app.autosave.save_run()
     content = io.BytesIO()

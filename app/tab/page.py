@@ -51,9 +51,11 @@ class PageHost:
 
     async def keep_going(self) -> None:
         """Keep the clock going until ``close``."""
-        gc.enable()
         try:
             self.run = self._open()
+            if not gc.isenabled():  # what has been imported is not garbage
+                gc.freeze()
+                gc.enable()
             if self.run.has_map:
                 self._send(geography=build_geography(self.run.world))
             await self._follow(self.run)

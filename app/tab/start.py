@@ -1,6 +1,7 @@
 """The first module that the worker imports. The browser stores Python's memory afterwards, for later visits."""
 
 import gc
+from functools import cache
 from importlib import import_module
 
 from app.tab import crypto, on_demand
@@ -12,15 +13,23 @@ USED_LATER = (
 )
 
 
-def import_program() -> object:
-    """Import all that a visit needs, and return the module that the page calls."""
+def import_program(has_terminal: bool) -> object:
+    """Import what a visit begins with, and return the module that the page calls."""
     gc.disable()  # until a run has started, since nothing of the program is garbage
     crypto.install()
     on_demand.install()
     import_module("app.tab.solidity").install()
     main = import_module("app.tab.main")
-    views = [tab.module for tab in import_module("app.main_screen").TABS]
-    for module in (*views, *USED_LATER):
-        import_module(module)
+    if has_terminal:
+        import_terminal()
     gc.freeze()
     return main
+
+
+@cache
+def import_terminal() -> None:
+    """Import Textual and the program's views."""
+    gc.disable()  # until the program has started
+    views = [tab.module for tab in import_module("app.main_screen").TABS]
+    for module in ("app.tab.driver", "app.tab.program", *views, *USED_LATER):
+        import_module(module)

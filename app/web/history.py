@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from app.lessons.catalogue import choose_next, list_exams, list_tasks, read_units
+from app.lessons.catalogue import ANY_FILE, choose_next, get_own, list_exams, list_tasks, read_units
 from app.lessons.history import SavedAttempt, find_furthest, read_attempts, read_history
 from app.lessons.lesson import get_student
 from app.lessons.sets import describe_exam, list_results
@@ -19,6 +19,8 @@ class Visits:
     finished: dict[str, str]
     """The best mark of each lesson, and the result of each exam."""
     begun: list[str]
+    stored: list[str]
+    """The lessons with anyone's save, or with a file of the visitor's own. They may not open with their question."""
     next: str
     """The lesson or exam that the course suggests."""
     resume: str
@@ -35,7 +37,14 @@ def read_visits(saves: Saves, present: str = "") -> Visits:
         if name not in finished and any(row.state != "open" for row in describe_exam(unit, attempts, "").rows):
             begun.add(name)
     course = [name for unit in read_units() for name in unit.lessons]
-    return Visits(finished, sorted(begun), choose_next(course, finished, present), _find_resume(saves, attempts, begun))
+    stored = {attempt.lesson for attempt in attempts} | {path.stem for path in get_own().glob(ANY_FILE)}
+    return Visits(
+        finished=finished,
+        begun=sorted(begun),
+        stored=sorted(stored),
+        next=choose_next(course, finished, present),
+        resume=_find_resume(saves, attempts, begun),
+    )
 
 
 def _find_resume(saves: Saves, attempts: list[SavedAttempt], begun: set[str]) -> str:

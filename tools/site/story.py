@@ -12,6 +12,9 @@ import msgspec
 from app.lessons.catalogue import Unit, iter_lessons, read_short_path, read_units
 from app.lessons.editions.answers import NUMBERS
 from app.lessons.forms import is_offered
+from app.lessons.lesson import Lesson, fill_lesson
+from app.lessons.points import describe_rule
+from app.lessons.wording import Reader
 from app.run.address_holders import get_person_name
 from app.run.sharing import write_line
 from app.run.starting import read_shipped_scenario
@@ -127,6 +130,25 @@ def describe_exam(unit: Unit) -> dict[str, Any] | None:
     return exam if unit.exam else None
 
 
+def describe_first_view(source: Lesson) -> dict[str, Any] | None:
+    """Return what the page needs of a new run's ``LessonView``; None unless all runs begin with the same screen."""
+    if source.question is None or not any(step.figure for step in source.step):  # the run's map would be beside it
+        return None
+    if any("{" in text for text in (source.idea, source.question.ask, *source.question.answers)):  # dice
+        return None
+    lesson = fill_lesson(source, source.seed, Reader.PAGE)
+    assert lesson.question is not None
+    return {
+        "stage": "guess",
+        "number": 1,
+        "count": len(lesson.step),
+        "idea": lesson.idea,
+        "rule": describe_rule(lesson),
+        "needs_program": not all(map(is_offered, lesson.step)),
+        "question": {"ask": lesson.question.ask, "answers": lesson.question.answers},
+    }
+
+
 def list_units() -> list[dict[str, Any]]:
     """Return the units of the course with their lessons."""
     lessons = {
@@ -136,6 +158,7 @@ def list_units() -> list[dict[str, Any]]:
             "idea": lesson.idea,
             "kind": lesson.kind,
             "needsProgram": not all(map(is_offered, lesson.step)),
+            "firstView": describe_first_view(lesson),
         }
         for lesson in iter_lessons()
     }

@@ -7,6 +7,7 @@ import { Legend } from "../components/map.js";
 import { Payments } from "../components/payment.js";
 import { Question } from "../components/question.js";
 import { findNextLesson } from "./course.js";
+import { findEarlyView, guessEarly } from "./early-question.js";
 import { act } from "./engine.js";
 import { FigureStep, isOnFigures } from "./figure-step.js";
 import {
@@ -32,9 +33,9 @@ const MAX_BUTTONS = 8;
 
 export const getLessonTitle = (name, view) => view?.title ?? findListed(name)?.title ?? "Lesson";
 
-function Ask(question, action, occasion) {
+function Ask(question, action, occasion, props = {}) {
   const onChoose = (index) => act(action, action, { answer: String(index) });
-  return [h("p", { class: "occasion" }, occasion), Question({ ...question, onChoose }, Notice(store.state, action))];
+  return [h("p", { class: "occasion" }, occasion), Question({ ...question, onChoose, ...props }, Notice(store.state, action))];
 }
 
 function StoryFigure(figures, isBusy) {
@@ -163,6 +164,29 @@ function Summary(view, student) {
   return { words, picture: h("div", { key: "reading", class: "picture reading" }, reading) };
 }
 
+/** What a lesson begins with, around its question or its button. */
+function Introduction(view, lead) {
+  const warning = view.needs_program && "A part of this lesson needs the whole program, which is made for a keyboard.";
+  return [
+    h("p", { class: "idea" }, view.idea),
+    view.rule && h("p", { id: "rule", class: "weak" }, view.rule),
+    lead,
+    h("p", { class: "weak" }, warning),
+  ];
+}
+
+/** @param {State} state */
+function EarlyQuestion({ earlyGuess, engine, page }, view) {
+  const { question } = view;
+  const onChoose = (choice) => guessEarly(question, choice);
+  const own = earlyGuess && question.answers.indexOf(earlyGuess.question.answers[earlyGuess.choice]);
+  const isWaiting = engine.phase === "failed" || (earlyGuess && !page.view);
+  return [
+    Introduction(view, Ask(question, "guess", "Guess first", { onChoose, own })),
+    h("div", { id: "waiting", "aria-live": "polite" }, isWaiting && Loading(engine)),
+  ];
+}
+
 /** @param {State} state */
 function build(state, { name, student }) {
   const { view, problem } = state.page;
@@ -170,20 +194,15 @@ function build(state, { name, student }) {
     const alert = h("p", { class: "problem", role: "alert" }, `This lesson cannot be opened. ${problem}`);
     return { words: [alert, MainLink("#course", "Choose a lesson")] };
   }
+  const early = findEarlyView(state);
+  if (early) return { words: EarlyQuestion(state, early) };
   if (!view?.stage) return { words: [h("p", { class: "idea" }, findListed(name)?.idea), Loading(state.engine)] };
   if (view.stage === "summary") return view.is_task ? { words: Verdict(view) } : Summary(view, student);
   if (view.stage === "review")
     return { words: Ask(view.question, "review", "One last question"), picture: Network(state) };
   if (view.step) return Work(state, view);
-  const rule = view.rule && h("p", { id: "rule", class: "weak" }, view.rule);
   const begin = () => h("div", { class: "row" }, Action("continue", "Begin", { class: "main" }));
-  const warning = view.needs_program && "A part of this lesson needs the whole program, which is made for a keyboard.";
-  const words = [
-    h("p", { class: "idea" }, view.idea),
-    rule,
-    view.stage === "rule" ? begin() : Ask(view.question, "guess", "Guess first"),
-    h("p", { class: "weak" }, warning),
-  ];
+  const words = Introduction(view, view.stage === "rule" ? begin() : Ask(view.question, "guess", "Guess first"));
   return { words, picture: Network(state) };
 }
 
@@ -202,7 +221,7 @@ export function LessonPage(state, route) {
   return h(
     "section",
     { id: "lesson", class: hasFigures && "on-figures", ...data },
-    LessonHeader(route, getLessonTitle(route.name, view), view),
+    LessonHeader(route, getLessonTitle(route.name, view), view ?? findEarlyView(state)),
     problem && h("p", { class: "unsaved", role: "alert" }, `Not saved: ${problem}`),
     hasFigures ? FigureStep(state, view) : Stage(state, route),
   );

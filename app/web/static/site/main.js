@@ -2,6 +2,7 @@
 import { byId, h, render } from "../components/dom.js";
 import { Course } from "./course.js";
 import { DESK_TITLE, DeskPage } from "./desk.js";
+import { findEarlyView, noteStoredLessons, passOnGuess } from "./early-question.js";
 import { Cover, confine, IS_FRAMED, joinHost, mayTakeFocus } from "./embedding.js";
 import { call, followRoute, startEngine } from "./engine.js";
 import { isOnFigures, keepFocus, watchFigures } from "./figure-step.js";
@@ -67,10 +68,12 @@ function getTitle({ route, page, program }) {
  * Identify what is on the screen. When that changes, reading begins at the top.
  * @param {State} state
  */
-function getScreen({ route, page, isWaiting }) {
+function getScreen(state) {
+  const { route, page, isWaiting } = state;
   if (isWaiting) return "cover";
-  const stage = page.view?.stage === "reached" ? "step" : page.view?.stage;
-  if (route.kind === "lesson") return `${route.target} ${stage} ${page.view?.number}`;
+  const view = page.view ?? findEarlyView(state);
+  const stage = view?.stage === "reached" ? "step" : view?.stage;
+  if (route.kind === "lesson") return `${route.target} ${stage} ${view?.number}`;
   if (route.kind === "set") return route.target;
   return route.kind === "front" ? `front ${route.scene > 0}` : route.kind;
 }
@@ -138,6 +141,7 @@ function followAddress() {
     link: null,
     scene: route.kind === "front" ? route.scene : store.state.scene,
     guess: history.state.guess ?? store.state.guess,
+    earlyGuess: history.state.earlyGuess ?? null,
   });
 }
 
@@ -155,9 +159,11 @@ function start() {
   watchFigures();
   byId("fallback").remove();
   remember({});
-  if (!IS_FRAMED && !(/** @type {any} */ (navigator).connection?.saveData)) startEngine();
   store.subscribe(draw);
+  if (!IS_FRAMED && !(/** @type {any} */ (navigator).connection?.saveData)) startEngine();
   store.subscribe(followRoute);
+  store.subscribe(passOnGuess);
+  store.subscribe(noteStoredLessons);
   if (IS_FRAMED) joinHost();
 }
 

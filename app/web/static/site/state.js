@@ -42,11 +42,14 @@ export const NEW_DESK = {
   view: null,
 };
 
-/** @returns {{finished: Record<string, string>, begun: string[], next: string, resume: string}} */
+/**
+ * `stored` is null while it is unknown, as after a visit to an earlier release.
+ * @returns {{finished: Record<string, string>, begun: string[], stored: string[] | null, next: string, resume: string}}
+ */
 function recallVisits() {
-  const none = { finished: {}, begun: [], next: story.shortPath.lessons[0], resume: "" };
+  const none = { finished: {}, begun: [], stored: [], next: story.shortPath.lessons[0], resume: "" };
   try {
-    return { ...none, ...JSON.parse(localStorage[VISITS] ?? "{}") };
+    return localStorage[VISITS] ? { ...none, stored: null, ...JSON.parse(localStorage[VISITS]) } : none;
   } catch {
     return none; // this browser stores nothing
   }
@@ -64,6 +67,8 @@ export const store = createStore({
   scene: history.state?.scene ?? 0,
   /** @type {number | null} The answer to the opening's question. */
   guess: history.state?.guess ?? null,
+  /** @type {{question: {ask: string, answers: string[]}, choice: number, isSent: boolean} | null} early-question.js */
+  earlyGuess: history.state?.earlyGuess ?? null,
   /** @type {{phase: "idle" | "loading" | "ready" | "failed", progress: number, problem: string}} */
   engine: { phase: "idle", progress: 0, problem: "" },
   /** Whether Python has been computing for a while without a sign of life. */

@@ -1,7 +1,7 @@
 // The opening's scenes and the course's lessons, which tools/site/story.py computes for the build.
 import type { Geography, Scene } from "../components/models.js";
 
-type Listed = { name: string; title: string; idea: string; kind: string; needsProgram: boolean };
+type Listed = { name: string; title: string; idea: string; kind: string; needsProgram: boolean; firstView?: any };
 
 declare const story: {
   geography: Geography;

@@ -1,0 +1,63 @@
+// A lesson's first question, asked while Python still loads. The build has recorded it (tools/site/story.py).
+//
+// Each run shuffles the answers, so a guess waits as text. It is passed on only if the run asks the same question.
+import { act } from "./engine.js";
+import { findListed, remember } from "./routes.js";
+import { keepVisits, showNotice, store } from "./state.js";
+
+/** @import {State} from "./state.js" */
+
+const NOT_RECORDED = "That guess isn't recorded: you have begun this lesson before, or its question has changed.";
+
+function isAsking(view, { ask, answers }) {
+  const question = view.stage === "guess" && view.question;
+  if (question?.ask !== ask || question.answers.length !== answers.length) return false;
+  return answers.every((answer) => question.answers.includes(answer));
+}
+
+/**
+ * Return the recorded view, unless the lesson may open otherwise. It stays when Python has caught up, or the answers
+ * would change places under the visitor's finger.
+ * @param {State} state
+ */
+export function findEarlyView({ route, page, visits, hosted }) {
+  if (route.kind !== "lesson" || hosted || page.problem) return null;
+  const fields = new URLSearchParams(route.target);
+  const isOtherLesson = ["lesson", "file", `file-${route.name}`].some((key) => fields.has(key));
+  const view = findListed(route.name)?.firstView;
+  if (!view || isOtherLesson || !visits.stored || visits.stored.includes(route.name)) return null;
+  return !page.view || isAsking(page.view, view.question) ? view : null;
+}
+
+/** Keep a guess until Python can take it, also through a reload. */
+export function guessEarly(question, /** @type {number} */ choice) {
+  const earlyGuess = { question, choice, isSent: false };
+  remember({ earlyGuess });
+  store.update({ earlyGuess });
+}
+
+/** @param {State} state */
+export function passOnGuess({ earlyGuess, page: { view } }) {
+  if (!earlyGuess || !view) return;
+  const { question, choice, isSent } = earlyGuess;
+  if (!isAsking(view, question)) {
+    remember({ earlyGuess: null });
+    store.update({ earlyGuess: null });
+    if (!isSent) showNotice(NOT_RECORDED);
+  } else if (!isSent) {
+    store.update({ earlyGuess: { ...earlyGuess, isSent: true } });
+    act("guess", "guess", { answer: String(view.question.answers.indexOf(question.answers[choice])) });
+  }
+}
+
+/**
+ * Keep the list of stored lessons true between Python's reports. The program can begin or import any lesson.
+ * @param {State} state
+ */
+export function noteStoredLessons({ route, page, visits, program, hosted }) {
+  const { stored } = visits;
+  if (!stored || hosted) return;
+  const isBegun = route.kind === "lesson" && page.view && page.view.stage !== "guess";
+  if (isBegun && !stored.includes(route.name)) keepVisits({ ...visits, stored: [...stored, route.name] });
+  else if (route.kind === "program" && program.isShown) keepVisits({ ...visits, stored: null });
+}
