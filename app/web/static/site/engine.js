@@ -166,7 +166,7 @@ function startWorker() {
     if (store.state.engine.phase === "ready") console.error(event.message);
     else fail(event.message ?? "A script could not be downloaded.");
   };
-  call("start", SITE);
+  call("start", SITE, undefined, store.state.route.kind === "program");
 }
 
 export function startEngine() {

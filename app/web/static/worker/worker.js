@@ -14,6 +14,8 @@ import { Storage } from "./storage.js";
 
 const HOME = "/home/chainroom";
 const MEMORY = "../memory";
+/** Without the terminal program, which is then imported when someone opens it. */
+const PAGE_MEMORY = "../page-memory";
 const SYNC_EVERY_MS = 300;
 /** Calls that wait until this tab has the latest files and saves them. */
 const NEED_FILES = ["open_class", "open_program", "open_set", "restore", "save"];
@@ -41,7 +43,7 @@ self.fetch = async (url, options) => {
   return name in parts ? new Response(await parts[name], { headers }) : plainFetch(url, options);
 };
 
-async function startPython(memory) {
+async function startPython(memory, hasTerminal) {
   await sodium.ready;
   const libraries = await packs[0];
   for (const [path, bytes] of libraries) parts[path.split("/").at(-1)] = bytes;
@@ -70,21 +72,21 @@ async function startPython(memory) {
     python.FS.writeFile(path, bytes, { canOwn: true });
   }
   python.runPython("import importlib; importlib.invalidate_caches()");
-  const tab = python.pyimport("app.tab.start").import_program();
-  if (!memory && (await canKeep())) keep(MEMORY, python.makeMemorySnapshot());
+  const tab = python.pyimport("app.tab.start").import_program(hasTerminal);
+  if (!memory && (await canKeep())) keep(hasTerminal ? MEMORY : PAGE_MEMORY, python.makeMemorySnapshot());
   return { python, tab };
 }
 
 /** Continue from the stored memory. If that is missing or damaged, start from the beginning. */
-async function resumePython() {
-  const memory = await recall(MEMORY);
+async function resumePython(hasTerminal) {
+  const memory = (await recall(MEMORY)) ?? (hasTerminal ? undefined : await recall(PAGE_MEMORY));
   try {
-    return await startPython(memory);
+    return await startPython(memory, hasTerminal);
   } catch (error) {
     if (!memory) throw error;
     await downloads;
     await forgetAll();
-    return startPython(undefined);
+    return startPython(undefined, hasTerminal);
   }
 }
 
@@ -119,12 +121,12 @@ function downloadNow(name, isOurs = false) {
 }
 
 /** Return the function that answers the page's calls. */
-async function start(site, home = HOME) {
+async function start(site, home = HOME, hasTerminal = false) {
   const stretch = (password, salt, c, dkLen) => pbkdf2(sha512, password, salt, { c, dkLen });
   const sendJson = (name, text) => send(name, JSON.parse(text));
   // for Python's module js
   Object.assign(self, { sodium, keccak256: keccak_256, ripemd160, stretch, downloadNow, send, sendJson, solidity });
-  const [{ python, tab }] = await Promise.all([resumePython(), downloads]);
+  const [{ python, tab }] = await Promise.all([resumePython(hasTerminal), downloads]);
   Object.assign(self, { python }); // for tests and debugging
   const storage = new Storage(python.FS, home, {
     keepBoth: tab.keep_both,
@@ -161,7 +163,7 @@ let calls = Promise.resolve(); // in the order of their messages
 
 self.onmessage = ({ data: { name, values } }) => {
   if (name === "start") {
-    started = start(values[0], values[1]);
+    started = start(values[0], values[1], values[2]);
     started.catch((error) => send("error", error.message ?? String(error)));
   } else {
     calls = calls.then(async () => (await started)(name, values)).catch(console.error);
