@@ -52,7 +52,7 @@ class SavedAttempt(NamedTuple):
 def read_attempts(saves: Saves, only_seed: int | None = None) -> list[SavedAttempt]:
     """Return the learner's saves of lessons, newest first."""
     attempts = []
-    entries = [entry for entry in saves.get_entries() if not entry.is_shipped and entry.problem is None]
+    entries = [entry for entry in saves.get_own_entries() if entry.problem is None]
     for entry in sorted(entries, key=lambda entry: entry.changed_at, reverse=True):
         if not (scenario := str(entry.summary.get("scenario", ""))).startswith(LESSON):
             continue
@@ -90,8 +90,8 @@ def find_seed(attempts: Sequence[SavedAttempt], name: str) -> int | None:
 
 def find_furthest(attempts: Sequence[SavedAttempt], name: str, student: str) -> SavedAttempt | None:
     """Return how far a student has got. Without one, only the latest attempt counts, so that it can be done again."""
-    seed = find_seed(attempts, name)
-    named = (attempt for attempt in attempts if (attempt.lesson, attempt.student) == (name, student))
+    named = [attempt for attempt in attempts if (attempt.lesson, attempt.student) == (name, student)]
+    seed = find_seed(attempts, name) if named else None
     own = [attempt for attempt in named if student or attempt.seed == seed]
     if not own:
         return None

@@ -173,7 +173,11 @@ class Saves:
         """Return all saves by name, the user's first, including damaged ones."""
         entries = {entry.name: entry for entry in self._get_entries_in(self.shipped, is_shipped=True)}
         entries |= {entry.name: entry for entry in self._get_entries_in(self.directory, is_shipped=False)}
-        return sorted(entries.values(), key=lambda entry: (entry.is_shipped, entry.name.lower(), entry.name))
+        return sorted(entries.values(), key=_get_position)
+
+    def get_own_entries(self) -> list[SaveEntry]:
+        """Return the user's part of ``get_entries``, without reading the shipped saves."""
+        return sorted(self._get_entries_in(self.directory, is_shipped=False), key=_get_position)
 
     def get_entry(self, name: str) -> SaveEntry:
         """Return the summary of a save. Raises MissingFile, InvalidInput."""
@@ -315,6 +319,10 @@ class Saves:
         for path in paths:
             if _is_name(path.name):
                 yield read_entry(path, is_shipped=is_shipped)
+
+
+def _get_position(entry: SaveEntry) -> tuple[bool, str, str]:
+    return entry.is_shipped, entry.name.lower(), entry.name
 
 
 def _is_name(file_name: str) -> bool:

@@ -50,7 +50,7 @@ def read_visits(saves: Saves, present: str = "") -> Visits:
 def _find_resume(saves: Saves, attempts: list[SavedAttempt], begun: set[str]) -> str:
     """Only its link continues homework, since the next visitor on this device may be another student."""
     homework = {attempt.save for attempt in attempts if attempt.student}
-    entries = (entry for entry in saves.get_entries() if not entry.is_shipped and entry.problem is None)
+    entries = (entry for entry in saves.get_own_entries() if entry.problem is None)
     own = [entry for entry in entries if entry.name not in homework]
     latest = max(own, key=lambda entry: entry.changed_at, default=None)
     if any(read_journal(path) for path in saves.directory.glob(f"*{SUFFIX}")) or (latest and latest.name == LAST):

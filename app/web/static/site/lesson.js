@@ -35,7 +35,10 @@ export const getLessonTitle = (name, view) => view?.title ?? findListed(name)?.t
 
 function Ask(question, action, occasion, props = {}) {
   const onChoose = (index) => act(action, action, { answer: String(index) });
-  return [h("p", { class: "occasion" }, occasion), Question({ ...question, onChoose, ...props }, Notice(store.state, action))];
+  return [
+    h("p", { class: "occasion" }, occasion),
+    Question({ ...question, onChoose, ...props }, Notice(store.state, action)),
+  ];
 }
 
 function StoryFigure(figures, isBusy) {
