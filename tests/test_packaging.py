@@ -46,7 +46,7 @@ def test_the_description_has_no_link_that_only_works_in_a_clone() -> None:
     assert not re.search(r"\]\((?!https://)", PROJECT["readme"]["text"])
 
 
-def test_contributors_are_told_of_every_pinned_pre_release() -> None:
+def test_contributing_names_every_pinned_pre_release() -> None:
     pins = re.findall(r"([\w-]+)==([\w.]+)", read("requirements.lock") + read("tools/site/packages.txt"))
     early = {f"{name}=={version}" for name, version in pins if Version(version).is_prerelease}
     assert early == set(re.findall(r"`([\w-]+==[\w.]+)`", read("CONTRIBUTING.md")))
