@@ -124,7 +124,22 @@ def test_imports_an_export_that_was_compressed_again(fill: Fill, folder: str) ->
     repacked = {folder + name: content for name, content in export.items()} | {"__MACOSX/._chainroom": b""}
     files = read_export(pack(repacked))
     assert files == export
-    assert import_archive(files).startswith("Loaded 1 wallet and 2 runs.")
+    assert import_archive(files).startswith("Loaded 1 wallet, 2 runs, contacts, labels, scheduled payments and")
+
+
+@pytest.mark.parametrize(
+    ("names", "expected"),
+    [
+        (["contacts.json"], "Loaded contacts."),
+        (["lessons/a.toml", "themes/a.toml", "themes/b.toml"], "Loaded 1 lesson and 2 themes."),
+        (["saves/old/a.json", "saves/a.txt"], "No wallet or run was loaded."),
+        (["wallet.json", "../beside.txt"], "your files). Loaded 1 wallet."),
+    ],
+)
+def test_names_only_what_was_restored(fill: Fill, names: list[str], expected: str) -> None:
+    export = read_files(fill("Omar"))
+    fill("Maya")
+    assert expected in import_archive({name: export.get(name, b"") for name in names})
 
 
 def test_says_that_another_zip_file_is_not_an_export(fill: Fill) -> None:

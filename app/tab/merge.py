@@ -41,8 +41,15 @@ _WALLETS: Final = (FIRST_FILE, *(f"wallet-{number}.json" for number in range(2, 
 _LAST_RUN: Final = f"saves/{LAST}.json"
 _SETTINGS: Final = "settings.json"
 _BACKUP: Final = ".bak"
-_OWN_FILES: Final = (*_WALLETS, _SETTINGS, CONTACTS_FILE, labels.LABELS_FILE, SCHEDULE_FILE, own_contracts.FILE)
-_OWN_FOLDERS: Final = ("saves/", "lessons/", "themes/")
+_LISTS: Final = {
+    CONTACTS_FILE: "contacts",
+    labels.LABELS_FILE: "labels",
+    SCHEDULE_FILE: "scheduled payments",
+    own_contracts.FILE: "contracts",
+    _SETTINGS: "settings",
+}
+_OWN_FOLDERS: Final = {"saves/": ("run", ".json"), "lessons/": ("lesson", ".toml"), "themes/": ("theme", ".toml")}
+"""What each folder holds, and the suffix of those files."""
 
 
 def read_export(content: bytes) -> Mapping[str, bytes]:
@@ -62,12 +69,12 @@ def import_archive(files: Mapping[str, bytes]) -> str:
     merge.add(files)
     with suppress(ChainroomError):  # unwritable settings leave the choice as it is
         merge.choose_wallet(files)
-    return merge.describe(_describe_import(files, list(merge.paths.values())))
+    return merge.describe(_describe_import(files, [*merge.paths.values(), *merge.joined]))
 
 
 def _is_exported(name: str) -> bool:
     """Return whether the program reads a file with this path."""
-    return name.removesuffix(_BACKUP) in _OWN_FILES or name.startswith(_OWN_FOLDERS)
+    return name.removesuffix(_BACKUP) in (*_WALLETS, *_LISTS) or name.startswith(tuple(_OWN_FOLDERS))
 
 
 def _describe_import(files: Mapping[str, bytes], paths: list[str]) -> str:
@@ -75,9 +82,15 @@ def _describe_import(files: Mapping[str, bytes], paths: list[str]) -> str:
     if not any(map(_is_exported, files)):
         where = f" Its files are stored, the first as ~/{paths[0]}" if paths else ""
         return f"This is not an export: it has no wallet, run or settings.{where}"
-    wallets = sum(path in _WALLETS for path in paths)
-    runs = sum(PurePosixPath(path).parent.name == "saves" and path.endswith(".json") for path in paths)
-    return f"Loaded {plural(wallets, 'wallet')} and {plural(runs, 'run')}."
+    counts = {"wallet": sum(path in _WALLETS for path in paths)}
+    for folder, (noun, suffix) in _OWN_FOLDERS.items():
+        counts[noun] = sum(path == folder + PurePosixPath(path).stem + suffix for path in paths)
+    parts = [plural(number, noun) for noun, number in counts.items() if number]
+    parts += [noun for name, noun in _LISTS.items() if name in paths]
+    if not parts:
+        return "No wallet or run was loaded."
+    *others, last = parts
+    return f"Loaded {', '.join(others)} and {last}." if others else f"Loaded {last}."
 
 
 class Merge:
@@ -91,13 +104,17 @@ class Merge:
         """What the user needs to know, in sentences."""
         self.paths: dict[str, str] = {}
         """Where each file is that was stored whole, relative to the home directory."""
+        self.joined: list[str] = []
+        """The lists whose entries were all added to the user's."""
         self._refused: list[str] = []
         make_directory(get_saves())  # so that no file takes its name
 
     def describe(self, success: str) -> str:
-        """Return the message for the user, which begins with ``success`` unless files were left out."""
-        lead = f"Left out: {'; '.join(self._refused)}." if self._refused else success
-        return " ".join((lead, *self.notes))
+        """Return the message for the user: what was left out, ``success`` unless that was everything, and the notes."""
+        if not self._refused:
+            return " ".join((success, *self.notes))
+        rest = [success] if self.paths or self.joined else []
+        return " ".join((f"Left out: {'; '.join(self._refused)}.", *rest, *self.notes))
 
     def add(self, files: Mapping[str, bytes]) -> None:
         """Add files by their paths in the home directory. A backup follows its file, or stands in for a missing one."""
@@ -146,6 +163,7 @@ class Merge:
         elif _is_free(path) or _holds(path, content):
             target = path
         elif self._add_entries(name, content):
+            self.joined.append(name)
             return
         else:
             target = self._find_other_path(path, content)
