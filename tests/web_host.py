@@ -12,6 +12,7 @@ from threading import Thread
 from urllib.parse import urlsplit
 
 SUB_PATH = "/school/chainroom/"
+SIGN_IN = b"<!doctype html><html><h1>Sign in</h1></html>"
 NGINX_TYPES = {
     ".html": "text/html",
     ".css": "text/css",
@@ -37,6 +38,10 @@ class Host(ThreadingHTTPServer):
         self.is_down = False
         self.breaks = Counter[str]()
         """By a file's name, how many more of its downloads break off."""
+        self.behind_sign_in: set[str] = set()
+        """The names of the files for which a sign-in page is sent, with the status 200."""
+        self.max_age_s = 0
+        """How long browsers may use an answer without asking again. GitHub Pages allows 600."""
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -55,13 +60,14 @@ class Handler(BaseHTTPRequestHandler):
             host.missing.append(name)
             self.send_error(404)
             return
-        content = path.read_bytes()
-        tag = f'"{path.stat().st_mtime_ns}"'
+        content = SIGN_IN if path.name in host.behind_sign_in else path.read_bytes()
+        tag = f'"{path.stat().st_mtime_ns}-{len(content)}"'
         is_known = self.headers["If-None-Match"] == tag
         self.send_response(304 if is_known else 200)
         self.send_header("Content-Type", NGINX_TYPES.get(path.suffix, "application/octet-stream"))
         self.send_header("Content-Length", str(len(content)))
         self.send_header("ETag", tag)
+        self.send_header("Cache-Control", f"max-age={host.max_age_s}")
         self.end_headers()
         if is_known:
             return

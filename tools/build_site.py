@@ -27,16 +27,17 @@ import msgspec
 from app.web.files import STATIC, build_colours
 from tools.site import packages
 from tools.site.manual import write_manual
+from tools.site.offline import CLASS_FOLDERS, compute_digest, list_needs, write_service_worker
 from tools.site.previews import Addresses, build_head, write_lesson_pages, write_pictures
 from tools.site.story import build_story
 
 TOOLS = ROOT / "tools/site"
 OURS = [ROOT / name for name in ("app", "chain", "chainroom", "themes", "saves", "docs")]
 FOLDERS = ("components", "site", "worker")
-CLASS_FOLDERS = ("class", "alone")
-"""Only class.html loads these."""
 AT_THE_TOP = ("index.html", "offline.js")
 """These are beside the hashed folders: the page, and its service worker, which only covers its own folder."""
+RELOAD = 'document.getElementById("reload").onclick = () => { location.reload(); return false }'
+"""Reloading keeps the link. This script is inside the page, as it is needed when no other has arrived."""
 
 
 def pack_program(target: Path, third_party: Path, work: Path) -> None:
@@ -109,22 +110,22 @@ def write_class_page(site: Path, ours: Path) -> None:
 def write_top(site: Path, third_party: Path, ours: Path, url: str) -> None:
     """Write the files whose addresses stay the same."""
     addresses = Addresses(ours.name, url)
-    files = [path.relative_to(site) for folder in (third_party, ours) for path in sorted(folder.rglob("*.*"))]
-    files = [path for path in files if path.name != packages.COMPILER and path.parts[1] not in CLASS_FOLDERS]
-    offline = [path.as_posix() for path in files if path.suffix in (".js", ".css", ".woff2", ".svg")]
-    scripts = [
-        name for name in offline if name.startswith(ours.name) and name.endswith(".js") and "/worker/" not in name
-    ]
+    scripts = [name for name in list_needs(site, ours)[""] if name.endswith(".js") and "/worker/" not in name]
     preloads = "".join(f'\n<link rel="modulepreload" href="{name}">' for name in scripts if "search" not in name)
     description = "A blockchain network that runs in your browser. Guess, watch, then break it yourself."
     head = build_head(addresses, "What if Europe goes offline?", description) + preloads
-    names = {"<!-- head -->": head, "PACKAGES": third_party.name, "OURS": ours.name}
+    names = {
+        "<!-- head -->": head,
+        "PACKAGES": third_party.name,
+        "OURS": ours.name,
+        "<!-- reload -->": f"<script>{RELOAD}</script>",
+        "script-src 'self'": f"script-src 'self' 'sha256-{compute_digest(RELOAD.encode())}'",
+    }
     copy_filled(STATIC / "site/index.html", site / "index.html", names)
-    version = packages.hash_files(site / "index.html")[:12]
-    copy_filled(STATIC / "site/offline.js", site / "offline.js", {"VERSION": version, "FILES": " ".join(offline)})
     write_class_page(site, ours)
     write_lesson_pages(site / "lessons", addresses)
     write_manual(site / "manual", addresses)
+    write_service_worker(site, third_party, ours)
     licences = [ROOT / "LICENSE", third_party / packages.LICENCES]
     text = "chainroom\n\n" + "\n".join(path.read_text(encoding="utf-8") for path in licences)
     (site / packages.LICENCES).write_text(text, encoding="utf-8-sig")  # hosts send no charset

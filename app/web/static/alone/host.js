@@ -1,5 +1,6 @@
 // Runs the class in this window, for all windows of the browser. The teacher's window that was opened last does it.
 import { createWorker } from "../site/create-worker.js";
+import { keepFile, keepPage } from "../site/updates.js";
 import { CHANNEL } from "./channel.js";
 
 /** Apart from the visitor's own files, so that a class's lessons don't count as theirs. It also names the database. */
@@ -37,7 +38,9 @@ export function hostClass(listeners) {
     serving() {
       isServing = true;
       announce();
+      keepPage();
     },
+    downloaded: keepFile,
     response: (value) => channel.postMessage({ name: "response", value }),
   };
   channel.onmessage = ({ data }) => fromWindows[data.name]?.(data.value);

@@ -5,6 +5,7 @@ import { createWorker } from "./create-worker.js";
 import { parseLesson, remember, SITE } from "./routes.js";
 import { keepVisits, NEW_PAGE, NEW_PROGRAM, showNotice, store, updateDesk } from "./state.js";
 import { getTerminal, loadTerminal } from "./terminal.js";
+import { canReload, keepFile, keepPage } from "./updates.js";
 
 /** @import {State} from "./state.js" */
 
@@ -67,8 +68,9 @@ const RECEIVERS = {
   ready() {
     setEngine({ phase: "ready" });
     call("report_history");
-    navigator.serviceWorker?.register(`${SITE}offline.js`).catch(console.warn); // now, or it would slow the start
+    keepPage();
   },
+  downloaded: keepFile,
   awake() {
     clearTimeout(silenceTimer);
     if (store.state.isComputing) store.update({ isComputing: false });
@@ -173,6 +175,17 @@ export function startEngine() {
   failures = 0;
   startWorker();
   setEngine({ phase: "loading", progress: 0, problem: "" });
+}
+
+/** Fetch the page afresh, since the files of this version may be gone from the host. */
+export async function tryAgain() {
+  setEngine({ phase: "loading", progress: 0, problem: "" });
+  if (!(await canReload())) return startEngine();
+  const { route, isRevisit } = store.state;
+  const isUnopened = route.kind === "program" && !isRevisit && !lastTarget;
+  if (isUnopened) history.replaceState(null, ""); // or the last run would be resumed in place of the link
+  store.update({ hasThrowaway: false, unsaved: { problem: "", isAtRisk: false } }); // both have ended with the worker
+  location.reload();
 }
 
 /** Return from a lesson or an attack to the visitor's own network. */

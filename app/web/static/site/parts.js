@@ -2,7 +2,7 @@
 import { Chain } from "../components/chain.js";
 import { h } from "../components/dom.js";
 import { WorldMap } from "../components/map.js";
-import { startEngine } from "./engine.js";
+import { tryAgain } from "./engine.js";
 
 /** @import {Geography, Scene} from "../components/models.js" */
 /** @import {State} from "./state.js" */
@@ -48,7 +48,7 @@ export function Loading({ phase, progress, problem }) {
       { class: "loading", role: "alert" },
       h("p", { class: "problem" }, `The simulation couldn't start. ${advice}`),
       h("p", { class: "weak" }, problem),
-      h("button", { type: "button", class: "main", onclick: startEngine }, "Try again"),
+      h("button", { type: "button", class: "main", onclick: tryAgain }, "Try again"),
     );
   }
   const text = phase === "ready" ? "Computing the network…" : "Loading the simulation. It runs on your device.";

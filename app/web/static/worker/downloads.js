@@ -1,25 +1,23 @@
 // Python's large files and its stored memory: from the browser's cache, or else from the host.
-const OWN_FOLDER = new URL("..", import.meta.url).href; // its name is a hash of all files
-const CACHE = `chainroom ${OWN_FOLDER}`;
+import { nameCache, openCache, readCache, UNPACKED, writeCache } from "./caches.js";
+
 const TOTAL_BYTES = Number("PACK_BYTES");
 const DOWNLOAD_SHARE = 0.7;
 const MODULES = "/lib/python3.14/site-packages/";
-const cache = self.caches?.open(CACHE).catch(() => undefined); // missing without HTTPS
 let loadedBytes = 0;
 let reportedPercent = 0;
 
 export const locate = (name) => new URL(name, import.meta.url).href;
 export const send = (name, value) => postMessage({ name, value });
-export const canKeep = async () => Boolean(await cache);
-export const forgetAll = () => self.caches?.delete(CACHE);
+const CACHES = ["../", "PACKAGES/"].map((folder) => nameCache(UNPACKED, locate(folder)));
+
+export const canKeep = async () => Boolean(await openCache(UNPACKED, locate("../")));
+export const keep = (name, bytes) => writeCache(UNPACKED, locate(name), bytes);
+export const forgetAll = () => Promise.all(CACHES.map((name) => self.caches?.delete(name)));
 
 export async function recall(name) {
-  const kept = await (await cache)?.match(locate(name));
+  const kept = await readCache(UNPACKED, locate(name));
   return kept && new Uint8Array(await kept.arrayBuffer());
-}
-
-export async function keep(name, bytes) {
-  await (await cache)?.put(locate(name), new Response(bytes)).catch(console.warn); // the disk is full
 }
 
 function count(bytes) {
@@ -59,12 +57,12 @@ export async function unpack(name) {
   });
 }
 
-/** Earlier versions at this address are gone. Copies in other folders of the host still need their caches. */
+/** Delete what other versions at this address have unpacked. Copies in other folders of the host still need theirs. */
 export async function deleteOldCaches() {
   if (!(await canKeep())) return;
+  const ofThisSite = nameCache(UNPACKED, locate("../../"));
   for (const name of await caches.keys()) {
-    if (name === CACHE || !/^chainroom[- ]/.test(name)) continue;
-    const [file] = await (await caches.open(name)).keys();
-    if (file && new URL("..", file.url).href === new URL("..", OWN_FOLDER).href) await caches.delete(name);
+    const withoutFolder = name.replace(/[^/]+\/$/, "");
+    if (withoutFolder === ofThisSite && !CACHES.includes(name)) await caches.delete(name);
   }
 }

@@ -114,9 +114,11 @@ function runLoop(tab) {
 /** Return a file from the folder of packages, or from ours. It blocks, because Python's imports can't wait. */
 function downloadNow(name, isOurs = false) {
   const request = new XMLHttpRequest();
-  request.open("GET", locate(isOurs ? `../${name}` : `PACKAGES/${name}`), false);
+  const url = locate(isOurs ? `../${name}` : `PACKAGES/${name}`);
+  request.open("GET", url, false);
   request.responseType = "arraybuffer";
   request.send();
+  send("downloaded", url);
   return new Uint8Array(request.response);
 }
 
