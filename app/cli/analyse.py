@@ -13,8 +13,8 @@ from app.analytics.verdict import NetworkVerdict, build_verdict, describe_weakes
 from app.cli.base import json_option, print_json, print_table, print_text, protocol_option, saves_option
 from app.cli.completion import offer
 from app.cli.root import cli
-from app.cli.run import reopen, run_to
-from app.cli.sources import is_scenario, read_scenario
+from app.cli.run import reopen
+from app.cli.sources import is_scenario, read_scenario, run_to
 from app.cli.wallet import open_keystore
 from app.formatting import format_value
 from app.run.csv_export import build_csv, make_harmless

@@ -23,8 +23,9 @@ from app.cli.base import (
 )
 from app.cli.completion import offer
 from app.cli.root import cli
-from app.cli.sources import read_save, read_scenario, reporting_failure
+from app.cli.sources import SLICE_EVENTS, read_save, read_scenario, reporting_failure, run_to
 from app.formatting import format_amount, plural
+from app.run.checkpoints import Checkpoints
 from app.run.faults import add_faults, write_fault
 from app.run.run_cache import cache_run, skip_ahead
 from app.run.sharing import is_line
@@ -40,8 +41,6 @@ from chain.simulation.commands import AnyFault
 from chain.simulation.report import compute_report
 from chain.simulation.simulation import Simulation
 from chain.units import COIN_SYMBOL, TimeUs, format_time, parse_span
-
-SLICE_EVENTS = 2_000
 
 
 @cli.command("run")
@@ -72,7 +71,8 @@ def run(
         check_name(save) if force else check_is_free(save)
     started_s = time.perf_counter()
     simulation = build(name_chain(described, seed), seed)
-    run_to(simulation, until_us)
+    checkpoints = None if save is None else Checkpoints()
+    run_to(simulation, until_us, checkpoints)
     for event in simulation.history.records:
         if event.kind == "refused-command":
             note(f"{format_time(event.time_us)}: {event.detail}")
@@ -84,7 +84,7 @@ def run(
         print_report(report, simulation.world.setup.ledger)
     if save is not None:  # last, since a failure must not cost the results
         open_saves().write(save, record(simulation), overwrite=force)
-        cache_run(simulation)
+        cache_run(simulation, checkpoints)
         if not as_json:
             print_text(f"saved as {save}")
 
@@ -104,14 +104,6 @@ def check_is_free(name: str) -> None:
         return
     if not entry.is_shipped:
         raise ExistingFile(f"{entry.path} already exists. Use another name, or --force to overwrite it.")
-
-
-def run_to(simulation: Simulation, until_us: TimeUs, label: str = "running") -> None:
-    """Run until a virtual time, with a progress bar on a terminal."""
-    with reporting_failure(simulation), show_progress(label, until_us) as advance:
-        while not simulation.run_until(until_us, max_events=SLICE_EVENTS):
-            advance(simulation.now_us)
-        advance(until_us)
 
 
 def _describe_energy(report: dict[str, Any]) -> str:

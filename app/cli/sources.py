@@ -4,6 +4,7 @@ A scenario is an included name or the path of a ``.toml`` file; a saved run is a
 An argument is a path if it contains a folder, or if a file with this name and suffix exists.
 """
 
+import time
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from difflib import get_close_matches
@@ -11,9 +12,11 @@ from pathlib import Path
 
 import click
 
-from app.cli.base import get_state, note, open_saves
+from app.cli.base import get_state, note, open_saves, show_progress
 from app.cli.protocol_files import KEY, leave_out_files
+from app.run.checkpoints import Checkpoints
 from app.run.new_run import warn_of_line, warn_of_memory
+from app.run.run_cache import cache_run
 from app.run.sharing import describe_failure, is_line, is_link, read_line
 from app.run.starting import list_scenarios
 from app.storage.errors import MissingFile
@@ -26,9 +29,11 @@ from chain.errors import InvalidInput
 from chain.replay import record
 from chain.scenario import Scenario, apply_settings, load_scenario
 from chain.simulation.simulation import Simulation
-from chain.units import Span
+from chain.units import TimeUs
 
 SCENARIO_LIMIT_BYTES = 1024 * 1024
+SLICE_EVENTS = 2_000
+_CHECKPOINT_SLICE_EVENTS = 100
 _SCENARIO_SUFFIX = ".toml"
 _SAVE_SUFFIX = ".json"
 
@@ -105,11 +110,24 @@ def read_save(source: str) -> SaveDocument:
         if warning := warn_of_line(source):
             note(warning)
         line = read_line(source)
-        with reporting_failure(line.simulation):
-            line.simulation.run_until(Span(line.at_us))
+        line.skip_ahead()
+        checkpoints = Checkpoints()
+        run_to(line.simulation, line.at_us, checkpoints)
         line.check()
+        cache_run(line.simulation, checkpoints)
         return record(line.simulation)
     return read_save_file(Path(source)) if is_path(source, _SAVE_SUFFIX) else open_saves().read(source)
+
+
+def run_to(simulation: Simulation, until_us: TimeUs, checkpoints: Checkpoints | None = None) -> None:
+    """Run until a virtual time, with a progress bar on a terminal."""
+    slice_events = SLICE_EVENTS if checkpoints is None else _CHECKPOINT_SLICE_EVENTS
+    with reporting_failure(simulation), show_progress("running", until_us) as advance:
+        while not simulation.run_until(until_us, max_events=slice_events):
+            advance(simulation.now_us)
+            if checkpoints is not None:
+                checkpoints.keep(simulation, time.perf_counter())
+        advance(until_us)
 
 
 @contextmanager

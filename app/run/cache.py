@@ -24,6 +24,10 @@ class per_world(Generic[T]):  # noqa: N801  # used like a function
         self._update(value, world)
         return value
 
+    def find(self, world: World) -> T | None:
+        """Return the value as it is, if it has been built."""
+        return self._kept.get(world)
+
     def put(self, world: World, value: T) -> None:
         """Start from a value that was built earlier."""
         self._kept[world] = value

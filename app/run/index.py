@@ -58,8 +58,9 @@ class RunIndex:
         """Blocks by height, in order of publication."""
         self.payments: dict[bytes, array[int]] = {}
         """Indices of the transactions that involve each address, in order of publication."""
-        self.token_transfers: dict[bytes, dict[Hash, None]] = {}
-        """The transactions in which a token has logged a transfer from or to each address, in order."""
+        self.token_transfers: dict[bytes, dict[Hash, int]] = {}
+        """The transactions in which a token has logged a transfer from or to each address, in order, each with the
+        index of its first block."""
         self.refusals: dict[bytes, list[Record]] = {}
         """Refusals of transactions and blocks by hash, in chronological order."""
         self.access_refusals: list[Record] = []
@@ -80,6 +81,7 @@ class RunIndex:
         """First block that created each contract, by address."""
         self._proposed: dict[bytes, list[tuple[BlockRecord, int]]] = {}  # blocks and their rewards in units
         self._sent: dict[bytes, tuple[array[int], array[int]]] = {}  # nonces, indices
+        self._mentioned: dict[Address, int] = {}  # addresses in logs, and the index of the first such block
         self._records = TransactionRecords()
         self._branch: list[BlockRecord] = []
         self._counts = [0, 0, 0, 0]
@@ -89,6 +91,7 @@ class RunIndex:
         blocks, transactions, records, invalid = self._counts
         for block in world.tree.records[blocks:]:
             self._add_block(world, block)
+            self._add_receipts(world, block)
         self._records = world.transactions.records
         for transaction in self._records[transactions:]:
             self._add_transaction(transaction)
@@ -112,6 +115,45 @@ class RunIndex:
         if not self._branch:  # build the branch now, so that the first page does not wait for it
             self.get_branch(world.tree.get_best(world.now_us))
 
+    def copy_for(self, world: World) -> "RunIndex":
+        """Return the index of an earlier state of the same run, without unpacking transactions and receipts again."""
+        blocks = min(self._counts[0], len(world.tree))
+        transactions = min(self._counts[1], len(world.transactions))
+        other = RunIndex()
+        other._copy_blocks(self, world, blocks)
+        other._copy_transactions(self, world.transactions.records, transactions)
+        other._counts = [blocks, transactions, 0, 0]
+        other.update(world)
+        return other
+
+    def _copy_blocks(self, later: "RunIndex", world: World, count: int) -> None:
+        for block in world.tree.records[:count]:
+            self._add_block(world, block)
+        for party, transfers in later.token_transfers.items():
+            if earlier := {transaction: index for transaction, index in transfers.items() if index < count}:
+                self.token_transfers[party] = earlier
+        for address, block in later.contracts.items():
+            if block.index < count:
+                self._add_address(address)
+                self.contracts[address] = world.tree.records[block.index]
+        for address, index in later._mentioned.items():
+            if index < count:
+                self._add_mention(address, index)
+
+    def _copy_transactions(self, later: "RunIndex", records: TransactionRecords, count: int) -> None:
+        for record in records[:count]:
+            self.transaction_hashes.add(record.id)
+        for address, indices in later.payments.items():
+            if end := bisect_left(indices, count):
+                self._add_address(address)
+                self.payments[address] = indices[:end]
+        for sender, (nonces, indices) in later._sent.items():
+            if end := bisect_left(indices, count):
+                self._sent[sender] = nonces[:end], indices[:end]
+        for first, second in later.double_spends:
+            if second.index < count:
+                self.double_spends.append(NonceConflict(records[first.index], records[second.index]))
+
     def _add_block(self, world: World, block: BlockRecord) -> None:
         while len(self.heights) <= block.height:
             self.heights.append([])
@@ -124,11 +166,15 @@ class RunIndex:
         proposer = block.block.header.proposer
         execution = world.ledger.execution(block.hash)
         self._add_address(proposer)
+        self._proposed.setdefault(proposer, []).append((block, execution.subsidy + execution.tips))
+
+    def _add_receipts(self, world: World, block: BlockRecord) -> None:
+        execution = world.ledger.execution(block.hash)
         has_logs = any(receipt.logs for receipt in execution.receipts)  # otherwise its transactions can stay packed
         for signed, receipt in zip(block.block.transactions if has_logs else (), execution.receipts, strict=False):
             for movement in filter(None, map(read_token_movement, receipt.logs)):
                 for party in filter(None, (movement.source, movement.target)):
-                    self.token_transfers.setdefault(party, {})[signed.id] = None
+                    self.token_transfers.setdefault(party, {}).setdefault(signed.id, block.index)
         for receipt in execution.receipts:
             if receipt.created is not None:
                 self._add_address(receipt.created)
@@ -136,8 +182,11 @@ class RunIndex:
             for log in receipt.logs:
                 for topic in log.topics[1:]:
                     if 2**128 <= int.from_bytes(topic) < 2**160:  # probably an address
-                        self.by_beginning.setdefault(topic[12:14], set()).add(Address(topic[12:]))
-        self._proposed.setdefault(proposer, []).append((block, execution.subsidy + execution.tips))
+                        self._add_mention(Address(topic[12:]), block.index)
+
+    def _add_mention(self, address: Address, block_index: int) -> None:
+        self._mentioned.setdefault(address, block_index)
+        self.by_beginning.setdefault(address[:2], set()).add(address)
 
     def _add_transaction(self, record: TransactionRecord) -> None:
         signed = record.signed

@@ -17,6 +17,7 @@ from typing import Any, Final
 import msgspec
 
 from app.commands import name_key
+from app.run.checkpoints import Checkpoints
 from app.run.class_stamp import read_stamp
 from app.run.journal import NOTES, PAUSED, Abandoned, list_pauses, take_abandoned
 from app.run.run_cache import skip_ahead
@@ -44,6 +45,7 @@ from chain.replay import LINE, Replay, read, record
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION
 from chain.scenario import Scenario, apply_settings, convert_scenario
 from chain.simulation.simulation import Simulation
+from chain.snapshot import Report
 from chain.units import TimeUs
 
 MAX_EVENTS: Final = 400_000
@@ -53,6 +55,7 @@ RESULT: Final = "result"
 CLASS_NODES: Final = 40
 """Minimum number of nodes for a class."""
 _SLICE_EVENTS: Final = 500
+_REPORT_EVERY_S: Final = 0.3
 
 
 def build_document(session: Session) -> SaveDocument | None:
@@ -261,15 +264,19 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
     replay = Replay(document)
     if not replay.is_comparable:
         raise InvalidReplay("it was recorded under rules that this version does not support")
-    skip_ahead(replay)
+    skip_ahead(replay, _report_percent(on_progress))
     if replay.document.steps - replay.simulation.world.kernel.steps > most_events:
         raise InvalidReplay(f"it is long; to replay it, run '{name_program()} play {LAST}'")
     end_us = max(1, replay.document.end_us)
+    checkpoints = Checkpoints()
     while not replay.is_finished:
         on_progress(100 * replay.simulation.now_us // end_us)
         replay.advance(_SLICE_EVENTS, TimeUs(replay.simulation.now_us + 1 + end_us // 20))
+        checkpoints.keep(replay.simulation, time.perf_counter())
     speed = replay.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
-    session = Session(replay.simulation, speed=speed, bookmarks=list(replay.document.bookmarks))
+    session = Session(
+        replay.simulation, speed=speed, bookmarks=list(replay.document.bookmarks), checkpoints=checkpoints
+    )
     session.cursor_us = TimeUs(session.now_us)
     session.own_from = read_own_from(replay.document)
     session.is_playing = all(highlight.kind != PAUSED for highlight in replay.document.highlights)
@@ -281,6 +288,19 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
     return session
 
 
+def _report_percent(on_progress: Callable[[int], None]) -> Report:
+    """Pass on the progress of reading a snapshot, a few times a second."""
+    reported_s = time.monotonic()
+
+    def report(share: float) -> None:
+        nonlocal reported_s
+        if time.monotonic() >= reported_s + _REPORT_EVERY_S:
+            on_progress(int(100 * share))
+            reported_s = time.monotonic()
+
+    return report
+
+
 def open_source(source: Source, saves: Saves, on_progress: Callable[[int], None]) -> Session:
     """Return a session for a new run, a replay or a continued run. Raises ChainroomError."""
     if source.kind == LIVE:
@@ -290,7 +310,7 @@ def open_source(source: Source, saves: Saves, on_progress: Callable[[int], None]
     document = saves.read(source.name) if source.kind == "save" else None
     if source.kind == FILE:
         document = read_save_file(read_path(source.name))
-    return build_session(source.scenario or source.name, source.seed, document)
+    return build_session(source.scenario or source.name, source.seed, document, _report_percent(on_progress))
 
 
 def is_own(session: Session) -> bool:

@@ -8,33 +8,28 @@ snapshot that is missing, damaged or from another installation is ignored. Its f
 ``ORIGIN`` is a hash of rules, scenario and seed; ``HISTORY`` one of the digests of so many records, and of so many
 commands. So the name says which saves pass through this state, such as that of a program that was killed later.
 
-Reading a snapshot can execute anything, so each begins with a seal: an HMAC under a random key that only the user can
-read. The seal also covers the installation, since a snapshot fits only the code that wrote it.
+A snapshot also has the checkpoints that the run has passed since it was opened. The head of the file lists these
+states, for moments and branches. Files are sealed (cache_seal.py).
 """
 
 import hashlib
-import hmac
 import os
 import re
 import shutil
-import sys
-import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from functools import cache
 from pathlib import Path
 from typing import Final, NamedTuple
 
 import msgspec
-import nacl
-import numpy as np
 
-import chain
 from app.background import IS_POSSIBLE
-from app.run.index import RunIndex, get_index
-from app.storage.atomic import explain_errors, make_directory, read_whole, write_whole
-from app.storage.errors import StorageError
-from app.storage.paths import get_cache, get_home
+from app.run.cache_seal import read_body, read_head, seal
+from app.run.checkpoints import Checkpoints
+from app.run.index import get_index
+from app.storage.atomic import explain_errors, make_directory, write_whole
+from app.storage.errors import DamagedFile, StorageError
+from app.storage.paths import get_cache
 from chain.consensus.protocol_file import find_file_name
 from chain.errors import ChainroomError
 from chain.replay import Replay, RunDocument
@@ -43,6 +38,8 @@ from chain.simulation.commands import CommandEntry
 from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
+from chain.snapshot import Report, ignore_progress, read_snapshot, write_with_checkpoints
+from chain.units import TimeUs
 
 MAX_TOTAL_BYTES = 500_000_000
 MAX_FILES: Final = 100
@@ -50,23 +47,54 @@ DISK_SHARE: Final = 0.1
 """How much of the free space the cache may take. Saves need it more."""
 MIN_WORK = 500
 """Runs with fewer events and commands, for every dozen nodes, are computed again in a moment."""
-KEY_FILE: Final = "cache.key"
-_KEY_BYTES: Final = 32
-_SEAL_BYTES: Final = 32
+SPEEDUP: Final = 100
+"""Reading or writing a snapshot takes longer than computing one part in so many of its run."""
 _NAME: Final = re.compile(r"[0-9a-f]+-(\d+)-(\d+)-[0-9a-f]+\.run")
-_STARTED_NS: Final = time.time_ns()
+
+
+class _State(NamedTuple):
+    """A state that a snapshot can restore."""
+
+    now_us: TimeUs
+    steps: int
+    commands: int
+    log_hash: str
+
+    @property
+    def work(self) -> int:
+        return self.steps + self.commands
+
+
+class _Contents(msgspec.Struct, frozen=True):
+    """The head of a snapshot's file."""
+
+    states: list[_State]
+    """The end of the run, followed by its checkpoints."""
+    is_pure: bool
+    """Whether it holds nothing beyond its run. Futures share their ledger, and a replay has its later commands."""
+
+
+class _Shortcut(NamedTuple):
+    """A cached state that a run passes through."""
+
+    work: int
+    checkpoint: int
+    """Its position among the file's states."""
+    path: Path
+    file_work: int
 
 
 class CachedRun(NamedTuple):
     """A run's state, ready to be written."""
 
     name: str
+    head: bytes
     data: bytes
 
     def write(self) -> None:
         """Put it into the cache, and make room by removing what was used least recently. Never fails."""
         with suppress(OSError, StorageError):
-            content = _compute_seal(_provide_key(), self.name, self.data) + self.data
+            content = seal(self.name, self.head, self.data)
             if _make_room(self.name, len(content)):
                 try:
                     write_whole(_get_folder() / self.name, content)
@@ -74,19 +102,46 @@ class CachedRun(NamedTuple):
                     shutil.rmtree(_get_folder(), ignore_errors=True)
 
 
-def take_snapshot(simulation: Simulation) -> CachedRun | None:
+def measure_work(simulation: Simulation) -> int:
+    """Return the events and commands of a run, for every dozen nodes."""
+    return _count_work(simulation) * max(1, simulation.world.node_count // 12)
+
+
+def _count_work(simulation: Simulation) -> int:
+    return simulation.world.kernel.steps + len(simulation.log)
+
+
+def take_snapshot(
+    simulation: Simulation, checkpoints: Checkpoints | None = None, report: Report = ignore_progress
+) -> CachedRun | None:
     """Return the snapshot of a run, or None if it needs none or can't have one. The run must not change meanwhile."""
     world = simulation.world
-    work = (world.kernel.steps + len(simulation.log)) * max(1, world.node_count // 12)
-    if not IS_POSSIBLE or work < MIN_WORK or simulation.failure is not None or _has_foreign_code(world):
+    is_short = measure_work(simulation) < MIN_WORK
+    if not IS_POSSIBLE or is_short or simulation.failure is not None or _has_foreign_code(world):
         return None
-    from chain.snapshot import write_snapshot
-
     try:
+        if _is_nearly_cached(simulation):
+            return None
         name = _name_state(_name_run(simulation), bytes(simulation.history.short_digests), simulation.log)
-        return CachedRun(name, write_snapshot(simulation, get_index(world)))
+        points = [] if checkpoints is None else checkpoints.list_own(simulation)
+        data, count = write_with_checkpoints(simulation, get_index(world), [point.build for point in points], report)
     except Exception:  # such as a protocol whose agents can't be pickled
         return None
+    hashes = _hash_beginnings(simulation.log)
+    states = [_State(simulation.now_us, world.kernel.steps, len(simulation.log), hashes[-1])]
+    states += [
+        _State(point.now_us, point.steps, point.build.commands, hashes[point.build.commands])
+        for point in points[:count]
+    ]
+    is_pure = world.ledger.count_blocks() <= len(world.tree) and not simulation.has_inputs
+    return CachedRun(name, msgspec.json.encode(_Contents(states, is_pure)), data)
+
+
+def _is_nearly_cached(simulation: Simulation) -> bool:
+    """Return whether a snapshot ends so shortly before this state that another one would save no time."""
+    work = _count_work(simulation)
+    shortcuts = _iter_shortcuts(simulation, simulation.log, simulation.now_us)
+    return any(not found.checkpoint and 0 <= (work - found.work) * SPEEDUP <= work for found in shortcuts)
 
 
 def _has_foreign_code(world: World) -> bool:
@@ -97,27 +152,86 @@ def _has_foreign_code(world: World) -> bool:
     return any(not type(part).__module__.startswith("chain.") for part in parts)
 
 
-def cache_run(simulation: Simulation) -> None:
+def cache_run(simulation: Simulation, checkpoints: Checkpoints | None = None) -> None:
     """Take a run's snapshot and write it."""
-    if snapshot := take_snapshot(simulation):
+    if snapshot := take_snapshot(simulation, checkpoints):
         snapshot.write()
 
 
-def skip_ahead(replay: Replay) -> None:
+def skip_ahead(replay: Replay, report: Report = ignore_progress) -> None:
     """Move a new replay to the latest state of its run that is in the cache, if there is one."""
-    if not (IS_POSSIBLE and replay.is_comparable):
-        return
-    for path in _list_snapshots(_name_run(replay.simulation), replay.document):
-        with suppress(Exception):  # whatever is wrong with it, the run can still be computed
-            simulation, index = _read(path)
-            if replay.skip_to(simulation):
-                get_index.put(simulation.world, index)
-                os.utime(path)
+    if replay.is_comparable:
+        document = replay.document
+        for run in iter_cached(replay.simulation, document.commands, document.end_us, report=report):
+            if replay.skip_to(run):
                 return
 
 
+def iter_cached(
+    origin: Simulation,
+    commands: Sequence[CommandEntry],
+    at_us: TimeUs,
+    *,
+    done_work: int = 0,
+    report: Report = ignore_progress,
+) -> Iterator[Simulation]:
+    """Yield cached states on the way to a moment, the latest first, each with the commands that it has yet to apply.
+
+    The run has the rules, scenario and seed of ``origin``. The caller has a state with ``done_work`` events and
+    commands, so only those that save time over that one are read.
+    """
+    tried = set[Path]()
+    for found in sorted(_iter_shortcuts(origin, commands, at_us), key=lambda found: (-found.work, found.checkpoint)):
+        if found.path not in tried and (found.work - done_work) * SPEEDUP > found.file_work:
+            tried.add(found.path)
+            if (run := _restore(found, report)) is not None:
+                run.feed(commands)
+                yield run
+
+
+def _iter_shortcuts(origin: Simulation, commands: Sequence[CommandEntry], at_us: TimeUs) -> Iterator[_Shortcut]:
+    """Yield the cached states up to a time that have applied the first of these commands, and missed none."""
+    if not (IS_POSSIBLE and isinstance(origin.scenario, Scenario)) or _has_foreign_code(origin.world):
+        return
+    paths = []
+    with suppress(OSError):
+        paths = sorted(_get_folder().glob(f"{_name_run(origin)}-*"))
+    hashes = _hash_beginnings(commands) if paths else []
+    for path in paths:
+        states = _read_contents(path).states
+        for checkpoint, state in enumerate(states):
+            has_commands = state.commands <= len(commands) and state.log_hash == hashes[state.commands]
+            following = commands[state.commands : state.commands + 1]
+            has_missed = any(entry.step < state.steps or entry.time_us < state.now_us for entry in following)
+            if state.now_us <= at_us and has_commands and not has_missed:
+                yield _Shortcut(state.work, checkpoint, path, states[0].work)
+
+
+def _read_contents(path: Path) -> _Contents:
+    try:
+        return msgspec.json.decode(read_head(path), type=_Contents)
+    except (OSError, StorageError, msgspec.DecodeError):
+        return _Contents([], is_pure=False)
+
+
+def _restore(shortcut: _Shortcut, report: Report) -> Simulation | None:
+    """Return a cached state with its index. Remove a damaged file, so that the run is cached anew."""
+    try:
+        run, index = read_snapshot(read_body(shortcut.path, MAX_TOTAL_BYTES), shortcut.checkpoint, report)
+        get_index.put(run.world, index.copy_for(run.world) if shortcut.checkpoint else index)
+    except DamagedFile:
+        with suppress(OSError):
+            shortcut.path.unlink()
+        return None
+    except Exception:  # whatever is wrong with it, the run can still be computed
+        return None
+    with suppress(OSError):
+        os.utime(shortcut.path)
+    return run if _count_work(run) == shortcut.work else None  # another program may just have replaced the file
+
+
 def keep_only(documents: Iterable[RunDocument]) -> None:
-    """Delete all files of the cache, except the snapshots that these runs pass through. Raises StorageError.
+    """Delete all files of the cache, except the pure snapshots that these runs pass through. Raises StorageError.
 
     Those hold nothing that the runs don't. Of any other file, it can't be known what it holds without unpickling it.
     """
@@ -129,12 +243,13 @@ def keep_only(documents: Iterable[RunDocument]) -> None:
             scenario = convert_scenario(document.scenario, document.rules_version)
             kept.update(_list_snapshots(_name_origin(document.rules_version, scenario, document.seed), document))
     with explain_errors(_get_folder(), "cannot be emptied: %s"):
-        for path in set(_get_folder().iterdir()) - kept:
-            path.unlink(missing_ok=True)
+        for path in list(_get_folder().iterdir()):
+            if not (path in kept and _read_contents(path).is_pure):
+                path.unlink(missing_ok=True)
 
 
 def _list_snapshots(origin: str, document: RunDocument) -> list[Path]:
-    """Return the snapshots that a saved run passes through, the latest first."""
+    """Return the snapshots that a saved run passes through."""
     short = bytes.fromhex(document.digests.short)
     found = []
     with suppress(OSError):
@@ -143,18 +258,8 @@ def _list_snapshots(origin: str, document: RunDocument) -> list[Path]:
                 records, commands = map(int, match.groups())
                 digests = short[: records * SHORT_DIGEST_BYTES]
                 if path.name == _name_state(origin, digests, document.commands[:commands]):
-                    found.append((records, commands, path))
-    return [path for _, _, path in sorted(found, reverse=True)]
-
-
-def _read(path: Path) -> tuple[Simulation, RunIndex]:
-    from chain.snapshot import read_snapshot
-
-    content = read_whole(path, MAX_TOTAL_BYTES)
-    data = content[_SEAL_BYTES:]
-    if not hmac.compare_digest(content[:_SEAL_BYTES], _compute_seal(_read_key(), path.name, data)):
-        raise StorageError("is damaged, or from another user or installation", path)
-    return read_snapshot(data)
+                    found.append(path)
+    return found
 
 
 def _make_room(name: str, size_bytes: int) -> bool:
@@ -192,49 +297,13 @@ def _name_state(origin: str, short_digests: bytes, commands: Sequence[CommandEnt
     return f"{origin}-{len(short_digests) // SHORT_DIGEST_BYTES}-{len(commands)}-{history}.run"
 
 
+def _hash_beginnings(commands: Sequence[CommandEntry]) -> list[str]:
+    """Return a hash for each beginning of a log, by its length."""
+    hashes = [""]
+    for entry in commands:
+        hashes.append(_hash(hashes[-1].encode() + msgspec.json.encode(entry)))
+    return hashes
+
+
 def _hash(data: bytes) -> str:
     return hashlib.blake2b(data, digest_size=12).hexdigest()
-
-
-def _compute_seal(key: bytes, name: str, data: bytes) -> bytes:
-    seal = hmac.new(key, _identify_installation() + f"{name}/".encode(), "sha256")
-    seal.update(data)
-    return seal.digest()
-
-
-def _read_key() -> bytes:
-    """Return the user's key. Raises OSError, or StorageError if it is damaged or others may know it."""
-    path = get_home() / KEY_FILE
-    status = path.stat()
-    if hasattr(os, "getuid") and (status.st_uid != os.getuid() or status.st_mode & 0o077):
-        raise StorageError("is not private", path)
-    key = read_whole(path, _KEY_BYTES)
-    if len(key) != _KEY_BYTES:
-        raise StorageError("is cut off", path)
-    return key
-
-
-def _provide_key() -> bytes:
-    """Return the user's key, or a new one if there is none that can be trusted. Raises OSError, StorageError."""
-    with suppress(OSError, StorageError):
-        return _read_key()
-    write_whole(get_home() / KEY_FILE, os.urandom(_KEY_BYTES))
-    return _read_key()
-
-
-@cache
-def _identify_installation() -> bytes:
-    """Return a value that changes with any file of the engine, or with a library whose objects it stores.
-
-    Raises StorageError after an upgrade while this program is running, since the files are then not its code.
-    """
-    files = [str(Path(__file__).with_name("index.py"))]
-    for folder, subfolders, names in os.walk(Path(chain.__file__).parent):
-        subfolders[:] = sorted(set(subfolders) - {"__pycache__"})
-        files += [os.path.join(folder, name) for name in sorted(names)]
-    statuses = [os.stat(file) for file in files]
-    if any(_STARTED_NS < status.st_mtime_ns <= time.time_ns() for status in statuses):
-        raise StorageError("chainroom has changed since it was started")
-    stamps = [(status.st_ino, status.st_size, status.st_mtime_ns) for status in statuses]
-    versions = (sys.version, np.__version__, msgspec.__version__, nacl.__version__)
-    return hashlib.sha256(repr((files, stamps, versions)).encode()).digest()

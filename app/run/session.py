@@ -12,7 +12,7 @@ If the engine raises an exception, the session returns the run to its state just
 import time
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import partial
 from typing import Protocol
 
@@ -22,6 +22,8 @@ from msgspec import field
 from app.commands import NOW_KEY, name_key
 from app.run.checkpoints import Checkpoints
 from app.run.engine_thread import Job
+from app.run.index import get_index
+from app.run.run_cache import iter_cached
 from app.widgets.models import ExperimentResult
 from chain.errors import CommandRefused, InvalidTransaction, SimulationFailed
 from chain.ledger.block_run import runs_code
@@ -30,6 +32,7 @@ from chain.simulation.commands import Command, DoubleSpend, MineBlock, RequestCo
 from chain.simulation.simulation import Failure, Simulation
 from chain.simulation.unlogged_commands import may_have_strays
 from chain.simulation.world import World
+from chain.snapshot import Report, ignore_progress
 from chain.units import SECOND, TimeUs
 
 SPEEDS = (0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 60, 100, 200, 500, 1000, 2000, 5000, 10_000)
@@ -145,6 +148,9 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """Position in the log of the first command that the user gave. By default, those so far are somebody else's."""
     hurried_speed: float | None = None
     """The speed of a replay that hurries between its author's actions (app/timeline/director.py), or None."""
+    checkpoints: Checkpoints = field(default_factory=Checkpoints)
+    _computed_from_us: TimeUs = BEGINNING
+    """Where the run stood when ``awaited_us`` was set."""
     _target_us: float = 0.0
     _wanted_us: TimeUs = BEGINNING
     """Target of a seek in a replay that has not been computed that far yet."""
@@ -152,9 +158,9 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """A long event that is in progress."""
     _weighed: tuple[tuple[World | None, int], int, int] = (None, 0), 0, 0
     """The world and its number of blocks, the transactions counted, and the gas of those that run code."""
-    _checkpoints: Checkpoints = field(default_factory=Checkpoints)
 
     def __post_init__(self) -> None:
+        self._computed_from_us = self.now_us
         if self.own_from < 0:
             self.own_from = len(self.simulation.log)
 
@@ -209,6 +215,19 @@ class Session(msgspec.Struct, eq=False, dict=True):
         return is_ahead and not (self.is_playing or self.is_busy or self.catch_up_us is not None)
 
     @property
+    def awaited_us(self) -> TimeUs | None:
+        """The moment that will be shown once the run has been computed that far, or None."""
+        if self.replay is not None and not self.replay.is_finished and self._wanted_us:
+            return self._wanted_us
+        return self.catch_up_us
+
+    @property
+    def computed_share(self) -> float:
+        """How much of the way to ``awaited_us`` has been computed."""
+        way_us = (self.awaited_us or 0) - self._computed_from_us
+        return min(1.0, (self.now_us - self._computed_from_us) / way_us) if way_us > 0 else 1.0
+
+    @property
     def has_applications(self) -> bool:
         """Whether simulated people use contracts. If not, the modules about them need not be imported."""
         return bool(self.simulation.scenario.application)  # type: ignore[attr-defined]  # built from a scenario
@@ -252,7 +271,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
         """Return the run to its state before a failure, and pause it there as a live run."""
         self.failure = self.simulation.failure
         assert self.failure is not None
-        base = self._checkpoints.find(self.failure.sound_us)
+        base = self.checkpoints.find(self.failure.sound_us)
         self.simulation.recover(None if base is None else base.build)
         self._job = self.replay = self.catch_up_us = self.check = None
         self.is_playing = False
@@ -298,10 +317,14 @@ class Session(msgspec.Struct, eq=False, dict=True):
         if self._wanted_us:
             self.cursor_us = min(self._wanted_us, self.now_us)
             self._wanted_us = BEGINNING if self.cursor_us == self._wanted_us else self._wanted_us
-        self._checkpoints.keep(self.simulation, self.clock())
+        self._keep_checkpoint()
+
+    def _keep_checkpoint(self) -> None:
+        if not self.is_busy:
+            self.checkpoints.keep(self.simulation, self.clock())
 
     def _advance(self, span_us: float) -> None:
-        self._checkpoints.keep(self.simulation, self.clock())  # first, in case a continued run fails at once
+        self._keep_checkpoint()  # first, in case a continued run fails at once
         self._target_us = max(self._target_us, float(self.now_us)) + span_us
         if self.due_us is not None and self.due_us >= self.now_us:
             self._target_us = min(self._target_us, float(self.due_us))
@@ -392,8 +415,19 @@ class Session(msgspec.Struct, eq=False, dict=True):
         wanted_us = TimeUs(max(0, min(int(time_us), self.end_us)))
         self.cursor_us = min(wanted_us, self.now_us)
         self._wanted_us = wanted_us if wanted_us > self.now_us else BEGINNING
+        self._computed_from_us = self.now_us
         if self.replay is not None and wanted_us == self.end_us:
             self.is_playing = False  # otherwise, the replay would continue as a live run
+
+    def stop_computing(self) -> None:
+        """Give up ``awaited_us``, and pause where the run is now."""
+        if self.catch_up_us is not None:
+            self.settle()
+            self.simulation.feed([])
+            self.own_from = min(self.own_from, len(self.simulation.log))
+            self.catch_up_us = self.check = None
+        self.is_playing = False
+        self.seek(self.now_us)
 
     def go_live(self) -> None:
         """Move the cursor to the end."""
@@ -473,20 +507,27 @@ class Session(msgspec.Struct, eq=False, dict=True):
         other.bookmarks = [bookmark for bookmark in self.bookmarks if bookmark.time_us <= at_us]
         other.catch_up_us = at_us
         self.is_playing = False
-        other._checkpoints = self._checkpoints.copy_until(at_us)
+        other.checkpoints = self.checkpoints.copy_until(at_us)
         other.tick(0)
         return other
 
-    def build_branch(self, at_us: TimeUs) -> Simulation:
+    def build_branch(self, at_us: TimeUs, report: Report = ignore_progress) -> Simulation:
         """Return a simulation that reproduces this run up to a given time, once it has been run that far.
 
         It may take seconds for a long run, so a thread can do it while this run is paused.
         """
-        base = self._checkpoints.find(at_us)
-        setup = self.simulation.world.setup
-        scenario = self.simulation.scenario
-        run = base.build() if base is not None else Simulation(setup, scenario)
-        run.feed([entry for entry in self.simulation.log if entry.time_us <= at_us])
+        base = self.checkpoints.find(at_us)
+        own = self.simulation
+        commands = [entry for entry in own.log if entry.time_us <= at_us]
+        done_work = 0 if base is None else base.steps + base.build.commands
+        for run in iter_cached(own, commands, at_us, done_work=done_work, report=report):
+            if own.history.short_digests.startswith(run.history.short_digests):
+                return run
+        run = base.build() if base is not None else Simulation(own.world.setup, own.scenario)
+        run.feed(commands)
+        if base is not None and (index := get_index.find(own.world)) is not None:
+            with suppress(RuntimeError):  # another thread has added to it; then the branch is indexed anew
+                get_index.put(run.world, index.copy_for(run.world))
         return run
 
     def _catch_up(self) -> None:
@@ -496,6 +537,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
         while not self._work(lambda: self.simulation.run_until(catch_up_us, SLICE_EVENTS), CATCH_UP_S):
             if self._job is not None or self.clock() >= deadline:
                 self.cursor_us = self.now_us
+                self._keep_checkpoint()
                 return
         self.cursor_us = self.now_us
         self.catch_up_us = None

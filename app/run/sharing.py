@@ -15,6 +15,7 @@ from urllib.parse import parse_qsl, unquote
 
 import msgspec
 
+from app.run.run_cache import iter_cached
 from app.run.session import LESSON
 from app.storage.installation import name_command
 from app.storage.paths import get_shipped_scenarios
@@ -27,6 +28,7 @@ from chain.schema import read_toml
 from chain.simulation.commands import CommandEntry, PublishContract
 from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.simulation import Simulation
+from chain.snapshot import Report, ignore_progress
 from chain.units import TimeUs
 
 PREFIX: Final = "moment:"
@@ -60,7 +62,12 @@ class MomentLine(NamedTuple):
     at_us: TimeUs
     events: int
     digest: bytes
-    commands: int
+    commands: tuple[CommandEntry, ...]
+
+    def skip_ahead(self, report: Report = ignore_progress) -> None:
+        """Move the run to the latest state before the moment that is in the cache, if there is one."""
+        if (run := next(iter_cached(self.simulation, self.commands, self.at_us, report=report), None)) is not None:
+            self.simulation.become(run)
 
     def check(self) -> None:
         """Check that the run has reached the shared state. Raises InvalidReplay."""
@@ -150,7 +157,7 @@ def read_line(text: str) -> MomentLine:
     with _explaining_errors():
         simulation = build(scenario, packed.seed, rules_version=packed.rules_version)
     simulation.feed(packed.commands)
-    return MomentLine(simulation, packed.at_us, packed.events, packed.digest, len(packed.commands))
+    return MomentLine(simulation, packed.at_us, packed.events, packed.digest, packed.commands)
 
 
 def is_reproduced(text: str, simulation: Simulation) -> bool:

@@ -25,6 +25,7 @@ from chain.randomness import draw_below
 from chain.replay import Replay, RunDocument, record
 from chain.scenario import Scenario, build, load_scenario
 from chain.simulation.commands import Command
+from chain.snapshot import Report, ignore_progress
 from chain.units import HOUR, MINUTE
 
 DEFAULT_SCENARIO: Final = "sandbox"
@@ -70,14 +71,16 @@ class Source(NamedTuple):
     """Whether the user only goes there for one task, so that their own network remains the one they left."""
 
 
-def build_session(scenario: Scenario | str | None, seed: int | None, document: SaveDocument | None) -> Session:
+def build_session(
+    scenario: Scenario | str | None, seed: int | None, document: SaveDocument | None, report: Report = ignore_progress
+) -> Session:
     """Build a run, which is the slow part of starting. ``scenario`` may be a line (app/run/sharing.py).
 
     Raises InvalidScenario, InvalidReplay.
     """
     if document is not None:
         replay = Replay(document)
-        skip_ahead(replay)
+        skip_ahead(replay, report)
         speed = replay.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
         session = Session(replay.simulation, speed=speed, replay=replay, bookmarks=list(replay.document.bookmarks))
         session.own_from = read_own_from(replay.document)
@@ -88,9 +91,15 @@ def build_session(scenario: Scenario | str | None, seed: int | None, document: S
         return session
     if isinstance(scenario, str) and is_line(scenario):
         line = read_line(scenario)
+        line.skip_ahead(report)
         speed = line.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
         return Session(
-            line.simulation, speed, is_playing=False, catch_up_us=line.at_us, check=line.check, own_from=line.commands
+            line.simulation,
+            speed,
+            is_playing=False,
+            catch_up_us=line.at_us,
+            check=line.check,
+            own_from=len(line.commands),
         )
     if not isinstance(scenario, Scenario):
         scenario = read_shipped_scenario(scenario or DEFAULT_SCENARIO)

@@ -262,5 +262,5 @@ class SessionHost:
                 await asyncio.to_thread(self._journal.write, self._build_line())
         self._journal.close(is_saved=not problem)
         if not problem:
-            cache_run(self.session.simulation)
+            cache_run(self.session.simulation, self.session.checkpoints)
         return problem

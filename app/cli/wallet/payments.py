@@ -8,8 +8,8 @@ from pathlib import Path
 import click
 
 from app.cli.base import json_option, note, print_result, print_text
-from app.cli.run import run_to
 from app.cli.secrets import PasswordSource, password_options
+from app.cli.sources import run_to
 from app.cli.wallet import LIMIT_BYTES, get_fields, open_wallets, wallet
 from app.cli.wallet.preview import print_preview
 from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options

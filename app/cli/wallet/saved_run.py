@@ -9,8 +9,8 @@ import click
 import msgspec
 
 from app.cli.base import note, open_saves, print_result, protocol_option, saves_option
-from app.cli.run import check_is_free, reopen, run_to
-from app.cli.sources import is_path, read_save
+from app.cli.run import check_is_free, reopen
+from app.cli.sources import is_path, read_save, run_to
 from app.formatting import format_coins
 from app.run.address_holders import Holders
 from app.run.last_run import extend_document

@@ -109,7 +109,7 @@ def test_recovers_from_a_checkpoint(plant: Callable[..., None]) -> None:
     plant(since_us=12 * MINUTE)
     session = build_session("classroom", 7, None)
     play(session)
-    assert session._checkpoints.find(session.now_us) is not None
+    assert session.checkpoints.find(session.now_us) is not None
     deque(iter_verification(build_document(session)))
 
 

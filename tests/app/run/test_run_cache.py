@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.run import run_cache
+from app.run import cache_seal, run_cache
 from app.run.index import get_index
 from app.run.last_run import continue_document
 from app.run.run_cache import cache_run, take_snapshot
@@ -134,11 +134,11 @@ def test_a_damaged_snapshot_is_ignored(events, damage):
 
 
 def get_key_file():
-    return get_home() / run_cache.KEY_FILE
+    return get_home() / cache_seal.KEY_FILE
 
 
 CHANGES = {
-    "another installation": lambda patch: patch.setattr(run_cache, "_identify_installation", lambda: b"another"),
+    "another installation": lambda patch: patch.setattr(cache_seal, "_identify_installation", lambda: b"another"),
     "another key": lambda _: get_key_file().write_bytes(bytes(32)),
     "no key": lambda _: get_key_file().unlink(),
     "a key that others can read": lambda _: get_key_file().chmod(0o640),
@@ -151,7 +151,7 @@ def test_a_snapshot_without_the_users_own_seal_is_never_unpickled(events, monkey
     run = build_run()
     cache_run(run)
     unpickled = []
-    monkeypatch.setattr("chain.snapshot.read_snapshot", unpickled.append)
+    monkeypatch.setattr(run_cache, "read_snapshot", lambda *given: unpickled.append(given))
     CHANGES[change](monkeypatch)
     reopen(record(run), events)
     assert not unpickled
@@ -218,8 +218,8 @@ def test_the_cache_is_emptied_when_the_quota_is_used_up(monkeypatch):
 
 
 def test_a_program_that_was_upgraded_while_running_leaves_no_snapshot(monkeypatch):
-    monkeypatch.setattr(run_cache, "_STARTED_NS", 0)  # before the files were written
-    monkeypatch.setattr(run_cache, "_identify_installation", run_cache._identify_installation.__wrapped__)
+    monkeypatch.setattr(cache_seal, "_STARTED_NS", 0)  # before the files were written
+    monkeypatch.setattr(cache_seal, "_identify_installation", cache_seal._identify_installation.__wrapped__)
     cache_run(build_run())
     assert not list(get_cache().rglob("*.run"))
 

@@ -101,9 +101,9 @@ def test_a_branch_starts_at_the_cursor_and_leaves_the_original_unchanged(has_che
     play(session, 13 * MINUTE)
     trunk = session.simulation
     digest = session.simulation.compute_digest()
-    assert session._checkpoints
+    assert session.checkpoints
     if not has_checkpoints:
-        session._checkpoints = Checkpoints()
+        session.checkpoints = Checkpoints()
     session.seek(11 * MINUTE)
     first = session
     session = session.branch()
