@@ -35,6 +35,7 @@ from app.shell.keys_in_force import find_key, list_available, list_nodes
 from app.shell.run_screen import RunScreen
 from app.shell.signals import follow_signals
 from app.shell.themes import DEFAULT_THEME
+from app.shell.waiting import Cancelled
 from app.storage.errors import StorageError
 from app.widgets.internals import list_bindings, mount_installed_screen
 from app.widgets.models import Explanation
@@ -59,10 +60,6 @@ REST_AFTER_S: Final = 0.3
 """Delay after the first view before the others are mounted. Keys wait for them."""
 PREPARE_AFTER_S: Final = 1.5
 """Delay after startup, and after the latest key, before the explorer's pages are mounted in the background."""
-
-
-class _Declined(Exception):
-    """The user wants a new run instead of the last one."""
 
 
 class ChainroomApp(RunApp):
@@ -184,7 +181,7 @@ class ChainroomApp(RunApp):
         if self._is_first_run_wanted:
             try:
                 session = continue_run(self.saves, partial(self._follow_resuming, time.monotonic()), unsaved)
-            except _Declined:
+            except Cancelled:
                 self.call_from_thread(self.show_notice, keep_last(self.saves))
             except ChainroomError as error:
                 self.call_from_thread(self.show_notice, f"The last run could not be continued: {error}", "warning")
@@ -198,9 +195,9 @@ class ChainroomApp(RunApp):
         return build_session(*self._source)
 
     def _follow_resuming(self, began_s: float, percent: int) -> None:
-        """Show the progress, and offer a new run if resuming takes long. Raises _Declined if the user wants one."""
+        """Show the progress, and offer a new run if resuming takes long. Raises Cancelled if the user wants one."""
         if self._is_new_wanted:
-            raise _Declined
+            raise Cancelled
         offer = ""
         if time.monotonic() - began_s >= OFFER_AFTER_S:
             offer = f"\n\nPress {name_key('run.new')} to begin a new run instead. This one stays saved."
@@ -221,6 +218,7 @@ class ChainroomApp(RunApp):
 
     def _leave(self, number: int) -> None:
         """Quit on a signal, with the exit code that shells expect."""
+        self.waits.is_silent = True  # the window may be closed, and Textual would wait until it can write to it
         self.run_worker(self._quit(128 + number), exclusive=True, group="quit")
 
     async def action_quit(self) -> None:
@@ -235,7 +233,10 @@ class ChainroomApp(RunApp):
             if not isinstance(self.screen, PartingDialog):
                 self.start(ask)
                 return
-        await self._quit(0)
+        if self.session is not None and self.autosave.is_slow:  # an action would hold up the messages that draw it
+            self.run_worker(self._quit(0), group="quit")
+        else:
+            await self._quit(0)
 
     def action_help_quit(self) -> None:
         """Answer ctrl+c outside fields, where people press it to copy or to quit."""

@@ -7,18 +7,55 @@ lines start another journal.
 
 import asyncio
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import nullcontext, suppress
+from typing import Final
 
-from app.background import run_beside
+from app.background import IS_POSSIBLE, run_beside
 from app.run.branches import propose_future
+from app.run.index import get_index
 from app.run.journal import Journal
 from app.run.last_run import build_document, keep_run, update_save
-from app.run.run_cache import take_snapshot
+from app.run.run_cache import measure_work, take_snapshot
 from app.run.session import Session
 from app.shell.forms import Dialog, Form, FormButton
 from app.shell.program import Program
+from app.shell.waiting import Cancelled, Wait
 from app.storage.errors import StorageError
 from app.storage.saves import SaveDocument
+from app.widgets.models import WorkView
+
+SLOW_WORK = 5_000
+"""From so much work on (``measure_work``), a snapshot would hold up a frame, and a thread takes it."""
+SAVING: Final = WorkView("Saving the run", escape="save without the cache", state="saving")
+CACHING: Final = WorkView("Keeping this moment for next time", escape="skip", state="saving")
+
+
+async def _save_once(session: Session, write: Callable[[Session, SaveDocument], str], wait: Wait | None) -> str:
+    """Save a run as it is, and cache it. Without ``wait``, the run may go on meanwhile."""
+    document = build_document(session)
+    snapshot = None if wait or session.is_busy else take_snapshot(session.simulation, session.checkpoints)
+    if document is not None and (problem := await run_beside(write, session, document)):
+        return problem
+    if wait is not None:
+        await _cache_beside(session, wait)
+    elif snapshot is not None:
+        await run_beside(snapshot.write)
+    return ""
+
+
+async def _cache_beside(session: Session, wait: Wait) -> None:
+    """Cache a run in a thread, unless the user cancels that, or a client of the server changes the run meanwhile."""
+    if session.is_busy:
+        return
+    run = session.simulation
+    run.world.settle()  # these two change it, so they can't be left to the thread
+    get_index(run.world)
+    before = run.compute_digest()
+    with suppress(Cancelled):
+        snapshot = await run_beside(take_snapshot, run, session.checkpoints, wait.report)
+        if snapshot is not None and not session.is_busy and run.compute_digest() == before:
+            wait.report(1)
+            await run_beside(snapshot.write)
 
 
 class Autosave:
@@ -79,6 +116,19 @@ class Autosave:
 
     # Saving ----------------------------------------------------------------------------------------------------------
 
+    @property
+    def is_slow(self) -> bool:
+        """Whether saving takes so long that it shows its progress."""
+        return IS_POSSIBLE and self.is_on and measure_work(self._app.run_shown.simulation) >= SLOW_WORK
+
+    async def cache_moment(self) -> None:
+        """Cache a moment that took long to compute, so that it opens at once however this program ends."""
+        async with self._lock:
+            session = self._app.run_shown
+            if self.is_slow and session.is_mostly_new:
+                with self._app.waits.begin(CACHING) as wait:
+                    await _cache_beside(session, wait)
+
     async def save_run(self) -> str:
         """Save the run so that the next start continues it, and the futures that couldn't be saved before."""
         for future in self._unsaved[:]:
@@ -128,13 +178,9 @@ class Autosave:
                 while session.is_busy and session.replay is None:  # the clock may be paused
                     self._app.guard(lambda journal: journal.tick(0))
                     await asyncio.sleep(0)
-                document = build_document(session)
                 done = session.changes
-                snapshot = None if session.is_busy else take_snapshot(session.simulation)
-                if document is not None:
-                    problem = await run_beside(write, session, document)
-                if snapshot is not None and not problem:
-                    await run_beside(snapshot.write)
+                with self._app.waits.begin(SAVING) if self.is_slow else nullcontext() as wait:
+                    problem = await _save_once(session, write, wait)
                 if done == session.changes:
                     break
             if problem:

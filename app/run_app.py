@@ -21,9 +21,11 @@ from app.shell.crash_report import OUT_OF_MEMORY
 from app.shell.garbage_collection import calm_collector
 from app.shell.keys_in_force import describe_way
 from app.shell.run_screen import RunScreen
+from app.shell.waiting import Cancelled, Wait
 from app.storage.paths import get_home
 from app.wallet.screens.program import WalletProgram
 from app.widgets.modal import Modal
+from app.widgets.models import WorkView
 from chain.errors import ChainroomError
 
 if TYPE_CHECKING:
@@ -59,10 +61,8 @@ MAX_WAIT_S: Final = 0.1
 """Maximum pause while a key is held down."""
 NOTE_EVERY_S: Final = 2.0
 """Interval between journal lines, which is the most that a crash can lose."""
-BRANCH_NOTICE_S: Final = 0.5
-"""Delay before a message about a slow branch."""
 PROGRESS_EVERY_S: Final = 3.0
-"""Interval between messages while a long run is opened."""
+"""Interval between messages while a long run is opened from a lesson's own screen, which has no bars."""
 PAY: Final = "pay"
 """Entry that begins a payment."""
 POLL_INTERVAL_S: Final = 0.05
@@ -73,6 +73,13 @@ FAILURE_NOTICE_S: Final = 60.0
 """Duration of the message about an error in the engine."""
 OPENING_NOTICE_S: Final = 3600.0
 """Duration of the message while a run is opened, by which it is also found and withdrawn."""
+BRANCH_CANCELLED: Final = "The branch is cancelled."
+
+
+def _name_moment(at_us: int) -> str:
+    from app.formatting import format_clock
+
+    return format_clock(at_us)[:-4]
 
 
 def _tells_opening(notification: "Notification") -> bool:
@@ -139,19 +146,25 @@ class RunApp(WalletProgram):
         screen = next((stacked for stacked in reversed(self.screen_stack) if isinstance(stacked, RunScreen)), None)
         if self.session is None or screen is None or not (screen.is_ready and screen.is_running):
             return
+        if not self.waits.is_saving:
+            self._show_run_on(screen, self.session, has_bars=has_bars)
+        if (work := self.find_work()) is not None:
+            screen.show_work(work)
+
+    def _show_run_on(self, screen: RunScreen, session: "Session", *, has_bars: bool) -> None:
         if has_bars:
             from app.timeline.timeline import build_bars
 
             lesson = reminder = None
-            if self.session.is_lesson or self.session.asked:
+            if session.is_lesson or session.asked:
                 from app.lessons.screens.column import build_column, build_reminder
 
                 lesson = build_column(self)
-                reminder = build_reminder(self.session)
-            bars = build_bars(self.session, is_presenting=self.is_presenting, is_taught=lesson is not None)
+                reminder = build_reminder(session)
+            bars = build_bars(session, is_presenting=self.is_presenting, is_taught=lesson is not None)
             screen.show_invitation(None if self.tour is None else self.tour.build_invitation())
             screen.show_bars(bars, lesson, reminder)
-        screen.show(self.session)
+        screen.show(session)
 
     def show_hints(self) -> None:
         """Update the key line of the top screen, or of the one below a dialog."""
@@ -208,6 +221,9 @@ class RunApp(WalletProgram):
 
     def _intercept(self, key: str) -> bool:
         """Offer a key to the tour and to a lesson before the screen gets it. Return whether it is used up."""
+        if key == "escape" and self._can_stop_computing():
+            self._stop_computing()
+            return True
         if self.tour is not None and self.tour.handle_key(key):
             return True
         if self.find_attempt() is None:
@@ -279,6 +295,59 @@ class RunApp(WalletProgram):
         if not (balance.confirmed or balance.incoming):
             self.attempt(lambda: self.payments.request_coins(account.address))
 
+    # Waiting ----------------------------------------------------------------------------------------------------------
+
+    def find_work(self) -> WorkView | None:
+        """Return the work of a thread, or else the way to a moment that is still being computed."""
+        work = super().find_work()
+        if work is not None or self.session is None or self.session.awaited_us is None:
+            return work
+        title = f"Computing to {_name_moment(self.session.awaited_us)}"
+        return WorkView(title, self.session.computed_share, "cancel" if self._can_stop_computing() else "")
+
+    def _can_stop_computing(self) -> bool:
+        """Return whether escape gives up a moment. On a page it leads back, and half a lesson would be of no use."""
+        session = self.session
+        if session is None or session.awaited_us is None or self.is_following or len(self.screen_stack) > 1:
+            return False
+        is_shared_moment = session.check is not None and not session.is_lesson
+        return is_shared_moment or session.replay is not None or session.parent in self.futures
+
+    def _stop_computing(self) -> None:
+        """Return from an unfinished branch to its origin. Any other run stays where it has got to."""
+        session = self.run_shown
+        wanted = _name_moment(session.awaited_us or 0)
+        self.guard(lambda shown: shown.stop_computing())
+        self.entry = ""
+        if session.parent is None:
+            self.show_notice(f"Stopped at {_name_moment(session.now_us)}, on the way to {wanted}.")
+        else:
+            self.futures = [future for future in self.futures if future is not session]
+            self.session = session.parent
+            self.clear_notifications()
+            self.show_notice(BRANCH_CANCELLED)
+        self.follow_run()
+        self.show()
+
+    def _cancel_wait(self, event: events.Event) -> bool:
+        """Let escape cancel a thread's work, ahead of the keys that wait for it. Return whether it has."""
+        wait = self.waits.shown
+        is_escape = isinstance(event, events.Key) and event.key == "escape" and not event.is_forwarded
+        if wait is None or not is_escape or (self.screen.is_modal and not self.waits.is_saving):
+            return False
+        wait.is_cancelled = True
+        return True
+
+    def _advance(self, session: "Session", elapsed_s: float) -> None:
+        """Give the run its slice. A shared moment is cached as soon as it is reached and checked."""
+        is_on_way = session.check is not None and not session.is_lesson
+        was_awaited = session.awaited_us is not None
+        session.tick(self._direct_replay(session, elapsed_s))
+        if was_awaited and session.awaited_us is None:
+            self._last_frame_s = 0.0  # a run at rest is drawn only once a second
+            if is_on_way:
+                self.run_worker(self.autosave.cache_moment())
+
     # The clock --------------------------------------------------------------------------------------------------------
 
     def start_clock(self) -> None:
@@ -295,7 +364,8 @@ class RunApp(WalletProgram):
         if isinstance(event, events.Key | events.MouseDown):
             self._last_input_s = time.perf_counter()
             self.pressed_s = time.time()
-        await super().on_event(event)
+        if not self._cancel_wait(event):
+            await super().on_event(event)
 
     def _tick(self) -> None:
         now_s = time.perf_counter()
@@ -303,8 +373,10 @@ class RunApp(WalletProgram):
         if now_s - self._last_input_s < GIVE_WAY_S and elapsed_s < MAX_WAIT_S:
             return
         self._last_tick_s = now_s
+        if self.waits.is_saving:
+            return
         is_watching = self.session is not None and self.session.is_playing and self.session.replay is not None
-        self.guard(lambda session: session.tick(self._direct_replay(session, elapsed_s)))
+        self.guard(lambda session: self._advance(session, elapsed_s))
         if is_watching and self.session is not None and self.session.is_over:
             way = describe_way(self, "run.pause")
             self.show_notice(f"Press {way} to continue this recording as a run of your own.")
@@ -427,15 +499,17 @@ class RunApp(WalletProgram):
             self.show_notice(f"This is the present. Go back in time first, then press {way} to branch.")
             return
         self._clock.pause()
-        message = "The run is being rebuilt up to this moment. Go to another moment to cancel."
-        patience = self.set_timer(BRANCH_NOTICE_S, partial(self.show_notice, message))
         try:
-            await run_beside(session.settle)
-            at_us = session.cursor_us
-            run = await run_beside(session.build_branch, at_us)
-            await self.prepare_run(run)
+            with self.waits.begin(WorkView(f"Going back to {_name_moment(session.cursor_us)}")) as wait:
+                await run_beside(session.settle)
+                at_us = session.cursor_us
+                run = await run_beside(session.build_branch, at_us, wait.report)
+                await self.prepare_run(run)
+                wait.report(1)
+        except Cancelled:
+            self.show_notice(BRANCH_CANCELLED)
+            return
         finally:
-            patience.stop()
             self._last_tick_s = time.perf_counter()
             self._clock.resume()
         if session is self.session and session.cursor_us == at_us:
@@ -495,24 +569,37 @@ class RunApp(WalletProgram):
         if warning := warn_of_line(text):
             self.show_notice(warning, "warning")
 
-    async def _replace_run(self, source: "Source") -> None:
+    async def _build_run(self, source: "Source", wait: Wait) -> "Session":
+        """Return the session of a run, ready to be shown. Raises Cancelled, ChainroomError."""
         from app.run.last_run import open_source
 
-        self.warn_of_memory(source.name)
+        has_bars = not self.is_in_lesson
         progress_shown_s = time.monotonic()
 
         def show_progress(percent: int) -> None:
             nonlocal progress_shown_s
-            if time.monotonic() >= progress_shown_s + PROGRESS_EVERY_S:
+            wait.report(percent / 100)
+            if not has_bars and time.monotonic() >= progress_shown_s + PROGRESS_EVERY_S:
                 progress_shown_s = time.monotonic()
-                self.call_from_thread(self._show_opening_notice, source, f" {percent} %")
+                self.call_from_thread(self._show_opening_notice, source, f" {percent} %. Press esc to cancel.")
 
+        session = await run_beside(lambda: open_source(source, self.saves, show_progress))
+        session.is_visit = source.is_visit
+        for order in source.orders:
+            session.submit(order)
+        await self.prepare_run(session.simulation)
+        wait.report(1)
+        return session
+
+    async def _replace_run(self, source: "Source") -> None:
+        self.warn_of_memory(source.name)
         try:
-            session = await run_beside(lambda: open_source(source, self.saves, show_progress))
-            session.is_visit = source.is_visit
-            for order in source.orders:
-                session.submit(order)
-            await self.prepare_run(session.simulation)
+            with self.waits.begin(WorkView("Opening the run")) as wait:
+                session = await self._build_run(source, wait)
+        except Cancelled:
+            self.input_queue.drop_waiting()  # they were meant for that run
+            self.show_notice(f"{_name_run(source)} was not opened.")
+            return
         except ChainroomError as error:
             self.show_notice(f"{_name_run(source)} was not opened: {error}", "error")
             return

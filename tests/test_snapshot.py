@@ -13,7 +13,7 @@ from chain.replay import record
 from chain.scenario import build, convert_scenario
 from chain.simulation.fault_kinds import Churn
 from chain.simulation.report import compute_report
-from chain.snapshot import read_snapshot, write_snapshot
+from chain.snapshot import read_snapshot, write_snapshot, write_with_checkpoints
 from chain.units import SECOND, Span
 
 PLANS = len(registry.PROTOCOLS) * (30 if os.environ.get("CHAINROOM_FULL") else 1)
@@ -38,6 +38,31 @@ def test_snapshots_amid_random_faults_and_attacks_change_nothing(number):
         run.run_until(Span(run.now_us + 20 * SECOND))
         reports.append((compute_report(run), record(run)))
     assert reports[0] == reports[1]
+
+
+@pytest.mark.parametrize("number", range(PLANS))
+def test_stored_checkpoints_amid_random_faults_and_attacks_lead_to_the_same_end(number):
+    plan = draw_plan(49, number)
+    run = build(convert_scenario(plan.table))
+    checkpoints = []
+    for step in plan.steps:
+        run.run_until(Span(step.at_us))
+        with suppress(CommandRefused):
+            run.submit(step.command)
+        checkpoints.append(run.freeze())
+    run.run_until(Span(run.now_us + 20 * SECOND))
+    data, count = write_with_checkpoints(run, None, checkpoints)
+    restored, _ = read_snapshot(data, (count + 1) // 2)
+    assert restored.now_us < run.now_us
+    restored.feed(run.log)
+    restored.run_until(Span(run.now_us))
+    assert (compute_report(restored), record(restored)) == (compute_report(run), record(run))
+
+
+def test_checkpoints_stop_at_their_limit_of_size(monkeypatch):
+    monkeypatch.setattr("chain.snapshot.MAX_EXTRA_BYTES", 1)
+    run = build(read_scenario("classroom"), 7)
+    assert write_with_checkpoints(run, None, [run.freeze(), run.freeze()])[1] == 1
 
 
 @pytest.mark.parametrize("name", ["classroom-hybrid", "attack-sandwich"])

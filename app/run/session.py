@@ -228,6 +228,11 @@ class Session(msgspec.Struct, eq=False, dict=True):
         return min(1.0, (self.now_us - self._computed_from_us) / way_us) if way_us > 0 else 1.0
 
     @property
+    def is_mostly_new(self) -> bool:
+        """Whether this session has computed more of its run than it began with."""
+        return self.now_us > 2 * self._computed_from_us
+
+    @property
     def has_applications(self) -> bool:
         """Whether simulated people use contracts. If not, the modules about them need not be imported."""
         return bool(self.simulation.scenario.application)  # type: ignore[attr-defined]  # built from a scenario

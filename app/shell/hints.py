@@ -17,9 +17,13 @@ ARROWS: Final = {"left": "←", "right": "→", "up": "↑", "down": "↓"}
 
 def build_hints(screen: Screen[Any]) -> list[Hint]:
     """Return the hints for the top screen, most important first."""
+    app = cast("Program", screen.app)
+    work = app.find_work()
+    cancel = [Hint("work.cancel", "esc", work.escape, "escape")] if work is not None and work.escape else []
+    if work is not None and app.waits.is_saving:
+        return cancel
     if screen.is_modal:
         return _build_dialog_hints(screen)
-    app = cast("Program", screen.app)
     keyed = {command.id: command for command in list_available(screen) if command.key and not command.obstacle}
     own = _list_widget_keys(screen) + [_build_hint(command) for command in _list_panel_commands(screen, keyed)]
     is_paused = app.session is not None and not app.session.is_playing
@@ -27,12 +31,12 @@ def build_hints(screen: Screen[Any]) -> list[Hint]:
     general = [
         _join(titles.get(title, title), [keyed[command_id] for command_id in ids])
         for title, *ids in HINTED
-        if keyed.keys() >= set(ids)
+        if keyed.keys() >= set(ids) and work is None
     ]
     always = ["app.help", MENU] if screen is app.screen_stack[0] else ["go.back", "app.help", MENU]
     pinned = [_build_hint(keyed[command_id])._replace(is_pinned=True) for command_id in always if command_id in keyed]
     hints = dict[str, Hint]()
-    for hint in own[:MAX_OWN] + general + pinned:
+    for hint in cancel + own[:MAX_OWN] + general + pinned:
         hints.setdefault(hint.key, hint)
     return list(hints.values())
 

@@ -126,6 +126,8 @@ class InputQueue:
         """Whether another run is being opened, so that the next keys are meant for that one."""
         self.intercept: Callable[[str], bool] = lambda _: False
         """Sees each key before the screen does, and returns whether it has used it up."""
+        self.must_wait: Callable[[], bool] = lambda: False
+        """Returns whether no input may take effect at the moment."""
         self._waiting: deque[events.Event] = deque()
         self._turns: asyncio.Task[None] | None = None
         self._previous: Press = ""
@@ -183,6 +185,11 @@ class InputQueue:
             if not self.is_at_work:
                 self._turns = asyncio.create_task(self._take_turns())
 
+    def drop_waiting(self) -> None:
+        """Forget the input that has not had its turn."""
+        self._waiting.clear()
+        self._leave_s = inf
+
     def call(self, act: Callable[[], object]) -> None:
         """Call a function when all input before it has taken effect."""
         self.put(events.Callback(act))  # type: ignore[arg-type]  # its result is awaited only if it can be
@@ -195,6 +202,9 @@ class InputQueue:
         if app.screen_stack and app.focused is None:  # a screen that no key has opened may still be in the making
             await self._rest()
         while self._waiting and app.screen_stack:
+            if self.must_wait():
+                await asyncio.sleep(_PAUSE_S)
+                continue
             event = self._waiting.popleft()
             if isinstance(event, events.Key) and event.key == "ctrl+q":
                 self._leave_s = inf

@@ -30,6 +30,7 @@ from app.shell.input_queue import InputQueue
 from app.shell.output import Changes
 from app.shell.pointer import RIGHT_BUTTON, select_at
 from app.shell.themes import DEFAULT_THEME, get_variable_defaults, install_themes
+from app.shell.waiting import Waits
 from app.storage.paths import get_saves, get_settings_file, get_shipped_saves, get_shipped_themes, get_themes
 from app.widgets.glyphs import to_ascii
 from app.widgets.internals import (
@@ -42,7 +43,7 @@ from app.widgets.internals import (
     remove_notification,
 )
 from app.widgets.keys import link_keys
-from app.widgets.models import Explanation
+from app.widgets.models import Explanation, WorkView
 from app.widgets.text import clean, fit
 from chain.errors import ChainroomError, InvalidReplay, RuleBroken
 
@@ -112,7 +113,9 @@ class Program(BaseApp):
         """The current run and those it was branched from."""
         self.last_refusal: Explanation | None = None
         """Explained by ``?`` if nothing is selected."""
+        self.waits = Waits(self, self.show)
         self.input_queue = InputQueue(self)
+        self.input_queue.must_wait = lambda: self.waits.is_saving
         self.pressed_s = 0.0
         """Unix time of the latest key or click."""
         self._bad_themes: set[str] = set()
@@ -179,6 +182,10 @@ class Program(BaseApp):
     @abstractmethod
     def show_hints(self) -> None:
         """Update only the key line."""
+
+    def find_work(self) -> WorkView | None:
+        """Return the work for which the user is waiting, if any."""
+        return None if self.waits.shown is None else self.waits.shown.view
 
     def arrange_lesson(self) -> None:
         """Open or close the screen that a lesson with figures has to itself."""

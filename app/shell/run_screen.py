@@ -25,7 +25,7 @@ from app.widgets.header import HeaderBar
 from app.widgets.internals import BaseScreen, ToggleButton, get_key_bindings
 from app.widgets.invitation_bar import InvitationBar
 from app.widgets.key_hints import Hint, KeyHints
-from app.widgets.models import Bars, Explanation, Invitation
+from app.widgets.models import Bars, Explanation, Invitation, WorkView
 from app.widgets.text import clean
 from app.widgets.transport_bar import TransportBar
 
@@ -148,7 +148,8 @@ class RunScreen(BaseScreen):
         """Show the keys in force, which are those of the top screen."""
         if self.is_ready:
             hints = build_hints(self.app.screen)
-            if self.has_invitation and self.app.screen is self:  # the line says what these keys do
+            is_invited = self.has_invitation and self.app.screen is self and self.app.find_work() is None
+            if is_invited:  # the line says what these keys do
                 hints = [hint for hint in hints if hint.press not in ("enter", "escape")]
             if self.app.is_enter_for_lesson():
                 hints = [GO_ON, *(hint for hint in hints if hint.press != "enter")]
@@ -180,6 +181,14 @@ class RunScreen(BaseScreen):
         if bars.caption:
             self.query_one("#caption", Static).update("\n".join(clean(line, 400) for line in bars.caption))
 
+    def show_work(self, work: WorkView) -> None:
+        """Let the bars say how far some work is, without reading the run."""
+        for header in self.query_children(HeaderBar):
+            header.show(header.view._replace(state=work.state))
+        for transport in self.query_children(TransportBar):
+            transport.show(transport.view._replace(work=work))
+            self.show_hints()
+
     def show_invitation(self, invitation: Invitation | None) -> None:
         """Show the tour's line, or remove it."""
         if invitation is None and self._invitation_bar is not None:
@@ -207,7 +216,10 @@ class RunScreen(BaseScreen):
     @on(KeyHints.HintChosen)
     def on_hint_chosen(self, message: KeyHints.HintChosen) -> None:
         """Press the hint's key."""
-        self.app.simulate_key(message.key)
+        if message.key == "escape" and self.app.find_work() is not None:  # it has no binding
+            self.app.post_message(events.Key("escape", None))
+        else:
+            self.app.simulate_key(message.key)
 
     @on(HeaderBar.ProtocolChosen)
     async def on_protocol_chosen(self) -> None:

@@ -20,6 +20,8 @@ _NARROWEST: Final = 72
 _STATES: Final = {
     "playing": (HEADS[0], "live", "bad"),
     "paused": (WAITING, "paused", "pending"),
+    "computing": (WAITING, "computing", "accent"),
+    "saving": (WAITING, "saving", "accent"),
     "past": ("◂", "past", "accent"),
     "away": (OFFLINE, "no class", "bad"),
 }

@@ -17,7 +17,7 @@ Tone = Literal[
 Line = tuple[tuple[str, Tone], ...]
 """A line of a drawing: pieces of text, each with its tone."""
 BlockState = Literal["canonical", "stale", "final", "pending"]
-Transport = Literal["playing", "paused", "past", "away"]
+Transport = Literal["playing", "paused", "past", "away", "computing", "saving"]
 R = TypeVar("R")
 
 
@@ -198,6 +198,16 @@ class Mark(NamedTuple):
     label: str = ""
 
 
+class WorkView(NamedTuple):
+    """Work for which the user waits."""
+
+    title: str
+    share: float = 0.0
+    escape: str = "cancel"
+    """What escape does; empty if it has nothing to do with this work."""
+    state: Transport = "computing"
+
+
 class TransportView(NamedTuple):
     """State of the clock."""
 
@@ -211,6 +221,8 @@ class TransportView(NamedTuple):
     marks: tuple[Mark, ...] = ()
     moment: str = "now"
     """Label at the right end: ``now``, or the time at the cursor."""
+    work: WorkView | None = None
+    """Shown in place of the controls."""
 
 
 class HeaderView(NamedTuple):

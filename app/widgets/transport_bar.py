@@ -27,7 +27,7 @@ from app.widgets.glyphs import (
     format_short,
 )
 from app.widgets.keys import bind
-from app.widgets.models import Explanation, TransportView
+from app.widgets.models import Explanation, TransportView, WorkView
 from app.widgets.text import clean
 
 SCRUB: Final = 0.02
@@ -43,6 +43,14 @@ _MEANINGS: Final = {
     "change": "of the protocol, such as a new difficulty", "bookmark": "a moment that you marked (b)",
 }  # fmt: skip
 _EDGE_CELLS: Final = 2
+
+
+def _draw_work(canvas: Canvas, work: WorkView) -> None:
+    x = canvas.put(1, 0, f"{clean(work.title, canvas.width - 10)} · ", "strong")
+    x = canvas.put(x, 0, f"{int(100 * work.share)} %".ljust(6), "strong")
+    cells = max(0, canvas.width - x - 1)
+    canvas.put(x, 0, "─" * cells, "border")
+    canvas.put(x, 0, "━" * round(cells * work.share), "fill")
 
 
 class TransportBar(CanvasWidget, can_focus=True):
@@ -79,6 +87,9 @@ class TransportBar(CanvasWidget, can_focus=True):
     def draw(self, canvas: Canvas) -> None:
         """Draw buttons, speed, timeline and time, with a legend if there is room."""
         view = self.view
+        if view.work is not None:
+            _draw_work(canvas, view.work)
+            return
         x = 1
         toggle = (PAUSE * 2, "good") if view.state == "playing" else (PLAY + " ", "pending")
         buttons = [

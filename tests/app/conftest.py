@@ -43,10 +43,10 @@ LATE = (
     "app.contracts.compiler.TIMEOUT_S",
     "app.contracts.solidity.toolchain.TIMEOUT_S",
     "app.contracts.screens.debugger.FIRST_TURN_S",
-    "app.run_app.BRANCH_NOTICE_S",
     "app.run_app.BUSY_NOTICE_S",
     "app.run_app.PROGRESS_EVERY_S",
     "app.run_app.NOTE_EVERY_S",  # a program that is not quit leaves its journal to the next one
+    "app.shell.waiting.SHOW_EVERY_S",
     "app.shell.panels.SLOW_S",
     "app.shell.input_queue.PATIENCE_S",
 )

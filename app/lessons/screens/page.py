@@ -53,7 +53,8 @@ def build_page(app: Program, attempt: Attempt) -> Page:
     lesson = attempt.lesson
     stage = attempt.stage
     if attempt.session.catch_up_us is not None:
-        return Page("", [Content.styled("◌ preparing the lesson …", "$muted")])
+        percent = int(100 * attempt.session.computed_share)
+        return Page("", [Content.styled(f"◌ preparing the lesson … {percent} %", "$muted")])
     if stage == "guess" and lesson.question is not None:
         lead = [link_terms(lesson.idea), Content(), _style_task(lesson.question.ask)]
         answers = build_answers(lesson.question.answers, find_rule(attempt) or GUESS_NOTE)

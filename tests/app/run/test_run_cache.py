@@ -11,16 +11,20 @@ from click.testing import CliRunner
 
 from app.cli.root import cli
 from app.run import cache_seal, run_cache
-from app.run.index import get_index
+from app.run.checkpoints import Checkpoints
+from app.run.index import PrefixIndex, get_index
 from app.run.last_run import continue_document
 from app.run.run_cache import cache_run, take_snapshot
+from app.run.sharing import write_line
 from app.run.starting import build_session, read_shipped_scenario
-from app.storage.paths import get_cache, get_home
-from chain.errors import ReplayDiverged
+from app.storage.paths import get_cache, get_home, get_saves
+from app.storage.saves import Saves
+from chain.errors import InvalidReplay, ReplayDiverged
 from chain.replay import record
 from chain.scenario import build
 from chain.simulation.commands import MineBlock
 from chain.simulation.world import World
+from chain.units import SECOND
 
 
 @pytest.fixture(autouse=True)
@@ -248,3 +252,116 @@ async def test_the_program_returns_to_its_last_run_without_computing_it(start_st
         await app.wait_for_run()
         assert app.session.simulation.compute_digest() == digest
     assert not events
+
+
+@pytest.fixture
+def cached_run(monkeypatch):
+    """A run of 90 s with a command at 40 s, and checkpoints at 20 s, 40 s (before the command), 60 s and 80 s."""
+    monkeypatch.setattr("app.run.checkpoints.EVERY_US", 20 * SECOND)
+    run = build(read_shipped_scenario("classroom"), 7)
+    checkpoints = Checkpoints()
+    for second in range(10, 100, 10):
+        run.run_until(second * SECOND)
+        checkpoints.keep(run, second)
+        if second == 40:
+            run.submit(MineBlock(3))
+    cache_run(run, checkpoints)
+    return run
+
+
+def catch_up(session):
+    while session.catch_up_us is not None:
+        session.tick(0)
+    return session.simulation
+
+
+@pytest.mark.parametrize(
+    ("at_us", "from_s"), [(20 * SECOND - 1, 0), (20 * SECOND, 20), (50 * SECOND, 40), (90 * SECOND, 90)]
+)
+def test_a_moment_starts_from_the_latest_cached_state_before_it(cached_run, at_us, from_s):
+    session = build_session(write_line(cached_run, at_us), None, None)
+    assert session.now_us == from_s * SECOND
+    computed = build(cached_run.scenario, 7)
+    computed.feed(cached_run.log)
+    computed.run_until(at_us)
+    assert record(catch_up(session)) == record(computed)
+
+
+@pytest.mark.parametrize(("command_us", "from_s"), [(40 * SECOND - 1, 20), (40 * SECOND, 40), (70 * SECOND, 40)])
+def test_a_moment_with_other_commands_uses_only_the_common_past(cached_run, command_us, from_s):
+    other = build(cached_run.scenario, 7)
+    other.run_until(command_us)
+    other.submit(MineBlock(4))
+    other.run_until("90s")
+    session = build_session(write_line(other, other.now_us), None, None)
+    assert session.now_us == from_s * SECOND
+    assert catch_up(session).compute_digest() == other.compute_digest()
+
+
+def test_a_forged_moment_is_refused_although_the_true_one_is_cached(cached_run):
+    cached_run.history.short_digests[-1] ^= 1
+    with pytest.raises(InvalidReplay):
+        catch_up(build_session(write_line(cached_run, cached_run.now_us), None, None))
+
+
+def test_a_forged_list_of_states_is_ignored(cached_run):
+    [path] = list_cache()
+    path.write_bytes(path.read_bytes().replace(b"[20000000,", b"[10000000,", 1))
+    assert build_session(write_line(cached_run, 15 * SECOND), None, None).now_us == 0
+
+
+async def test_a_branch_after_returning_computes_only_its_last_minutes(still_app, events, monkeypatch):
+    monkeypatch.setattr("app.run.checkpoints.EVERY_S", 0)
+    CliRunner().invoke(cli, ["run", "classroom", "--seed", "7", "--until", "8m", "--save", "last"])
+    computed = len(events)
+    events.clear()
+    app = still_app()
+    app.views = ("network",)
+    async with app.run_test() as pilot:
+        await app.wait_for_run()
+        first = app.run_shown
+        first.seek(450 * SECOND)
+        await pilot.press("B")
+        await app.wait_until(lambda: app.run_shown is not first)
+        catch_up(app.run_shown).run_until("8m")
+        assert app.run_shown.simulation.compute_digest() == first.simulation.compute_digest()
+    assert 0 < len(events) < computed / 2
+
+
+def test_a_run_is_cached_again_once_enough_of_it_is_new(cached_run, monkeypatch):
+    monkeypatch.setattr(run_cache, "SPEEDUP", run_cache.measure_work(cached_run) + 1)
+    cached_run.submit(MineBlock(1))
+    assert take_snapshot(cached_run) is None
+    cached_run.submit(MineBlock(1))
+    assert take_snapshot(cached_run) is not None
+
+
+def test_deleting_a_save_deletes_the_snapshot_of_a_moment_that_shares_its_ledger(cached_run):
+    moment = catch_up(build_session(write_line(cached_run, 30 * SECOND), None, None))
+    cache_run(moment)
+    saves = Saves(get_saves())
+    saves.write("whole", record(cached_run))
+    saves.write("beginning", record(moment))
+    assert len(list_cache()) == 2
+    CliRunner().invoke(cli, ["saves", "delete", "whole", "--yes"])
+    assert not list_cache()
+
+
+@pytest.mark.parametrize("name", ["token-launch", "attack-double-spend"])
+def test_the_index_of_an_earlier_state_equals_one_built_anew(name):
+    def describe(index):
+        parts = vars(index).copy()
+        for key, part in parts.items():
+            if isinstance(part, PrefixIndex):
+                parts[key] = {bucket: sorted(entries) for bucket, entries in part._buckets.items()}
+        return parts
+
+    run = build(read_shipped_scenario(name), 7)
+    worlds = []
+    for span in ("1s", "30s", "90s", "4m"):
+        run.run_until(span)
+        worlds.append(run.copy().world)
+    latest = get_index(run.world)
+    assert latest.token_transfers or latest.double_spends
+    for world in worlds:
+        assert describe(latest.copy_for(world)) == describe(get_index(world))

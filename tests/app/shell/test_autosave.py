@@ -16,7 +16,7 @@ from app.app import ChainroomApp
 from app.run import last_run
 from app.run.journal import Journal
 from app.run.session import Session
-from app.run.starting import LIVE, Source, build_choices, parse_choice, read_shipped_scenario
+from app.run.starting import Source, build_choices, parse_choice, read_shipped_scenario
 from app.shell.forms import Dialog
 from app.storage.saves import LAST, Saves
 from chain.replay import record
@@ -250,12 +250,3 @@ async def test_a_new_run_can_begin_while_a_long_one_is_resumed(
     assert document["digest"] in [
         saves.read(entry.name)["digest"] for entry in saves.get_entries() if entry.name != LAST
     ]
-
-
-async def test_opening_a_long_run_shows_progress(start_still, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("app.run_app.PROGRESS_EVERY_S", 0)
-    async with start_still() as (app, _):
-        app.saves.write("long", record(app.run_shown.simulation))
-        app.open_run(Source(LIVE, "long"))
-        await app.wait_until(lambda: app.run_shown.name == "long")
-        assert "Opening long … 50 %" in app.notices

@@ -492,7 +492,7 @@ async def test_navigating_away_cancels_a_slow_branch(start_still: Any) -> None:
         begun = threading.Event()
         go_on = threading.Event()
 
-        def build_slowly(at_us: TimeUs) -> Simulation:
+        def build_slowly(at_us: TimeUs, _report: object) -> Simulation:
             begun.set()
             go_on.wait(PATIENCE_S)
             return Simulation(trunk.world.setup, trunk.scenario)
