@@ -1,6 +1,7 @@
 """Checkpoints: copies of a run in memory, from which the past is recomputed when a branch starts there."""
 
 from contextlib import suppress
+from dataclasses import replace
 from typing import Final, NamedTuple
 
 from chain.simulation.simulation import FrozenRun, Simulation
@@ -50,7 +51,7 @@ class Checkpoints:
             return
         self._kept_s = now_s
         with suppress(Exception):  # a protocol whose agents can't be copied is recomputed from its beginning
-            frozen = run.freeze()._replace(inputs=[])  # whoever builds it brings the commands
+            frozen = replace(run.freeze(), inputs=[])  # whoever builds it brings the commands
             self._points.append(RunCheckpoint(run.now_us, run.world.kernel.steps, frozen, run.world))
         if len(self._points) > MAX_CHECKPOINTS:
             del self._points[_find_least_useful(self._points[:-1], run.now_us)]

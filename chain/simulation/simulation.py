@@ -7,6 +7,7 @@ changing the result, so the interface can run it a few milliseconds at a time.
 import hashlib
 import sys
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
 from importlib import import_module
 from typing import Any, Literal, NamedTuple, NoReturn, Protocol
 
@@ -293,7 +294,8 @@ class Simulation:
         return FrozenRun(self.scenario, self.world.freeze(), self.log, len(self.log), self._inputs.copy())
 
 
-class FrozenRun(NamedTuple):
+@dataclass(frozen=True, slots=True, eq=False)
+class FrozenRun:
     """An earlier state of a run. It refers to the run's tables, and can be part of its snapshot."""
 
     scenario: ScenarioTexts
