@@ -31,7 +31,7 @@ from chain.contracts.abi import SELECTOR_BYTES, Abi
 from chain.contracts.abi_types import AbiType
 from chain.contracts.artifact import Artifact, find_artifact, read_artifact
 from chain.contracts.evm.message import Log
-from chain.contracts.library import get_codes, iter_names, load_artifact
+from chain.contracts.library import get_codes, iter_names, load_artifact, read_source
 from chain.errors import InvalidEncoding
 from chain.ledger.actions import Create
 from chain.ledger.block import Receipt
@@ -75,7 +75,10 @@ class ContractIndex:
                 command for command in world.history.commands.values() if isinstance(command, PublishContract)
             )
         for record in world.tree.records[self._count :]:
-            receipts = world.ledger.receipts(record.hash)
+            execution = world.ledger.execution(record.hash)
+            if not execution.balances:  # no code has run, so its transactions and receipts can stay packed
+                continue
+            receipts = execution.receipts
             made = self._factories.find_created(world.ledger, record.block)
             for position, (signed, receipt) in enumerate(zip(record.block.transactions, receipts, strict=True)):
                 called = signed.transaction.action.recipient if runs_code(signed.transaction) else None
@@ -159,6 +162,10 @@ class ContractLibrary:
 
     def get(self, name: str) -> Artifact:
         return self.own.get(name) or load_artifact(name)
+
+    def get_source(self, name: str) -> str:
+        """Return a contract's source, without loading a shipped one's artifact."""
+        return self.own[name].source if name in self.own else read_source(name)
 
     def find_misfit(self, name: str, gas_limit: int) -> Misfit | None:
         """Return why a contract doesn't fit into blocks of this size, without loading a shipped one's artifact."""

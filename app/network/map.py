@@ -66,11 +66,17 @@ class Groups(NamedTuple):
     offline: int
 
 
+def _list_online(world: World, at_us: TimeUs) -> list[bool]:
+    is_online = np.zeros(world.node_count, dtype=np.bool_)
+    is_online[world.network.links.get_online(at_us)] = True
+    return list(is_online.tolist())
+
+
 def compute_groups(world: World, at_us: TimeUs) -> Groups:
     """Group the nodes by head. The canonical head comes first, so it always gets the first glyph and colour."""
     heads = compute_heads(world, at_us)
     records = world.tree.records
-    is_online = [world.network.links.is_online(node, at_us) for node in range(world.node_count)]
+    is_online = _list_online(world, at_us)
     counts: dict[int, int] = {}
     for head, online in zip(heads.tolist(), is_online, strict=True):
         counts[head] = counts.get(head, 0) + online
@@ -124,7 +130,7 @@ class NetworkPresenter:
 
     def _build_nodes(self, groups: Groups, at_us: TimeUs) -> tuple[MapNode, ...]:
         world = self.world
-        is_online = tuple(world.network.links.is_online(node, at_us) for node in range(world.node_count))
+        is_online = _list_online(world, at_us)
         bad = list_dishonest(world, at_us)
         key = (groups.of, is_online, bad, world.tables.owners)
         if key != self._nodes_key:

@@ -3,6 +3,7 @@
 A miner's expected blocks are its share of the recent ones, at its hash rate at the cursor.
 """
 
+from collections import Counter
 from typing import Final
 
 from app.commands import name_key
@@ -96,6 +97,7 @@ def draw_race(board: Board, uncles: dict[bytes, int] | None = None) -> None:
     _draw_grid(board, aside, uncles or {})
     board.members_title = f"Miners · last {plural(blocks, 'block')}"
     rates = _get_rates(board)
+    stale = Counter[int](record.origin for record in aside)
     for node in sorted(rates, key=lambda node: (-rates[node], node)):
         share = rates[node] / total if total and board.is_online(node) else 0.0
         cells = {
@@ -103,7 +105,7 @@ def draw_race(board: Board, uncles: dict[bytes, int] | None = None) -> None:
             "share": format_share(share, 1),
             "found": Cell(str(board.made[node]), "good"),
             "expected": Cell(f"{share * blocks:.1f}", "muted"),
-            "stale": Cell(str(sum(record.origin == node for record in aside)), "stale"),
+            "stale": Cell(str(stale[node]), "stale"),
         }
         board.add_member(node, *(("● mines", "good") if rates[node] else ("○ no miner", "muted")), cells)
 
@@ -133,7 +135,9 @@ def _draw_grid(board: Board, aside: list[BlockRecord], uncles: dict[bytes, int])
         return GridCell("□", "stale", f"{who}; it is off the branch.", entity)
 
     order = sorted(board.world.consensus.agents, key=lambda node: (node not in found, node))
-    rows = {int(node): [build_spot(record) if record.origin == node else NOTHING for record in shown] for node in order}
+    rows = dict.fromkeys(map(int, order), (NOTHING,) * len(shown))
+    for node in found.intersection(rows):
+        rows[node] = tuple(build_spot(record) if record.origin == node else NOTHING for record in shown)
     uncle_legend = "  ◇ uncle" if uncles else ""
     legend = f"■ on the branch  □ stale{uncle_legend}  one column per block: last digit of its height"
     headings = [str(record.height % 10) for record in shown]

@@ -410,6 +410,7 @@ class Dialog(Modal[Any]):
 
     def compose(self) -> ComposeResult:
         """Yield the first form."""
+        self.set_class(self.form.is_private, "-private")  # later, all its fields would be styled again
         yield self.form
 
     def on_mount(self) -> None:

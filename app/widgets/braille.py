@@ -53,11 +53,13 @@ class BrailleCanvas:
 
     def add_under(self, dots: Iterable[tuple[int, int]], pen: int) -> None:
         """Set dots only in cells that are empty or already have this pen."""
+        free = []
         for x, y in dots:
             column = x >> 1
             line = y >> 2
             if 0 <= column < self.width and 0 <= line < self.height and self.pens[line][column] in (0, pen):
-                self.set_dot(x, y, pen)
+                free.append((x, y))
+        self.set_dots(free, pen)
 
     def set_dots(self, dots: Iterable[tuple[int, int]], pen: int) -> None:
         width = self.width

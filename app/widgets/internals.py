@@ -9,7 +9,7 @@ import re
 import sys
 from abc import abstractmethod
 from collections.abc import Iterable
-from typing import Any
+from typing import Any, Final
 
 import rich._wrap
 from rich.color import ColorSystem
@@ -23,6 +23,7 @@ from textual.app import App
 from textual.binding import Binding
 from textual.containers import Vertical
 from textual.content import Content
+from textual.css.model import RuleSet
 from textual.dom import DOMNode
 from textual.geometry import Region
 from textual.keys import _character_to_key
@@ -37,6 +38,7 @@ from app.widgets.text import SPACE_IN_NUMBER, clean_lines
 
 __all__ = ["SYNC_END", "SYNC_START", "ChopsUpdate", "CompositorUpdate", "ToggleButton", "XTermParser"]
 """Names that other modules import from here, besides those defined below."""
+MAX_STYLE_SHEETS: Final = 1024
 
 # Text -----------------------------------------------------------------------------------------------------------------
 
@@ -168,6 +170,13 @@ class BaseScreen(Screen[None]):
 
 class BaseApp(App[None]):
     """An application whose subclass decides what is written to the terminal, and how a crash is reported."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        # Textual keeps 64 parsed style sheets. With more, it parses all of them again for each new kind of widget.
+        self.stylesheet._parse_cache.grow(MAX_STYLE_SHEETS)
+        # Styling a widget hashes every rule of the program. This is Textual's hash by identity, without a Python call.
+        RuleSet.__hash__ = object.__hash__  # type: ignore[method-assign]
 
     @abstractmethod
     def reduce_update(self, update: ChopsUpdate, *, is_synced: bool) -> CompositorUpdate:

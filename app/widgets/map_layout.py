@@ -174,6 +174,13 @@ def _compute_graph(nodes: tuple[int, ...], links: tuple[tuple[int, int], ...]) -
     return tuple((float(x), float(y)) for x, y in np.round(positions, 4))
 
 
+@lru_cache(maxsize=512)
+def _get_bezier_weights(steps: int) -> list[tuple[float, float, float]]:
+    """Return the weights of a quadratic curve's three points at each step along it."""
+    shares = (step / steps for step in range(steps + 1))
+    return [((1 - t) ** 2, 2 * t * (1 - t), t**2) for t in shares]
+
+
 def build_path(start: Spot, end: Spot, bend: float, wrap_dots: int = 0) -> tuple[Spot, ...]:
     """Return the dots of an arc between two cells, bent upwards by ``bend`` times the distance.
 
@@ -188,10 +195,10 @@ def build_path(start: Spot, end: Spot, bend: float, wrap_dots: int = 0) -> tuple
     middle_x = (x0 + x1) / 2
     middle_y = (y0 + y1) / 2 - bend * math.hypot(x1 - x0, y1 - y0)
     steps = max(1, round(1.5 * max(abs(x1 - x0), abs(y1 - y0), 1)))
-    dots = []
-    for step in range(steps + 1):
-        t = step / steps
-        x = (1 - t) ** 2 * x0 + 2 * t * (1 - t) * middle_x + t**2 * x1
-        y = (1 - t) ** 2 * y0 + 2 * t * (1 - t) * middle_y + t**2 * y1
-        dots.append((round(x) % wrap_dots if wrap_dots else round(x), round(y)))
+    dots = [
+        (round(first * x0 + middle * middle_x + last * x1), round(first * y0 + middle * middle_y + last * y1))
+        for first, middle, last in _get_bezier_weights(steps)
+    ]
+    if wrap_dots and not 0 <= min(x0, x1) <= max(x0, x1) < wrap_dots:
+        dots = [(x % wrap_dots, y) for x, y in dots]
     return (dots[0], *(dot for before, dot in pairwise(dots) if dot != before))

@@ -24,7 +24,7 @@ TAIL_DOTS: Final = 12
 LINKS_PER_CELL: Final = 2
 """In dense networks (more than one link per this many columns), links are drawn below the land, which they would hide.
 Links of the selected node are always on top."""
-MAX_LINKS: Final = 800
+MAX_LINKS: Final = 500
 """Of more open links, or more cut ones, an even sample is drawn. Thousands are only a blur, and take seconds."""
 _BEND: Final = {"map": 0.16, "graph": 0.0, "ring": 0.0}
 

@@ -140,7 +140,8 @@ class NetworkMap(PaintedWidget, can_focus=True):
                 canvas.put(x, y, CUT, "attack")
                 taken.add((x, y))
         for node in self.view.nodes:
-            canvas.put(*picture.spots[node.node], *_get_glyph(node, is_large))
+            if picture.nodes_at[picture.spots[node.node]] == node.node:  # in a large network, most are covered
+                canvas.put(*picture.spots[node.node], *_get_glyph(node, is_large))
         marked = [node for node in self.view.nodes if node.node in (chosen, hovered)]
         if len(self.view.nodes) <= MAX_LABELLED_NODES:
             for node in self.view.nodes:

@@ -3,6 +3,7 @@
 The cursor keeps its position while the content changes.
 """
 
+from itertools import groupby
 from typing import Final
 
 from rich.cells import cell_len
@@ -80,7 +81,8 @@ class VoteGrid(CanvasWidget, can_focus=True):
             canvas.put(1, canvas.height - len(legend) + number, line, "muted")
 
     def _compute_widths(self) -> list[int]:
-        rows = [self.grid.columns, *([cell.text for cell in row.cells] for row in self.grid.rows)]
+        distinct = (cells for cells, _ in groupby(row.cells for row in self.grid.rows))  # idle nodes look alike
+        rows = [self.grid.columns, *([cell.text for cell in cells] for cells in distinct)]
         widths = [1] * max(len(row) for row in rows)
         for row in rows:
             for column, text in enumerate(row):

@@ -156,7 +156,7 @@ def count_slashings(view: BlockWindow) -> int:
 def list_reorg_depths(view: BlockWindow) -> list[int]:
     """Return the depth of each reorg of a node in the window."""
     view.check_canonical()
-    reorgs = [reorg for reorg in view.outcomes.reorgs if view.start_us < reorg.time_us <= view.at_us]
+    reorgs = view.outcomes.list_reorgs(view.start_us, view.at_us)
     view.note_blocks([min(reorg.new.height, view.head.height) for reorg in reorgs])
     return [reorg.depth for reorg in reorgs]
 

@@ -5,7 +5,7 @@ from functools import cached_property
 import numpy as np
 
 from chain.consensus.block_tree import BlockRecord, Times
-from chain.simulation.reorgs import ObservedReorg, find_reorgs
+from chain.simulation.reorgs import ObservedReorg, ReorgFinder
 from chain.simulation.report import compute_final_times
 from chain.simulation.world import World
 from chain.units import NEVER, TimeUs
@@ -30,7 +30,16 @@ class Outcomes:
     @cached_property
     def reorgs(self) -> list[ObservedReorg]:
         """The reorgs of all nodes."""
-        return list(find_reorgs(self._world))
+        return self.list_reorgs(-1, NEVER)
+
+    def list_reorgs(self, after_us: int, until_us: int) -> list[ObservedReorg]:
+        """Return the reorgs of all nodes in a time span."""
+        near = self._finder.find_around(after_us, until_us)
+        return [reorg for reorg in near if after_us < reorg.time_us <= until_us]
+
+    @cached_property
+    def _finder(self) -> ReorgFinder:
+        return ReorgFinder(self._world)
 
     @cached_property
     def final_us(self) -> Times:

@@ -191,14 +191,18 @@ class BlockWindow:
 
     def get_power(self, resource: str = "") -> Holdings:
         """Return the distribution of power after the latest block. Raises Missing if ``resource`` does not match."""
+        self.note_blocks([self.head.height])
+        if resource not in ("", self._power.resource):
+            raise Missing(f"power is {self._power.resource} here, not {resource}")
+        return self._power
+
+    @cached_property
+    def _power(self) -> Holdings:
         agents: Any = self.world.consensus.agents
-        power = self.world.consensus.rules.get_holdings(self.get_head().state, agents)
-        if power.resource == "hash rate":
-            rates = [agents[node].get_hash_rate(self.at_us) for node in power.nodes]
-            power = replace(power, amounts=tuple(rates))
-        if resource not in ("", power.resource):
-            raise Missing(f"power is {power.resource} here, not {resource}")
-        return power
+        power = self.world.consensus.rules.get_holdings(self.head.state, agents)
+        if power.resource != "hash rate":
+            return power
+        return replace(power, amounts=tuple(agents[node].get_hash_rate(self.at_us) for node in power.nodes))
 
     @cached_property
     def running_power(self) -> Holdings:

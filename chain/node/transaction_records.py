@@ -179,7 +179,9 @@ class TransactionRecords(LazyList[TransactionRecord]):
     def count_submitted(self, until_us: int) -> int:
         """Return how many had been submitted at a time."""
         group = bisect_right(self._groups, until_us, key=lambda group: group.submitted_us[-1])
-        return bisect_right(self, until_us, group * GROUP, key=lambda record: record.submitted_us)
+        if group < len(self._groups):
+            return group * GROUP + bisect_right(self._groups[group].submitted_us, until_us)
+        return self._packed + bisect_right(self._recent, until_us, key=lambda record: record.submitted_us)
 
     def append(self, record: TransactionRecord) -> None:
         """Add the next record."""

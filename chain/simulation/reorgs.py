@@ -1,7 +1,10 @@
 """Forks and reorgs: blocks that compete for a place in the chain, and nodes that switch from one branch to another."""
 
 from collections.abc import Callable, Iterator
+from itertools import pairwise
 from typing import NamedTuple
+
+import numpy as np
 
 from chain.consensus.base import Finality, Rules
 from chain.consensus.block_tree import BlockRecord
@@ -57,24 +60,63 @@ def find_reorgs(world: World) -> Iterator[ObservedReorg]:
 
     For nodes that follow only final blocks, these are reversals of finality.
     """
-    rules = world.consensus.rules
-    is_heaviest = type(rules).head is Rules.head
-    is_shipped = not find_file_name(world.consensus.name)  # the head of a user's protocol need not be final
-    if rules.finality is Finality.INSTANT and not is_heaviest and is_shipped:
-        ranges = [(1, len(world.tree))]
-        iter_changes = _iter_final_changes
-    elif is_heaviest:
-        ranges = find_ranges(world, _has_won)
-        iter_changes = _iter_heaviest_changes
-    else:
-        ranges = find_ranges(world, _is_agreed)
-        iter_changes = _iter_followed_changes
-    for start, stop in ranges:
+    yield from ReorgFinder(world).find_around(0, world.now_us)
+
+
+class ReorgFinder:
+    """Finds the reorgs until its creation, and examines only the forks near the times that are asked for."""
+
+    def __init__(self, world: World) -> None:
+        self._world = world
+        self._found: dict[tuple[int, int], list[ObservedReorg]] = {}
+        rules = world.consensus.rules
+        is_heaviest = type(rules).head is Rules.head
+        is_shipped = not find_file_name(world.consensus.name)  # the head of a user's protocol need not be final
+        self._follows_final = rules.finality is Finality.INSTANT and not is_heaviest and is_shipped
+        if self._follows_final:
+            ranges = [] if _is_final_in_order(world) else [(1, len(world.tree))]
+            self._iter_changes = _iter_final_changes
+        elif is_heaviest:
+            ranges = find_ranges(world, _has_won)
+            self._iter_changes = _iter_heaviest_changes
+        else:
+            ranges = find_ranges(world, _is_agreed)
+            self._iter_changes = _iter_followed_changes
+        self._spans = {blocks: self._measure_span(*blocks) for blocks in ranges}
+
+    def find_around(self, since_us: int, until_us: int) -> Iterator[ObservedReorg]:
+        """Yield the reorgs from one time to another, together with all others that the same forks caused."""
+        for blocks, (first_us, last_us) in self._spans.items():
+            if first_us <= until_us and since_us <= last_us:
+                if blocks not in self._found:
+                    self._found[blocks] = list(self._examine(*blocks))
+                yield from self._found[blocks]
+
+    def _measure_span(self, start: int, stop: int) -> tuple[int, int]:
+        """Return the first and last time at which these blocks can change the head of a node."""
+        if self._follows_final:
+            return 0, NEVER
+        known_us = np.concatenate([record.known_us for record in self._world.tree.records[start:stop]])
+        return int(known_us.min()), int(known_us.max(initial=0, where=known_us < NEVER))
+
+    def _examine(self, start: int, stop: int) -> Iterator[ObservedReorg]:
+        world = self._world
         for node in map(NodeId, range(world.node_count)):
-            for time_us, old, new in iter_changes(world, node, start, stop):
-                depth = old.height - world.tree.get_fork_point(old, new).height if time_us <= world.now_us else 0
+            for time_us, old, new in self._iter_changes(world, node, start, stop):
+                if new.parent is old or time_us > world.now_us:
+                    continue
+                depth = old.height - world.tree.get_fork_point(old, new).height
                 if depth > 0:
                     yield ObservedReorg(TimeUs(time_us), node, old, new, depth)
+
+
+def _is_final_in_order(world: World) -> bool:
+    """Return whether the final blocks form one chain, and no node has finalised a block before its parent."""
+    finals = [record for record in world.tree.records[1:] if record.final_us is not None]
+    if any(child.parent is not parent for parent, child in pairwise(finals)):
+        return False
+    times_us = np.array([record.final_us for record in finals], dtype=np.int64)
+    return bool((times_us[:-1] <= times_us[1:]).all())
 
 
 HeadChange = tuple[int, BlockRecord, BlockRecord]

@@ -1,5 +1,6 @@
 """Analytics: the verdict, the grades, the newest blocks, and the metrics with a chart. It always shows the present."""
 
+from functools import cached_property
 from time import perf_counter
 from typing import Final
 
@@ -27,6 +28,7 @@ from app.lab import chart_export
 from app.run.session import Session
 from app.shell.bindings import get_bindings
 from app.shell.dialogs import ChoiceDialog, TextDialog, build_save_dialog
+from app.shell.next_slice import SLICE_S, NextSlice
 from app.shell.panels import Panel, Panels
 from app.shell.view import View
 from app.widgets.models import Choice, Explanation, Series
@@ -42,6 +44,7 @@ OVERVIEW_ROWS: Final = 24
 """Lower windows have no room for the table below the tiles and the strip."""
 REST_S: Final = 0.4
 """Pause between two readings of the present while the run is playing."""
+PLAYING_SLICE_S: Final = 0.01
 TROUBLES: Final = (Fault, TurnByzantine, DoubleSpend, StopNode, CutNode, CutLink)
 
 
@@ -79,6 +82,10 @@ class AnalyticsView(Panels, View):
     _node: int | None = None
     """The node whose diagnosis the user has asked for."""
 
+    @cached_property
+    def _next_slice(self) -> NextSlice:
+        return NextSlice(self.app, self)
+
     def compose(self) -> ComposeResult:
         yield VerdictPanel()
         yield GradeTiles()
@@ -104,10 +111,11 @@ class AnalyticsView(Panels, View):
             self._node = None
         readings = self._readings
         if not session.is_playing or perf_counter() >= self._rest_until_s:
-            if not readings.read(0.01):
+            is_hurried = not (session.is_playing and readings.now)
+            if not readings.read(SLICE_S if is_hurried else PLAYING_SLICE_S):
                 self._rest_until_s = perf_counter() + REST_S
-            elif not session.is_playing:
-                self.set_timer(0.05, self.app.show)  # frames are rare while paused
+            elif is_hurried:
+                self._next_slice.ask()
         if readings.samples is not self._shown:
             self._shown = readings.samples
             self._show_table()

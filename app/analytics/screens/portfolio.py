@@ -1,5 +1,6 @@
 """The Portfolio page: your holdings, the tokens' ratings, the efficient frontier and its test. It shows the present."""
 
+from functools import cached_property
 from time import perf_counter
 from typing import Final
 
@@ -14,7 +15,9 @@ from app.analytics.market_tables import (
     build_token_table,
     describe_portfolio,
 )
+from app.formatting import plural
 from app.run.session import Session
+from app.shell.next_slice import SLICE_S, NextSlice
 from app.shell.panels import Panel, Panels
 from app.shell.run_screen import RunScreen
 from app.wallet.screens.manage import need_account
@@ -31,8 +34,6 @@ from chain.analytics.tokens import rate_tokens
 from chain.analytics.view import BlockWindow
 from chain.errors import ChainroomError
 
-READING_S: Final = 0.03
-"""Time per frame for reading blocks."""
 OUTLIER_FACTOR: Final = 3
 """Assets with more than this multiple of the frontier's highest risk are left out of the chart."""
 
@@ -97,6 +98,10 @@ class PortfolioPage(Panels, RunScreen):
     _allocation: Allocation | None = None
     _holder = "Holdings"
 
+    @cached_property
+    def _next_slice(self) -> NextSlice:
+        return NextSlice(self.app, self)
+
     def compose_body(self) -> ComposeResult:
         """Yield the panels."""
         yield VirtualTable((), id="portfolio-tokens", classes="panel", empty="Reading the chain …")
@@ -121,10 +126,11 @@ class PortfolioPage(Panels, RunScreen):
         """Read new blocks for a fraction of the frame, and update the panels once all are read."""
         if self._analysis is None or self._analysis.simulation is not session.simulation:
             self._analysis = Analysis(session.simulation, ["height"], is_read=False)
-        end_s = perf_counter() + READING_S
+        end_s = perf_counter() + SLICE_S
         while self._analysis.advance() is not None:
             if perf_counter() > end_s:
-                self.set_timer(0.02, self.app.show)  # frames are rare while paused
+                self._show_progress(session.simulation.world.get_canonical().height - self._analysis.head.height)
+                self._next_slice.ask()
                 return
         if self.pace.is_due(session, self.app.account):
             view = self._analysis.open_view()
@@ -135,6 +141,11 @@ class PortfolioPage(Panels, RunScreen):
             self.query_one("#portfolio-holdings > Static", Static).update(self._describe_holdings(view))
             self.show_frontier()
             self.fold()
+
+    def _show_progress(self, blocks_left: int) -> None:
+        if not self._tokens.columns:  # they come with the first results
+            self._tokens.empty = f"Reading the chain: {plural(blocks_left, 'block')} to go …"
+            self._tokens.refresh()
 
     def _describe_holdings(self, view: BlockWindow) -> str:
         try:

@@ -369,7 +369,7 @@ class ContractsView(Panels, View):
         choices = []
         for name in self.library.get_names():
             title = f"{name.replace('_', ' ')} {SOUGHT.get(name, '')}"
-            sentence = describe_source(self.library.get(name).source)
+            sentence = describe_source(self.library.get_source(name))
             choices.append(Choice(name, title, CONTRACT_BRIEFS.get(name, sentence), detail=sentence))
         self.app.push_screen(
             ChoiceDialog("Library", choices), lambda name: self._choose_to_deploy(name) if name else None

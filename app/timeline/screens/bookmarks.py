@@ -2,6 +2,7 @@
 
 import re
 from bisect import bisect_left
+from collections.abc import Iterable
 
 from app.background import IS_POSSIBLE
 from app.commands import name_key
@@ -29,9 +30,9 @@ from app.widgets.models import Choice
 from app.widgets.qr_code import QrCode, get_qr_rows
 from app.widgets.transport_bar import SIGNS
 from chain.replay import Bookmark
-from chain.simulation.reorgs import ObservedReorg, find_forks, find_reorgs
+from chain.simulation.reorgs import ObservedReorg, ReorgFinder, find_forks, find_reorgs
 from chain.simulation.world import World
-from chain.units import SECOND, TimeUs
+from chain.units import NEVER, SECOND, TimeUs
 
 KINDS = {"change": "change", "attack": "fault"}
 """Names for kinds of timeline marks."""
@@ -64,11 +65,10 @@ def ask_moment(app: WalletProgram) -> None:
 def go_on(app: WalletProgram, step: int) -> None:
     """Go to the next moment, or with -1 to the previous one."""
     session = app.run_shown
-    ahead = [moment for moment in find_moments(app) if (moment.time_us - session.cursor_us) * step > 0]
-    if not ahead:
+    chosen = find_next_moment(app, step)
+    if chosen is None:
         app.show_notice(f"There are no marks {'after' if step > 0 else 'before'} this moment.")
         return
-    chosen = ahead[0 if step > 0 else -1]
     _go(app, chosen)
     if chosen.text not in " ".join(build_lines(session, app.is_presenting, is_taught=False)):
         app.show_notice(f"{SIGNS.get(chosen.kind, '')} {chosen.kind}: {chosen.text}".strip())
@@ -169,10 +169,30 @@ def _go(app: WalletProgram, moment: TimelineEntry) -> None:
 
 def find_moments(app: WalletProgram) -> list[TimelineEntry]:
     """Return forks, reorgs, faults, outcomes, changes, bookmarks and the user's payments in chronological order."""
+    return sorted({*_find_marks(app), *_describe_reorgs(app.world, find_reorgs(app.world))})
+
+
+def find_next_moment(app: WalletProgram, step: int) -> TimelineEntry | None:
+    """Return the next of those moments, or with -1 the previous one. Reorgs are sought only up to the nearest mark."""
+    cursor_us = app.run_shown.cursor_us
+
+    def find_nearest(moments: list[TimelineEntry]) -> TimelineEntry | None:
+        ahead = [moment for moment in moments if (moment.time_us - cursor_us) * step > 0]
+        return min(ahead, default=None) if step > 0 else max(ahead, default=None)
+
+    marks = _find_marks(app)
+    mark = find_nearest(marks)
+    since_us, until_us = sorted((cursor_us, step * NEVER if mark is None else mark.time_us))
+    reorgs = ReorgFinder(app.world).find_around(since_us, until_us)
+    return find_nearest([*marks, *_describe_reorgs(app.world, reorgs)])
+
+
+def _find_marks(app: WalletProgram) -> list[TimelineEntry]:
+    """Return all moments but the reorgs."""
     session = app.run_shown
     world = session.simulation.world
     marks = [mark._replace(kind=KINDS.get(mark.kind, mark.kind)) for mark in get_timeline(world).find(session)]
-    return sorted({*marks, *_find_reorgs(world), *_find_outcomes(session), *_find_payments(app)})
+    return [*marks, *_find_outcomes(session), *_find_payments(app)]
 
 
 def _find_outcomes(session: Session) -> list[TimelineEntry]:
@@ -193,10 +213,10 @@ def _find_outcomes(session: Session) -> list[TimelineEntry]:
     return found
 
 
-def _find_reorgs(world: World) -> list[TimelineEntry]:
+def _describe_reorgs(world: World, observed: Iterable[ObservedReorg]) -> list[TimelineEntry]:
     """Return one moment for each branch that nodes moved to, although they hear of it up to different blocks."""
     branches: dict[int, list[ObservedReorg]] = {}
-    for reorg in find_reorgs(world):
+    for reorg in observed:
         first = world.tree.get_ancestor(reorg.new, reorg.old.height - reorg.depth + 1)
         branches.setdefault(first.index, []).append(reorg)
     found = []

@@ -205,10 +205,15 @@ class WalletView(Panels, View):
             return  # a thread is replacing the wallet
         if account is not None and self.has_class("-none"):  # there is a wallet now, and its keys work at once
             self.call_after_refresh(self.history.focus)
-        self.set_class(account is None, "-none")
-        self.set_class(lent is not None, "-lent")
-        self.set_class(self.size.width < TIGHT_CELLS, "-tight")
-        self.set_class(self.size.width < CRAMPED_CELLS, "-cramped")
+        width = self.size.width or self.screen.size.width  # a view that was hidden has no size yet
+        self.update_classes(
+            {
+                "-none": account is None,
+                "-lent": lent is not None,
+                "-tight": width < TIGHT_CELLS,
+                "-cramped": width < CRAMPED_CELLS,
+            }
+        )
         if account is None:
             self.query_one("#wallet-invitation", Lines).show(_build_invitation(wallets.problem))
             return

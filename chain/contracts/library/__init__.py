@@ -38,6 +38,11 @@ def load_artifact(name: str) -> Artifact:
     return read_artifact(_PLACE.joinpath(f"{name}.json").read_bytes())
 
 
+def read_source(name: str) -> str:
+    """Return the source of one of the packaged contracts."""
+    return _PLACE.joinpath(f"{name}.vy").read_text(encoding="utf-8")
+
+
 class _Document(msgspec.Struct):
     bytecode: str
     deployedBytecode: str  # noqa: N815 - as compilers call it

@@ -9,7 +9,7 @@ from app.run.sharing import PREFIX, find_line, read_line
 from app.shell.dialogs import ChoiceDialog
 from app.shell.forms import Dialog
 from app.timeline.captions import build_caption
-from app.timeline.screens.bookmarks import find_moments
+from app.timeline.screens.bookmarks import find_moments, find_next_moment
 from app.widgets.plain_input import PlainArea
 from app.widgets.text import wrap
 from app.widgets.transport_bar import TransportBar
@@ -29,6 +29,18 @@ async def test_keys_jump_between_marks_on_any_screen(story_app: Opened) -> None:
         assert program.run_shown.cursor_us == times[0]
         await pilot.press("2", "left", "0")  # end would only choose the last block
         assert program.run_shown.is_live
+
+
+async def test_the_next_moment_is_the_neighbour_in_the_list(story_app: Opened) -> None:
+    async with story_app() as (program, _):
+        moments = find_moments(program)
+        for time_us in {moment.time_us + offset_us for moment in moments for offset_us in (-1, 0, 1)}:
+            program.run_shown.seek(time_us)
+            cursor_us = program.run_shown.cursor_us
+            later = [moment for moment in moments if moment.time_us > cursor_us]
+            earlier = [moment for moment in moments if moment.time_us < cursor_us]
+            assert find_next_moment(program, 1) == min(later, default=None)
+            assert find_next_moment(program, -1) == max(earlier, default=None)
 
 
 async def test_the_timeline_explains_its_marks(story_app: Opened) -> None:
