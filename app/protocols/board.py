@@ -87,7 +87,7 @@ class Board:
 
     def get_heard_us(self, record: MessageRecord) -> int:
         """Return when a message reaches the viewer."""
-        return record.published_us if self.node is None else record.spread.arrival.item(self.node)
+        return record.published_us if self.node is None else record.spread.arrival_us(self.node)
 
     def has_heard(self, record: MessageRecord) -> bool:
         """Return whether a message has reached the viewer."""
