@@ -203,10 +203,15 @@ def show_progress(label: str, length: int) -> Iterator[Callable[[int], None]]:
 
 def work_through(label: str, items: Sequence[T], work: Callable[[T], R]) -> list[R]:
     """Return the result for each item, with a progress bar on a terminal."""
+    return collect(label, len(items), map(work, items))
+
+
+def collect(label: str, length: int, coming: Iterator[R]) -> list[R]:
+    """Return results that are still being computed, with a progress bar on a terminal."""
     results = list[R]()
-    with show_progress(label, len(items)) as advance:
-        for item in items:
-            results.append(work(item))
+    with show_progress(label, length) as advance:
+        for result in coming:
+            results.append(result)
             advance(len(results))
     return results
 

@@ -1,16 +1,23 @@
 """The report of ``chainroom lesson check``."""
 
+from collections.abc import Callable, Sequence
+from contextlib import closing
 from functools import partial
+from itertools import islice
+from operator import call
+from time import process_time
+from typing import Any
 
 import click
 
-from app.cli.base import note, print_text, work_through
+from app.cli.base import collect, note, print_text
 from app.formatting import format_clock, plural
-from app.lessons.checking import check_seed, measure_coverage
+from app.lab.batches import iter_results
+from app.lessons.checking import SeedResult, check_seed, measure_coverage
 from app.lessons.claims import ClaimVerdict, Examination, judge_claims, list_seeds
 from app.lessons.editions import get_edition
 from app.lessons.lesson import Lesson, LessonClaim, Setback, choose_rules
-from app.lessons.solving import FaultyLesson, SetbackId, Survey, Trial, iter_surveys, try_lesson
+from app.lessons.solving import FaultyLesson, SetbackId, Survey, Trial, survey_step, try_lesson
 from chain.rules_version import RULES_VERSION
 
 
@@ -20,16 +27,11 @@ def check(lesson: Lesson, seed_count: int, *, lists_outcomes: bool) -> None:
     if lesson.rules is None and version < RULES_VERSION:
         note(f"It is written like a lesson of an earlier release, so it follows rules version {version}.")
     own = Examination(lesson, lesson.seed)
+    seeds = list_seeds(lesson, seed_count)
     try:
-        trial = try_lesson(own.get_stages())
-        surveys = list(iter_surveys(lesson))
+        trial, surveys, results = _play(lesson, own, seeds[1:], lists_outcomes=lists_outcomes)
     except FaultyLesson as fault:
         raise click.ClickException(f"{lesson.name}: {fault}") from None
-    _print_trial(trial)
-    for survey in surveys:
-        _print_survey(survey, lists_outcomes=lists_outcomes)
-    seeds = list_seeds(lesson, seed_count)
-    results = work_through("playing other seeds", seeds[1:], partial(check_seed, lesson))
     verdicts = judge_claims(lesson, [own.find_refutations(), *(result.refutations for result in results)])
     empty = [claim.says for claim in own.find_empty_claims()]
     problems = [result.problem for result in results if result.problem]
@@ -49,6 +51,25 @@ def check(lesson: Lesson, seed_count: int, *, lists_outcomes: bool) -> None:
         note("It has no claims to test, so its texts are unchecked.")
     played = f"the solution passed and {plural(len(trial.setbacks) + 1, 'other attempt')} failed"
     print_text(f"{lesson.name} is valid as far as tried: on {plural(len(seeds) - len(problems), 'seed')}, {played}.")
+
+
+def _play(
+    lesson: Lesson, own: Examination, other_seeds: Sequence[int], *, lists_outcomes: bool
+) -> tuple[Trial, list[Survey], list[SeedResult]]:
+    """Play and print the lesson's own seed. Its figures and the other seeds are one batch. Raises FaultyLesson."""
+    started_s = process_time()
+    trial = try_lesson(own.get_stages())
+    seed_s = process_time() - started_s
+
+    steps = [number for number, step in enumerate(own.lesson.step, 1) if step.figure]
+    tasks: list[Callable[[], Any]] = [partial(survey_step, lesson, number) for number in steps]
+    tasks += [partial(check_seed, lesson, seed) for seed in other_seeds]
+    with closing(iter_results(tasks, call, seed_s)) as results:
+        surveys = collect("playing the figures", len(steps), islice(results, len(steps)))
+        _print_trial(trial)
+        for survey in surveys:
+            _print_survey(survey, lists_outcomes=lists_outcomes)
+        return trial, surveys, collect("playing other seeds", len(other_seeds), results)
 
 
 def _list_weaknesses(faulty_seeds: int, empty_claims: int) -> list[str]:

@@ -1,11 +1,12 @@
 """The output of ``chainroom lesson grade``."""
 
+from contextlib import closing
 from functools import partial
 from itertools import groupby
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from app.cli.base import note, print_table, print_text, work_through
+from app.cli.base import collect, note, print_table, print_text
 from app.homework.class_list import ClassList
 from app.homework.grading import grade_submission
 from app.homework.report import (
@@ -18,6 +19,7 @@ from app.homework.report import (
     write_grades,
 )
 from app.homework.submissions import find_submissions
+from app.lab.batches import iter_results
 from app.lessons.sets import LessonSet
 from app.run.csv_export import write_csv
 from app.storage.atomic import STANDARD_STREAM
@@ -30,7 +32,8 @@ def grade_files(
     with TemporaryDirectory() as scratch:
         submissions = find_submissions(files, Path(scratch))
         check_submissions(submissions)
-        graded = work_through("grading", submissions, partial(grade_submission, budgets=budgets))
+        with closing(iter_results(submissions, partial(grade_submission, budgets=budgets))) as grades:
+            graded = collect("grading", len(submissions), grades)
     report = build_report(submissions, graded, class_list, assigned)
     for text in report.notes:
         note(text)

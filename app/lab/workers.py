@@ -5,7 +5,7 @@ import os
 import signal
 import sys
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import redirect_stderr
+from contextlib import contextmanager, redirect_stderr
 from functools import partial
 from multiprocessing import active_children, get_context, parent_process
 from threading import Thread
@@ -49,10 +49,11 @@ def _work_on_cores(tasks: Iterable[T], work: Callable[[T], R]) -> Iterator[R]:
     with redirect_stderr(sys.__stderr__):  # inherited by new processes; Textual's has no file descriptor
         pool = concurrent.futures.ProcessPoolExecutor(mp_context=get_context("spawn"), initializer=_prepare)
     with pool:
-        with redirect_stderr(sys.__stderr__):
-            pieces = [pool.submit(work, task) for task in tasks]
-        own = [child for child in active_children() if child not in others]
+        own = []
         try:
+            with redirect_stderr(sys.__stderr__), _defer_interrupts():
+                pieces = [pool.submit(work, task) for task in tasks]
+                own = [child for child in active_children() if child not in others]
             yield from (piece.result() for piece in concurrent.futures.as_completed(pieces))
         except BaseException:
             for child in own:
@@ -60,9 +61,25 @@ def _work_on_cores(tasks: Iterable[T], work: Callable[[T], R]) -> Iterator[R]:
             raise
 
 
+@contextmanager
+def _defer_interrupts() -> Iterator[None]:
+    """New workers inherit this until they are prepared. Ctrl+C during their imports would print tracebacks."""
+    _block_interrupts(is_blocked=True)
+    try:
+        yield
+    finally:
+        _block_interrupts(is_blocked=False)
+
+
+def _block_interrupts(*, is_blocked: bool) -> None:
+    if sys.platform != "win32":
+        signal.pthread_sigmask(signal.SIG_BLOCK if is_blocked else signal.SIG_UNBLOCK, {signal.SIGINT})
+
+
 def _prepare() -> None:
     """Make a worker exit when its parent process ends, even if that is killed."""
     signal.signal(signal.SIGINT, signal.SIG_DFL)
+    _block_interrupts(is_blocked=False)
     Thread(target=_end_with_parent, daemon=True).start()
 
 

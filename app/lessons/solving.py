@@ -219,21 +219,30 @@ def _try_step(run: LessonRun, wrong: Wrong, solved_us: TimeUs) -> str:
 def iter_surveys(lesson: Lesson, limit: int = MAX_PLAYED, seed: int | None = None) -> Iterator[Survey]:
     """Play what can be entered in each step that has a figure. Raises FaultyLesson with the first problem."""
     for solved in iter_solution(lesson, seed):
-        if solved.progress.is_done or not solved.progress.step.figure:
-            continue
-        run = copy_run(lesson, solved)
-        number = run.progress.number
-        try:
-            run.leave_moment()
-            find_route(run, run.progress.step.solution)
-            commitments, is_whole = explore(run)
-            played = commitments[:: -(-len(commitments) // limit) or 1]
-            outcomes = [_survey(lesson, run, entries) for entries in played]
-        except (FaultyLesson, NoRoute) as fault:
-            raise FaultyLesson(str(fault)) from None
-        except ChainroomError as error:
-            raise FaultyLesson(f"the figure of step {number} cannot be played: {error}") from None
-        yield Survey(number, outcomes, is_whole and played == commitments)
+        if not solved.progress.is_done and solved.progress.step.figure:
+            yield _survey_step(lesson, solved, limit)
+
+
+def survey_step(lesson: Lesson, number: int) -> Survey:
+    """Do the same for one step, which the solution must reach."""
+    solved = next(run for run in iter_solution(lesson) if run.progress.number == number)
+    return _survey_step(lesson, solved, MAX_PLAYED)
+
+
+def _survey_step(lesson: Lesson, solved: LessonRun, limit: int) -> Survey:
+    run = copy_run(lesson, solved)
+    number = run.progress.number
+    try:
+        run.leave_moment()
+        find_route(run, run.progress.step.solution)
+        commitments, is_whole = explore(run)
+        played = commitments[:: -(-len(commitments) // limit) or 1]
+        outcomes = [_survey(lesson, run, entries) for entries in played]
+    except (FaultyLesson, NoRoute) as fault:
+        raise FaultyLesson(str(fault)) from None
+    except ChainroomError as error:
+        raise FaultyLesson(f"the figure of step {number} cannot be played: {error}") from None
+    return Survey(number, outcomes, is_whole and played == commitments)
 
 
 def _survey(lesson: Lesson, start: LessonRun, entries: Values) -> Outcome:
