@@ -165,7 +165,7 @@ class ChainroomApp(RunApp):
     def _build_session(self) -> "Session":
         """Build the requested run. By default, continue the last one."""
         from app.run.journal import take_abandoned
-        from app.run.last_run import continue_run, keep_last, keep_run
+        from app.run.last_run import continue_run, keep_last, keep_run, report_percent
         from app.run.starting import build_session
 
         if not gc.isenabled():  # what has been imported is not garbage
@@ -192,7 +192,11 @@ class ChainroomApp(RunApp):
                 self._is_new_offered = False
         if isinstance(self._source[0], str):
             self.call_from_thread(self.warn_of_memory, self._source[0])
-        return build_session(*self._source)
+        scenario, seed, document = self._source
+        return build_session(scenario, seed, document, report_percent(self._follow_opening))
+
+    def _follow_opening(self, percent: int) -> None:
+        self.call_from_thread(self.home.show_progress, "opening the run", percent)
 
     def _follow_resuming(self, began_s: float, percent: int) -> None:
         """Show the progress, and offer a new run if resuming takes long. Raises Cancelled if the user wants one."""
@@ -202,7 +206,7 @@ class ChainroomApp(RunApp):
         if time.monotonic() - began_s >= OFFER_AFTER_S:
             offer = f"\n\nPress {name_key('run.new')} to begin a new run instead. This one stays saved."
         self._is_new_offered = bool(offer)  # before it is shown, because the answer may come at once
-        self.call_from_thread(self.home.show_progress, percent, offer)
+        self.call_from_thread(self.home.show_progress, "resuming your last run", percent, offer)
 
     def _offer_first_run(self) -> None:
         """Go on with the tour, or welcome new users, unless they opened a specific run or continue their last one."""

@@ -57,10 +57,10 @@ class MainScreen(RunScreen):
         with ContentSwitcher(initial="starting"):
             yield Static("◌ starting the network …", id="starting")
 
-    def show_progress(self, percent: int, offer: str = "") -> None:
-        """Show the progress of resuming the last run, and what else the user can do."""
+    def show_progress(self, doing: str, percent: int, offer: str = "") -> None:
+        """Show the progress of opening the first run, and what else the user can do."""
         for label in self.query("#starting").results(Static):  # not yet there on a busy machine
-            label.update(f"◌ resuming your last run … {percent} %{offer}")
+            label.update(f"◌ {doing} … {percent} %{offer}")
 
     async def mount_views(self, *names: str) -> None:
         """Import and mount views: those named, or all that are missing."""

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from app.cli.base import note, print_text, protocol_option, saves_option, seed_option, settings_option
+from app.cli.base import note, print_text, protocol_option, saves_option, seed_option, settings_option, show_progress
 from app.cli.completion import offer
 from app.cli.root import cli
 from app.run.advice import explain_mistake
@@ -51,6 +51,10 @@ def narrate_run(source: str, until: str | None, seed: int | None, settings: tupl
     session = build_session(scenario, seed, document)
     about: Any = session.simulation.scenario
     until_us = about.until if until is None else parse_span(until)
+    with show_progress("computing", 0 if session.is_lesson else session.catch_up_us or 0) as advance:
+        while session.catch_up_us is not None:
+            session.tick(0)
+            advance(session.now_us)
     narrator = Narrator(session)
     check_is_sound(session.simulation)
     is_heard = sys.stdin.isatty() and sys.stdout.isatty()

@@ -264,7 +264,7 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
     replay = Replay(document)
     if not replay.is_comparable:
         raise InvalidReplay("it was recorded under rules that this version does not support")
-    skip_ahead(replay, _report_percent(on_progress))
+    skip_ahead(replay, report_percent(on_progress))
     if replay.document.steps - replay.simulation.world.kernel.steps > most_events:
         raise InvalidReplay(f"it is long; to replay it, run '{name_program()} play {LAST}'")
     end_us = max(1, replay.document.end_us)
@@ -288,7 +288,7 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
     return session
 
 
-def _report_percent(on_progress: Callable[[int], None]) -> Report:
+def report_percent(on_progress: Callable[[int], None]) -> Report:
     """Pass on the progress of reading a snapshot, a few times a second."""
     reported_s = time.monotonic()
 
@@ -310,7 +310,7 @@ def open_source(source: Source, saves: Saves, on_progress: Callable[[int], None]
     document = saves.read(source.name) if source.kind == "save" else None
     if source.kind == FILE:
         document = read_save_file(read_path(source.name))
-    return build_session(source.scenario or source.name, source.seed, document, _report_percent(on_progress))
+    return build_session(source.scenario or source.name, source.seed, document, report_percent(on_progress))
 
 
 def is_own(session: Session) -> bool:

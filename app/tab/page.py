@@ -79,6 +79,9 @@ class PageHost:
                 reported_s = now_s
                 reported_news = news
                 self._report(run)
+            elif is_due:  # a moment is still being computed, and the page shows its bar
+                reported_s = now_s
+                send("progress", run.session.computed_share)
             await asyncio.sleep(pause_s)
 
     def _send(self, **parts: object) -> None:

@@ -31,7 +31,9 @@ MOMENTS = {"300m": "05:00:00", "163m": "02:43:00"}
 TURNS = 3
 TARGET = 2.5
 FRAME_TARGET = 0.25
-PATIENCE_S = 300
+PATIENCE_S = 60
+CLICK = b"\x1b[<0;66;35M\x1b[<0;66;35m"
+"""On the timeline, in its last hour."""
 
 
 class Program(Terminal):
@@ -91,7 +93,7 @@ def time_turn(scenario: str, home: str, lines: dict[str, str]) -> dict[tuple[str
         shutil.copytree(home, copy, dirs_exist_ok=True)
         with closing(Program(copy)) as program:
             seconds["returning", 2] = program.wait_to_see("day 0")
-            program.press(b" {{{")
+            program.press(b" " + CLICK)
             program.wait_to_see("day 0 +04:")
             before_s = program.press(b"B")
             seconds["branch after returning", TARGET] = program.wait_to_see("day 0 +04:.*paused") - before_s
