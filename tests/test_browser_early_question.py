@@ -15,7 +15,7 @@ from app.storage.saves import Saves
 from app.web.history import read_visits
 from app.web.web_lesson import WebLesson
 from tests.conftest import IS_FULL
-from tests.test_browser import wait_until_kept
+from tests.test_browser import wait_for, wait_until_kept
 from tests.test_browser_storage import run_python
 from tests.web_host import serve_folder
 from tests.web_tab import Tab
@@ -29,6 +29,10 @@ Worker.prototype.postMessage = function (message) {
   released.then(() => postMessage.call(this, message));
 };
 """
+HAS_MEMORY = """async () => {
+  const folders = await Promise.all((await caches.keys()).map(async (name) => (await caches.open(name)).keys()));
+  return folders.flat().some(({ url }) => url.endsWith("/page-memory"));
+}"""
 GUESSES = "[mark.text for mark in lesson.run.marks if mark.kind == 'guess']"
 
 
@@ -67,6 +71,9 @@ async def test_an_early_guess_is_recorded_once_and_as_it_was_read(url: str, phon
     assert await Tab(page).ask(GUESSES) == [guess]
     assert not await run_python(page, "import sys; 'textual' in sys.modules")
     await wait_until_kept(page, "Your guess")
+    async with wait_for("Python's memory to be stored"):
+        while not await page.evaluate(HAS_MEMORY):
+            await page.wait_for_timeout(200)
 
     await page.reload()
     await expect_no_question(page)

@@ -38,6 +38,7 @@ export function hostClass(listeners) {
     serving() {
       isServing = true;
       announce();
+      call("keep");
       keepPage();
     },
     downloaded: keepFile,

@@ -18,6 +18,7 @@ export const FIGURE = "figure";
 /** @type {Worker | null} */
 let worker = null;
 let failures = 0;
+let isKept = false;
 let silenceTimer = 0;
 /** Counts what Python was asked to run. Reports about an earlier run are dropped. */
 let ticket = 0;
@@ -68,7 +69,6 @@ const RECEIVERS = {
   ready() {
     setEngine({ phase: "ready" });
     call("report_history");
-    keepPage();
   },
   downloaded: keepFile,
   awake() {
@@ -162,6 +162,7 @@ function fail(problem, { canRetry = true } = {}) {
 
 function startWorker() {
   worker = createWorker();
+  isKept = false;
   worker.onmessage = ({ data }) => RECEIVERS[data.name](data.value);
   worker.onerror = (event) => {
     event.preventDefault();
@@ -186,6 +187,18 @@ export async function tryAgain() {
   if (isUnopened) history.replaceState(null, ""); // or the last run would be resumed in place of the link
   store.update({ hasThrowaway: false, unsaved: { problem: "", isAtRisk: false } }); // both have ended with the worker
   location.reload();
+}
+
+/**
+ * Store what later visits need, but not while the visitor waits for a lesson.
+ * @param {State} state
+ */
+export function keepForLater({ engine, route, page, earlyGuess }) {
+  const isAwaited = route.kind === "lesson" && !page.problem && (!page.view || earlyGuess);
+  if (isKept || engine.phase !== "ready" || isAwaited) return;
+  isKept = true;
+  call("keep");
+  keepPage();
 }
 
 /** Return from a lesson or an attack to the visitor's own network. */

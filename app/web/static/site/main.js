@@ -4,7 +4,7 @@ import { Course } from "./course.js";
 import { DESK_TITLE, DeskPage } from "./desk.js";
 import { findEarlyView, noteStoredLessons, passOnGuess } from "./early-question.js";
 import { Cover, confine, IS_FRAMED, joinHost, mayTakeFocus } from "./embedding.js";
-import { call, followRoute, startEngine } from "./engine.js";
+import { call, followRoute, keepForLater, startEngine } from "./engine.js";
 import { isOnFigures, keepFocus, watchFigures } from "./figure-step.js";
 import { Doors, Footer } from "./front.js";
 import { getLessonTitle, LessonPage } from "./lesson.js";
@@ -164,6 +164,7 @@ function start() {
   store.subscribe(followRoute);
   store.subscribe(passOnGuess);
   store.subscribe(noteStoredLessons);
+  store.subscribe(keepForLater);
   if (IS_FRAMED) joinHost();
 }
 

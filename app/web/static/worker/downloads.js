@@ -12,8 +12,16 @@ export const send = (name, value) => postMessage({ name, value });
 const CACHES = ["../", "PACKAGES/"].map((folder) => nameCache(UNPACKED, locate(folder)));
 
 export const canKeep = async () => Boolean(await openCache(UNPACKED, locate("../")));
-export const keep = (name, bytes) => writeCache(UNPACKED, locate(name), bytes);
 export const forgetAll = () => Promise.all(CACHES.map((name) => self.caches?.delete(name)));
+
+/** What only later visits need. Storing it takes a while, so it waits until the page calls `keepAll`. */
+const unkept = new Map();
+export const keep = (name, bytes) => unkept.set(name, bytes);
+
+export function keepAll() {
+  for (const [name, bytes] of unkept) writeCache(UNPACKED, locate(name), bytes);
+  unkept.clear();
+}
 
 export async function recall(name) {
   const kept = await readCache(UNPACKED, locate(name));

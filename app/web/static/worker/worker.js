@@ -8,7 +8,7 @@ import createPyodideModule from "PACKAGES/pyodide.asm.js";
 import { loadPyodide } from "PACKAGES/pyodide.js";
 import { sha512 } from "PACKAGES/sha2.js";
 import { keccak_256 } from "PACKAGES/sha3.js";
-import { canKeep, deleteOldCaches, forgetAll, keep, load, locate, recall, send, unpack } from "./downloads.js";
+import { canKeep, deleteOldCaches, forgetAll, keep, keepAll, load, locate, recall, send, unpack } from "./downloads.js";
 import { solidity } from "./solidity.js";
 import { Storage } from "./storage.js";
 
@@ -149,6 +149,7 @@ async function start(site, home = HOME, hasTerminal = false) {
   send("ready");
   deleteOldCaches();
   return async (name, values) => {
+    if (name === "keep") return keepAll();
     // What the visitor does next waits for a takeover, since it may be meant for a lesson that is outdated.
     if (name === "use") return storage.isOwner ? void storage.use() : storage.use();
     if (NEED_FILES.includes(name) || (name === "open_page" && values.includes("lesson"))) await storage.use();
