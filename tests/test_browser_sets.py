@@ -60,6 +60,7 @@ async def test_a_tab_that_takes_over_reloads_its_lesson(site: None, phone: Page,
         link = f"{host.url}#lesson=merkle&student=Ana"
         await old.goto(link)
         await old.locator("#answers button").first.tap()
+        await old.wait_for_selector("#lesson[data-stage=step]")
         await wait_until_kept(old, "Your guess")
         new = await old.context.new_page()
         new.set_default_timeout(PATIENCE_MS)

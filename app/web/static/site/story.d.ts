@@ -1,7 +1,23 @@
 // The opening's scenes and the course's lessons, which tools/site/story.py computes for the build.
 import type { Geography, Scene } from "../components/models.js";
 
-type Listed = { name: string; title: string; idea: string; kind: string; needsProgram: boolean; firstView?: any };
+type FirstView = {
+  stage: "guess";
+  number: number;
+  count: number;
+  idea: string;
+  rule: string;
+  needs_program: boolean;
+  question: { ask: string; answers: string[] };
+};
+type Listed = {
+  name: string;
+  title: string;
+  idea: string;
+  kind: string;
+  needsProgram: boolean;
+  firstView?: FirstView | null;
+};
 
 declare const story: {
   geography: Geography;
