@@ -15,7 +15,7 @@ from app.formatting import format_amount, format_bytes, format_clock, format_coi
 from app.run.actions import describe_action
 from app.run.address_holders import HolderKind, Holders
 from app.run.heads import get_canonical
-from app.run.index import get_index
+from app.run.index import Selection, get_index
 from app.run.payment import Payment, read_payment
 from app.run.transaction_view import TransactionViews
 from app.run.transaction_words import STATE_MARKS
@@ -207,7 +207,7 @@ _HISTORY_COLUMNS: Final = (
 
 
 def _build_history(
-    world: World, holders: Holders, address: Address, payments: Sequence[TransactionRecord], at_us: TimeUs
+    world: World, holders: Holders, address: Address, payments: Selection, at_us: TimeUs
 ) -> Table[TransactionRecord]:
     """Return the address's transactions, newest first."""
 
@@ -233,7 +233,7 @@ def _build_history(
     return Table(
         title=title,
         columns=_HISTORY_COLUMNS,
-        items=payments[::-1],
+        items=payments.get_reversed(),
         build_row=build_row,
         name_entity=lambda payment: Entity("transaction", payment.id),
         empty=empty,

@@ -162,7 +162,7 @@ def _build_stages(world: World, record: TransactionRecord, steps: list[SafetyMil
 def _build_chances(
     world: World, record: TransactionRecord, steps: list[SafetyMilestone], at_us: TimeUs, percent: int
 ) -> SafetyCurve:
-    chances = [_get_chance(percent / 100, int(step.reached)) for step in steps]
+    chances = _list_chances(percent / 100, [int(step.reached) for step in steps])
     confirmations = int(steps[-1].reached)
     chance = f"{100 * chances[-1]:.3g} %" if chances[-1] > 10**-DECADES else "less than 0.01 %"
     numbers = (
@@ -191,6 +191,13 @@ def _build_chances(
         percent=percent,
         samples=tuple(samples),
     )
+
+
+def _list_chances(share: float, confirmations: list[int]) -> list[float]:
+    """Return the chance at each number of confirmations. Those below the chart's range aren't told apart."""
+    most = max(confirmations)
+    enough = next((count for count in range(most) if _get_chance(share, count) < 10**-DECADES), most)
+    return [_get_chance(share, min(count, enough)) for count in confirmations]
 
 
 def _get_depth(chance: float) -> float:

@@ -49,6 +49,10 @@ class Selection(LazyList[TransactionRecord]):
     def _build(self, position: int) -> TransactionRecord:
         return self._records[self._indices[position]]
 
+    def get_reversed(self) -> "Selection":
+        """Return them in the opposite order. A slice would unpack them all."""
+        return Selection(self._records, self._indices[::-1])
+
 
 class RunIndex:
     """Indexes on the blocks, transactions and refusals of a world."""

@@ -189,8 +189,9 @@ class Wallets:
             raise StorageError(self.problem.reason, self.problem.where)
         account = self.account
         if account is None:
+            language = None if phrase else "english"  # detecting it loads every word list
             phrase = phrase or build_new_phrase(12, "english")
-            self._unlocked = Unlocked(to_seed(check_phrase(phrase.reveal())), self._clock, math.inf)
+            self._unlocked = Unlocked(to_seed(check_phrase(phrase.reveal(), language)), self._clock, math.inf)
             key = self._unlocked.derive(get_path(0, DEFAULT_PRESET))
             account = WalletAccount(
                 number=0, label="Throwaway", address=key.address, path=key.path, public_key=key.public_key

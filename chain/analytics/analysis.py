@@ -1,6 +1,7 @@
 """The metrics of a run, updated incrementally with its canonical chain."""
 
 from collections.abc import Iterable, Iterator
+from functools import cache
 from importlib.resources import files
 from math import isfinite, nan
 from typing import Final
@@ -45,11 +46,16 @@ Value = float | str
 """A metric's value, or the reason why it has none."""
 
 
-def find_metrics(names: Iterable[str] = ()) -> dict[str, Metric]:
-    """Return the metrics with these names or Coin Metrics IDs, by default all. Raises InvalidInput."""
+@cache
+def _read_metrics() -> dict[str, Metric]:
     text = files(__package__).joinpath("metrics.toml").read_bytes()
     groups = msgspec.toml.decode(text, type=dict[str, dict[str, Metric]])
-    metrics = {name: replace(metric, group=group) for group, named in groups.items() for name, metric in named.items()}
+    return {name: replace(metric, group=group) for group, named in groups.items() for name, metric in named.items()}
+
+
+def find_metrics(names: Iterable[str] = ()) -> dict[str, Metric]:
+    """Return the metrics with these names or Coin Metrics IDs, by default all. Raises InvalidInput."""
+    metrics = dict(_read_metrics())
     keys = {metric.id.lower(): name for name, metric in metrics.items()}
     keys.update((name, name) for name in metrics)
     chosen = {}

@@ -217,7 +217,7 @@ class BlockTree:
 
     def get_final(self, node: NodeId, at_us: TimeUs) -> BlockRecord:
         """Return the highest block a node had finalized, initially genesis."""
-        for index in reversed(self._finals):
+        for index in self._iter_finals(at_us):
             final_us = self.records[index].final_us
             if final_us is not None and final_us.item(node) <= at_us:
                 return self.records[index]
@@ -225,11 +225,18 @@ class BlockTree:
 
     def get_first_final(self, at_us: TimeUs) -> BlockRecord:
         """Return the highest block that any node had finalized, initially genesis."""
-        for index in reversed(self._finals):
+        for index in self._iter_finals(at_us):
             final_us = self.records[index].final_us
             if final_us is not None and int(final_us.min()) <= at_us:
                 return self.records[index]
         return self.records[0]
+
+    def _iter_finals(self, at_us: TimeUs) -> Iterator[int]:
+        """Yield the final blocks, highest first. For a past time, skip heights that no block had reached."""
+        if at_us >= self._published_us[-1]:
+            return reversed(self._finals)
+        count = bisect_right(self._finals, self.count_published(at_us), key=lambda index: self.records[index].height)
+        return (self._finals[position] for position in reversed(range(count)))
 
     def iter_branch(self, head: BlockRecord) -> Iterator[BlockRecord]:
         """Yield a block and its ancestors, genesis last."""

@@ -10,6 +10,7 @@ appears first and fills afterwards. Needs Linux.
 import argparse
 import os
 import shutil
+import signal
 import subprocess
 import tempfile
 import time
@@ -45,7 +46,7 @@ WALKS = (
     "3 f . . Q esc k esc + esc ] 1 z s esc",
     "1 H esc",
 )
-"""Each begins at a numbered view. Branching and quitting have a benchmark of their own."""
+"""Each begins at a numbered view. Branching and quitting, which compute or write a whole run, are left out."""
 SEQUENCES = {
     "esc": "\x1b[27u",
     "enter": "\r",
@@ -65,7 +66,7 @@ PAIRS = 3
 REST_S = 0.25
 IDLE_WORK_S = 0.004
 """What a paused program may use in that time."""
-MAX_WORK_S = 4.0
+MAX_WORK_S = 1.0
 """A screen that is still filling is left after this much processor time."""
 
 
@@ -102,7 +103,8 @@ def press(terminal: Terminal, key: str) -> Cost:
             raise SystemExit(f"the program ended at the key {key}")
         if read_work_s(terminal) - before_s < IDLE_WORK_S and is_asleep(terminal):
             break
-    return Cost(frozen_s, read_work_s(terminal) - start_s)
+    total_s = read_work_s(terminal) - start_s
+    return Cost(frozen_s or total_s, total_s)
 
 
 def walk(home: str) -> Iterator[tuple[str, Cost]]:
@@ -116,7 +118,7 @@ def walk(home: str) -> Iterator[tuple[str, Cost]]:
         for keys in map(str.split, WALKS):
             for count, key in enumerate(keys, start=1):
                 yield " ".join(keys[:count]), press(terminal, key)
-        terminal.process.kill()  # saving isn't measured here
+        os.killpg(terminal.process.pid, signal.SIGKILL)  # with the workers of H; saving isn't measured here
 
 
 def time_new_run(*arguments: str) -> float:

@@ -7,6 +7,7 @@ from unittest.mock import Mock
 import pytest
 
 from app.contracts.factories import FactoryWatch
+from app.run.new_run import set_protocol
 from app.run.starting import read_shipped_scenario
 from app.shell.next_slice import NextSlice
 from chain.contracts.library import iter_names, load_artifact, read_source
@@ -57,6 +58,17 @@ def test_finds_a_reorg_without_examining_all_forks() -> None:
         near = list(finder.find_around(reorg.time_us, reorg.time_us))
         assert reorg in near
         assert len(near) < len(reorgs)
+
+
+def test_finds_the_final_block_of_any_past_time() -> None:
+    simulation = build(set_protocol(read_shipped_scenario("sandbox"), "tendermint"), 7)
+    simulation.run_until(MINUTE)
+    tree = simulation.world.tree
+    finals = [record for record in tree.records[1:] if record.final_us is not None][:-1]
+    assert len(finals) > 3
+    for record in finals:
+        assert tree.get_first_final(record.final_us.min()) is tree.get_final(0, record.final_us[0]) is record
+        assert tree.get_first_final(record.final_us.min() - 1) is record.parent
 
 
 def test_the_library_search_reads_the_sources_of_the_artifacts() -> None:
