@@ -33,6 +33,7 @@ from app.widgets.text import clean, list_offers
 from chain.errors import ChainroomError, InvalidInput
 from chain.wallet.secret import Secret
 
+TALL_ROWS: Final = 30
 ENTER: Final = "↵"
 """The key of a form's main button."""
 TAB_BINDINGS: Final = (
@@ -354,7 +355,7 @@ class Dialog(Modal[Any]):
 
     app: Program
     AUTO_FOCUS = ""  # the form decides
-    VERTICAL_BREAKPOINTS = [(0, "-short"), (30, "-tall")]
+    VERTICAL_BREAKPOINTS = [(0, "-short"), (TALL_ROWS, "-tall")]
     DEFAULT_CSS = """
     Dialog { align: center middle; background: $background 55%; }
     Dialog.-private { background: $background; }
@@ -409,8 +410,9 @@ class Dialog(Modal[Any]):
         return [(key, button.title) for key, button in keys if key]
 
     def compose(self) -> ComposeResult:
-        """Yield the first form."""
-        self.set_class(self.form.is_private, "-private")  # later, all its fields would be styled again
+        """Yield the first form. The classes come before it, since each later one has all fields styled again."""
+        self.set_class(self.form.is_private, "-private")
+        self.add_class("-tall" if self.app.size.height >= TALL_ROWS else "-short")
         yield self.form
 
     def on_mount(self) -> None:

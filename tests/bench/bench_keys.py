@@ -42,11 +42,11 @@ WALKS = (
     "1 , . < > home } 0 { 0",
     "1 home 2 3 4 5 7 0",
     "1 c ] esc / 1 2 esc h esc ctrl+p f e esc ctrl+o esc",
-    "1 i esc o esc N esc ctrl+s esc a esc p esc f esc E esc O",
+    "1 i esc o esc N esc ctrl+s esc a esc p esc f esc E esc",
     "3 f . . Q esc k esc + esc ] 1 z s esc",
     "1 H esc",
 )
-"""Each begins at a numbered view. Branching and quitting, which compute or write a whole run, are left out."""
+"""Each begins at a numbered view. B, O and q, which open or write a whole run, are left out."""
 SEQUENCES = {
     "esc": "\x1b[27u",
     "enter": "\r",

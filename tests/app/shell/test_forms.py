@@ -16,7 +16,7 @@ from textual.widgets import Button, Input, OptionList, TextArea
 import app
 from app.contracts.screens.editor import ArtifactDialog
 from app.lab.screens.strikes import StrikeDialog
-from app.lessons.catalogue import list_headings, read_units
+from app.lessons.catalogue import iter_lessons, list_headings, read_units
 from app.lessons.marks import Independence
 from app.lessons.screens.course_map import CourseMap, UnitDialog
 from app.lessons.screens.questions import GuessDialog, SummaryDialog
@@ -89,7 +89,7 @@ DIALOGS: dict[str, Callable[[World], Dialog]] = {
     "create": lambda given: CreateWallet(given.wallets),
     "fault": lambda _: FaultDialog("What goes wrong?", LINES, "c"),
     "first run": lambda _: FirstRunScreen(),
-    "guess": lambda _: GuessDialog(list_headings().__next__().question),
+    "guess": lambda _: GuessDialog(next(iter_lessons()).question),
     "manual": lambda _: ManualContents(),
     "name": lambda _: NameDialog("Save", "A name.", "run", lambda _: "no"),
     "new run": lambda _: NewRunScreen(),
