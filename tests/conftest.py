@@ -61,12 +61,13 @@ TIERS = ("e2e", "ui", "statistics", "numba", "quick")
 """Each test is in one of these, described in pyproject.toml. They start in this order, the longest first."""
 E2E_FIXTURES = {"serve", "start_node", "open_page", "run_node", "site", "solidity_cache"}
 E2E_MODULES = {"pexpect", "distributed"}
+SLOW_TESTS = set(Path(__file__).with_name("slow_tests.txt").read_text(encoding="utf-8").splitlines())
 EXPECTED_SKIP = re.compile(r"CHAINROOM_FULL|CHAINROOM_REAL_BLOCKS|tools/make_oracle\.sh|tools/fetch_originals\.sh")
 """The reasons for which a test may be skipped in CI: it needs what only ``.ci/run --full`` sets up, or real blocks."""
 
 
 def find_tier(test: pytest.Function) -> str:
-    """Return the tier that a test is marked with, or else the one that follows from what it needs."""
+    """Return the tier that a test is marked with, or else the one that follows from what it needs and costs."""
     markers = list(test.iter_markers())
     if tier := next((marker.name for marker in markers if marker.name in TIERS), ""):
         return tier
@@ -76,7 +77,8 @@ def find_tier(test: pytest.Function) -> str:
         return "e2e" if "server" in test.path.parts else "ui"
     if any("`fast`" in marker.kwargs.get("reason", "") for marker in markers):
         return "numba"
-    return "quick"
+    is_slow = test.nodeid.partition("[")[0] in SLOW_TESTS and not os.environ.get("CHAINROOM_ANY_COST")
+    return "statistics" if is_slow else "quick"
 
 
 @pytest.hookimpl(tryfirst=True)
