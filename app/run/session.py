@@ -420,7 +420,8 @@ class Session(msgspec.Struct, eq=False, dict=True):
         wanted_us = TimeUs(max(0, min(int(time_us), self.end_us)))
         self.cursor_us = min(wanted_us, self.now_us)
         self._wanted_us = wanted_us if wanted_us > self.now_us else BEGINNING
-        self._computed_from_us = self.now_us
+        if self._wanted_us:
+            self._computed_from_us = self.now_us
         if self.replay is not None and wanted_us == self.end_us:
             self.is_playing = False  # otherwise, the replay would continue as a live run
 

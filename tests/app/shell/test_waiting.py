@@ -73,6 +73,7 @@ async def test_a_cancelled_moment_stays_where_it_is_without_its_later_commands(s
         app.submit(MineBlock(2))
         session = await open_run(app, Source("moment", write_line(app.run_shown.simulation, 60 * SECOND)))
         session.simulation.run_until("15s")
+        await pilot.press("end")  # looking around doesn't restart the count
         await see(app, "Computing to 00:01:00 · 25 %")
         await pilot.press("escape")
         assert "Stopped at 00:00:15, on the way to 00:01:00." in app.notices
