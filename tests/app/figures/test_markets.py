@@ -48,7 +48,7 @@ def play(stages, step, **entries):
 @pytest.mark.parametrize("name", ["swap", "sandwich", "loan"])
 def test_a_lesson_with_many_contracts_can_be_opened_as_a_line(name):
     start = load(name).open(0).session.simulation
-    assert read_line(write_line(start, start.now_us)).commands == len(start.log)
+    assert read_line(write_line(start, start.now_us)).commands == tuple(start.log)
 
 
 @pytest.mark.parametrize("pay", [20, 700, 2000])
