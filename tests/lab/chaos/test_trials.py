@@ -62,6 +62,22 @@ def test_finds_a_trace_of_a_refusal_that_the_digest_does_not_cover(monkeypatch: 
     assert run_trial(plan).failure.message.endswith("has changed world.consensus.agents.2.watts")
 
 
+@pytest.mark.parametrize(("rules_version", "is_kept"), [(5, False), (6, True)])
+def test_a_raft_leader_keeps_its_uncommitted_entries_after_a_refusal(rules_version: int, is_kept: bool) -> None:
+    table = build_plan("raft", nodes=2).table | {"ledger": {"is_for_tests": True}}
+    run = build(convert_scenario(table, rules_version), rules_version=rules_version)
+    run.run_until("20s")
+    leader = run.world.tree.records[-1].origin
+    run.submit(c.StopNode(1 - leader))
+    run.run_until("30s")
+    uncommitted = run.world.tree.records[-1]
+    run.submit(c.SetNextBlock(leader, coinbase=bytes(20)))
+    run.run_until("35s")
+    run.submit(c.SetNextBlock(leader, coinbase=run.world.setup.proposers[leader]))
+    run.run_until("40s")
+    assert (run.world.tree.records[-1].get_ancestor(uncommitted.height) is uncommitted) == is_kept
+
+
 @pytest.mark.parametrize(("rules_version", "goes_on"), [(5, False), (6, True)])
 def test_a_clique_signer_tries_again_after_a_refusal(rules_version: int, goes_on: bool) -> None:
     table = build_plan("proof-of-authority", nodes=2).table | {"ledger": {"is_for_tests": True}}
