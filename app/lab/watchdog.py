@@ -1,5 +1,6 @@
 """Interrupts a function of a protocol's file that doesn't return, and says where it was."""
 
+import signal
 import sys
 import threading
 from _thread import interrupt_main
@@ -23,6 +24,7 @@ def stop_endless_calls() -> Iterator[None]:
         return
     done = threading.Event()
     locations: list[str] = []
+    handler = signal.signal(signal.SIGINT, signal.default_int_handler)  # a job in the background ignores it
     threading.Thread(target=_watch, args=(threading.get_ident(), done, locations), daemon=True).start()
     try:
         yield
@@ -34,6 +36,7 @@ def stop_endless_calls() -> Iterator[None]:
         raise
     finally:
         done.set()
+        signal.signal(signal.SIGINT, handler)
 
 
 def _watch(thread: int, done: threading.Event, locations: list[str]) -> None:
