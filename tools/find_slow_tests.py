@@ -14,7 +14,7 @@ import pytest
 
 ROOT: Final = Path(__file__).resolve().parents[1]
 LIST: Final = ROOT / "tests/slow_tests.txt"
-LIMIT_S: Final = 0.25
+LIMIT_S: Final = 0.15
 """Processor time of a test function with all its parameters, its fixtures and the programs that it starts."""
 
 
