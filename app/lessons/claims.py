@@ -20,7 +20,7 @@ from app.lessons.lesson import Lesson, LessonClaim, Values, choose_rules, perfor
 from app.lessons.probe import Probe
 from app.lessons.solving import Stages, play_entries
 from app.run.sharing import is_line
-from chain.errors import InvalidInput
+from chain.errors import CommandRefused, InvalidInput
 from chain.simulation.simulation import Simulation
 from chain.units import TimeUs, parse_span
 
@@ -175,7 +175,7 @@ class Examination:
         try:
             if not evaluate(holds, probe):
                 yield Refutation(test.position, self.seed, "" if is_control else describe_evidence(holds, probe))
-        except InvalidInput:
+        except (InvalidInput, CommandRefused):
             if not is_control:
                 raise
             yield Refutation(test.position, self.seed, "")  # without the actions, there is nothing to measure

@@ -10,7 +10,7 @@ from click.testing import CliRunner
 from app.cli.root import cli
 
 FILES = Path(__file__).parent / "files"
-SAMPLE = ("cartel", "double-spend", "eclipse", "selfish-mining", "keys", "your-first-payment")
+SAMPLE = ("cartel", "double-spend", "eclipse", "selfish-mining", "keys", "your-first-payment", "design-a-network")
 """The first four use attacks whose defences changed in 0.4.0."""
 LESSONS = [
     path for path in sorted(FILES.glob("*/lessons/*.toml")) if os.environ.get("CHAINROOM_FULL") or path.stem in SAMPLE
