@@ -24,7 +24,7 @@ FRESH_SEEDS: Final = 10**9
 PROMISES: Final = {
     "progress": "It doesn't promise that final blocks never conflict, so that was not tested.",
     "crash-tolerant finality": "It doesn't claim to tolerate liars, so finality was tested without them.",
-    "Byzantine finality": "Finality was tested against partitions, late messages, crashes and twins.",
+    "Byzantine finality": "It promises finality even with liars, and no run broke that promise.",
 }
 
 

@@ -42,7 +42,7 @@ def test_the_starter_fails_its_first_run_and_is_never_overwritten(chainroom, tmp
     assert path.read_text() == "mine"
 
 
-@pytest.mark.parametrize(("stage", "claim"), [(1, "not tested"), (2, "not tested"), (3, "twins")])
+@pytest.mark.parametrize(("stage", "claim"), [(1, "not tested"), (2, "not tested"), (3, "even with liars")])
 def test_the_solution_passes_each_stage(check, stage, claim) -> None:
     result = check(solve(stage), 100 if IS_FULL else 5)
     assert result.exit_code == 0, result.output
