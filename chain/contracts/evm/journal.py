@@ -180,10 +180,14 @@ class StateJournal:
             value = originals[key] = self.host.get_storage(Address(address.to_bytes(20)), key)
         return value
 
-    def warm_slot(self, address: int, key: int) -> int:
-        """Warm a cold key, and return its value."""
+    def name_slot(self, address: int, key: int) -> None:
+        """Note an opcode's key for the access list, if one is being made."""
         if self.named is not None:
             self.named.setdefault(address, set()).add(key)
+
+    def warm_slot(self, address: int, key: int) -> int:
+        """Warm a cold key, and return its value."""
+        self.name_slot(address, key)
         slots = self.get_slots(address)
         value = self.get_original(address, key)
         self.undo.append((slots, key, None))

@@ -80,8 +80,9 @@ def mcopy(frame: Frame, target: int, source: int, size: int) -> None:
 
 def load_cold(frame: Frame, key: int) -> int:
     """Return a cold storage value and charge for the first access."""
+    value = frame.journal.warm_slot(frame.address, key)  # an access list has it even if the gas runs out
     use_gas(frame, COLD_SLOT_EXTRA)
-    return frame.journal.warm_slot(frame.address, key)
+    return value
 
 
 def sload(frame: Frame, key: int) -> int:
@@ -95,6 +96,7 @@ def sstore(frame: Frame, key: int, new: int) -> None:
     spare = frame.gas - STIPEND - 1
     if spare < frame.spare_gas:
         if spare < 0:
+            frame.journal.name_slot(frame.address, key)
             raise fail_out_of_gas()
         frame.spare_gas = spare
     journal = frame.journal

@@ -547,6 +547,14 @@ async def test_an_access_list_has_what_hot_loops_and_reverted_calls_touch(ask: C
     assert await ask("eth_createAccessList", {"to": outer, "accessList": found["accessList"]}, "latest", codes) == found
 
 
+@pytest.mark.parametrize("code", ["0x600754", "0x6001600755"], ids=["read", "write"])
+async def test_an_access_list_has_the_slot_at_which_the_gas_runs_out(ask: Call, code: str) -> None:
+    outer, inner = ("0x" + byte * 20 for byte in ("11", "22"))
+    codes = {outer: {"code": f"0x5f5f5f5f5f73{inner[2:]}60c8f1"}, inner: {"code": code}}  # it gets 200 gas
+    found = await ask("eth_createAccessList", {"to": outer}, "latest", codes)
+    assert found["accessList"] == [{"address": inner, "storageKeys": [f"0x{7:064x}"]}]
+
+
 @pytest.mark.parametrize("depth", [500, 100_000])
 @pytest.mark.parametrize(
     "form", ["%s", '{"accounts": {}, "chainroom": %s}', '{"accounts": {}, "block": {"number": %s}}']
