@@ -23,6 +23,8 @@ from chain.units import DAY, HOUR, MILLISECOND, MINUTE, NEVER, SECOND, Span, Tim
 
 _SPAN: Final = r"-?(?:\d+(?:\.\d+)?(?:us|ms|s|m|h|d))+"
 _NUMBER: Final = r"(\d{1,9})"
+_DECIMAL: Final = r"(\d{1,9}(?:\.\d+)?)"
+"""A fraction belongs to its field too, which then says that it takes whole numbers."""
 _ALLOWED: Final = f"{', '.join(c.FAULTS)}, then where, how much and how long, as in: partition europe for 2m"
 
 
@@ -79,7 +81,7 @@ def _list_patterns(kind: type[c.Fault], parameter: inspect.Field) -> list[str]:
             forms = [kind.FORMS[parameter.name]] if parameter.name in kind.FORMS else ["{}%", "{}/s", "#{}"]
             if not _has_location(kind):  # otherwise a bare number is a node
                 forms.append("{}")
-            return [re.escape(form).replace(re.escape("{}"), _NUMBER) for form in forms]
+            return [re.escape(form).replace(re.escape("{}"), _DECIMAL) for form in forms]
     return []
 
 

@@ -95,3 +95,9 @@ def test_faults_become_events_of_the_scenario() -> None:
     assert convert_scenario(to_table(scenario)) == scenario
     with pytest.raises(InvalidInput, match=r"event\[\d+\]\.where.*europe"):
         add_faults(scenario, ["1m stop atlantis"])
+
+
+@pytest.mark.parametrize("text", ["traffic 2.5/s", "loss 2.5%"])
+def test_a_fraction_is_refused_by_its_field(text):
+    with pytest.raises(InvalidInput, match="a whole number from"):
+        parse_fault(text)
