@@ -421,6 +421,11 @@ class Dialog(Modal[Any]):
         self.app.withdraw(lambda notice: notice.severity == "information" and notice.raised_at < pressed_s)
         self._begin()
 
+    def on_screen_resume(self, event: events.ScreenResume) -> None:
+        """Keep the styles that a new dialog has just been given. Textual would compute them again."""
+        if not self.outer_size:
+            event.refresh_styles = False
+
     def _begin(self, name: str = "") -> None:
         self.set_class(self.form.is_private, "-private")
         for form in self.forms:

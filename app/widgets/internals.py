@@ -178,6 +178,11 @@ class BaseApp(App[None]):
         # Styling a widget hashes every rule of the program. This is Textual's hash by identity, without a Python call.
         RuleSet.__hash__ = object.__hash__  # type: ignore[method-assign]
 
+    def update_styles(self, node: DOMNode, animate: bool = True) -> None:
+        """Leave a widget that is still being built alone. It is styled when it is mounted."""
+        if node is self or node.parent is not None:
+            super().update_styles(node, animate)
+
     @abstractmethod
     def reduce_update(self, update: ChopsUpdate, *, is_synced: bool) -> CompositorUpdate:
         """Return what to write instead of a partial update. With ``is_synced``, it includes the marks for that."""

@@ -99,7 +99,9 @@ class PhraseFields(Vertical):
             yield Select(languages, value="english", allow_blank=False, compact=True, id="language")
         with Grid():
             for index, word in enumerate(self.words):
-                yield Horizontal(Label(f"{index + 1:>2}"), word)
+                row = Horizontal(Label(f"{index + 1:>2}"), word)
+                row.display = index < self.count
+                yield row
         yield Static(id="suggestions", markup=False)
 
     # What is typed ---------------------------------------------------------------------------------------------------
