@@ -1,6 +1,5 @@
 """The page offline, and while its host publishes a new version or sends wrong files."""
 
-import lzma
 import re
 import shutil
 from collections.abc import Iterator
@@ -43,7 +42,7 @@ def publish(host: Host) -> None:
     """Replace chainroom's folder by one with another name and another pack, as a build does after a change."""
     old = get_folder(host, "chainroom")
     pack = (host.folder / old).rename(host.folder / NEW) / "chainroom.pack"
-    pack.write_bytes(lzma.compress(lzma.decompress(pack.read_bytes()) + b"new", check=lzma.CHECK_CRC32, preset=0))
+    pack.write_bytes(pack.read_bytes() + bytes.fromhex("502a4d18 00000000"))  # a frame that Zstandard skips
     for path in host.folder.rglob("*.html"):
         path.write_bytes(path.read_bytes().replace(old.encode(), NEW.encode()))
     write_service_worker(host.folder, host.folder / get_folder(host, "packages"), host.folder / NEW)

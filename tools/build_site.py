@@ -10,7 +10,6 @@ them forever and a second build makes only what has changed. Large files are com
 """
 
 import argparse
-import lzma
 import os
 import shutil
 import sys
@@ -44,11 +43,7 @@ def pack_program(target: Path, third_party: Path, work: Path) -> None:
     """Write chainroom as bytecode for the tab, and as source for pip."""
     pyodide = work / "pyodide"
     modules = work / "modules"
-    shutil.copytree(third_party, pyodide, ignore=shutil.ignore_patterns(packages.COMPILER))
-    for name in ("pyodide.mjs", "pyodide.asm.mjs"):  # Node.js knows modules by this suffix
-        (pyodide / packages.make_plain(name)).rename(pyodide / name)
-    for name in packages.COMPRESSED:
-        (pyodide / name).write_bytes(lzma.decompress((pyodide / f"{name}.pack").read_bytes()))
+    packages.unpack_python(third_party, pyodide)
     for folder in OURS:
         shutil.copytree(folder, modules / folder.name, ignore=shutil.ignore_patterns("__pycache__", "screenshots"))
     for name in ("pyproject.toml", "setup.py", "README.md", "LICENSE", "NOTICE.md", "pytest_chainroom.py"):
@@ -57,6 +52,7 @@ def pack_program(target: Path, third_party: Path, work: Path) -> None:
     packages.compile_all(pyodide, modules, 0)
     packages.move_to_archive(modules, "app/server", target / "class.dat")
     (target / "chainroom.pack").write_bytes(packages.pack(modules))
+    packages.compress_packs(pyodide, target)
 
 
 def build_ours(target: Path, third_party: Path, work: Path) -> None:
@@ -136,7 +132,7 @@ def write_top(site: Path, third_party: Path, ours: Path, url: str) -> None:
 def build(site: Path, url: str) -> None:
     """Build missing or changed folders, and remove the old ones."""
     site.mkdir(parents=True, exist_ok=True)
-    recipe = [TOOLS / name for name in ("packages.txt", "packages.py", "licences.py", "prepare.mjs")]
+    recipe = [TOOLS / name for name in ("packages.txt", "packages.py", "licences.py", "python.mjs")]
     third_party = site / f"packages-{packages.hash_files(*recipe)[:12]}{packages.QUICK}"
     ours = site / f"chainroom-{packages.hash_files(TOOLS, *OURS, Path(__file__))[:12]}{packages.QUICK}"
     if not third_party.exists():

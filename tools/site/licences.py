@@ -24,7 +24,6 @@ CONTAINED: Final = {
         ("SQLite", "blessing"),
     ),
     "@openzeppelin/contracts": (),
-    "xz-decompress": (("xzwasm, Steve Sanderson, and walloc, Igalia, S.L.", "MIT"),),
 }
 """What is compiled into packages that have no licence file, with the SPDX identifier of its licence."""
 PRINT_LICENCE: Final = """

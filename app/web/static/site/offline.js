@@ -202,7 +202,7 @@ function respond(request) {
   const path = getPath(request.url);
   const lesson = LESSON_PAGE.exec(path)?.[1];
   if (lesson) return preferHost(fetch(request), leadToLesson(lesson));
-  if (path.endsWith(".pack")) return undefined; // worker/load.js shows their progress, and keeps them itself
+  if (path.endsWith(".pack")) return undefined; // worker/packs.js shows their progress, and keeps them itself
   if (HASHED_FOLDER.test(path)) return respondWithHashed(request, path);
   if (!isListed(path)) return undefined;
   return path in VERSION.needs ? respondWithEntrance(request, path) : respondWithManual(request, path);

@@ -1,5 +1,6 @@
 // Python's large files and its stored memory: from the browser's cache, or else from the host.
 import { nameCache, openCache, readCache, UNPACKED, writeCache } from "./caches.js";
+import { loadPack } from "./packs.js";
 
 const TOTAL_BYTES = Number("PACK_BYTES");
 const DOWNLOAD_SHARE = 0.7;
@@ -38,19 +39,7 @@ function count(bytes) {
 export async function load(name) {
   const kept = await recall(name);
   if (kept) return kept;
-  const source = new Blob([`import ${JSON.stringify(locate("load.js"))}`], { type: "text/javascript" });
-  const helper = new Worker(URL.createObjectURL(source), { type: "module", name: locate(`${name}.pack`) });
-  const bytes = await new Promise((resolve, reject) => {
-    helper.onerror = (event) => {
-      event.preventDefault();
-      reject(new Error("The script load.js could not be downloaded."));
-    };
-    helper.onmessage = ({ data }) => {
-      if (data.problem) reject(new Error(data.problem));
-      else if (data.bytes) resolve(data.bytes);
-      else count(data.loaded);
-    };
-  }).finally(() => helper.terminate());
+  const bytes = await loadPack(locate(`${name}.pack`), count);
   keep(name, bytes);
   return bytes;
 }

@@ -1,7 +1,7 @@
-// node prepare.mjs PYODIDE FOLDER LEVEL: compile all Python files in a folder with the page's own Python.
+// node python.mjs PYODIDE FOLDER CODE: run code with the page's own Python, which sees the folder as /mnt.
 import { pathToFileURL } from "node:url";
 
-const [pyodide, folder, level] = process.argv.slice(2);
+const [pyodide, folder, code] = process.argv.slice(2);
 const { loadPyodide } = await import(pathToFileURL(`${pyodide}/pyodide.mjs`).href);
 const python = await loadPyodide({
   indexURL: pyodide,
@@ -9,8 +9,4 @@ const python = await loadPyodide({
   env: { HOME: "/", PYTHONNODEBUGRANGES: "1" }, // columns would need the source code, which the site lacks
 });
 python.mountNodeFS("/mnt", folder);
-python.runPython(`
-import compileall, py_compile
-mode = py_compile.PycInvalidationMode.UNCHECKED_HASH
-assert compileall.compile_dir("/mnt", quiet=1, legacy=True, stripdir="/mnt", invalidation_mode=mode, optimize=${level})
-`);
+python.runPython(code);
