@@ -80,6 +80,7 @@ def start(command: list[str], folder: Path) -> Iterator[Path]:
 
 @contextmanager
 def open_firefox(folder: Path) -> Iterator[Browser]:
+    (folder / "user.js").write_text('user_pref("network.dns.disabled", true);', encoding="utf-8")  # or it calls home
     command = ["firefox-esr", "--headless", "--profile", str(folder), "--remote-debugging-port", "0"]
     with start(command, folder) as output:
         url = wait_for(lambda: re.search(r"ws://\S+", output.read_text()), "Firefox")[0]

@@ -55,7 +55,7 @@ def read_released_plan(name: str) -> str:
     return (Path(__file__).parents[2] / f"released/files/f298316f/plans/{name}.toml").read_text(encoding="utf-8")
 
 
-async def press(room: Class, label: str, **values: str) -> None:
+async def press(room: Class, label: str, /, **values: str) -> None:
     button = (await room.do("GET", "/class"))["next"]
     assert button["label"] == label
     await room.do("POST", "/class/next", key=button["key"], values=values)

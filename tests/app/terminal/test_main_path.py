@@ -151,7 +151,9 @@ class Clicker(Newcomer):
 
     def choose_protocol(self, before: str, after: str) -> None:
         self.confirm(lambda: self.click(self.locate(" chainroom  ")[0] + 13, 0), "in use now")
-        self.click_text(f"  {find_presentation(after).title} ", "Go on with")
+        row = re.compile(rf"  {find_presentation(after).title}( \(\w+\))?  ")
+        shown = self.terminal.wait_until(row.search, f"{after} is not listed")
+        self.click_text(row.search(shown)[0], "Go on with")  # the note below the list may begin with the same title
 
     def choose_save(self, name: str, expected: str) -> None:
         self.click_text(f"  {name}   ", expected)
