@@ -1,7 +1,8 @@
 """The interactive program: startup and shutdown, pages and dialogs, and the command palette.
 
 The first paint needs no engine: a skeleton is drawn, then the engine is imported and the run built in the background.
-``shell/program.py`` handles settings and saved runs, ``wallet/screens/program.py`` the wallet, ``run_app.py`` the run.
+``shell/program.py`` handles settings and saved runs, ``wallet/screens/program.py`` the wallet, ``run_app.py`` the run,
+and ``switching_app.py`` its exchange for another.
 """
 
 import asyncio
@@ -28,7 +29,6 @@ from app.entities import Entity
 from app.main_screen import MainScreen
 from app.obstacles import OBSTACLES, Situation
 from app.palette import Commands, Palette
-from app.run_app import RunApp
 from app.shell.bindings import get_bindings
 from app.shell.clipboard import copy_text
 from app.shell.keys_in_force import find_key, list_available, list_nodes
@@ -37,6 +37,7 @@ from app.shell.signals import follow_signals
 from app.shell.themes import DEFAULT_THEME
 from app.shell.waiting import Cancelled
 from app.storage.errors import StorageError
+from app.switching_app import SwitchingApp
 from app.widgets.internals import list_bindings, mount_installed_screen
 from app.widgets.models import Explanation
 from chain.errors import ChainroomError
@@ -62,7 +63,7 @@ PREPARE_AFTER_S: Final = 1.5
 """Delay after startup, and after the latest key, before the explorer's pages are mounted in the background."""
 
 
-class ChainroomApp(RunApp):
+class ChainroomApp(SwitchingApp):
     """The interface. ``scenario`` is a scenario, the name of a shipped one, or None for the default."""
 
     TITLE = "chainroom"
@@ -196,7 +197,8 @@ class ChainroomApp(RunApp):
         return build_session(scenario, seed, document, report_percent(self._follow_opening))
 
     def _follow_opening(self, percent: int) -> None:
-        self.call_from_thread(self.home.show_progress, "opening the run", percent)
+        offer = f"\n\nPress {name_key('app.quit')} to quit."
+        self.call_from_thread(self.home.show_progress, "opening the run", percent, offer)
 
     def _follow_resuming(self, began_s: float, percent: int) -> None:
         """Show the progress, and offer a new run if resuming takes long. Raises Cancelled if the user wants one."""

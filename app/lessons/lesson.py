@@ -29,12 +29,14 @@ from chain.randomness import draw_bytes
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION
 from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.simulation import Simulation
+from chain.snapshot import Report, ignore_progress
 from chain.units import MINUTE, Span, TimeUs, parse_span
 from chain.work import WORK_PER_S, limit_work
 
 OF: Final = " · "
 """Separates a lesson's title from the student's name."""
 SEED_BITS: Final = 48
+EVENTS_PER_REPORT: Final = 20
 START_WORK: Final = 15 * WORK_PER_S
 """The budget for the run before the first step. Lessons travel in links, and must not hold up whoever opens one."""
 SLOW_START: Final = "this lesson takes too much computing to begin: it needs an earlier start or a smaller network"
@@ -483,12 +485,16 @@ def choose_rules(lesson: Lesson) -> int:
 
 @limit_work(START_WORK, SLOW_START)
 def build_start(
-    lesson: Lesson, seed: int | None = None, student: str = "", rules_version: int | None = None
+    lesson: Lesson,
+    seed: int | None = None,
+    student: str = "",
+    rules_version: int | None = None,
+    report: Report = ignore_progress,
 ) -> Simulation:
     """Return the run of a lesson at the start of its first step. Raises ChainroomError."""
     if is_line(lesson.scenario):
         line = read_line(lesson.scenario)
-        line.simulation.run_until(Span(line.at_us))
+        _run_until(line.simulation, line.at_us, report)
         line.check()
         scenario = line.simulation.scenario
         seed = line.simulation.seed
@@ -505,26 +511,31 @@ def build_start(
     scenario = replace(scenario, name=get_scenario_name(lesson), title=title, description=lesson.idea)
     simulation = build(scenario, seed, rules_version=rules_version)
     simulation.feed(line.simulation.log if is_line(lesson.scenario) else [])
-    perform(simulation, lesson.before, TimeUs(0))
-    _wait_for_begin(simulation, begin_us)
+    perform(simulation, lesson.before, TimeUs(0), report)
+    _wait_for_begin(simulation, begin_us, report)
     return simulation
 
 
-def _wait_for_begin(simulation: Simulation, begin_us: TimeUs) -> None:
+def _run_until(simulation: Simulation, end_us: int, report: Report) -> None:
+    while not simulation.run_until(Span(end_us), EVENTS_PER_REPORT):
+        report(simulation.now_us / max(1, end_us))
+
+
+def _wait_for_begin(simulation: Simulation, begin_us: TimeUs, report: Report) -> None:
     """Run until a lesson begins. A hopeless wait is refused soon, by what a hundredth of it costs."""
     settled_us = simulation.now_us + 10 * MINUTE  # the author's actions may keep the network busy until then
     if begin_us > settled_us:
-        simulation.run_until(Span(settled_us))
+        _run_until(simulation, settled_us, lambda _: report(simulation.now_us / begin_us))
         with limit_work(START_WORK // 20, SLOW_START):
             simulation.run_until(Span(settled_us + (begin_us - settled_us) // 100))
-    simulation.run_until(begin_us)
+    _run_until(simulation, begin_us, report)
 
 
-def perform(simulation: Simulation, texts: Iterable[str], end_us: TimeUs) -> None:
+def perform(simulation: Simulation, texts: Iterable[str], end_us: TimeUs, report: Report = ignore_progress) -> None:
     """Perform an author's actions, with times counted from now, then run until ``end_us``."""
     begin_us = simulation.now_us
     for at_us, plan in sorted(parse_actions(texts), key=lambda action: action[0]):
-        simulation.run_until(Span(begin_us + at_us))
+        _run_until(simulation, begin_us + at_us, report)
         for command in plan(simulation):
             simulation.submit(command)
     simulation.run_until(end_us)

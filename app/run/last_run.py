@@ -289,7 +289,7 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
 
 
 def report_percent(on_progress: Callable[[int], None]) -> Report:
-    """Pass on the progress of reading a snapshot, a few times a second."""
+    """Pass on the progress of some work, a few times a second."""
     reported_s = time.monotonic()
 
     def report(share: float) -> None:
@@ -302,7 +302,11 @@ def report_percent(on_progress: Callable[[int], None]) -> Report:
 
 
 def open_source(source: Source, saves: Saves, on_progress: Callable[[int], None]) -> Session:
-    """Return a session for a new run, a replay or a continued run. Raises ChainroomError."""
+    """Return a session for a new run, a lesson, a replay or a continued run. Raises ChainroomError."""
+    if source.prepare is not None:
+        start = source.prepare(report_percent(on_progress))
+        speed = start.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
+        return Session(start, speed, is_playing=False, cursor_us=start.now_us)
     if source.kind == LIVE:
         session = continue_document(saves.read(source.name), on_progress, sys.maxsize)
         session.name = "" if source.name == LAST or is_left(source.name) else source.name  # those say what was done

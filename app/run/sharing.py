@@ -163,7 +163,7 @@ def read_line(text: str) -> MomentLine:
 def is_reproduced(text: str, simulation: Simulation) -> bool:
     """Return whether a run has passed the moment of a line with the same digest. Raises InvalidReplay."""
     packed, _ = _unpack(text)
-    return _get_digest(simulation, packed.events) == packed.digest
+    return simulation.now_us >= packed.at_us and _get_digest(simulation, packed.events) == packed.digest
 
 
 def find_line_scenario(text: str) -> Scenario | None:

@@ -4,6 +4,7 @@ This module imports the engine, so it must only be imported after the first pain
 """
 
 import re
+from collections.abc import Callable
 from functools import cache
 from typing import Final, NamedTuple
 
@@ -25,6 +26,7 @@ from chain.randomness import draw_below
 from chain.replay import Replay, RunDocument, record
 from chain.scenario import Scenario, build, load_scenario
 from chain.simulation.commands import Command
+from chain.simulation.simulation import Simulation
 from chain.snapshot import Report, ignore_progress
 from chain.units import HOUR, MINUTE
 
@@ -69,6 +71,8 @@ class Source(NamedTuple):
     """Commands to apply at the start of the new run."""
     is_visit: bool = False
     """Whether the user only goes there for one task, so that their own network remains the one they left."""
+    prepare: Callable[[Report], Simulation] | None = None
+    """Computes the start of a lesson, in place of a scenario."""
 
 
 def build_session(

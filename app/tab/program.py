@@ -140,8 +140,8 @@ async def _wait_for_run(start: ProgramStart, ticket: int) -> Session:
     while app.session is None or app.session.catch_up_us is not None or app.entry:
         if start.is_continued and app.screen_stack and app.screen.is_mounted:
             send("program", {"ticket": ticket, "isShown": True})  # resuming can take long, and it shows how far it is
-        elif app.session is not None and app.session.catch_up_us is not None:
-            send("program", {"ticket": ticket, "progress": app.session.now_us / max(1, app.session.catch_up_us)})
+        elif app.session is not None and (work := app.find_work()) is not None:
+            send("program", {"ticket": ticket, "progress": work.share, "canCancel": bool(work.escape)})
         await asyncio.sleep(POLL_S)
     return app.session
 

@@ -44,7 +44,8 @@ LATE = (
     "app.contracts.solidity.toolchain.TIMEOUT_S",
     "app.contracts.screens.debugger.FIRST_TURN_S",
     "app.run_app.BUSY_NOTICE_S",
-    "app.run_app.PROGRESS_EVERY_S",
+    "app.switching_app.NOTICE_AFTER_S",
+    "app.switching_app.PROGRESS_EVERY_S",
     "app.run_app.NOTE_EVERY_S",  # a program that is not quit leaves its journal to the next one
     "app.shell.waiting.SHOW_EVERY_S",
     "app.shell.panels.SLOW_S",

@@ -21,7 +21,6 @@ from app.lessons.sets import EXAM_RULE, build_set, list_results
 from app.lessons.view import describe_step, describe_summary, find_rule
 from app.run.lesson_marks import REPLY
 from app.run.session import Answer
-from app.run.sharing import write_line
 from app.run.starting import LIVE, Source
 from app.shell.dialogs import ChoiceDialog, NameDialog, TextDialog
 from app.shell.forms import Dialog
@@ -367,5 +366,5 @@ def open_listed(app: Program, name: str) -> None:
 
 def open_lesson(app: Program, lesson: Lesson) -> None:
     """Leave this run and begin a lesson, paused."""
-    start = build_start(lesson, roll_seed(lesson))
-    app.open_run(Source("scenario", write_line(start, start.now_us)))
+    seed = roll_seed(lesson)
+    app.open_run(Source("scenario", lesson.name, prepare=lambda report: build_start(lesson, seed, report=report)))

@@ -115,7 +115,7 @@ async def test_one_key_leads_back_from_a_recording_of_the_same_network(
             return open_source(source, *rest)
 
         monkeypatch.setattr(last_run, "open_source", open_slowly)
-        monkeypatch.setattr("app.run_app.BUSY_NOTICE_S", 0.01)
+        monkeypatch.setattr("app.switching_app.NOTICE_AFTER_S", 0.01)
         await pilot.press("O", "O")
         await app.wait_until(lambda: app.run_shown.replay is None)
         assert [bookmark.name for bookmark in app.run_shown.bookmarks] == ["early", "mine"]

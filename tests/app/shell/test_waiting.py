@@ -5,13 +5,17 @@ import threading
 import time
 
 import pytest
+from msgspec.structs import replace
 from textual import events
 
 from app import autosave
+from app.lessons.catalogue import find_lesson
+from app.lessons.screens.lesson import open_lesson
 from app.run import last_run, run_cache
 from app.run.sharing import write_line
 from app.run.starting import LIVE, Source
 from app.run_app import RunApp
+from app.shell.waiting import Wait
 from app.storage.paths import get_cache
 from app.storage.saves import LAST
 from chain.replay import record
@@ -126,6 +130,25 @@ async def test_opening_a_long_run_can_be_cancelled(start_still, monkeypatch):
         await see(app, "Opening the run · 50 %")
         await pilot.press("escape")
         await app.wait_until(lambda: "The run long was not opened." in app.notices)
+        assert app.run_shown is first
+
+
+async def test_preparing_a_long_lesson_can_be_cancelled(start_still, monkeypatch):
+    report = Wait.report
+
+    def stall(wait, share):
+        while 0.5 <= share < 1:
+            report(wait, 0.5)
+            time.sleep(0.01)
+
+    monkeypatch.setattr(Wait, "report", stall)
+    monkeypatch.setattr(last_run, "_REPORT_EVERY_S", 0)
+    async with start_still() as (app, pilot):
+        first = app.run_shown
+        open_lesson(app, replace(find_lesson("forks"), scenario="classroom", settings=(), before=(), begin="5m"))
+        await see(app, "Preparing the lesson · 50 %")
+        await pilot.press("escape")
+        await app.wait_until(lambda: "The lesson forks was not opened." in app.notices)
         assert app.run_shown is first
 
 

@@ -131,5 +131,6 @@ export function LiveNetwork(state, isShared) {
     MainLink("#network", "Open a new network"),
   ];
   const still = { ...story.scenes[isShared ? 0 : LAST_SCENE].scene, wave: null };
-  return Stage(Picture(story.geography, still), title, page.problem ? problem : Loading(engine));
+  const cancel = isShared ? () => location.assign("#network") : undefined;
+  return Stage(Picture(story.geography, still), title, page.problem ? problem : Loading(engine, cancel));
 }

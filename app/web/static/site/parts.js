@@ -37,10 +37,11 @@ export function Picture(geography, scene, { hasMakers = false, ...props } = /** 
 }
 
 /**
- * How far the download is, or why it has failed.
+ * How far the download or the computation is, or why it has failed.
  * @param {State["engine"]} engine
+ * @param {() => void} [cancel] gives up the computation
  */
-export function Loading({ phase, progress, problem }) {
+export function Loading({ phase, progress, problem }, cancel) {
   if (phase === "failed") {
     const advice = navigator.onLine ? "Check your connection, and try again." : "You seem to be offline.";
     return h(
@@ -57,5 +58,6 @@ export function Loading({ phase, progress, problem }) {
     { class: "loading" },
     h("p", { role: "status" }, text),
     h("progress", { "aria-label": "Loading", max: 1, value: progress }),
+    phase === "ready" && cancel && h("p", null, h("button", { type: "button", onclick: cancel }, "Cancel")),
   );
 }

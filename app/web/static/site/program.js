@@ -83,6 +83,7 @@ export function ProgramPage(state) {
   const isOpen = route.kind === "program";
   const isLoading = !program.isShown || engine.phase !== "ready";
   const progress = engine.phase === "ready" ? program.progress : engine.progress;
+  const cancel = program.canCancel ? () => getTerminal()?.type(KEYS.esc) : undefined;
   return h(
     "div",
     { id: "program", class: "dark", role: "main", hidden: !isOpen },
@@ -95,7 +96,7 @@ export function ProgramPage(state) {
     h("div", { id: "terminal", translate: "no" }),
     h("p", { id: "spoken", class: "unseen", "aria-live": "polite" }),
     h("p", { id: "column", class: "unseen", "aria-live": "polite" }, program.lesson),
-    isOpen && isLoading && h("div", { id: "loading" }, Loading({ ...engine, progress })),
+    isOpen && isLoading && h("div", { id: "loading" }, Loading({ ...engine, progress }, cancel)),
     isOpen &&
       !isLoading &&
       state.isComputing &&

@@ -13,6 +13,7 @@ const NOTICE_MS_PER_LETTER = 80;
 export const NEW_PROGRAM = {
   isShown: false,
   progress: 0,
+  canCancel: false,
   problem: "",
   payment: "",
   isVerified: false,
