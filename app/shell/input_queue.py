@@ -199,7 +199,7 @@ class InputQueue:
         end_s = time.process_time() + START_PATIENCE_S
         while self.is_starting and time.process_time() < end_s:
             await asyncio.sleep(_PAUSE_S)
-        if app.screen_stack and app.focused is None:  # a screen that no key has opened may still be in the making
+        if app.screen_stack and (app.focused is None or self.is_held):  # a screen or a run that no key has opened
             await self._rest()
         while self._waiting and app.screen_stack:
             if self.must_wait():

@@ -160,9 +160,8 @@ class RunScreen(BaseScreen):
         self.app.show()
 
     def show(self, session: "Session") -> None:
-        """Update the body to the run at the cursor."""
-        if not self.has_class("-too-small"):
-            self.show_body(session)
+        """Update the body to the run at the cursor, also in a window that is too small, where keys still act on it."""
+        self.show_body(session)
 
     def show_bars(self, bars: Bars, lesson: Content | None = None, reminder: Content | None = None) -> None:
         """Update everything around the body. ``lesson`` is the lesson's column, ``reminder`` a line in its place."""

@@ -133,6 +133,20 @@ async def test_opening_a_long_run_can_be_cancelled(start_still, monkeypatch):
         assert app.run_shown is first
 
 
+async def test_a_key_waits_for_a_run_that_no_key_has_asked_for(start_still, monkeypatch):
+    open_source = last_run.open_source
+    is_ready = threading.Event()
+    monkeypatch.setattr(last_run, "open_source", lambda *given: (is_ready.wait(60), open_source(*given))[1])
+    async with start_still() as (app, _):
+        first = app.run_shown
+        app.open_run(Source("scenario", "quiet"))  # as after compiling a contract for the workshop
+        press(app, "space")
+        await app.wait_until(lambda: "Opening the run" in app.get_text())
+        is_ready.set()
+        assert first.is_playing
+        await app.wait_until(lambda: app.run_shown is not first and not app.run_shown.is_playing)
+
+
 async def test_preparing_a_long_lesson_can_be_cancelled(start_still, monkeypatch):
     report = Wait.report
 

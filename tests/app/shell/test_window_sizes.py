@@ -87,3 +87,10 @@ async def test_whatever_a_command_opens_survives_every_size(start_still, first_s
             await resize(app, pilot, first_size)
         assert app.is_running
         assert len(seen) > 25
+
+
+async def test_a_command_works_on_a_view_that_the_window_has_never_had_room_for(start_still):
+    async with start_still((50, 10)) as (app, pilot):
+        await pilot.press("7")
+        await app.run_action("export('csv')", app.get_view())
+        assert app.get_view().get_curve().label
