@@ -61,6 +61,7 @@ async def test_random_input_crashes_no_page(start_still: Any, seed: int) -> None
             await pilot.pause()
             await play(app, pilot, luck, 12)
             app.action_go("network")
+        app.exit()  # as quitting does, so that unfinished work may find its screen gone
 
 
 async def test_typing_into_a_field_runs_no_command(start_still: Any) -> None:

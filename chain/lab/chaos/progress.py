@@ -8,7 +8,7 @@ from chain.consensus.base import Finality
 from chain.consensus.beacon_chain import BeaconState
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.delegated_proof_of_stake import DelegatedState
-from chain.lab.chaos.finality import FinalityChecker, find_conflict
+from chain.lab.chaos.finality import FinalityChecker, find_conflict, promises_finality
 from chain.lab.chaos.violation import name_block
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
@@ -76,6 +76,9 @@ def find_halt_reason(simulation: Simulation, finality: FinalityChecker) -> str:
         return "liars or changes of stake beyond the protocol's limit made two branches final"
     if not finality.is_promised and any(isinstance(fault.command, c.Collude) for fault in world.faults):
         return "nodes beyond the protocol's limit have colluded, and may have split their own nodes for good"
+    is_beyond_limit = promises_finality(world.consensus.rules) and not finality.is_promised
+    if is_beyond_limit and any(isinstance(entry.command, c.StartTwin) for entry in simulation.log):
+        return "twins beyond the protocol's limit may have left a node behind for good"
     if any(_is_too_large(world, block) for block in world.tree.records[1:]):
         return "nodes with another block size have rejected a block for good"
     state = world.get_canonical().state

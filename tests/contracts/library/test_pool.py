@@ -207,7 +207,7 @@ class Trading(RuleBasedStateMachine):
         """Send an amount and request the formula's result, or one unit more or less."""
         x, y, _ = self.pool.get("getReserves")
         source, target = (x, y) if gold else (y, x)
-        out = compute_amount_out(amount, source, target) + greed
+        out = max(0, compute_amount_out(amount, source, target) + greed)
         (self.exchange.gold if gold else self.exchange.silver).send(BOB, "transfer", self.pool, amount)
         asked = (0, out) if gold else (out, 0)
         try:
