@@ -26,11 +26,10 @@ from bench_return import time_opening
 RUNS = {
     "new": "sandbox --until 2m",
     "hours": "sandbox --until 5h",
-    "week": "sandbox --until 7d --set traffic.rate_per_s=0.02 --set consensus.grind_hashes=0",
+    "week": "sandbox --until 7d",
     "contracts": "token-launch --until 5h",
     "large": "bitcoin-2019 --until 8h --set network.nodes=6000",
 }
-"""The week has all its blocks, but a fortieth of the usual payments."""
 WALKS = (
     "1 right g g g v ? esc y M esc enter ] esc",
     "2 left up ? esc M esc enter ] tab down esc t ] esc",

@@ -26,7 +26,7 @@ from app.cli.run import reopen
 from app.run.sharing import write_line
 from chain.units import parse_span
 
-SCENARIOS = ("sandbox", "classroom-pos", "token-launch")
+SCENARIOS = ("sandbox", "classroom-pos", "classroom-private", "token-launch")
 MOMENTS = {"300m": "05:00:00", "163m": "02:43:00"}
 TURNS = 3
 TARGET = 2.5
