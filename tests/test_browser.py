@@ -26,6 +26,8 @@ PHRASE = "abandon abandon abandon abandon abandon abandon abandon abandon abando
 OTHER = "legal winner thank year wave sausage worth useful legal winner thank yellow"
 HEAD = "from app.tab.main import visit; visit.app.session.simulation.world.get_canonical().hash.hex()"
 LOG = "from app.tab.main import visit; len(visit.app.session.simulation.log)"
+SLOW_START = "import app.app; app.app.REST_AFTER_S = 3"
+"""Makes the first keys arrive after the first view, and before the others exist."""
 RUN = """
 from app.run.starting import read_shipped_scenario
 from chain.scenario import apply_settings, build
@@ -49,7 +51,10 @@ async def wait_for(what: str) -> AsyncIterator[None]:
 
 async def see(page: Page, *texts: str) -> None:
     for text in texts:
-        await expect(page.locator(".xterm-rows")).to_contain_text(text)
+        try:
+            await expect(page.locator(".xterm-rows")).to_contain_text(text)
+        except AssertionError as error:  # its log has every frame, which would bury what was expected
+            raise AssertionError(str(error).partition("Call log:")[0]) from None
 
 
 BLOCK = """
@@ -141,6 +146,7 @@ async def join_a_class_in_two_tabs(server: Any, page: Page, tmp_path: Path) -> N
     await page.get_by_label("Your name").fill("Maya")
     await page.get_by_role("button", name="Open the whole program").click()
     await see(page, "I have a recovery phrase")
+    await page.workers[0].evaluate(f"python.runPython({SLOW_START!r})")
     await load_wallet(page, tmp_path / "Maya", PHRASE)
     await see(page, "40 nodes")
     await unlock(page)
