@@ -6,7 +6,7 @@ so it is saved and graded with the run.
 
 import re
 import secrets
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from functools import partial
 from typing import Annotated, Any, Final, Literal
@@ -37,6 +37,8 @@ OF: Final = " · "
 """Separates a lesson's title from the student's name."""
 SEED_BITS: Final = 48
 EVENTS_PER_REPORT: Final = 20
+ReportTime = Callable[[TimeUs], None]
+"""Is told up to which time a run has been computed."""
 START_WORK: Final = 15 * WORK_PER_S
 """The budget for the run before the first step. Lessons travel in links, and must not hold up whoever opens one."""
 SLOW_START: Final = "this lesson takes too much computing to begin: it needs an earlier start or a smaller network"
@@ -492,9 +494,10 @@ def build_start(
     report: Report = ignore_progress,
 ) -> Simulation:
     """Return the run of a lesson at the start of its first step. Raises ChainroomError."""
+    check_share = 0.5 if is_line(lesson.scenario) else 0.0  # a shared moment is first computed as it was shared
     if is_line(lesson.scenario):
         line = read_line(lesson.scenario)
-        _run_until(line.simulation, line.at_us, report)
+        _run_until(line.simulation, line.at_us, lambda now_us: report(check_share * now_us / max(1, line.at_us)))
         line.check()
         scenario = line.simulation.scenario
         seed = line.simulation.seed
@@ -511,27 +514,32 @@ def build_start(
     scenario = replace(scenario, name=get_scenario_name(lesson), title=title, description=lesson.idea)
     simulation = build(scenario, seed, rules_version=rules_version)
     simulation.feed(line.simulation.log if is_line(lesson.scenario) else [])
-    perform(simulation, lesson.before, TimeUs(0), report)
-    _wait_for_begin(simulation, begin_us, report)
+    end_us = max(1, begin_us, *(at_us for at_us, _ in parse_actions(lesson.before)))
+
+    def report_time(now_us: TimeUs) -> None:
+        report(check_share + (1 - check_share) * now_us / end_us)
+
+    perform(simulation, lesson.before, TimeUs(0), report_time)
+    _wait_for_begin(simulation, begin_us, report_time)
     return simulation
 
 
-def _run_until(simulation: Simulation, end_us: int, report: Report) -> None:
+def _run_until(simulation: Simulation, end_us: int, report: ReportTime) -> None:
     while not simulation.run_until(Span(end_us), EVENTS_PER_REPORT):
-        report(simulation.now_us / max(1, end_us))
+        report(simulation.now_us)
 
 
-def _wait_for_begin(simulation: Simulation, begin_us: TimeUs, report: Report) -> None:
+def _wait_for_begin(simulation: Simulation, begin_us: TimeUs, report: ReportTime) -> None:
     """Run until a lesson begins. A hopeless wait is refused soon, by what a hundredth of it costs."""
     settled_us = simulation.now_us + 10 * MINUTE  # the author's actions may keep the network busy until then
     if begin_us > settled_us:
-        _run_until(simulation, settled_us, lambda _: report(simulation.now_us / begin_us))
+        _run_until(simulation, settled_us, report)
         with limit_work(START_WORK // 20, SLOW_START):
             simulation.run_until(Span(settled_us + (begin_us - settled_us) // 100))
     _run_until(simulation, begin_us, report)
 
 
-def perform(simulation: Simulation, texts: Iterable[str], end_us: TimeUs, report: Report = ignore_progress) -> None:
+def perform(simulation: Simulation, texts: Iterable[str], end_us: TimeUs, report: ReportTime = ignore_progress) -> None:
     """Perform an author's actions, with times counted from now, then run until ``end_us``."""
     begin_us = simulation.now_us
     for at_us, plan in sorted(parse_actions(texts), key=lambda action: action[0]):
