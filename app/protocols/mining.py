@@ -85,10 +85,10 @@ def add_next_block(board: Board, work: int) -> None:
 
 def draw_race(board: Board, uncles: dict[bytes, int] | None = None) -> None:
     """Show the finders of recent blocks and each miner's statistics. ``uncles`` maps them to their nephew's height."""
-    rates = _get_rates(board)
+    rates = get_running_rates(board)
     blocks = len(board.branch)
     aside = _find_aside(board)
-    total = sum(rate for node, rate in rates.items() if board.is_online(node))
+    total = sum(rates.values())
     joules = board.rules.parameters.joules_per_terahash
     watts = f"{format_quantity(total * joules // 10**12)} W"
     board.add("hash rate", f"{format_hashes(total)}/s", ("joules per terahash", joules), note=watts)
@@ -96,6 +96,7 @@ def draw_race(board: Board, uncles: dict[bytes, int] | None = None) -> None:
     board.add("stale", format_share(len(aside), seen), note=f"{len(aside)} of the last {plural(seen, 'block')}")
     _draw_grid(board, aside, uncles or {})
     board.members_title = f"Miners · last {plural(blocks, 'block')}"
+    rates = _get_rates(board)
     stale = Counter[int](record.origin for record in aside)
     for node in sorted(rates, key=lambda node: (-rates[node], node)):
         share = rates[node] / total if total and board.is_online(node) else 0.0

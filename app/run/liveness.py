@@ -63,7 +63,7 @@ class Liveness:
             if held := amount if miner is None else miner.get_hash_rate(at_us):
                 self._amounts[node] = self._amounts.get(node, 0) + held
         self._quorum = consensus.rules.get_quorum(sum(self._amounts.values()))
-        self._running = [node for node in self._online.tolist() if node in self._amounts]
+        self._running = [node for node in self._amounts if world.network.links.is_online(node, at_us)]
 
     def find_strongest(self, is_candidate: npt.NDArray[np.bool_] | None = None) -> int | None:
         """Return a running node, of the candidates or of all, on the side that holds most. None if all are off."""
@@ -102,8 +102,7 @@ class Liveness:
 
     def count_side(self, node: int) -> Turnout:
         """Return how much of what makes blocks is running on a node's side."""
-        is_on_side = (self._groups == self._groups[node]).tolist()
-        return self._count([other for other in self._running if is_on_side[other]])
+        return self._count([other for other in self._running if self.is_connected(node, other)])
 
     def _count(self, present: list[int]) -> Turnout:
         return Turnout(

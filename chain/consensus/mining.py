@@ -127,10 +127,7 @@ class HashingAgent(Agent):
 
     def get_hash_rate(self, at_us: int) -> int:
         """Return the hash rate at a time."""
-        for end_us, rate in self._earlier:
-            if at_us < end_us:
-                return rate
-        return self.hash_rate_per_s
+        return next((rate for end_us, rate in self._earlier if at_us < end_us), self.hash_rate_per_s)
 
     def list_rate_changes(self) -> list[int]:
         """Return the times at which the hash rate has changed, in order."""
