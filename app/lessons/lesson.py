@@ -38,7 +38,7 @@ OF: Final = " · "
 SEED_BITS: Final = 48
 EVENTS_PER_REPORT: Final = 20
 ReportTime = Callable[[TimeUs], None]
-"""Is told up to which time a run has been computed."""
+"""Receives the time that a run has reached."""
 START_WORK: Final = 15 * WORK_PER_S
 """The budget for the run before the first step. Lessons travel in links, and must not hold up whoever opens one."""
 SLOW_START: Final = "this lesson takes too much computing to begin: it needs an earlier start or a smaller network"
