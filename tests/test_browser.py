@@ -67,6 +67,8 @@ BLOCK = """
 KEPT = """
 async () => {
   const answer = (request) => new Promise((done) => (request.onsuccess = () => done(request.result)));
+  const databases = await indexedDB.databases();
+  if (!databases.some(({ name }) => name === "/home/chainroom")) return ""; // opening it would create it
   const database = await answer(indexedDB.open("/home/chainroom"));
   const files = await answer(database.transaction("FILE_DATA").objectStore("FILE_DATA").getAll());
   database.close();

@@ -3,6 +3,7 @@
 import re
 from pathlib import Path
 
+import pytest
 from playwright.async_api import Page, expect
 
 from tests.web_host import serve_folder
@@ -29,6 +30,19 @@ drill = "bonus"
 [[part]]
 scene = "podium"
 """
+STALL_AFTER_DELETING = """
+() => {
+  const { deleteDatabase } = IDBFactory.prototype;
+  IDBFactory.prototype.deleteDatabase = function (name) {
+    queueMicrotask(() => {
+      const end = Date.now() + 2000;
+      while (Date.now() < end);
+    });
+    return deleteDatabase.call(this, name);
+  };
+}
+"""
+"""A busy window is late to stop its worker, which meanwhile has the chance to save the class again."""
 
 
 async def press_next(page: Page, label: str) -> None:
@@ -90,8 +104,24 @@ async def test_a_teacher_plays_a_plan_by_a_show_of_hands(site, open_page, reques
             await teacher.locator("#end-html").click()
         assert "Who checks a payment?" in Path(await (await download.value).path()).read_text(encoding="utf-8")
 
+        await teacher.evaluate(STALL_AFTER_DELETING)
         await teacher.get_by_role("button", name="Delete this class").click()
-        await teacher.locator("#sure").get_by_role("button", name="Delete").click()
+        async with teacher.expect_event("load"):
+            await teacher.locator("#sure").get_by_role("button", name="Delete").click()
         await expect(teacher.get_by_role("button", name="Begin the plan")).to_be_visible()
         await expect(teacher.locator("#asked li")).to_have_count(0)
         assert not host.missing
+
+
+@pytest.mark.parametrize("file", ["teacher.js", "class.dat"])
+async def test_a_teacher_tries_again_after_a_failed_download(file, site, open_page, request):
+    teacher = await open_page(PROJECTOR)
+    with serve_folder(request.config.rootpath / "try") as host:
+        host.behind_sign_in.add(file)
+        await teacher.goto(host.url)
+        await teacher.get_by_role("link", name="Teach with a projector").click()
+        await expect(teacher.get_by_role("alert")).to_have_text("The simulation couldn't start.")
+
+        host.behind_sign_in.clear()
+        await teacher.get_by_role("button", name="Try again").click()
+        await expect(teacher.get_by_role("button", name="Begin the plan")).to_be_visible()

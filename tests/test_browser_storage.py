@@ -138,6 +138,18 @@ async def test_page_and_wallet_warn_while_storage_fails(serve: Callable[..., Any
     assert await page.evaluate("caches.has('chainroom-/other/')")
 
 
+async def test_an_open_tab_stores_its_files_again_after_the_browser_has_cleared_them(serve, desktop):
+    server = serve()
+    await desktop.goto(f"{server.url}/try/")
+    await expect(desktop.locator("html")).to_have_attribute("data-engine", "ready")
+    await run_python(desktop, "open('/home/chainroom/a.txt', 'w').write('my homework')")
+    await wait_until_kept(desktop, "my homework")
+
+    browser = await desktop.context.new_cdp_session(desktop)
+    await browser.send("Storage.clearDataForOrigin", {"origin": server.url, "storageTypes": "indexeddb"})
+    await wait_until_kept(desktop, "my homework")
+
+
 def test_file_names_suit_common_web_hosts(request: pytest.FixtureRequest) -> None:
     names = [path.name for path in (request.config.rootpath / "try").rglob("*")]
     assert ".nojekyll" in names

@@ -37,4 +37,4 @@ if (getRole() === "reader") {
   });
 }
 await findHost();
-await import("../class/main.js");
+await import("../class/main.js").catch((error) => showFailure(error.message));

@@ -32,6 +32,7 @@ export class Storage {
   #known = new Map(); // by path, the stamp and contents of each file when it was last read or written
   #number = 0; // of this tab's latest mark
   #isOwner = false;
+  #isDeleted = false; // on purpose, so this tab mustn't store its files again
   #isUsed = false; // since the last sync
   #queue = Promise.resolve();
   #nextSync;
@@ -220,6 +221,7 @@ export class Storage {
 
   // Run the requests that `ask` makes as one transaction, and return the results of those that it returns.
   async #transact(mode, ask) {
+    if (this.#isDeleted) throw new Error("The database has been deleted.");
     this.#database ??= await this.#open();
     const transaction = this.#database.transaction(STORE, mode);
     let requests;
@@ -245,7 +247,11 @@ export class Storage {
       request.onupgradeneeded = () => request.result.createObjectStore(STORE).createIndex("timestamp", "timestamp");
       request.onerror = () => fail(request.error);
       request.onsuccess = () => {
-        request.result.onclose = request.result.onversionchange = () => this.#forget();
+        request.result.onclose = () => this.#forget();
+        request.result.onversionchange = ({ newVersion }) => {
+          this.#isDeleted = newVersion === null;
+          this.#forget();
+        };
         done(request.result);
       };
     });
