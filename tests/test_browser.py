@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import os
 import re
 import zipfile
 from collections.abc import AsyncIterator, Callable
@@ -19,7 +20,7 @@ from app.storage.keystore import Keystore
 from chain.consensus.registry import PROTOCOLS
 from chain.wallet.secret import Secret
 
-PATIENCE_S = 300
+PATIENCE_S = int(os.environ.get("CHAINROOM_PATIENCE", "300"))
 """Maximum time for a step without a limit of its own, on a busy machine."""
 PASSWORD = "violet tractor 81"
 PHRASE = "abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon about"
