@@ -146,14 +146,18 @@ class RunScreen(BaseScreen):
 
     def show_hints(self) -> None:
         """Show the keys in force, which are those of the top screen."""
-        if self.is_ready:
-            hints = build_hints(self.app.screen)
-            is_invited = self.has_invitation and self.app.screen is self and self.app.find_work() is None
-            if is_invited:  # the line says what these keys do
-                hints = [hint for hint in hints if hint.press not in ("enter", "escape")]
-            if self.app.is_enter_for_lesson():
-                hints = [GO_ON, *(hint for hint in hints if hint.press != "enter")]
-            self.query_one(KeyHints).show(hints)
+        if not self.is_ready:
+            return
+        top = self.app.screen
+        if isinstance(top, RunScreen) and not top.is_ready:  # its keys depend on its widgets
+            return
+        hints = build_hints(top)
+        is_invited = self.has_invitation and top is self and self.app.find_work() is None
+        if is_invited:  # the line says what these keys do
+            hints = [hint for hint in hints if hint.press not in ("enter", "escape")]
+        if self.app.is_enter_for_lesson():
+            hints = [GO_ON, *(hint for hint in hints if hint.press != "enter")]
+        self.query_one(KeyHints).show(hints)
 
     def on_screen_resume(self) -> None:
         """Show changes made in a dialog or another page at once."""

@@ -25,6 +25,7 @@ from app.app import ChainroomApp
 from app.commands import COMMANDS, EVERYWHERE, RUN, iter_commands
 from app.entities import Entity
 from app.lab.screens import futures
+from app.network.screens.permissions import AccessPage
 from app.shell.forms import SecretInput
 from app.wallet.screens.dialogs import ReviewDialog
 from app.wallet.screens.menu import MENU
@@ -291,3 +292,16 @@ async def test_another_page_can_be_opened_before_the_palette_is_ready(
         await pilot.pause()
         assert program._exception is None
         assert isinstance(program.screen, CommandPalette)
+
+
+async def test_the_hints_wait_for_a_page_that_is_still_being_built(tmp_path, monkeypatch):
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    program = ChainroomApp("classroom", 1)
+    async with program.run_test(size=SIZE) as pilot:
+        await wait_until(lambda: not program.input_queue.is_starting)
+        page = AccessPage()
+        program.push_screen(page)
+        program.home.show_hints()  # as a callback that was already due does
+        await wait_until(lambda: page.is_ready)
+        await pilot.press("escape")
+        assert program.screen is program.home
