@@ -20,27 +20,22 @@ from click.testing import CliRunner
 
 from app.cli.root import cli
 
-RELEASE = "f298316f"
+RELEASE = "991971ae"
 CALLS = """
-analyse wallet --json
+analyse scenario-exchange-pool --json
 check --chaos 1 --seed 1 --json
-inspect genesis --json
-inspect nothing
-inspect segwit --json
-lesson assign one-block --class class.csv --json
-lesson check nowhere
-lesson draft "classroom future 2"
-lesson grade homework --marks marks.csv
+check --chaos 1 --seed 1 --protocol raft --json
+check --chaos 2 --seed 1 --protocol ./mine.py --json
+check --starter new.py
+lesson assign forks fees --class class.csv --json
+lesson assign exam-voting --class class.csv --site https://example.org/ --json
+lesson grade sets --class class.csv --set exam-voting --misconceptions --budget 2
 lesson list --json
-run classroom --until 30s --fault "5s partition europe for 10s" --json
-run classroom --until 30s --fault "5s nothing"
-run token-market --until 1m --json
-saves delete wallet --yes
+lesson list --units --json
+replay workshop/saves/mine.json --json
+run workshop --protocol ./mine.py --until 30s --json
 saves list --json
-wallet account "Tools 🔧" --json
-wallet balance --run wallet --json
 wallet history "Tools 🔧" --run wallet --json
-wallet list --json
 """
 
 

@@ -19,6 +19,7 @@ from app.contracts.own_contracts import read_own
 from app.run.last_run import open_session
 from app.server.api import build_api
 from app.server.authentication import Authenticator, read_secret
+from app.server.classroom.plans import parse_plan
 from app.server.host import SessionHost
 from app.shell.themes import load_themes
 from app.storage.saves import Saves
@@ -33,11 +34,13 @@ from chain.wallet.payment_link import PaymentLink, parse_link
 pytestmark = pytest.mark.statistics
 
 FILES = Path(__file__).parent / "files"
-RELEASES = ("71ae197", "3c2de5d", "2f5a946c", "f298316f")
+RELEASES = ("71ae197", "3c2de5d", "2f5a946c", "f298316f", "991971ae")
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 MAIN = decode_address("cr1qrwk93y3tz7xp226ly2hxpzmhk60jr0rznpx8v8")
 BAKERY = decode_address("cr1q6z9rvu6husv9gef076yp6hxmfkkss22m04yczn")
 OMAR = decode_address("cr1qcrl7uqqqqqqqqqqqqqqqqqqqqqqqqqqqafnq07")
+SPECIAL_LESSONS = ("my-forks", "outage", "my-swap", "swap", "sandwich", "loan")
+"""Teachers' own lessons, and those whose contracts have since been rewritten."""
 
 
 def read_json(release: str, name: str) -> Any:
@@ -49,8 +52,9 @@ def list_homework() -> list[Any]:
     cases = []
     for release in RELEASES[2:]:
         for index, grade in enumerate(read_json(release, "grades.json")):
-            is_special = grade["student"] != "Ana Ruiz" or grade["lesson"] in ("my-forks", "outage")
-            if IS_FULL or is_special or release == "2f5a946c" or index % 8 == 0:
+            is_special = grade["student"] != "Ana Ruiz" or grade["lesson"] in SPECIAL_LESSONS
+            is_chosen = IS_FULL or is_special or release == "2f5a946c" or index % 8 == 0
+            if is_chosen and grade["file"]:  # the total of an exam has no file
                 cases.append(pytest.param(release, grade, id=f"{release} {grade['file']}"))
     return cases
 
@@ -201,7 +205,8 @@ def test_released_moments_homework_and_contracts_still_open(chainroom: Any, file
 def test_homework_gets_the_same_grade(chainroom: Any, files: Path, release: str, grade: dict[str, str]) -> None:
     result = chainroom(f"lesson grade 'homework/{grade['file']}' --csv grades.csv")
     assert result.exit_code == 0, result.output
-    [row] = csv.DictReader((files / "grades.csv").read_text(encoding="utf-8-sig").splitlines())
+    rows = csv.DictReader((files / "grades.csv").read_text(encoding="utf-8-sig").splitlines())
+    [row] = (row for row in rows if row["FILE"])
     assert {column: row[column.upper()] for column in grade} == grade
 
 
@@ -230,3 +235,51 @@ async def test_a_released_class_continues_in_the_middle_of_a_step(files: Path, m
     assert guide["step_form"]["label"] == "Answer"
     stops = [entry for entry in saves.read("last")["commands"] if entry["command"]["command"] == "stop"]
     assert [entry["time_us"] // SECOND for entry in stops] == [1, 41]
+
+
+# What f298316f did not have ------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize("release", ["991971ae"])
+@pytest.mark.parametrize(("file", "expected"), read_json("991971ae", "sets.json").items())
+def test_a_set_gets_the_same_mark(chainroom: Any, files: Path, file: str, expected: dict[str, str]) -> None:
+    result = chainroom(f"lesson grade 'sets/{file}' --class class.csv --set {expected['set']} --marks marks.csv")
+    assert result.exit_code == 0, result.output
+    assert (files / "marks.csv").read_text(encoding="utf-8-sig") == expected["marks"]
+
+
+@pytest.mark.parametrize("release", ["991971ae"])
+def test_a_moment_with_a_pool_still_opens(chainroom: Any, files: Path) -> None:
+    line = (files / "pool-line.txt").read_text(encoding="utf-8").strip()
+    result = chainroom(f"replay '{line}' --verify --json")
+    assert result.exit_code == 0, result.output
+    assert json.loads(result.stdout)["digest"] == DIGESTS["991971ae"]["scenario-exchange-pool"]
+
+
+@pytest.mark.parametrize("release", ["991971ae"])
+def test_a_run_under_a_protocol_file_replays_to_its_digest(chainroom: Any, files: Path) -> None:
+    result = chainroom("replay workshop/saves/mine.json --protocol ./mine.py --verify --json")
+    assert result.exit_code == 0, result.output
+    assert json.loads(result.stdout)["digest"] == Saves(files / "workshop/saves").read("mine")["digest"]
+
+
+@pytest.mark.parametrize("path", sorted(FILES.glob("*/plans/*.toml")), ids=lambda path: f"{path.parts[-3]} {path.stem}")
+def test_a_copy_of_a_released_plan_is_valid(path: Path) -> None:
+    text = path.read_text(encoding="utf-8")
+    assert len(parse_plan(text, path.name).part) == text.count("[[part]]") > 0
+
+
+@pytest.mark.parametrize("release", ["991971ae"])
+async def test_a_released_class_continues_in_the_middle_of_its_plan(files: Path) -> None:
+    home = files / "class-in-plan"
+    saves = Saves(home / "saves")
+    access = Authenticator(read_secret(home / "server.key"))
+    host = SessionHost(open_session(saves, None, None, lambda _: None), saves)
+    transport = httpx2.ASGITransport(build_api(host, access))
+    token = read_json("991971ae", "class-in-plan/tokens.json")["teacher"]
+    headers = {"Authorization": f"Bearer {token}"}
+    async with httpx2.AsyncClient(transport=transport, base_url="http://localhost/api/v1", headers=headers) as client:
+        plan = (await client.get("/class")).json()["plan"]
+    await host.close()
+    released = json.loads((home / "plan.json").read_text(encoding="utf-8"))
+    assert (plan["title"], plan["position"]) == (released["title"], released["position"])

@@ -25,6 +25,7 @@ from msgspec import inspect as types
 from starlette.routing import Match
 
 import chain
+import chainroom
 from app.app import ChainroomApp
 from app.cli.root import cli
 from app.lessons.catalogue import find_names
@@ -32,6 +33,7 @@ from app.lessons.lesson import Lesson
 from app.run.session import Session
 from app.server.api import build_api
 from app.server.authentication import Authenticator
+from app.server.classroom.plans import ClassPlan
 from app.server.host import SessionHost
 from app.server.rpc.transport import METHODS
 from app.storage.saves import Saves
@@ -138,6 +140,16 @@ def read_scenario_keys() -> dict[str, Any]:
 def read_lessons() -> dict[str, Any]:
     """Return the keys of a lesson file, and the names of the lessons."""
     return {"keys": read_keys(types.type_info(Lesson)), "names": dict.fromkeys(find_names(), "*")}
+
+
+def read_plan_keys() -> dict[str, Any]:
+    """Return the keys of a plan for a class."""
+    return {"keys": read_keys(types.type_info(ClassPlan))}
+
+
+def read_library() -> dict[str, Any]:
+    """Return the names of ``import chainroom``, with the parameters they take."""
+    return {name: read_parameters(getattr(chainroom, name)) for name in chainroom.__all__}
 
 
 def read_scenarios() -> dict[str, Any]:
@@ -287,6 +299,8 @@ WALKERS = {
     "scenario keys": read_scenario_keys,
     "scenarios": read_scenarios,
     "lessons": read_lessons,
+    "plans": read_plan_keys,
+    "library": read_library,
     "chain": read_names,
     "application": read_application,
     "HTTP": read_routes,
