@@ -2,7 +2,7 @@
 
 Each cell has one byte of dots and one pen byte. A terminal cell has only one colour, so a higher pen replaces a lower
 one's dots (a line over land gets a thin dark halo), a lower pen is ignored, and an equal pen adds its dot.
-Source: Unicode block U+2800, where bit k of the byte is dot k+1 of the cell; line after Bresenham (1965).
+Source: Unicode block U+2800, where bit k of the byte is dot k+1 of the cell.
 """
 
 from collections.abc import Iterable, Iterator
@@ -13,22 +13,18 @@ DOT_BITS: Final = ((0x01, 0x08), (0x02, 0x10), (0x04, 0x20), (0x40, 0x80))
 
 
 def get_line_dots(x0: int, y0: int, x1: int, y1: int) -> Iterator[tuple[int, int]]:
-    """Yield the dots on a straight line, including both ends."""
-    dx, dy = abs(x1 - x0), -abs(y1 - y0)
-    step_x = 1 if x0 < x1 else -1
-    step_y = 1 if y0 < y1 else -1
-    error = dx + dy
-    while True:
-        yield x0, y0
-        if (x0, y0) == (x1, y1):
-            return
-        twice = 2 * error
-        if twice >= dy:
-            error += dy
-            x0 += step_x
-        if twice <= dx:
-            error += dx
-            y0 += step_y
+    """Yield the dots nearest to a line, from its start to its end: one for each column, or each row if it is steep."""
+    steps = max(abs(x1 - x0), abs(y1 - y0))
+    return zip(_interpolate(x0, x1, steps), _interpolate(y0, y1, steps), strict=True)
+
+
+def _interpolate(start: int, end: int, steps: int) -> list[int]:
+    """Return evenly spaced whole numbers from ``start`` to ``end``. Halves are rounded away from the start."""
+    if start == end:
+        return [start] * (steps + 1)
+    direction = 1 if end > start else -1
+    distance = abs(end - start)
+    return [start + direction * ((2 * step * distance + steps) // (2 * steps)) for step in range(steps + 1)]
 
 
 class BrailleCanvas:

@@ -108,30 +108,30 @@ def build_confirmations(producers: int) -> Confirmations:
 
 
 def apply_eos_block(before: Confirmations, producer: int, confirmed: int) -> Confirmations:
-    """Return the state after a block by the producer at this index that confirms ``confirmed`` previous blocks."""
+    """Return the state after a block that confirms itself and the ``confirmed`` blocks before it.
+
+    It takes two rounds. A block is proposed once more than two thirds of the producers have confirmed it, and
+    irreversible once as many have produced a block after that.
+    """
     height = before.height + 1
-    count = len(before.produced)
-    missing = bytearray(before.missing[-(MAX_TRACKED - 1) :])
-    missing.append(2 * count // 3 + 1)
-    proposed = before.proposed
-    for index in range(len(missing) - 1, max(-1, len(missing) - 2 - confirmed), -1):
-        missing[index] -= 1
-        if not missing[index]:
-            proposed = height - (len(missing) - 1 - index)
-            del missing[: index + 1]
-            break
-    # "2/3 must be greater, so if I go 1/3 into the list sorted from low to high, then 2/3 are greater"
-    implied = _replace(before.implied, producer, before.proposed)
-    irreversible = sorted(implied)[(count - 1) // 3]
-    produced = _replace(before.produced, producer, height)
+    quorum = 2 * len(before.produced) // 3 + 1
+    waiting = (before.missing + bytes([quorum]))[-MAX_TRACKED:]
+    start = max(0, len(waiting) - 1 - confirmed)
+    counted = waiting[:start] + bytes(needed - 1 for needed in waiting[start:])
+    _, completed, later = counted.rpartition(b"\0")  # at the newest block that needs no more
+    implied = _put(before.implied, producer, before.proposed)
     return Confirmations(
         height=height,
-        missing=bytes(missing),
-        proposed=proposed,
+        missing=later,
+        proposed=height - len(later) if completed else before.proposed,
         implied=implied,
-        irreversible=irreversible,
-        produced=produced,
+        irreversible=sorted(implied)[-quorum],
+        produced=_put(before.produced, producer, height),
     )
+
+
+def _put(heights: tuple[int, ...], producer: int, height: int) -> tuple[int, ...]:
+    return (*heights[:producer], height, *heights[producer + 1 :])
 
 
 def apply_bitshares_block(before: Confirmations, producer: int | None) -> Confirmations:

@@ -18,6 +18,8 @@ Simplifications: Votes never lose weight, while in EOS they decay unless renewed
 are the nodes that had a key at genesis, and they never resign.
 """
 
+from typing import Final
+
 import msgspec
 from msgspec.structs import replace
 
@@ -29,6 +31,8 @@ from chain.units import SECOND, Address
 Ballots = tuple[tuple[Address, tuple[int, ...]], ...]
 """Each voter's approved candidates, in order of the voters' addresses."""
 Producers = tuple[int, ...]
+MULTIPLIER: Final = 2685821657736338717
+"""The constant of the generator xorshift64*."""
 
 
 class Electorate(msgspec.Struct, frozen=True):
@@ -118,19 +122,22 @@ def promote(schedule: ProducerSchedule, height: int, irreversible: int) -> Produ
 
 
 def shuffle_producers(producers: Producers, time_us: int) -> Producers:
-    """Return the order of a new BitShares round, seeded by the previous block's time (``update_witness_schedule``).
+    """Return the order of a round that is drawn at a block's time, with the same result as in BitShares.
 
-    Each shuffle starts from the sorted producers, not from the previous round's order.
+    It is a Fisher-Yates shuffle: each turn in order goes to one of the producers who have none yet.
     """
-    shuffled = list(producers)
-    mask = (1 << 64) - 1
-    time_high = (time_us // SECOND) << 32
-    for index in range(len(shuffled)):
-        luck = time_high + index * 2685821657736338717 & mask
-        luck ^= luck >> 12
-        luck ^= luck << 25 & mask
-        luck ^= luck >> 27
-        luck = luck * 2685821657736338717 & mask
-        other = index + luck % (len(shuffled) - index)
-        shuffled[index], shuffled[other] = shuffled[other], shuffled[index]
-    return tuple(shuffled)
+    order = list(producers)
+    seed = (time_us // SECOND) << 32
+    for turn in range(len(order)):
+        drawn = turn + _scramble(seed + turn * MULTIPLIER) % (len(order) - turn)
+        order[turn], order[drawn] = order[drawn], order[turn]
+    return tuple(order)
+
+
+def _scramble(state: int) -> int:
+    """Return the output of xorshift64* (S. Vigna, 2016) for a state."""
+    state %= 2**64
+    state ^= state >> 12
+    state ^= (state << 25) % 2**64
+    state ^= state >> 27
+    return state * MULTIPLIER % 2**64

@@ -16,10 +16,9 @@ chain/consensus/validators.py for how the block's hash commits to the signature.
 
 Finality is by depth: a signer may sign on two branches, so any block can be reverted.
 
-Sources: EIP-225 (Clique) and its reference implementation, go-ethereum consensus/clique (``Snapshot.apply``,
-``verifySeal``, ``Seal``); EIP-3436 for heads of equal difficulty, which EIP-225 leaves open and which have halted
-networks. Rule 3 follows Hyperledger Besu (``CliqueHelpers``): the smallest distance from the signer's turn wins, while
-the EIP's text says the largest.
+Sources: EIP-225 (Clique), with the names of its reference implementation, go-ethereum consensus/clique; EIP-3436 for
+heads of equal difficulty, which EIP-225 leaves open and which have halted networks. Rule 3 follows Hyperledger
+Besu (``CliqueHelpers``): the smallest distance from the signer's turn wins, while the EIP's text says the largest.
 
 Simplifications: Signatures are Ed25519 instead of secp256k1, so a block names its signer. There are no vanity bytes.
 Nodes accept blocks from the future at once. The variant ``aura`` is in chain/consensus/aura.py.
@@ -108,7 +107,7 @@ class CliqueSeal(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fi
     """The signer's signature of the header without this field."""
 
 
-# Voting on signers (EIP-225; go-ethereum snapshot.go) ---------------------------------------------------------------
+# Voting on signers (EIP-225) ----------------------------------------------------------------------------------------
 
 
 class SignerVote(msgspec.Struct, frozen=True, array_like=True, gc=False):
@@ -177,30 +176,25 @@ def check_signer(snapshot: Snapshot, signer: Address) -> None:
 def apply_vote(
     snapshot: Snapshot, signer: Address, beneficiary: Address, authorize: bool, epoch_blocks: int
 ) -> Snapshot:
-    """Return the snapshot after the next block. Raises InvalidBlock if the signer may not sign it."""
+    """Return the snapshot after a block with this signer and vote. Raises the errors of ``check_signer``.
+
+    Only the account voted on can join or leave, even if fewer signers would now carry another proposal too.
+    """
     check_signer(snapshot, signer)
-    number = snapshot.number + 1
-    signers = snapshot.signers
-    votes = () if number % epoch_blocks == 0 else snapshot.votes
-    recents = (*_shift(snapshot.recents, number - snapshot.signer_limit), (number, signer))
-    if votes:  # only a signer's latest vote on an account is kept
-        votes = tuple(vote for vote in votes if (vote.signer, vote.beneficiary) != (signer, beneficiary))
+    height = snapshot.number + 1
+    carried_over = () if height % epoch_blocks == 0 else snapshot.votes
+    votes = [vote for vote in carried_over if (vote.signer, vote.beneficiary) != (signer, beneficiary)]
     if snapshot.is_valid_vote(beneficiary, authorize):
-        votes = (*votes, SignerVote(signer, beneficiary, authorize))
-    if sum(vote.beneficiary == beneficiary for vote in votes) < snapshot.signer_limit:
-        return Snapshot(number, signers, recents, votes)
-    if beneficiary not in signers:
-        signers = tuple(sorted((*signers, beneficiary)))
-    else:  # discard the dropped signer's pending votes; the window of recent signers may shrink
-        signers = tuple(signer for signer in signers if signer != beneficiary)
-        votes = tuple(vote for vote in votes if vote.signer != beneficiary)
-        recents = _shift(recents, number - (len(signers) // 2 + 1))
-    votes = tuple(vote for vote in votes if vote.beneficiary != beneficiary)
-    return Snapshot(number, signers, recents, votes)
+        votes.append(SignerVote(signer, beneficiary, authorize))
 
+    signers = snapshot.signers
+    if sum(vote.beneficiary == beneficiary for vote in votes) >= snapshot.signer_limit:
+        signers = tuple(sorted({*signers} ^ {beneficiary}))
+        votes = [vote for vote in votes if vote.beneficiary != beneficiary and vote.signer in signers]
 
-def _shift(recents: tuple[tuple[int, Address], ...], oldest: int) -> tuple[tuple[int, Address], ...]:
-    return tuple(recent for recent in recents if recent[0] > oldest)
+    remembered_blocks = min(len(signers), len(snapshot.signers)) // 2 + 1
+    recents = (recent for recent in (*snapshot.recents, (height, signer)) if recent[0] > height - remembered_blocks)
+    return Snapshot(height, signers, tuple(recents), tuple(votes))
 
 
 # Blocks --------------------------------------------------------------------------------------------------------------
