@@ -136,7 +136,7 @@ def build_contract_action(world: World, sender: Address, text: str) -> Action:
     if found := re.fullmatch(r"deploy (\w+)(.*)", text):
         if found[1] in arranged.list_names():  # the words after its name are edits
             return build_create(arranged.read_arrangement(found[1] + found[2]).load(), [])
-        artifact = load_artifact(found[1])
+        artifact = load_artifact(found[1], world.setup.rules_version)
         return build_create(artifact, parse_arguments(world, artifact.abi.constructor, _split_words(found[2])))
     if (found := re.fullmatch(r"call (\w+) (\w+)(.*?)(?: with (\S+))?", text)) is None:
         raise InvalidInput("action", text, ALLOWED)

@@ -69,7 +69,8 @@ def build_opening(world: World, payer: str, payee: str, deposit: str, duration: 
     """Return the command for ``channel from Ana to you with 20 for 1h``."""
     recipient = read_lesson_account(world, payee).address
     arguments = (recipient, compute_signer(world, payer), parse_span(duration) // SECOND)
-    action = build_create(load_artifact(CONTRACT), arguments, read_amount(deposit, world.setup.ledger))
+    artifact = load_artifact(CONTRACT, world.setup.rules_version)
+    action = build_create(artifact, arguments, read_amount(deposit, world.setup.ledger))
     return [build_transaction_from(world, payer, action)]
 
 

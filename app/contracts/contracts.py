@@ -31,7 +31,7 @@ from chain.contracts.abi import SELECTOR_BYTES, Abi
 from chain.contracts.abi_types import AbiType
 from chain.contracts.artifact import Artifact, find_artifact, read_artifact
 from chain.contracts.evm.message import Log
-from chain.contracts.library import get_codes, iter_names, load_artifact, read_source
+from chain.contracts.library import get_codes, iter_matching, iter_names, load_artifact, read_source
 from chain.errors import InvalidEncoding
 from chain.ledger.actions import Create
 from chain.ledger.block import Receipt
@@ -176,14 +176,14 @@ class ContractLibrary:
     def find(self, code: bytes) -> Artifact | None:
         """Return the artifact with this runtime code, ignoring the values of immutables."""
         if code not in self._found:
-            shipped = (load_artifact(name) for name, codes in get_codes().items() if code.startswith(codes.runtime))
+            shipped = iter_matching(code)
             trusted = find_artifact((*self.own.values(), *shipped), code) or find_arranged(code)
             self._found[code] = trusted or find_artifact(self._published.values(), code)
         return self._found[code]
 
     def find_creating(self, code: bytes) -> Artifact | None:
         """Return the artifact with this initcode. Constructor arguments may follow it."""
-        shipped = (load_artifact(name) for name, codes in get_codes().items() if code.startswith(codes.creation))
+        shipped = iter_matching(code, creates=True)
         trusted = find_artifact((*self.own.values(), *shipped), code, creates=True)
         return trusted or find_artifact(self._published.values(), code, creates=True)
 

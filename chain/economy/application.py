@@ -445,7 +445,7 @@ class Application(Actor):
     def build_action(self, step: Deploy | PlannedCall) -> Create | Call:
         """Return the transaction's action for a step."""
         if isinstance(step, Deploy):
-            artifact = load_artifact(step.artifact)
+            artifact = load_artifact(step.artifact, self.rules_version)
             arguments = encode_arguments(artifact.abi.constructor.inputs, step.arguments)
             return Create(step.value, artifact.bytecode + arguments)
         abi = self.get_abi(step.label)

@@ -48,7 +48,9 @@ def _describe_contract(
     node: int | None = None,
 ) -> str:
     artifact = load_artifact(name)
-    wanted = artifact.abi.get_function(function).selector if function else artifact.bytecode
+    # The step's button deploys the run's version of a contract, and the Contracts screen the present one.
+    initcodes = (load_artifact(name, world.setup.rules_version).bytecode, artifact.bytecode)
+    wanted = artifact.abi.get_function(function).selector if function else initcodes
     for record, block in iter_own(world, since_us, at_us, node=node):
         data = record.signed.transaction.data
         receipt = next(receipt for receipt in world.ledger.receipts(block.hash) if receipt.transaction == record.id)
