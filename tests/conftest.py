@@ -62,8 +62,9 @@ TIERS = ("e2e", "ui", "statistics", "numba", "quick")
 E2E_FIXTURES = {"serve", "start_node", "open_page", "run_node", "site", "solidity_cache"}
 E2E_MODULES = {"pexpect", "distributed"}
 SLOW_TESTS = set(Path(__file__).with_name("slow_tests.txt").read_text(encoding="utf-8").splitlines())
-EXPECTED_SKIP = re.compile(r"CHAINROOM_FULL|CHAINROOM_REAL_BLOCKS|tools/make_oracle\.sh|tools/fetch_originals\.sh")
-"""The reasons for which a test may be skipped in CI: it needs what only ``.ci/run --full`` sets up, or real blocks."""
+EXPECTED_SKIP = re.compile(r"CHAINROOM_(FULL|REAL_BLOCKS|VECTORS)|tools/make_oracle\.sh|tools/fetch_originals\.sh")
+"""The reasons for which a test may be skipped in CI: it needs what only ``.ci/run --full`` sets up, or a missing folder
+of real blocks or of other people's vectors."""
 
 
 def find_tier(test: pytest.Function) -> str:

@@ -259,9 +259,11 @@ def main() -> int:
     parser.add_argument("--skip", type=int, default=0, help="leave out the first ones, for a sample you haven't seen")
     options = parser.parse_args()
     subject = SUBJECTS[options.subject]
+    root = Path(__file__).resolve().parents[1]
+    os.environ.setdefault("CHAINROOM_VECTORS", str(root.parent / "shared" / "vectors"))  # they aren't beside the copy
     with TemporaryDirectory() as folder:
         copy = Path(folder).resolve() / "project"
-        shutil.copytree(Path(__file__).parents[1], copy, ignore=shutil.ignore_patterns(".*", "node_modules", "try"))
+        shutil.copytree(root, copy, ignore=shutil.ignore_patterns(".*", "node_modules", "try"))
         os.chdir(copy)
         sys.path[0] = str(copy)
         paths = expand(subject.modules)

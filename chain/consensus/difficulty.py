@@ -6,7 +6,7 @@ over its expected one, by at most a factor of four. The actual duration covers o
 exponential intervals the equilibrium is ``interval * window / (window - 2)``.
 
 Source: Bitcoin Core, ``src/arith_uint256.cpp`` (SetCompact, GetCompact) and ``src/pow.cpp``
-(CalculateNextWorkRequired), and its ``pow_tests``.
+(CalculateNextWorkRequired).
 """
 
 from typing import Final

@@ -7,7 +7,7 @@ Invariants: ``is_valid_signature`` accepts any bytes and never raises. Cached re
 evictions cannot affect a run.
 
 Source: RFC 8032, section 5.1; libsodium's ``crypto_sign``, which also rejects unreduced scalars, and public keys and R
-of small order, as expected by the Wycheproof test vectors.
+of small order.
 """
 
 from itertools import islice

@@ -39,18 +39,18 @@ def test_the_score_prefers_length_and_then_the_earlier_last_step() -> None:
 @pytest.mark.parametrize(
     ("total", "signers", "is_two_thirds", "unfinal"),
     [
-        (6, [0, 1, 2, 0, 1, 2], False, None),  # finality.rs, finalize_multiple: three of six are not enough,
-        (6, [0, 1, 2, 0, 1, 2, 4], False, 3),  # with a fourth signer the first four blocks of seven are final
-        (6, [0, 1, 2, 3, 4, 5] * 2, False, 3),  # from_ancestry: three blocks of twelve are not final
-        (7, [0, 1, 2, 3] * 2, True, None),  # finalize_multiple_2_3
-        (7, [0, 1, 2, 3, 0, 1, 2, 3, 4], True, 4),
-        (6, [0, 1, 2, 3, 4, 5] * 2, True, 4),  # from_ancestry_2_3
+        (5, [0, 1, 0, 1, 0], False, None),  # a signer counts once
+        (5, [0, 1, 0, 1, 0, 3], False, 2),
+        (5, [3, 0, 1, 0, 1], False, 4),
+        (4, [0, 1, 2, 3, 0], False, 2),
+        (9, [0, 1, 2, 3, 4, 5, 0], True, None),
+        (9, [1, 0, 1, 2, 3, 4, 5, 6], True, 6),
         (1, [0], False, 0),
         (2, [0], False, None),  # exactly half is not more than half
         (3, [0, 1], True, None),  # exactly two thirds is not more either
     ],
 )
-def test_rolling_finality_matches_openethereum_vectors(
+def test_a_block_is_final_once_enough_different_signers_have_built_on_it(
     total: int, signers: list[int], is_two_thirds: bool, unfinal: int | None
 ) -> None:
     latest_first = [ACCOUNTS[index] for index in reversed(signers)]

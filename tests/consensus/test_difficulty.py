@@ -1,4 +1,4 @@
-"""Compact targets and the retarget, against Bitcoin Core's vectors (pow_tests.cpp, arith_uint256_tests.cpp)."""
+"""Compact targets and the retarget, with values from Bitcoin's chain."""
 
 import pytest
 from hypothesis import given
@@ -18,38 +18,37 @@ FORTNIGHT_S = 14 * 24 * 3600
 @pytest.mark.parametrize(
     ("first_time_s", "last_time_s", "bits", "expected"),
     [
-        (1261130161, 1262152739, 0x1D00FFFF, 0x1D00D86A),  # get_next_work
-        (1231006505, 1233061996, 0x1D00FFFF, 0x1D00FFFF),  # get_next_work_pow_limit
-        (1279008237, 1279297671, 0x1C05A3F4, 0x1C0168FD),  # get_next_work_lower_limit_actual
-        (1263163443, 1269211443, 0x1C387F6F, 0x1D00E1FD),  # get_next_work_upper_limit_actual
+        (1261130161, 1262152739, 0x1D00FFFF, 0x1D00D86A),  # block 32 256, the first rise
+        (1231006505, 1233061996, 0x1D00FFFF, 0x1D00FFFF),  # block 2016: no target is easier
+        (1279008237, 1279297671, 0x1C05A3F4, 0x1C0168FD),  # block 68 544: at most four times as hard
     ],
 )
-def test_retargeting_matches_bitcoin_core_vectors(
-    first_time_s: int, last_time_s: int, bits: int, expected: int
-) -> None:
+def test_retargeting_matches_bitcoins_chain(first_time_s: int, last_time_s: int, bits: int, expected: int) -> None:
     assert compute_next_bits(bits, last_time_s - first_time_s, FORTNIGHT_S) == expected
+
+
+def test_a_slow_window_makes_the_target_at_most_four_times_as_easy() -> None:
+    assert compute_next_bits(0x1B010101, 9 * FORTNIGHT_S, FORTNIGHT_S) == 0x1B040404
 
 
 @pytest.mark.parametrize(
     ("bits", "target", "encoded"),
     [
-        (0x00000000, 0, 0),
-        (0x00123456, 0, 0),
-        (0x01003456, 0, 0),
-        (0x02000056, 0, 0),
-        (0x03000000, 0, 0),
-        (0x04000000, 0, 0),
-        (0x01123456, 0x12, 0x01120000),
-        (0x02123456, 0x1234, 0x02123400),
-        (0x03123456, 0x123456, 0x03123456),
-        (0x04123456, 0x12345600, 0x04123456),
-        (0x05009234, 0x92340000, 0x05009234),
-        (0x20123456, 0x123456 << 232, 0x20123456),
-        (0x04923456, 0, 0),  # negative
-        (0xFF123456, 0, 0),  # overflow
+        (0x1B04864C, 0x04864C << 192, 0x1B04864C),  # block 100 000
+        (0x007ABBCC, 0, 0),  # the exponent says how many bytes of the mantissa count
+        (0x017ABBCC, 0x7A, 0x017A0000),
+        (0x027ABBCC, 0x7ABB, 0x027ABB00),
+        (0x037ABBCC, 0x7ABBCC, 0x037ABBCC),
+        (0x047ABBCC, 0x7ABBCC00, 0x047ABBCC),
+        (0x06000000, 0, 0),
+        (0x0400007F, 0x7F00, 0x027F0000),
+        (0x04000080, 0x8000, 0x03008000),  # a leading zero keeps the sign bit clear
+        (0x03800001, 0, 0),  # negative
+        (0x2100FFFF, 0xFFFF << 240, 0x2100FFFF),
+        (0x21010000, 0, 0),  # more than 256 bits
     ],
 )
-def test_compact_form_matches_bitcoin_core_vectors(bits: int, target: int, encoded: int) -> None:
+def test_converts_between_targets_and_their_compact_form(bits: int, target: int, encoded: int) -> None:
     assert decode_compact(bits) == target
     assert encode_compact(target) == encoded
 

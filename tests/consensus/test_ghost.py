@@ -1,11 +1,9 @@
 """GHOST: Ethereum's difficulty, uncles and their rewards, the heaviest subtree, and runs at short intervals."""
 
-import json
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from fractions import Fraction
 from importlib.resources import files
-from pathlib import Path
 from typing import Any
 
 import msgspec
@@ -40,8 +38,8 @@ from chain.simulation.commands import Heal, MineBlock, Partition, SetHashRate, S
 from chain.simulation.report import compute_report
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, HOUR, MINUTE, NEVER, SECOND, Address, Hash, NodeId, Span, TimeUs
+from tests.shared_vectors import with_vectors
 
-VECTORS = json.loads((Path(__file__).parents[1] / "vectors" / "ethereum_difficulty.json").read_text(encoding="utf-8"))
 HASH_RATE_PER_S = 10**6
 ANNA = Address(b"a" * 20)
 BEN = Address(b"b" * 20)
@@ -50,12 +48,26 @@ BEN = Address(b"b" * 20)
 # Difficulty -----------------------------------------------------------------------------------------------------------
 
 
+PUBLISHED = [
+    ("homestead", 100000, "7685953577214323730", 1, False, "7689706484234447911"),
+    ("homestead", 900000, "1000000", 1000, False, "951816"),
+    ("byzantium", 2000000, "7861600744443357308", 20, False, "7857762072204859575"),
+    ("byzantium", 100000, "1965681193242797545", 20, True, "1965681193242797545"),
+]
+"""Source: ethereum/tests, DifficultyTests and BasicTests/difficultyCustomHomestead.json."""
+
+
 def compute_ice_age(rule: str, height: int) -> int:
     periods = (height if rule == "homestead" else max(0, height - 2_999_999)) // 100_000
     return 2 ** (periods - 2) if periods > 1 else 0
 
 
-@pytest.mark.parametrize(("rule", "height", "parent", "elapsed_s", "has_uncles", "expected"), VECTORS["rows"])
+@with_vectors(
+    "rule, height, parent, elapsed_s, has_uncles, expected",
+    PUBLISHED,
+    "ethereum_difficulty.json",
+    lambda file: file["rows"],
+)
 def test_difficulty_matches_ethereum_vectors(
     rule: str, height: int, parent: str, elapsed_s: int, has_uncles: bool, expected: str
 ) -> None:

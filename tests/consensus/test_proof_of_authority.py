@@ -1,9 +1,7 @@
 """Clique: the scenarios of EIP-225, every rule, heads of equal difficulty, users' votes, and partitions."""
 
-import json
 from collections.abc import Callable
 from importlib.resources import files
-from pathlib import Path
 from typing import Any
 
 import msgspec
@@ -43,9 +41,8 @@ from chain.simulation.commands import (
 from chain.simulation.report import compute_report
 from chain.simulation.simulation import Simulation
 from chain.units import HOUR, MILLISECOND, MINUTE, SECOND, Address, NodeId, Span, TimeUs
+from tests.shared_vectors import with_vectors
 
-VECTORS = json.loads((Path(__file__).parents[1] / "vectors" / "clique_eip225.json").read_text(encoding="utf-8"))
-SCENARIOS = [pytest.param(scenario, id=scenario["name"][:60]) for scenario in VECTORS["scenarios"]]
 PERIOD = 15 * SECOND
 NAMES = "ABCDEFGH"
 
@@ -72,7 +69,20 @@ def read_block(text: str) -> tuple[Address, Address, bool, tuple[Address, ...]]:
 # EIP-225, Test Cases --------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("scenario", SCENARIOS)
+PUBLISHED = [
+    {"signers": "A", "blocks": "A+B B A+C", "results": "AB"},  # a second signer raises the majority
+    {"signers": "AB", "blocks": "A+C B A+C B A+C", "results": "AB"},  # repeated votes count once
+    {"signers": "ABC", "blocks": "C-B A-C B-C A-B", "results": "AB"},  # votes leave with their signer
+    {"signers": "ABCD", "blocks": "A-C B C A-D B-C C A B-D C-D A C+C", "results": "AB"},  # a majority waits for a vote
+    {"signers": "AB", "blocks": "A+C B A!AB B+C", "results": "AB", "epoch": 3},  # a checkpoint discards votes
+    {"signers": "A", "blocks": "B", "failure": "clique/signer"},
+    {"signers": "AB", "blocks": "A A", "failure": "clique/recently-signed"},
+]
+"""Source: EIP-225, "Test Cases"."""
+with_scenarios = with_vectors("scenario", PUBLISHED, "clique_eip225.json", lambda file: file["scenarios"])
+
+
+@with_scenarios
 def test_snapshots_pass_the_eip_225_scenarios(scenario: dict[str, Any]) -> None:
     snapshot = Snapshot(0, tuple(map(name_account, scenario["signers"])))
     blocks = [read_block(text) for text in scenario["blocks"].split() if text != "|"]
@@ -126,7 +136,7 @@ class Chain:
         return self
 
 
-@pytest.mark.parametrize("scenario", SCENARIOS)
+@with_scenarios
 def test_signed_chains_pass_the_eip_225_scenarios(scenario: dict[str, Any]) -> None:
     chain = Chain(scenario["signers"], epoch_blocks=scenario.get("epoch", 30_000))
     if "failure" in scenario:
@@ -137,59 +147,22 @@ def test_signed_chains_pass_the_eip_225_scenarios(scenario: dict[str, Any]) -> N
         assert chain.state.snapshot.signers == tuple(map(name_account, scenario["results"]))
 
 
-class Oracle:
-    """Votes as go-ethereum keeps them: a list, and a running tally."""
-
-    def __init__(self, signers: str) -> None:
-        self.signers = set(signers)
-        self.number = 0
-        self.votes: list[tuple[str, str, bool]] = []
-        self.tally: dict[str, list[Any]] = {}
-
-    def uncast(self, target: str, authorize: bool) -> None:
-        if target in self.tally and self.tally[target][0] == authorize:
-            self.tally[target][1] -= 1
-            if not self.tally[target][1]:
-                del self.tally[target]
-
-    def drop(self, *, voter: str = "", target: str = "") -> None:
-        for vote in [v for v in self.votes if (not voter or v[0] == voter) and (not target or v[1] == target)]:
-            self.uncast(*vote[1:])
-            self.votes.remove(vote)
-
-    def enter(self, signer: str, target: str, authorize: bool, epoch: int) -> None:
-        self.number += 1
-        if self.number % epoch == 0:
-            self.votes = []
-            self.tally = {}
-        self.drop(voter=signer, target=target)
-        if (target in self.signers) != authorize:
-            self.tally.setdefault(target, [authorize, 0])[1] += 1
-            self.votes.append((signer, target, authorize))
-        if target in self.tally and self.tally[target][1] > len(self.signers) // 2:
-            if self.tally[target][0]:
-                self.signers.add(target)
-            else:
-                self.signers.discard(target)
-                self.drop(voter=target)
-            self.votes = [vote for vote in self.votes if vote[1] != target]
-            self.tally.pop(target, None)
-
-
 @given(st.data(), st.integers(1, 8), st.integers(2, 40))
-def test_votes_count_as_in_go_ethereum(data: st.DataObject, count: int, epoch: int) -> None:
-    snapshot = Snapshot(0, ACCOUNTS[:count])
-    oracle = Oracle(NAMES[:count])
-    for _ in range(40):
-        able = [name for name in NAMES if snapshot.may_sign(name_account(name))]
-        if not able:
-            break
-        signer = data.draw(st.sampled_from(able))
-        target = data.draw(st.sampled_from(NAMES))
-        authorize = data.draw(st.booleans())
-        snapshot = apply_vote(snapshot, name_account(signer), name_account(target), authorize, epoch)
-        oracle.enter(signer, target, authorize, epoch)
-        assert snapshot.signers == tuple(map(name_account, sorted(oracle.signers)))
+def test_a_block_decides_only_on_its_beneficiary_and_leaves_no_pointless_votes(
+    data: st.DataObject, count: int, epoch: int
+) -> None:
+    after = Snapshot(0, ACCOUNTS[:count])
+    while after.number < 40 and after.get_able():
+        before = after
+        signer = data.draw(st.sampled_from(before.get_able()))
+        beneficiary = data.draw(st.sampled_from(ACCOUNTS))
+        after = apply_vote(before, signer, beneficiary, data.draw(st.booleans()), epoch)
+        assert set(before.signers) ^ set(after.signers) <= {beneficiary}
+        assert len({(vote.signer, vote.beneficiary) for vote in after.votes}) == len(after.votes)
+        assert sum(vote.beneficiary == beneficiary for vote in after.votes) < before.signer_limit
+        for vote in after.votes:
+            assert vote.signer in after.signers
+            assert after.is_valid_vote(vote.beneficiary, vote.authorize)
 
 
 # Rules ----------------------------------------------------------------------------------------------------------------

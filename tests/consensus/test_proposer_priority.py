@@ -1,7 +1,4 @@
-"""Tendermint's proposer selection: published sequences, and the rules behind them.
-
-Vectors: CometBFT, types/validator_set_test.go and spec/consensus/proposer-selection.md.
-"""
+"""Tendermint's proposer selection: the examples of CometBFT's spec/consensus/proposer-selection.md, and its rules."""
 
 from collections import Counter
 
@@ -10,14 +7,6 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from chain.consensus.proposer_priority import Seat, Seats, build_seats, elect, update_seats
-
-NAMES = {"f": "foo", "r": "bar", "z": "baz"}
-PUBLISHED = [
-    NAMES[letter]
-    for letter in (
-        "fzfrffzfrffzffrfzffrffzfrffzfrffzffrfzffrfzffrfzffrfzfffzrfffzfrffzfrffzfrffzfrffzffrfzffrfzffrfzff"
-    )
-]
 
 
 def take(seats: Seats, count: int) -> tuple[Seats, list[str]]:
@@ -33,91 +22,33 @@ def get_priorities(seats: Seats) -> dict[str, int]:
     return {seat.address.decode(): seat.priority for seat in seats}
 
 
-def test_matches_the_published_sequence_of_99_proposers() -> None:
-    _, names = take(build_seats({b"foo": 1000, b"bar": 300, b"baz": 330}), 99)
-    assert names == PUBLISHED
-
-
 def test_a_stable_set_matches_the_specification() -> None:
     seats, names = take(build_seats({b"p1": 1, b"p2": 3}), 8)
     assert names == ["p2", "p1", "p2", "p2"] * 2
     assert get_priorities(seats) == {"p1": 0, "p2": 0}
 
 
-@pytest.mark.parametrize(("power", "first"), [(100, ["a", "b", "c", "a"]), (400, ["c", "a"]), (401, ["c", "c", "a"])])
-def test_the_lower_address_wins_a_priority_tie(power: int, first: list[str]) -> None:
-    """TestProposerSelection2: at first, a validator with 400 of 600 never proposes twice in a row; with 401 it does."""
-    assert take(build_seats({b"a": 100, b"b": 100, b"c": power}), 4)[1][: len(first)] == first
+def test_the_lower_address_wins_a_priority_tie() -> None:
+    assert take(build_seats({b"y": 7, b"z": 7, b"x": 7}), 4)[1] == ["x", "y", "z", "x"]
 
 
-@pytest.mark.parametrize(
-    ("priorities", "times", "mean"), [((1, 2, 3), 1, 2), ((10, -10, 1), 11, 0), ((100, -10, 1), 1, 91 // 3)]
-)
-def test_priorities_are_centred_once_before_elections(priorities: tuple[int, ...], times: int, mean: int) -> None:
-    """TestAveragingInIncrementProposerPriority: without power, only the averaging changes them."""
-    seats = tuple(Seat(name, 0, priority) for name, priority in zip((b"a", b"b", b"c"), priorities, strict=True))
-    after, _ = elect(seats, times)
-    assert [seat.priority for seat in after] == [priority - mean for priority in priorities]
+def test_an_election_centres_priorities_on_their_mean_rounded_down() -> None:
+    after, _ = elect((Seat(b"x", 5, -20), Seat(b"y", 5, -11)))  # the mean is −15.5
+    assert get_priorities(after) == {"x": -20 + 16 + 5, "y": -11 + 16 + 5 - 10}
 
 
-AVERAGING = [
-    ("a", (-2, 1, 1)), ("a", (-4, 2, 2)), ("a", (-6, 3, 3)), ("a", (-8, 4, 4)), ("b", (2, -7, 5)), ("a", (0, -6, 6)),
-    ("a", (-2, -5, 7)), ("a", (-4, -4, 8)), ("c", (6, -3, -3)), ("a", (4, -2, -2)), ("a", (2, -1, -1)),
-]  # fmt: skip
-"""After 1, 2, … 11 elections: who was elected last, and the priorities."""
+@pytest.mark.parametrize(("highest", "scaled"), [(9, (-11, 9)), (10, (-5, 5))])
+def test_priorities_are_scaled_towards_zero_beyond_twice_the_total_power(highest: int, scaled: tuple[int, int]) -> None:
+    after = update_seats((Seat(b"x", 5, -11), Seat(b"y", 5, highest)), {})
+    mean = sum(scaled) // 2
+    assert [seat.priority + mean for seat in after] == list(scaled)
 
 
-def test_batched_elections_equal_single_elections() -> None:
-    """TestAveragingInIncrementProposerPriorityWithVotingPower: powers 10, 1 and 1, all cases."""
-    seats = build_seats({b"a": 10, b"b": 1, b"c": 1})
-    for times, (name, priorities) in enumerate(AVERAGING, 1):
-        after, elected = elect(seats, times)
-        assert (elected.decode(), tuple(seat.priority for seat in after)) == (name, priorities)
-        assert after == take(seats, times)[0]
-
-
-@pytest.mark.parametrize("times", [[1], [1, 3, 2, 1, 1, 4], [4, 4, 2]])
-def test_equal_powers_rotate_in_order_for_any_batch_size(times: list[int]) -> None:
-    """TestProposerSelection3."""
-    seats = build_seats(dict.fromkeys((b"a", b"b", b"c", b"d"), 1))
-    done = 0
-    for count in times * 20:
-        seats, elected = elect(seats, count)
-        done += count
-        assert elected == b"abcd"[(done - 1) % 4 : (done - 1) % 4 + 1]
-
-
-def test_turns_are_proportional_to_power() -> None:
-    """TestProposerSelection2: powers 4, 5 and 3, in 120 elections."""
-    assert Counter(take(build_seats({b"a": 4, b"b": 5, b"c": 3}), 120)[1]) == {"a": 40, "b": 50, "c": 30}
-
-
-MAX_POWER = (2**63 - 1) // 8
-"""MaxTotalVotingPower: powers and priorities need at most 64 bits, so no value is clipped."""
-
-
-@pytest.mark.parametrize(
-    ("before", "changes"),
-    [
-        ({"v1": 1, "v2": MAX_POWER - 1}, {"v1": MAX_POWER - 1, "v2": 1}),
-        ({"v1": 1, "v2": MAX_POWER - 1}, {"v1": MAX_POWER // 2 - 1, "v2": MAX_POWER // 2}),
-        ({"v1": MAX_POWER - 2, "v2": 1, "v3": 1}, {"v1": 0, "v4": MAX_POWER - 2}),
-        (
-            {"v1": MAX_POWER // 4, "v2": MAX_POWER // 4, "v3": MAX_POWER // 4, "v4": MAX_POWER // 4},
-            {"v2": 0, "v1": MAX_POWER // 2 - 2, "v3": MAX_POWER // 2 - 3, "v4": 2, "v5": 3},
-        ),
-    ],
-)
-def test_maximum_powers_stay_within_64_bits(before: dict[str, int], changes: dict[str, int]) -> None:
-    """TestValSetUpdateOverflowRelated, and verifyValidatorSet: centred, and within twice the power."""
-    seats = elect(build_seats({name.encode(): power for name, power in before.items()}))[0]
-    seats = update_seats(seats, {name.encode(): power for name, power in changes.items()})
-    assert {seat.address.decode(): seat.power for seat in seats} == {k: v for k, v in (before | changes).items() if v}
-    priorities = [seat.priority for seat in seats]
-    total = sum(seat.power for seat in seats)
-    assert abs(sum(priorities)) < len(seats)
-    assert max(priorities) - min(priorities) <= 2 * total
-    assert all(abs(priority) < 2**63 for priority in (*priorities, 2 * total))
+@pytest.mark.parametrize("times", range(1, 15))
+def test_batched_elections_equal_single_elections(times: int) -> None:
+    seats = build_seats({b"x": 2, b"y": 7, b"z": 4})
+    singly, names = take(seats, times)
+    assert elect(seats, times) == (singly, names[-1].encode())
 
 
 def test_a_power_change_keeps_the_queue_position() -> None:

@@ -161,7 +161,7 @@ def make_precompile_cases() -> list[Case]:
         sizes = [max((number.bit_length() + 7) // 8, 1) for number in (base, exponent, modulus)]
         numbers = [number.to_bytes(size) for number, size in zip((base, exponent, modulus), sizes, strict=True)]
         inputs[5].append(b"".join(word(size) for size in sizes) + b"".join(numbers))
-    digest = "456e9aea5e197a1f1af7a3e85a3212fa4049a3ba34c2289b4c860fc0b0c64ef3"
+    digest = "456e9aea5e197a1f1af7a3e85a3212fa4049a3ba34c2289b4c860fc0b0c64ef3"  # the example of evm.codes
     r = "9242685bf161793cc25603c231bc2f568eb630ea16aa137d2664ac8038825608"
     s = "4f8ae3bd7535248d0bd448298cc2e2071e56992d0774dc340c368ae950852ada"
     signed = [bytes.fromhex(digest), word(28), bytes.fromhex(r), bytes.fromhex(s)]

@@ -1,4 +1,4 @@
-"""The curve BN254: group laws, the vectors of Ethereum's clients, and bilinear pairings."""
+"""The curve BN254: group laws, three results of go-ethereum, and bilinear pairings."""
 
 import pytest
 from hypothesis import given, settings
@@ -79,7 +79,7 @@ def test_adds_the_identity_the_same_point_and_the_inverse() -> None:
         (8, "", f"{1:064x}"),
     ],
 )  # fmt: skip
-def test_matches_the_vectors_of_other_clients(number: int, data: str, output: str) -> None:
+def test_matches_published_results(number: int, data: str, output: str) -> None:
     assert call(number, bytes.fromhex(data)).output.hex() == output
 
 

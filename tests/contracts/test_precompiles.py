@@ -109,7 +109,7 @@ def test_modexp_computes_fermats_little_theorem() -> None:
 
 
 def test_ecrecover_finds_the_signer() -> None:
-    """A signature from Ethereum's test suites.
+    """A signature from ethereum/tests, stPreCompiledContracts2/CALLCODEEcrecover0.
 
     A wrong v or an s out of range recovers no address, at the same price.
     """

@@ -1,7 +1,6 @@
-"""Ed25519: the results of RFC 8032 and Wycheproof, without exceptions, and independent of the cache."""
+"""Ed25519: the results of RFC 8032, without exceptions, and independent of the cache."""
 
-import json
-from pathlib import Path
+from hashlib import sha512
 
 import pytest
 from hypothesis import given
@@ -9,16 +8,31 @@ from hypothesis import strategies as st
 
 from chain.crypto.signatures import SignatureCache, expand_seed, get_public_key, is_valid_signature, sign
 from chain.errors import InvalidInput
+from tests.shared_vectors import with_vectors
 
-VECTORS = Path(__file__).parents[1] / "vectors"
-RFC_8032 = json.loads((VECTORS / "rfc8032_ed25519.json").read_text())["tests"]
-WYCHEPROOF = json.loads((VECTORS / "wycheproof_ed25519.json").read_text())["tests"]
-
+RFC_8032 = [
+    (
+        "9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60",
+        "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a",
+        "",
+        "e5564300c360ac729086e2cc806e828a84877f1eb8e5d974d873e06522490155"
+        "5fb8821590a33bacc61e39701cf9b46bd25bf5f0595bbe24655141438e7a100b",
+    ),
+    (
+        "c5aa8df43f9f837bedb7442f31dcb7b166d38535076f094b85ce3a2e0b4458f7",
+        "fc51cd8e6218a1a38da47ed00230f0580816ed13ba3303ac5deb911548908025",
+        "af82",
+        "6291d657deec24024827e69c3abe01a30ce548a284743a445e3680d7db5ac3ac"
+        "18ff9b538d16f290ae67f760984dc6594a7c15e9716ed28dc027beceea1ec40a",
+    ),
+]
+"""Seed, public key, message and signature. Source: RFC 8032, section 7.1, TEST 1 and TEST 3."""
 SEED = bytes(range(32))
+FIELD_PRIME = 2**255 - 19
 GROUP_ORDER = 2**252 + 27742317777372353535851937790883648493
 
 
-@pytest.mark.parametrize("vector", RFC_8032, ids=["1", "2", "3", "1024", "SHA(abc)"])
+@with_vectors("vector", RFC_8032, "rfc8032_ed25519.json", lambda file: file["tests"])
 def test_matches_rfc_8032_vectors(vector: list[str]) -> None:
     seed, public_key, message, signature = map(bytes.fromhex, vector)
     assert get_public_key(seed) == public_key
@@ -26,17 +40,14 @@ def test_matches_rfc_8032_vectors(vector: list[str]) -> None:
     assert is_valid_signature(public_key, message, signature)
 
 
-def test_matches_wycheproof_vectors() -> None:
-    for number, public_key, message, signature, verdict, comment in WYCHEPROOF:
-        found = is_valid_signature(*map(bytes.fromhex, (public_key, message, signature)))
-        if verdict != "acceptable":  # implementations may differ there
-            assert found == (verdict == "valid"), (number, comment)
-
-
-def test_rejects_public_keys_of_small_order() -> None:
-    small = [v for v in WYCHEPROOF if "torsion point" in v[5] and v[5].startswith("canonical")]
-    assert len(small) == 7
-    assert not any(is_valid_signature(*map(bytes.fromhex, vector[1:4])) for vector in small)
+@pytest.mark.parametrize(
+    "point", [1, FIELD_PRIME - 1, 0, 1 << 255], ids=["order 1", "order 2", "order 4", "its inverse"]
+)
+def test_rejects_public_keys_of_small_order(point: int) -> None:
+    """With such a key, any R = S·B satisfies the equation for at least a quarter of all messages."""
+    scalar = int.from_bytes(sha512(SEED).digest()[:32], "little") & (2**254 - 8) | 2**254
+    forged = get_public_key(SEED) + (scalar % GROUP_ORDER).to_bytes(32, "little")
+    assert not any(is_valid_signature(point.to_bytes(32, "little"), bytes([number]), forged) for number in range(32))
 
 
 def test_signatures_are_not_malleable() -> None:

@@ -1,8 +1,6 @@
 """EIP-1559, exactly, and the gas of transactions."""
 
-import json
 from itertools import pairwise
-from pathlib import Path
 
 import pytest
 from hypothesis import given
@@ -10,11 +8,15 @@ from hypothesis import strategies as st
 
 from chain.ledger.actions import Transfer
 from chain.ledger.fees import compute_base_fee, compute_effective_tip, compute_intrinsic_gas
+from tests.shared_vectors import with_vectors
 
-VECTORS = json.loads((Path(__file__).parents[1] / "vectors" / "eip1559.json").read_text())["vectors"]
+PUBLISHED = [
+    (1_000_000_000, 30_029_122, 30_025_257, 1_124_967_822),  # Ethereum's blocks 12 965 000 and 12 965 001
+    (1_000_000_000, 20_000_000, 9_000_000, 987_500_000),  # go-ethereum, eip1559_test.go
+]
 
 
-@pytest.mark.parametrize(("base_fee", "gas_limit", "gas_used", "expected"), VECTORS)
+@with_vectors("base_fee, gas_limit, gas_used, expected", PUBLISHED, "eip1559.json", lambda file: file["vectors"])
 def test_base_fee_matches_known_vectors(base_fee, gas_limit, gas_used, expected):
     assert compute_base_fee(gas_limit, gas_used, base_fee) == expected
 

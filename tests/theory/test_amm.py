@@ -1,8 +1,4 @@
-"""A constant-product pool in closed form, checked against Uniswap's outputs (tests/vectors/defi/uniswap_v2.json)."""
-
-import json
-from pathlib import Path
-from typing import Any
+"""A constant-product pool in closed form, checked against Uniswap's outputs."""
 
 import pytest
 from hypothesis import given
@@ -24,16 +20,12 @@ from chain.theory.amm import (
     find_best_sandwich,
     is_sandwich_profitable,
 )
+from tests.theory.published_defi import with_pool_rows
 
 COIN = 10**18
-VECTORS: dict[str, Any] = json.loads((Path(__file__).parents[1] / "vectors" / "defi" / "uniswap_v2.json").read_text())
 
 
-def get_rows(name: str) -> list[tuple[int, ...]]:
-    return [tuple(map(int, row)) for row in VECTORS[name]["rows"]]
-
-
-@pytest.mark.parametrize(("amount", "x", "y", "out"), get_rows("input_price"))
+@with_pool_rows("input_price", "amount, x, y, out")
 def test_swap_outputs_match_published_values(amount: int, x: int, y: int, out: int) -> None:
     assert compute_amount_out(amount * COIN, x * COIN, y * COIN) == out
 
@@ -43,18 +35,18 @@ def test_small_swaps_match_published_values() -> None:
     assert compute_amount_in(1, 100, 100) == 2
 
 
-@pytest.mark.parametrize(("true_x", "true_y", "x", "y"), get_rows("arbitrage"))
+@with_pool_rows("arbitrage", "true_x, true_y, x, y")
 def test_arbitrage_matches_published_values(true_x: int, true_y: int, x: int, y: int) -> None:
     assert compute_reserves_after_arbitrage(true_x, true_y, Reserves(10 * COIN, 1000 * COIN)) == (x, y)
 
 
-@pytest.mark.parametrize(("true_x", "true_y", "x", "y"), get_rows("liquidity_value_after_arbitrage"))
+@with_pool_rows("liquidity_value_after_arbitrage", "true_x, true_y, x, y")
 def test_share_value_after_arbitrage_matches_published_values(true_x: int, true_y: int, x: int, y: int) -> None:
     reserves = compute_reserves_after_arbitrage(true_x, true_y, Reserves(10 * COIN, 1000 * COIN))
     assert compute_liquidity_value(5 * COIN, reserves, 100 * COIN) == (x, y)
 
 
-@pytest.mark.parametrize(("true_x", "true_y", "x", "y"), get_rows("liquidity_value_with_the_sixth"))
+@with_pool_rows("liquidity_value_with_the_sixth", "true_x, true_y, x, y")
 def test_share_value_with_the_protocol_fee_matches_published_values(true_x: int, true_y: int, x: int, y: int) -> None:
     before = Reserves(20 * COIN, 2000 * COIN)
     reserves = compute_reserves_after_arbitrage(true_x, true_y, before)

@@ -1,7 +1,5 @@
-"""Interest, health and liquidation in closed form, checked against the points in tests/vectors/defi/rates.json."""
+"""Interest, health and liquidation in closed form, checked against Compound's and Aave's results."""
 
-import json
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -20,13 +18,14 @@ from chain.theory.lending import (
     compute_supply_rate,
     compute_utilization,
 )
+from tests.shared_vectors import with_vectors
+from tests.theory.published_defi import with_aave_rates, with_jump_rates
 
-VECTORS: dict[str, Any] = json.loads((Path(__file__).parents[1] / "vectors" / "defi" / "rates.json").read_text())
 PERCENT = WAD // 100
 BLOCKS_PER_YEAR = 2_102_400
 
 
-@pytest.mark.parametrize("case", VECTORS["compound"]["cases"])
+@with_jump_rates
 def test_rates_match_compounds_values(case: dict[str, Any]) -> None:
     """With the published tests' tolerance: exact per year, and 0.01 points per block, where parameters are rounded."""
     base, slope, jump, kink = (case[name] * PERCENT for name in ("base", "slope", "jump", "kink"))
@@ -39,7 +38,12 @@ def test_rates_match_compounds_values(case: dict[str, Any]) -> None:
         assert block * BLOCKS_PER_YEAR / PERCENT == pytest.approx(rate, abs=1e-2)
 
 
-@pytest.mark.parametrize(("cash", "borrows"), [tuple(map(int, pair)) for pair in VECTORS["compound"]["inputs"]])
+@with_vectors(
+    "cash, borrows",
+    [(0, 0), (7, 3)],
+    "defi/rates.json",
+    lambda file: [tuple(map(int, pair)) for pair in file["compound"]["inputs"]],
+)
 def test_rates_follow_from_compounds_inputs(cash: int, borrows: int) -> None:
     """10 % and 45 %, in units of any size."""
     exact = 0.1 + 0.45 * (borrows / (cash + borrows) if borrows else 0)
@@ -47,7 +51,7 @@ def test_rates_follow_from_compounds_inputs(cash: int, borrows: int) -> None:
     assert rate / WAD == pytest.approx(exact, abs=1e-15)
 
 
-@pytest.mark.parametrize("case", VECTORS["aave"]["cases"], ids=lambda case: case["name"])
+@with_aave_rates
 def test_rates_match_aaves_values(case: dict[str, Any]) -> None:
     for available, borrowed, rate in case["rows"]:
         assert compute_aave_rate(int(available), int(borrowed), *map(int, case["parameters"])) == int(rate)

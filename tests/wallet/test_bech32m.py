@@ -1,7 +1,4 @@
-"""Bech32m with every vector of BIP-350, its guarantee to detect errors, and 5-bit values."""
-
-import json
-from pathlib import Path
+"""Bech32m with the vectors of BIP-350, its guarantee to detect errors, and 5-bit values."""
 
 import pytest
 from hypothesis import given
@@ -9,13 +6,31 @@ from hypothesis import strategies as st
 
 from chain.errors import InvalidAddress, InvalidInput
 from chain.wallet.bech32m import CHARSET, bech32m_decode, bech32m_encode, join_bytes, split_bytes
+from tests.shared_vectors import with_vectors
 
-VECTORS = json.loads((Path(__file__).parents[1] / "vectors" / "bip350.json").read_text())["tests"]
+PUBLISHED = {
+    "bech32m": [("A1LQFN3A", ""), ("abcdef1l7aum6echk45nj3s0wdvt2fg8x9yrzpqzd3ryx", "")],
+    "not bech32m": [
+        ("qyrz8wqd2c9m", "No separator character"),
+        ("16plkw9", "empty HRP"),
+        ("y1b0jsk6g", "Invalid data character"),
+        ("in1muywd", "Too short checksum"),
+    ],
+    "segwit": [
+        ("BC1SW50QGDZ25J", "6002751e"),
+        ("BC1QW508D6QEJXTDG4Y5R3ZARVARY0C5XW7KV8F3T4", "0014751e76e8199196d454941c45d1b3a323f1433bd6"),
+    ],
+    "not segwit": [("tb1p0xlxvlhemja6c4dqv22uapctqupfhlxm9h8z3k2e72q4k9hcz7vq47Zagq", "Mixed case")],
+}
+"""Texts by kind, each with its script or the reason why it is invalid. Source: BIP-350, "Test vectors"."""
 VALUES = st.lists(st.integers(0, 31), max_size=40)
 
 
-def get_vectors(kind: str) -> list[tuple[str, str]]:
-    return [(text, detail) for found, text, detail in VECTORS if found == kind]
+def with_texts(kind: str, names: str) -> pytest.MarkDecorator:
+    """Parametrize a test with the BIP's texts of one kind."""
+    return with_vectors(
+        names, PUBLISHED[kind], "bip350.json", lambda file: [row[1:] for row in file["tests"] if row[0] == kind]
+    )
 
 
 def decode_segwit(text: str) -> str:
@@ -28,13 +43,13 @@ def decode_segwit(text: str) -> str:
     return bytes((0x50 + version, len(program), *program)).hex()
 
 
-@pytest.mark.parametrize("text", [text for text, _ in get_vectors("bech32m")])
-def test_accepts_valid_bip_350_strings(text: str) -> None:
+@with_texts("bech32m", "text, detail")
+def test_accepts_valid_bip_350_strings(text: str, detail: str) -> None:
     prefix, values = bech32m_decode(text)
     assert bech32m_encode(prefix, values) == text.lower()
 
 
-@pytest.mark.parametrize(("text", "reason"), get_vectors("not bech32m"))
+@with_texts("not bech32m", "text, reason")
 def test_rejects_invalid_bip_350_strings(text: str, reason: str) -> None:
     expected = {
         "HRP character out of range": "bech32m prefix",
@@ -51,7 +66,7 @@ def test_rejects_invalid_bip_350_strings(text: str, reason: str) -> None:
         bech32m_decode(text)
 
 
-@pytest.mark.parametrize(("text", "script"), get_vectors("segwit"))
+@with_texts("segwit", "text, script")
 def test_accepts_valid_bip_350_segwit_addresses(text: str, script: str) -> None:
     if script.startswith("00"):  # version 0 still uses bech32, which is told apart
         with pytest.raises(InvalidAddress, match="this one is right for bech32"):
@@ -60,7 +75,7 @@ def test_accepts_valid_bip_350_segwit_addresses(text: str, script: str) -> None:
         assert decode_segwit(text) == script
 
 
-@pytest.mark.parametrize(("text", "reason"), get_vectors("not segwit"))
+@with_texts("not segwit", "text, reason")
 def test_rejects_invalid_bip_350_segwit_addresses(text: str, reason: str) -> None:
     expected = r"right for bech32$" if "Bech32 instead of" in reason else "allowed"
     with pytest.raises(InvalidAddress, match=expected):

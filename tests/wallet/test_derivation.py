@@ -1,9 +1,7 @@
 """Key derivation: the vectors of SLIP-0010 and SEP-0005, compared with bip-utils and well-known wallets."""
 
-import json
 from base64 import b32decode
 from hashlib import blake2b
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -15,10 +13,59 @@ from chain.wallet.address import compute_address, encode_ethereum_address
 from chain.wallet.derivation import DEFAULT_PATH, HARDENED, PRESETS, derive_key, get_path, parse_path
 from chain.wallet.mnemonic import check_phrase, to_seed
 from chain.wallet.secret import Secret
+from tests.shared_vectors import with_vectors
 
-VECTORS = json.loads((Path(__file__).parents[1] / "vectors" / "slip10_ed25519.json").read_text())["tests"]
-STELLAR = json.loads((Path(__file__).parents[1] / "vectors" / "sep0005.json").read_text())["tests"]
-WALLETS = json.loads((Path(__file__).parents[1] / "vectors" / "wallets_ed25519.json").read_text())["tests"]
+SLIP_10 = [
+    (
+        "000102030405060708090a0b0c0d0e0f",
+        "m",
+        "90046a93de5380a72b5e45010748567d5ea02bbf6522f979e05c0d8d8ca9fffb",
+        "2b4be7f19ee27bbf30c667b642d5f4aa69fd169872f8fc3059c08ebae2eb19e7",
+        "a4b2856bfec510abab89753fac1ac0e1112364e7d250545963f135f2a33188ed",
+    ),
+    (
+        "000102030405060708090a0b0c0d0e0f",
+        "m/0'/1'",
+        "a320425f77d1b5c2505a6b1b27382b37368ee640e3557c315416801243552f14",
+        "b1d0bad404bf35da785a64ca1ac54b2617211d2777696fbffaf208f746ae84f2",
+        "1932a5270f335bed617d5b935c80aedb1a35bd9fc1e31acafd5372c30f5c1187",
+    ),
+]
+"""Seed, path, chain code, private key and public key. Source: SLIP-0010, "Test vector 1 for ed25519"."""
+SEP_5 = {
+    "phrase": "illness spike retreat truth genius clock brain pass fit cave bargain toe",
+    "passphrase": "",
+    "seed": (
+        "e4a5a632e70943ae7f07659df1332160937fad82587216a4c64315a0fb39497e"
+        "e4a01f76ddab4cba68147977f3a147b6ad584c41808e8238a07f6cc4b582f186"
+    ),
+    "keys": [
+        (
+            "GDRXE2BQUC3AZNPVFSCEZ76NJ3WWL25FYFK6RGZGIEKWE4SOOHSUJUJ6",
+            "SBGWSG6BTNCKCOB3DIFBGCVMUPQFYPA2G4O34RMTB343OYPXU5DJDVMN",
+        ),
+    ],
+}
+"""Source: SEP-0005, the first test case and its first account."""
+WALLETS = [
+    # The Solana cookbook, on restoring a key pair from a mnemonic
+    {
+        "preset": "solana-keygen",
+        "phrase": "pill tomorrow foster begin walnut borrow virtual kick shift mutual shoe scatter",
+        "keys": ["5ZWj7a1f8tWkjBESHKgrLmXshuXxqeY9SYcfbshpAqPG"],
+    },
+    {
+        "preset": "solana",
+        "phrase": "neither lonely flavor argue grass remind eye tag avocado spot unusual intact",
+        "keys": ["5vftMkHL72JaJG6ExQfGAsT2uGVHpRR7oTNUPMs68Y2N"],
+    },
+    # The README of near-seed-phrase-rs
+    {
+        "preset": "near",
+        "phrase": "fortune conduct light unusual gloom process wrap spare season exact anchor devote",
+        "keys": ["2PQENDq3KABdr7cw1TH5B4AdXLqcyNXTTpWbdZh7k828"],
+    },
+]
 SEED = to_seed(check_phrase("abandon " * 11 + "about"))
 BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
 
@@ -28,7 +75,7 @@ def decode_base58(key: str) -> bytes:
     return sum(BASE58.index(digit) * 58**power for power, digit in enumerate(reversed(key))).to_bytes(32)
 
 
-@pytest.mark.parametrize("vector", VECTORS, ids=lambda vector: f"{vector[0][:4]} {vector[1]}")
+@with_vectors("vector", SLIP_10, "slip10_ed25519.json", lambda file: file["tests"])
 def test_matches_slip_0010_vectors(vector: list[str]) -> None:
     seed, path, chain_code, private_key, public_key = vector
     key = derive_key(Secret(bytes.fromhex(seed)), path)
@@ -74,7 +121,7 @@ def test_non_ethereum_paths_must_be_fully_hardened(path: str) -> None:
         derive_key(SEED, path)
 
 
-@pytest.mark.parametrize("vector", STELLAR, ids=lambda vector: vector["phrase"].split()[0])
+@with_vectors("vector", [SEP_5], "sep0005.json", lambda file: file["tests"])
 def test_matches_sep_0005_vectors(vector: dict[str, Any]) -> None:
     """A strkey is a version byte, 32 bytes of key and a two-byte checksum, in base 32."""
     seed = to_seed(check_phrase(vector["phrase"]), Secret(vector["passphrase"]))
@@ -85,7 +132,7 @@ def test_matches_sep_0005_vectors(vector: dict[str, Any]) -> None:
         assert key.private_key.reveal() == b32decode(private)[1:33]
 
 
-@pytest.mark.parametrize("vector", WALLETS, ids=lambda vector: vector["preset"])
+@with_vectors("vector", WALLETS, "wallets_ed25519.json", lambda file: file["tests"])
 def test_phrases_of_other_wallets_give_their_published_keys(vector: dict[str, Any]) -> None:
     seed = to_seed(check_phrase(vector["phrase"]), Secret(vector.get("passphrase", "")))
     for number, key in enumerate(vector.get("keys", ())):

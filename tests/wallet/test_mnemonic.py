@@ -1,8 +1,7 @@
 """Recovery phrases: the official vectors in ten languages, and common mistakes."""
 
-import json
 import unicodedata
-from pathlib import Path
+from typing import Any
 
 import pytest
 from hypothesis import given
@@ -25,19 +24,47 @@ from chain.wallet.mnemonic import (
     to_seed,
 )
 from chain.wallet.secret import Secret
+from tests.shared_vectors import with_vectors
 
-VECTORS = json.loads((Path(__file__).parents[1] / "vectors" / "bip39_trezor.json").read_text("utf-8"))["tests"]
 ZEROS = "abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon about"
+PUBLISHED = {
+    "english": [
+        (
+            "00" * 16,
+            ZEROS,
+            "c55257c360c07c72029aebc1b53c05ed0362ada38ead3e3e9efa3708e5349553"
+            "1f09a6987599d18264c1e1c92f2cf141630c7a3c4ab7c81b2f001698e7463b04",
+        ),
+        (
+            "ff" * 32,
+            "zoo " * 23 + "vote",
+            "dd48c104698c30cfe2b6142103248622fb7bb0ff692eebb00089b32d22484e16"
+            "13912f0a5b694407be899ffd31ed3992c456cdf60f5d4564b8ba3f05a69890ad",
+        ),
+    ],
+    "spanish": [
+        (
+            "7f" * 16,
+            "ligero vista talar yogur venta queso yacer trozo ligero vista talar zafiro",
+            "1580aa5d5d67057b3a0a12253c283b93921851555529d0bbe9634349d6410292"
+            "16f791ddce3527819d44d833a0df3500b15fd8ba4cae7ca24e1464b9167de633",
+        )
+    ],
+}
+"""Entropy, phrase and seed. Source: vectors.json of trezor/python-mnemonic, to which BIP-39 refers."""
 
 
 def nfkd(text: str) -> str:
     return unicodedata.normalize("NFKD", text)
 
 
-@pytest.mark.parametrize("language", sorted({vector[0] for vector in VECTORS}))
-def test_matches_trezor_vectors(language: str) -> None:
-    vectors = [vector[1:] for vector in VECTORS if vector[0] == language]
-    assert len(vectors) == 24
+def group_by_language(file: dict[str, Any]) -> list[tuple[str, list[list[str]]]]:
+    languages = sorted({row[0] for row in file["tests"]})
+    return [(language, [row[1:] for row in file["tests"] if row[0] == language]) for language in languages]
+
+
+@with_vectors("language, vectors", PUBLISHED.items(), "bip39_trezor.json", group_by_language)
+def test_matches_trezor_vectors(language: str, vectors: list[list[str]]) -> None:
     for entropy, words, seed in vectors:
         assert nfkd(build_phrase(bytes.fromhex(entropy), language).reveal()) == nfkd(words)
         phrase = check_phrase(words, language)

@@ -17,6 +17,7 @@ from chain.ledger.transaction import Transaction
 from chain.units import Address
 from chain.wallet.derivation import derive_key
 from chain.wallet.mnemonic import check_phrase, to_seed
+from tests.app.wallet.published_labels import PUBLISHED_LABELS
 
 Chainroom = Callable[..., Result]
 CheckFailure = Callable[..., None]
@@ -130,12 +131,12 @@ def test_an_account_is_hidden_and_renamed(do: Do, restored: str) -> None:
 def test_exports_and_imports_labels(
     do: Do, chainroom: Chainroom, check_failure: CheckFailure, restored: str, tmp_path: Path
 ) -> None:
-    vector = (Path(__file__).parents[2] / "vectors" / "bip329.jsonl").read_text()
-    (tmp_path / "in.jsonl").write_text(json.dumps({"type": "addr", "ref": TO, "label": "Bakery"}) + "\n" + vector)
+    bakery = json.dumps({"type": "addr", "ref": TO, "label": "Bakery"})
+    (tmp_path / "in.jsonl").write_text(bakery + "\n" + PUBLISHED_LABELS)
     assert json.loads(do("labels", "import", tmp_path / "in.jsonl", "--json"))["addresses"] == 1
     do("labels", "export", tmp_path / "out.jsonl")
     exported = [json.loads(line) for line in (tmp_path / "out.jsonl").read_text().splitlines()]
-    assert all(json.loads(line) in exported for line in vector.splitlines())
+    assert all(json.loads(line) in exported for line in PUBLISHED_LABELS.splitlines())
     assert do("labels", "export") == do("labels", "export", "-") == (tmp_path / "out.jsonl").read_text()
     check_failure(chainroom("wallet", "labels", "import", tmp_path / "none"), "there is no such file")
     check_failure(chainroom("wallet", "labels", "export", tmp_path / "out.jsonl"), "exists already")

@@ -9,26 +9,32 @@ from hypothesis import strategies as st
 
 from app.wallet.labels import LABEL_LIMIT, LabelBook, format_labels, parse_labels
 from chain.errors import InvalidInput
+from tests.app.wallet.published_labels import PUBLISHED_LABELS
+from tests.shared_vectors import find_vectors
 
 TRANSACTION = bytes(range(32))
-VECTOR = (Path(__file__).parents[2] / "vectors" / "bip329.jsonl").read_text()
 
 
-def test_the_bip_329_vector_round_trips() -> None:
-    reading = parse_labels(VECTOR)
+def check_round_trip(text: str) -> None:
+    reading = parse_labels(text)
     assert reading.problems == ()
-    assert [record["type"] for record in reading.records] == ["tx", "addr", "pubkey", "input", "output", "xpub", "tx"]
-    assert format_labels(reading.records) == "".join(
-        json.dumps(json.loads(line)) + "\n" for line in VECTOR.splitlines()
-    )
+    assert format_labels(reading.records) == "".join(json.dumps(json.loads(line)) + "\n" for line in text.splitlines())
+
+
+def test_published_labels_round_trip() -> None:
+    check_round_trip(PUBLISHED_LABELS)
+
+
+def test_the_whole_vector_of_bip_329_round_trips() -> None:
+    check_round_trip(find_vectors("bip329.jsonl").read_text(encoding="utf-8"))
 
 
 def test_unknown_types_and_fields_are_kept(tmp_path: Path) -> None:
     line = '{"type": "invoice", "ref": "7", "label": "ü", "height": 3, "rate": {"USD": 1.5}}\n'
     book = LabelBook(tmp_path / "labels.json")
-    book.add(parse_labels(line + VECTOR).records)
+    book.add(parse_labels(line + PUBLISHED_LABELS).records)
     book = LabelBook(tmp_path / "labels.json")
-    assert format_labels(book.records) == line + format_labels(parse_labels(VECTOR).records)
+    assert format_labels(book.records) == line + format_labels(parse_labels(PUBLISHED_LABELS).records)
 
 
 def test_a_malformed_line_does_not_affect_the_others() -> None:

@@ -1,6 +1,5 @@
 """Addresses on real blockchains, checked against published vectors, on the command line and on the screen."""
 
-import json
 from pathlib import Path
 
 import pytest
@@ -11,8 +10,6 @@ from app.wallet import real_addresses
 from app.wallet.real_addresses import compute_real_addresses
 from app.wallet.screens.manage import show_addresses
 from chain.wallet.mnemonic import NO_PASSPHRASE, check_phrase
-
-VECTORS = Path(__file__).parents[2] / "vectors"
 
 
 @pytest.mark.parametrize(
@@ -30,27 +27,23 @@ VECTORS = Path(__file__).parents[2] / "vectors"
             "m/1852'/1815'/0'/0/0",
             "addr1qx2fxv2umyhttkxyxp8x0dlpdt3k6cwng5pxj3jhsydzer3jcu5d8ps7zex2k2xt3uqxgjqnnj83ws8lhrn648jjxtwqfjkjv7",
         ),
+        # The Solana cookbook; the first test case of SEP-0005
+        (
+            "neither lonely flavor argue grass remind eye tag avocado spot unusual intact",
+            "m/44'/501'/0'/0'",
+            "5vftMkHL72JaJG6ExQfGAsT2uGVHpRR7oTNUPMs68Y2N",
+        ),
+        (
+            "illness spike retreat truth genius clock brain pass fit cave bargain toe",
+            "m/44'/148'/0'",
+            "GDRXE2BQUC3AZNPVFSCEZ76NJ3WWL25FYFK6RGZGIEKWE4SOOHSUJUJ6",
+        ),
     ],
 )
 def test_addresses_match_published_vectors(phrase: str, path: str, address: str) -> None:
     pytest.importorskip("bip_utils")
     found = {entry.path: entry.address for entry in compute_real_addresses(check_phrase(phrase), NO_PASSPHRASE)}
     assert found[path] == address
-
-
-def test_solana_and_stellar_addresses_match_published_vectors() -> None:
-    pytest.importorskip("bip_utils")
-    vectors = json.loads((VECTORS / "wallets_ed25519.json").read_text())["tests"]
-    solana = next(vector for vector in vectors if vector["preset"] == "solana")
-    stellar = json.loads((VECTORS / "sep0005.json").read_text())["tests"][0]
-    for vector, address, path in (
-        (solana, solana["keys"][0], "m/44'/501'/0'/0'"),
-        (stellar, stellar["keys"][0][0], "m/44'/148'/0'"),
-    ):
-        found = {
-            entry.path: entry.address for entry in compute_real_addresses(check_phrase(vector["phrase"]), NO_PASSPHRASE)
-        }
-        assert found[path] == address
 
 
 async def test_the_page_shows_addresses_and_no_secret(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

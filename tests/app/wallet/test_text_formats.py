@@ -34,12 +34,12 @@ from chain.simulation.simulation import Simulation
 from chain.units import COIN, SECOND, Address, NodeId, TimeUs
 from chain.wallet.address import decode_address, encode_address
 from chain.wallet.secret import Secret
+from tests.app.wallet.published_labels import PUBLISHED_LABELS, TRANSACTION_ID
 
 WORDS = Secret("abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon about")
 PASSWORD = Secret("violet tractor 81")
 BAKERY = Address(bytes(range(20)))
 BAKERY_TEXT = encode_address(BAKERY)
-VECTOR = (Path(__file__).parents[2] / "vectors" / "bip329.jsonl").read_text()
 
 
 @pytest.fixture
@@ -59,15 +59,15 @@ def line(kind: str, ref: str, label: str) -> str:
 def test_import_applies_known_labels_and_preserves_the_rest(wallets: Wallets) -> None:
     maya = wallets.accounts[0]
     assert maya.public_key is not None
-    text = line("addr", BAKERY_TEXT.upper(), "Bakery") + line("pubkey", maya.public_key.hex(), "Mine") + VECTOR
-    imported = import_labels(wallets, text)
-    assert (imported.accounts, imported.addresses, imported.transactions, imported.kept) == (1, 1, 2, 5)
+    text = line("addr", BAKERY_TEXT.upper(), "Bakery") + line("pubkey", maya.public_key.hex(), "Mine")
+    imported = import_labels(wallets, text + PUBLISHED_LABELS)
+    assert (imported.accounts, imported.addresses, imported.transactions, imported.kept) == (1, 1, 1, 2)
     assert wallets.accounts[0].label == "Mine"
     assert [(contact.label, contact.address) for contact in wallets.contacts] == [("Bakery", BAKERY)]
-    transaction = bytes.fromhex("f91d0a8a78462bc59398f2c5d7a84fcff491c26ba54c4833478b202796c8aafd")
+    transaction = bytes.fromhex(TRANSACTION_ID)
     assert wallets.labels.get_transaction_label(transaction) == "Transaction"
     exported = [json.loads(line) for line in export_labels(wallets).splitlines()]
-    assert all(json.loads(line) in exported for line in VECTOR.splitlines())
+    assert all(json.loads(line) in exported for line in PUBLISHED_LABELS.splitlines())
     assert {"type": "addr", "ref": BAKERY_TEXT, "label": "Bakery"} in exported
 
 

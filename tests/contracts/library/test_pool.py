@@ -1,7 +1,5 @@
 """The pool is Uniswap v2's pair: its published tests, and its invariants; see docs/contracts/pool.md."""
 
-import json
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -12,13 +10,9 @@ from hypothesis.stateful import RuleBasedStateMachine, invariant, rule
 from stage import ALICE, BOB, CAROL, NOBODY, Contract, Reverted
 
 from chain.theory.amm import Reserves, compute_amount_out, compute_liquidity_value
+from tests.theory.published_defi import with_pool_rows
 
 MINIMUM = 1000
-VECTORS: dict[str, Any] = json.loads((Path(__file__).parents[2] / "vectors" / "defi" / "uniswap_v2.json").read_text())
-
-
-def get_rows(name: str) -> list[tuple[int, ...]]:
-    return [tuple(map(int, row)) for row in VECTORS[name]["rows"]]
 
 
 def test_the_first_shares_are_the_square_root_of_the_product() -> None:
@@ -44,7 +38,7 @@ def test_adding_liquidity_emits_events() -> None:
     ]
 
 
-@pytest.mark.parametrize(("amount", "gold", "silver", "out"), get_rows("input_price"))
+@with_pool_rows("input_price", "amount, gold, silver, out")
 def test_outputs_match_the_published_values(amount: int, gold: int, silver: int, out: int) -> None:
     """Uniswap's tests "getInputPrice": the exact maximum output."""
     exchange = build_exchange(gold * UNIT, silver * UNIT)
@@ -56,7 +50,7 @@ def test_outputs_match_the_published_values(amount: int, gold: int, silver: int,
     assert tuple(exchange.pool.get("getReserves"))[:2] == ((gold + amount) * UNIT, silver * UNIT - out)
 
 
-@pytest.mark.parametrize(("out", "gold", "silver", "amount"), get_rows("optimistic"))
+@with_pool_rows("optimistic", "out, gold, silver, amount")
 def test_a_flash_swap_can_be_repaid_in_the_same_token(out: int, gold: int, silver: int, amount: int) -> None:
     """Uniswap's tests "optimistic"."""
     exchange = build_exchange(gold, silver)

@@ -1,7 +1,5 @@
 """Two notations of the same kinked rate curve, equal to Compound's and Aave's; see docs/contracts/lending.md."""
 
-import json
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -11,13 +9,13 @@ from hypothesis import strategies as st
 from stage import ALICE, Reverted, Stage
 
 from chain.theory.lending import RAY, compute_aave_rate, compute_jump_rate, compute_utilization
+from tests.theory.published_defi import with_aave_rates, with_jump_rates
 
-VECTORS: dict[str, Any] = json.loads((Path(__file__).parents[2] / "vectors" / "defi" / "rates.json").read_text())
 PERCENT = UNIT // 100
 AMOUNTS = st.integers(0, 10**30)
 
 
-@pytest.mark.parametrize("case", VECTORS["compound"]["cases"])
+@with_jump_rates
 def test_rates_match_compounds_reference_points(case: dict[str, Any]) -> None:
     parameters = (case[name] * PERCENT for name in ("base", "slope", "jump", "kink"))
     model = Stage().deploy("jump_rate_model", ALICE, *parameters)
@@ -28,7 +26,7 @@ def test_rates_match_compounds_reference_points(case: dict[str, Any]) -> None:
         assert model.get("borrow_rate_per_year", cash, borrows, borrows) == round(rate * 10) * PERCENT // 10
 
 
-@pytest.mark.parametrize("case", VECTORS["aave"]["cases"], ids=lambda case: case["name"])
+@with_aave_rates
 def test_rates_match_aaves_reference_points(case: dict[str, Any]) -> None:
     model = Stage().deploy("aave_rate_model", ALICE, *map(int, case["parameters"]))
     for available, borrowed, rate in case["rows"]:
@@ -62,7 +60,6 @@ def test_utilisation_is_at_most_one() -> None:
 
 
 def test_rejects_oversized_parameters() -> None:
-    """Compound's tests of overflow."""
     model = Stage().deploy("jump_rate_model", ALICE, 0, UNLIMITED, UNLIMITED, UNIT)
     for values in ((UNLIMITED, UNLIMITED, 0), (0, UNLIMITED, 0), (1, 1, 0)):
         with pytest.raises(Reverted):
