@@ -98,7 +98,8 @@ async def test_a_pasted_token_is_compiled_deployed_called_and_debugged(desktop: 
         await press(page, "d")
         await step_to(page, "ArrowRight", r"function\s_transfer")
         await step_to(page, "ArrowLeft", r"_transfer\(msg\.sender")
-    assert "GNU GENERAL PUBLIC LICENSE" in (host.folder / "licences.txt").read_text(encoding="utf-8")
+    licences = (host.folder / "licences.txt").read_text(encoding="utf-8")
+    assert "GNU GENERAL PUBLIC LICENSE" in licences.partition("is the Solidity compiler")[2]
 
 
 @pytest.mark.usefixtures("site")

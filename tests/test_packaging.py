@@ -18,6 +18,7 @@ from packaging.version import Version
 ROOT = Path(__file__).parents[1]
 PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 OURS = ("app", "chain", "chainroom")
+GPL_FOLDER = "chain/contracts/library/rules_6"
 OF_PYODIDE = ("js", "pyodide")
 NOT_EVERYWHERE = {"blake2b": ["blake2b-py"], "sha3": ["safe-pysha3"]}
 """Modules that may not be installed, and whose packages have other names."""
@@ -53,18 +54,31 @@ def test_contributing_names_every_pinned_pre_release() -> None:
 
 
 def test_the_notice_names_every_test_vector_and_only_files_that_exist() -> None:
-    named = {ROOT / name for name in re.findall(r"`((?:app|chain|tests|themes)/[^`]+)`", read("NOTICE.md"))}
+    named = {ROOT / name for name in re.findall(r"`((?:app|chain|tests|themes|tools)/[^`]+)`", read("NOTICE.md"))}
     assert [path for path in named if not path.exists()] == []
     vectors = (ROOT / "tests" / "vectors").rglob("*.json*")
     assert [path for path in vectors if named.isdisjoint({path, path.parent})] == []
 
 
+def test_one_folder_is_under_the_gpl_and_every_statement_of_the_licence_says_so() -> None:
+    assert PROJECT["license"] == "MIT AND GPL-3.0-only"
+    found = [path.relative_to(ROOT).as_posix() for folder in OURS for path in (ROOT / folder).rglob("LICEN[CS]E*")]
+    assert found == [f"{GPL_FOLDER}/LICENSE.txt"]
+    assert PROJECT["license-files"] == ["LICENSE", "NOTICE.md", *found]
+    assert read(found[0]).split()[:6] == ["GNU", "GENERAL", "PUBLIC", "LICENSE", "Version", "3,"]
+    for name in ("NOTICE.md", "CITATION.cff"):
+        assert PROJECT["license"] in read(name)
+        assert GPL_FOLDER in read(name)
+    assert "GPL-3.0-only" in read("README.md")
+
+
 @pytest.mark.e2e
 def test_a_build_in_a_used_folder_has_no_stale_files_and_no_tests(tmp_path: Path) -> None:
     pytest.importorskip("uv")
-    documents = {"README.md", "LICENSE", "NOTICE.md", "CHANGELOG.md", "requirements.lock"}
+    documents = {"README.md", "CHANGELOG.md", "requirements.lock", *PROJECT["license-files"]}
+    (tmp_path / GPL_FOLDER).mkdir(parents=True)
     for name in ("pyproject.toml", "setup.py", "MANIFEST.in", "pytest_chainroom.py", *documents):
-        shutil.copy(ROOT / name, tmp_path)
+        shutil.copy(ROOT / name, tmp_path / name)
     for name in ("app/kept.py", "build/lib/app/deleted.py", "tests/test_kept.py"):
         (tmp_path / name).parent.mkdir(parents=True)
         (tmp_path / name).touch()
@@ -72,7 +86,9 @@ def test_a_build_in_a_used_folder_has_no_stale_files_and_no_tests(tmp_path: Path
     subprocess.run([sys.executable, "-m", "uv", "build", "--quiet", "--sdist", "--wheel"], cwd=tmp_path, check=True)
     with ZipFile(next(tmp_path.glob("dist/*.whl"))) as wheel:
         assert [name for name in wheel.namelist() if name.startswith("app/")] == ["app/kept.py"]
-        assert any(name.endswith("licenses/NOTICE.md") for name in wheel.namelist())
+        about = f"chainroom-{PROJECT['version']}.dist-info"
+        assert {f"{about}/licenses/{name}" for name in PROJECT["license-files"]} <= set(wheel.namelist())
+        assert f"License-Expression: {PROJECT['license']}" in wheel.read(f"{about}/METADATA").decode()
     with tarfile.open(next(tmp_path.glob("dist/*.tar.gz"))) as archive:
         names = {name.partition("/")[2] for name in archive.getnames()}
     assert names >= documents

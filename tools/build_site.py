@@ -25,6 +25,7 @@ import msgspec
 
 from app.web.files import STATIC, build_colours
 from tools.site import packages
+from tools.site.licences import describe_chainroom
 from tools.site.manual import write_manual
 from tools.site.offline import CLASS_FOLDERS, compute_digest, list_needs, write_service_worker
 from tools.site.previews import Addresses, build_head, write_lesson_pages, write_pictures
@@ -122,8 +123,7 @@ def write_top(site: Path, third_party: Path, ours: Path, url: str) -> None:
     write_lesson_pages(site / "lessons", addresses)
     write_manual(site / "manual", addresses)
     write_service_worker(site, third_party, ours)
-    licences = [ROOT / "LICENSE", third_party / packages.LICENCES]
-    text = "chainroom\n\n" + "\n".join(path.read_text(encoding="utf-8") for path in licences)
+    text = describe_chainroom(ROOT) + "\n" + (third_party / packages.LICENCES).read_text(encoding="utf-8")
     (site / packages.LICENCES).write_text(text, encoding="utf-8-sig")  # hosts send no charset
     shutil.copy(ours / "program.zip", site)
     (site / ".nojekyll").touch()  # GitHub Pages then publishes the files as they are

@@ -1,9 +1,10 @@
-"""The licences of the third-party packages in the site, which require their notices in every copy."""
+"""The licences of chainroom and of the third-party packages in the site, which require their notices in every copy."""
 
 import json
 import re
 import subprocess
 import tarfile
+import tomllib
 import zipfile
 from pathlib import Path
 from typing import Final
@@ -32,6 +33,13 @@ new Function("module", "require", "__dirname", fs.readFileSync(process.argv[1], 
 for (const name of ["solidity_version", "solidity_license"]) console.log(module.exports.cwrap(name, "string", [])());
 """
 """The compiler contains its licence. Node.js would not load it as a file in a project whose scripts are ES modules."""
+
+
+def describe_chainroom(root: Path) -> str:
+    """Return the licence expression and the licence files that the package in a folder declares."""
+    project = tomllib.loads((root / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+    texts = [f"-- {name}\n\n{(root / name).read_text(encoding='utf-8')}" for name in project["license-files"]]
+    return "\n\n".join([f"chainroom ({project['license']})", *texts])
 
 
 def describe_packages(folder: Path, compiler: Path) -> str:
