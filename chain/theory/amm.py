@@ -1,10 +1,12 @@
 """Closed forms for constant-product pools: trades, arbitrage, liquidity and sandwich attacks.
 
-Amounts are integers as in Uniswap v2, and results are exact. Of ``a`` units paid in, ``0.997 a`` count, and ``(x +
-0.997 a) (y − out) ≥ x y``. Sources: Uniswap v2 periphery, UniswapV2Library and UniswapV2LiquidityMathLibrary (function
-names in the docstrings); G. Angeris, H.-T. Kao, R. Chiang, C. Noyes, T. Chitra, "An analysis of Uniswap markets", 2019,
-for bounds and losses; L. Zhou, K. Qin, C. F. Torres, D. V. Le, A. Gervais, "High-Frequency Trading on Decentralized
-On-Chain Exchanges", 2021, for sandwich attacks. Integer results do not depend on floats.
+Amounts are integers, as in pool.vy, and integer results do not depend on floats. Everything follows from the pool's
+rule: of ``a`` units paid in, ``0.997 a`` count, and ``(x + 0.997 a) (y − out) ≥ x y``.
+
+Sources: H. Adams, N. Zinsmeister, D. Robinson, "Uniswap v2 Core", 2020, for the rule and the protocol fee; G. Angeris,
+H.-T. Kao, R. Chiang, C. Noyes, T. Chitra, "An analysis of Uniswap markets", 2019, for arbitrage, bounds and losses;
+L. Zhou, K. Qin, C. F. Torres, D. V. Le, A. Gervais, "High-Frequency Trading on Decentralized On-Chain Exchanges", 2021,
+for sandwich attacks.
 """
 
 from math import isqrt, sqrt
@@ -12,6 +14,7 @@ from typing import Final, NamedTuple
 
 FEE_PER_1000: Final = 3
 _COUNTED: Final = 1000 - FEE_PER_1000
+_PROTOCOL_FEE_DIVISOR: Final = 6
 
 
 class Reserves(NamedTuple):
@@ -22,13 +25,13 @@ class Reserves(NamedTuple):
 
 
 def compute_amount_out(amount_in: int, reserve_in: int, reserve_out: int) -> int:
-    """Return the output of a pool for an input, rounded down (getAmountOut)."""
+    """Return the output of a pool for an input, rounded down."""
     counted = amount_in * _COUNTED
     return counted * reserve_out // (reserve_in * 1000 + counted)
 
 
 def compute_amount_in(amount_out: int, reserve_in: int, reserve_out: int) -> int:
-    """Return the input that a pool requires for an output below its reserve, rounded up (getAmountIn)."""
+    """Return the input that a pool requires for an output below its reserve, rounded up."""
     return reserve_in * amount_out * 1000 // ((reserve_out - amount_out) * _COUNTED) + 1
 
 
@@ -51,26 +54,40 @@ def compute_arbitrage_bounds(price: float) -> tuple[float, float]:
 
 
 def compute_arbitrage(true_x: int, true_y: int, reserves: Reserves) -> tuple[bool, int]:
-    """Return the most profitable trade if ``true_x`` units of X are worth ``true_y`` of Y elsewhere.
+    """Return whether the most profitable trade pays in X, and its input; ``(False, 0)`` if there is none.
 
-    The result is whether to pay in X (otherwise Y), and the amount; 0 if the pool's price is within the bounds
-    (computeProfitMaximizingTrade, which calls the two numbers true prices of tokens).
+    Elsewhere, ``true_x`` units of X are worth ``true_y`` units of Y, and both are positive. The trader pays in the
+    token of which the pool, at that price, has too little.
     """
     x, y = reserves
-    puts_in_x = x * true_y // y < true_x
-    source, target = (true_x, true_y) if puts_in_x else (true_y, true_x)
-    wanted = isqrt(x * y * 1000 * source // (target * _COUNTED))
-    present = (x if puts_in_x else y) * 1000 // _COUNTED
-    return (puts_in_x, wanted - present) if wanted > present else (False, 0)
+    pays_x = x * true_y < y * true_x
+    if pays_x:
+        amount = _compute_best_input(x, y, worth_in=true_x, worth_out=true_y)
+    else:
+        amount = _compute_best_input(y, x, worth_in=true_y, worth_out=true_x)
+    return (pays_x, amount) if amount > 0 else (False, 0)
+
+
+def _compute_best_input(reserve_in: int, reserve_out: int, *, worth_in: int, worth_out: int) -> int:
+    """Return the input with the greatest profit, if a unit of the output is worth ``p = worth_in / worth_out`` of it.
+
+    Let ``k`` be the product, ``r`` the input's reserve and ``g = 0.997``. By the pool's rule, an input ``a`` leaves
+    ``k / (r + g a)`` of the other token, so one more unit of input buys ``g k / (r + g a)²``. The profit grows until
+    that is worth just one unit: ``p g k = (r + g a)²``, or ``a = √(k p / g) − r / g``. This is not positive if the fee
+    exceeds the difference in price. Saved runs depend on the three roundings, all of them down.
+    """
+    product = reserve_in * reserve_out
+    radicand = product * worth_in * 1000 // (worth_out * _COUNTED)
+    return isqrt(radicand) - reserve_in * 1000 // _COUNTED
 
 
 def compute_reserves_after_arbitrage(true_x: int, true_y: int, reserves: Reserves) -> Reserves:
-    """Return the reserves after that trade (getReservesAfterArbitrage)."""
-    puts_in_x, amount = compute_arbitrage(true_x, true_y, reserves)
+    """Return the reserves after the trade of ``compute_arbitrage``. The whole input stays in the pool, with its fee."""
     x, y = reserves
+    pays_x, amount = compute_arbitrage(true_x, true_y, reserves)
     if amount == 0:
         return reserves
-    if puts_in_x:
+    if pays_x:
         return Reserves(x + amount, y - compute_amount_out(amount, x, y))
     return Reserves(x - compute_amount_out(amount, y, x), y + amount)
 
@@ -109,17 +126,28 @@ def find_best_loop(source: Reserves, target: Reserves) -> Loop:
 
 
 def compute_liquidity_value(shares: int, reserves: Reserves, total_shares: int, k_last: int = 0) -> Reserves:
-    """Return the amounts that liquidity shares can be redeemed for (computeLiquidityValue).
+    """Return the tokens for which shares can be redeemed: their fraction of each reserve, rounded down.
 
-    ``k_last`` is the pool's value if a sixth of the fees goes to the protocol, else 0. The shares minted for it are
-    included.
+    ``k_last`` is the product after the last deposit or withdrawal, or 0 without a protocol fee. The protocol gets its
+    new shares first, which makes the fraction smaller.
     """
-    x, y = reserves
-    root = isqrt(x * y)
-    root_last = isqrt(k_last)
-    if 0 < root_last < root:
-        total_shares += total_shares * (root - root_last) // (root * 5 + root_last)
-    return Reserves(x * shares // total_shares, y * shares // total_shares)
+    supply = total_shares
+    if k_last:
+        supply += _compute_protocol_shares(total_shares, k_last, reserves.x * reserves.y)
+    return Reserves(reserves.x * shares // supply, reserves.y * shares // supply)
+
+
+def _compute_protocol_shares(supply: int, product_before: int, product_now: int) -> int:
+    """Return the new shares that are worth a sixth of the pool's growth, rounded down.
+
+    The pool's size is ``√k``, and it has grown by ``d = √k₂ − √k₁``. New shares ``s`` own ``s / (supply + s)`` of it.
+    That equals ``(d / 6) / √k₂`` for ``s = supply · d / (6 √k₂ − d)``, where the divisor is also ``5 √k₂ + √k₁``.
+    """
+    size_now = isqrt(product_now)
+    growth = size_now - isqrt(product_before)
+    if growth <= 0:
+        return 0
+    return supply * growth // (_PROTOCOL_FEE_DIVISOR * size_now - growth)
 
 
 class Sandwich(NamedTuple):

@@ -1,8 +1,7 @@
 """Closed forms for lending markets and stablecoins: interest rates, health factor and liquidation price.
 
 Ratios are fixed-point integers: 1 is a ``WAD`` of 10¹⁸ or a ``RAY`` of 10²⁷. Sources: Compound, JumpRateModel; Aave v2,
-DefaultReserveInterestRateStrategy and WadRayMath; MakerDAO, Jug (``rpow``), for compounding per second; Aave's
-documentation, "Health Factor".
+DefaultReserveInterestRateStrategy and WadRayMath; Aave's documentation, "Health Factor".
 """
 
 from typing import Final
@@ -75,12 +74,17 @@ def compute_largest_leverage(collateral_factor: int) -> float:
 
 
 def compute_ray_power(base: int, exponent: int) -> int:
-    """Return a RAY to an integer power by repeated squaring, with products rounded half up (MakerDAO's rpow)."""
-    result = base if exponent % 2 else RAY
-    exponent //= 2
-    while exponent:
-        base = multiply_rays(base, base)
-        if exponent % 2:
-            result = multiply_rays(result, base)
-        exponent //= 2
+    """Return a RAY to a whole power of at least 0, with the same roundings as stable_coin.vy.
+
+    Repeated squaring gives the powers 1, 2, 4, … of the base. The result is the product of those for which the exponent
+    has a binary 1, from the lowest. Each product is rounded half up.
+    """
+    result = RAY
+    factor = base
+    for position in range(exponent.bit_length()):
+        if position > 0:
+            factor = multiply_rays(factor, factor)
+        digit = exponent // 2**position % 2
+        if digit == 1:
+            result = multiply_rays(result, factor)
     return result

@@ -190,7 +190,8 @@ def test_a_pool_gives_the_price() -> None:
     values = Analysis(simulation).compute()
     (pool,) = (actor.addresses["pool"] for actor in simulation.world.actors if hasattr(actor, "addresses"))
     state = simulation.world.ledger.state(simulation.world.get_canonical().hash)
-    coins, dollars = (state.get_storage(pool, slot) for slot in (3, 4))  # reserve0, reserve1
+    slots = {variable.name: variable.slot for variable in load_artifact("pool").variables}
+    coins, dollars = (state.get_storage(pool, slots[name]) for name in ("reserve0", "reserve1"))
     assert values["price"] == pytest.approx(dollars / coins)
     assert values["pool_value"] == pytest.approx(2 * dollars / COIN)
     assert values["supply"] == state.compute_total_balance() / COIN

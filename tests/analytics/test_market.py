@@ -29,7 +29,8 @@ def view(exchange: Analysis) -> BlockWindow:
 def get_reserves(view: BlockWindow, height: int) -> tuple[int, int]:
     (pool,) = (actor.addresses["pool"] for actor in view.world.actors if isinstance(actor, Application))
     state = view.world.ledger.state(view.reader.path[height].hash)
-    return state.get_storage(pool, 3), state.get_storage(pool, 4)
+    slots = {variable.name: variable.slot for variable in load_artifact("pool").variables}
+    return state.get_storage(pool, slots["reserve0"]), state.get_storage(pool, slots["reserve1"])
 
 
 def test_candles_equal_a_recount(view: BlockWindow) -> None:

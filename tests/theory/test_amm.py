@@ -124,6 +124,18 @@ def test_the_best_arbitrage_trade_is_optimal(x: int, y: int, price: int) -> None
         assert get_gain(best) + slack >= max(get_gain(best * 9 // 10), get_gain(best * 11 // 10 + 1))
 
 
+def test_arbitrage_rounds_the_root_and_the_reserve_down_separately() -> None:
+    """√(1000 · 4000 / 0.997) is 2003.007, and 1000 / 0.997 is 1003.009. Their difference is just below 1000."""
+    assert compute_arbitrage(1, 1, Reserves(1000, 4000)) == (True, 1000)
+    assert compute_arbitrage(1, 1, Reserves(4000, 1000)) == (False, 1000)
+
+
+@pytest.mark.parametrize("reserves", [Reserves(1000, 1000), Reserves(1000, 1004), Reserves(1004, 1000), Reserves(0, 0)])
+def test_arbitrage_without_a_positive_amount_is_no_trade(reserves: Reserves) -> None:
+    assert compute_arbitrage(1, 1, reserves) == (False, 0)
+    assert compute_reserves_after_arbitrage(1, 1, reserves) == reserves
+
+
 def test_a_sandwich_profits_at_the_victims_expense() -> None:
     reserves = Reserves(1000 * COIN, 1000 * COIN)
     done = compute_sandwich(100 * COIN, 50 * COIN, reserves)

@@ -108,6 +108,12 @@ def test_a_per_second_fee_compounds_to_the_annual_fee() -> None:
     assert (compute_ray_power(duty, 0), compute_ray_power(duty, 1)) == (RAY, duty)
 
 
+def test_a_power_rounds_each_product_half_up() -> None:
+    """The powers of a half are exact up to the 27th, which is odd."""
+    assert compute_ray_power(RAY // 2, 27) == 5**27
+    assert compute_ray_power(RAY // 2, 28) == (5**27 + 1) // 2
+
+
 @given(base=st.integers(RAY, RAY + RAY // 10**7), first=st.integers(0, 10**6), second=st.integers(0, 10**6))
 def test_exponents_add_when_powers_multiply(base: int, first: int, second: int) -> None:
     together = compute_ray_power(base, first + second)

@@ -10,7 +10,7 @@ from chain.economy.applications import attack_sandwich as people
 from chain.theory.amm import compute_amount_out
 from chain.units import COIN
 
-_CHECK: Final = Breakpoint("router", "swap_exact_in", "assert amounts[len(pools)] >= least_out")
+_CHECK: Final = Breakpoint("router", "swap_exact_in", '"less than the least"')
 ATTACKS: Final = (
     Exploit(
         title="the sandwiched trade",

@@ -481,13 +481,19 @@ def _reduce_debt(borrower: address, paid: uint256):
 
 @internal
 def _lose_debt(borrower: address):
-    lost: uint256 = min(self._get_debt(borrower), self.borrows)
-    if lost == 0:
-        return
+    """
+    @dev Write off the debt of a borrower who has no collateral left, since nobody has a reason to repay it.
+    """
+    owed: uint256 = self._get_debt(borrower)
     self.borrow_shares -= self.borrow_shares_of[borrower]
     self.borrow_shares_of[borrower] = 0
+    lost: uint256 = min(owed, self.borrows)  # a debt is rounded up, so it can exceed the total
+    if lost == 0:
+        return
     self.borrows -= lost
-    self.reserves -= min(self.reserves, lost)
+    # The suppliers own cash + borrows - reserves, so they lose whatever the reserves don't cover.
+    covered: uint256 = min(lost, self.reserves)
+    self.reserves -= covered
     log DebtLost(borrower=borrower, amount=lost)
 
 

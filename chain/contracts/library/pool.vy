@@ -1,32 +1,30 @@
 # pragma version ^0.4.0
 """
-@title A constant-product exchange pool
-@notice The pool holds two tokens, and the product of their amounts can never decrease. Depositing one token entitles
-        you to take some of the other, at a price that rises with the amount. The pool keeps 0.3 % of each deposit for
-        its liquidity providers, who own shares of the pool, which are also tokens. It trusts nobody: it compares its
-        actual balances with its recorded reserves. Users call the router, which sends tokens and calls the pool in one
-        transaction. Tokens sent without a call belong to the next caller.
-@dev Source: Uniswap v2 core, UniswapV2Pair, with its names and exact results: fee, shares, the 1000 locked shares, flash
-     swaps, price accumulators, and the optional protocol fee of one sixth. Whitepaper: H. Adams, N. Zinsmeister,
-     D. Robinson, "Uniswap v2 Core", 2020. There is no factory and no permit, and storage is not packed.
+@title An exchange pool
+@notice The pool holds two tokens, and anyone can trade one for the other. Nobody sets the price. There is only one
+        rule: multiply the two amounts in the pool, and this product must not fall. So the more you take of a token, the
+        more each further unit costs. A fee of 0.3 % of what you pay in doesn't count, and makes the pool grow. Whoever
+        deposits both tokens gets shares, and can later exchange them for that part of the pool.
+@dev The pool never fetches a payment. It compares what it holds with its reserves, the amounts that it last recorded,
+     and takes the surplus as paid in by the caller. So pay and call in one transaction, as router.vy does, or somebody
+     else can use your payment. All rounding favours the pool. The mathematics is from H. Adams, N. Zinsmeister,
+     D. Robinson, "Uniswap v2 Core", 2020.
 """
 
 from ethereum.ercs import IERC20
 
 implements: IERC20
 
-interface UniswapV2Callee:
+interface Borrower:
     def uniswapV2Call(sender: address, amount0: uint256, amount1: uint256, data: Bytes[1024]): nonpayable
 
-event Transfer:
+event Swap:
     sender: indexed(address)
-    receiver: indexed(address)
-    amount: uint256
-
-event Approval:
-    owner: indexed(address)
-    spender: indexed(address)
-    amount: uint256
+    amount0In: uint256
+    amount1In: uint256
+    amount0Out: uint256
+    amount1Out: uint256
+    to: indexed(address)
 
 event Mint:
     sender: indexed(address)
@@ -39,39 +37,48 @@ event Burn:
     amount1: uint256
     to: indexed(address)
 
-event Swap:
-    sender: indexed(address)
-    amount0In: uint256
-    amount1In: uint256
-    amount0Out: uint256
-    amount1Out: uint256
-    to: indexed(address)
-
 event Sync:
     reserve0: uint112
     reserve1: uint112
 
-MINIMUM_LIQUIDITY: public(constant(uint256)) = 1000
-MAX_RESERVE: constant(uint256) = 2**112 - 1
+event Transfer:
+    sender: indexed(address)
+    receiver: indexed(address)
+    amount: uint256
+
+event Approval:
+    owner: indexed(address)
+    spender: indexed(address)
+    amount: uint256
+
+WHOLE: constant(uint256) = 1000  # the fee is counted in thousandths
+FEE: constant(uint256) = 3
+PROTOCOL_FEE_DIVISOR: constant(uint256) = 6  # the protocol can get one sixth of the fees
+MINIMUM_LIQUIDITY: public(constant(uint256)) = 1000  # the first shares, which are locked for good
+PRICE_OF_ONE: constant(uint256) = 2**112  # prices are multiplied by this, since there are only whole numbers
+MAX_RESERVE: constant(uint256) = 2**112 - 1  # small enough that products and prices fit into 256 bits
+UNLIMITED: constant(uint256) = max_value(uint256)
+NOBODY: constant(address) = empty(address)
 
 token0: public(immutable(address))
 token1: public(immutable(address))
+reserve0: public(uint256)
+reserve1: public(uint256)
+
 name: public(constant(String[32])) = "Pool share"
 symbol: public(constant(String[8])) = "POOL"
 decimals: public(constant(uint8)) = 18
-
 totalSupply: public(uint256)
 balanceOf: public(HashMap[address, uint256])
-allowance: public(HashMap[address, HashMap[address, uint256]])
+allowance: public(HashMap[address, HashMap[address, uint256]])  # owner -> spender -> remaining allowance
 
-reserve0: public(uint256)  # recorded reserves; the actual balances can be higher
-reserve1: public(uint256)
-price0CumulativeLast: public(uint256)  # sum of price × seconds, with 112 fractional bits
-price1CumulativeLast: public(uint256)
-blockTimestampLast: public(uint256)
-kLast: public(uint256)  # product of the reserves after the last liquidity change, if the protocol fee is on
-feeTo: public(address)  # receiver of the protocol fee; off by default
-feeToSetter: public(immutable(address))
+price0CumulativeLast: public(uint256)  # the price of token 0 in token 1, added up for every second
+price1CumulativeLast: public(uint256)  # the same for the price of token 1 in token 0
+blockTimestampLast: public(uint256)  # the time up to which the prices are added up
+
+feeToSetter: public(immutable(address))  # the pool's creator
+feeTo: public(address)  # who gets the protocol fee; it is off while this is nobody
+kLast: public(uint256)  # the product after the last deposit or withdrawal; 0 if the protocol fee was off then
 
 
 @deploy
@@ -82,137 +89,237 @@ def __init__(token0_: address, token1_: address):
     feeToSetter = msg.sender
 
 
-@external
-@view
-def getReserves() -> (uint256, uint256, uint256):
-    """
-    @notice Both reserves, and the time of the last update in seconds.
-    """
-    return self.reserve0, self.reserve1, self.blockTimestampLast
-
-
-@external
-@nonreentrant
-def mint(to: address) -> uint256:
-    """
-    @notice Issue shares for the tokens received since the last call, in proportion to the reserves.
-    @return The number of new shares.
-    """
-    balance0: uint256 = 0
-    balance1: uint256 = 0
-    balance0, balance1 = self._get_balances()
-    amount0: uint256 = balance0 - self.reserve0
-    amount1: uint256 = balance1 - self.reserve1
-    self._mint_fee()
-    liquidity: uint256 = 0
-    if self.totalSupply == 0:
-        # the first 1000 shares are locked, so that a single share can never become unaffordable
-        liquidity = isqrt(amount0 * amount1) - MINIMUM_LIQUIDITY
-        self._mint(empty(address), MINIMUM_LIQUIDITY)
-    else:
-        liquidity = min(amount0 * self.totalSupply // self.reserve0, amount1 * self.totalSupply // self.reserve1)
-    assert liquidity > 0, "no shares for that"
-    self._mint(to, liquidity)
-    self._update(balance0, balance1)
-    self._remember_k()
-    log Mint(sender=msg.sender, amount0=amount0, amount1=amount1)
-    return liquidity
-
-
-@external
-@nonreentrant
-def burn(to: address) -> (uint256, uint256):
-    """
-    @notice Redeem the shares sent to this contract for their part of both reserves.
-    @return The amounts of token 0 and token 1.
-    """
-    balance0: uint256 = 0
-    balance1: uint256 = 0
-    balance0, balance1 = self._get_balances()
-    liquidity: uint256 = self.balanceOf[self]
-    self._mint_fee()
-    amount0: uint256 = liquidity * balance0 // self.totalSupply
-    amount1: uint256 = liquidity * balance1 // self.totalSupply
-    assert amount0 > 0 and amount1 > 0, "no tokens for that"
-    self.balanceOf[self] = 0
-    self.totalSupply -= liquidity
-    log Transfer(sender=self, receiver=empty(address), amount=liquidity)
-    self._pay(token0, to, amount0)
-    self._pay(token1, to, amount1)
-    balance0, balance1 = self._get_balances()
-    self._update(balance0, balance1)
-    self._remember_k()
-    log Burn(sender=msg.sender, amount0=amount0, amount1=amount1, to=to)
-    return amount0, amount1
+# ---- trading
 
 
 @external
 @nonreentrant
 def swap(amount0Out: uint256, amount1Out: uint256, to: address, data: Bytes[1024]):
     """
-    @notice Send tokens if enough has been paid for them, either before this call or, if there is data, in a callback.
-    @dev The product of the balances, without the fee of 3/1000 of the payment, must not be lower than before.
+    @notice Take tokens out of the pool. Either pay beforehand, or pass some data: then the pool calls the receiver,
+            which can use the tokens before it pays. If the payment is too small, everything is undone.
     """
     assert amount0Out > 0 or amount1Out > 0, "nothing asked"
     assert amount0Out < self.reserve0 and amount1Out < self.reserve1, "more than the pool has"
-    assert to not in [token0, token1], "no receiver"
-    self._pay(token0, to, amount0Out)  # sent in advance; the checks follow
-    self._pay(token1, to, amount1Out)
-    if len(data) > 0:
-        extcall UniswapV2Callee(to).uniswapV2Call(msg.sender, amount0Out, amount1Out, data)
-    balance0: uint256 = 0
-    balance1: uint256 = 0
-    balance0, balance1 = self._get_balances()
+    assert to != token0 and to != token1, "no receiver"
     left0: uint256 = self.reserve0 - amount0Out
     left1: uint256 = self.reserve1 - amount1Out
-    amount0In: uint256 = balance0 - left0 if balance0 > left0 else 0
-    amount1In: uint256 = balance1 - left1 if balance1 > left1 else 0
-    assert amount0In > 0 or amount1In > 0, "nothing came in"
-    product: uint256 = (balance0 * 1000 - amount0In * 3) * (balance1 * 1000 - amount1In * 3)
-    assert product >= self.reserve0 * self.reserve1 * 1000**2, "product would fall"
-    self._update(balance0, balance1)
-    log Swap(
-        sender=msg.sender,
-        amount0In=amount0In,
-        amount1In=amount1In,
-        amount0Out=amount0Out,
-        amount1Out=amount1Out,
-        to=to,
-    )
+
+    self._give(token0, to, amount0Out)
+    self._give(token1, to, amount1Out)
+    if len(data) > 0:
+        extcall Borrower(to).uniswapV2Call(msg.sender, amount0Out, amount1Out, data)
+
+    held0: uint256 = self._get_held(token0)
+    held1: uint256 = self._get_held(token1)
+    paid0: uint256 = self._compute_surplus(held0, left0)
+    paid1: uint256 = self._compute_surplus(held1, left1)
+    assert paid0 > 0 or paid1 > 0, "nothing came in"
+    self._check_product(held0, held1, paid0, paid1)
+
+    self._record_reserves(held0, held1)
+    log Swap(sender=msg.sender, amount0In=paid0, amount1In=paid1, amount0Out=amount0Out, amount1Out=amount1Out, to=to)
+
+
+@internal
+@view
+def _check_product(held0: uint256, held1: uint256, paid0: uint256, paid1: uint256):
+    """
+    @dev The pool's rule. All amounts are turned into thousandths of a unit, so the fee needs no rounding.
+    """
+    without_fee0: uint256 = held0 * WHOLE - paid0 * FEE
+    without_fee1: uint256 = held1 * WHOLE - paid1 * FEE
+    product_after: uint256 = without_fee0 * without_fee1
+    product_before: uint256 = (self.reserve0 * WHOLE) * (self.reserve1 * WHOLE)
+    assert product_after >= product_before, "product would fall"
+
+
+# ---- deposits and withdrawals
+
+
+@external
+@nonreentrant
+def mint(to: address) -> uint256:
+    """
+    @notice Get shares for the tokens that you have just sent to the pool.
+    @return The number of shares.
+    """
+    self._charge_protocol_fee()
+    held0: uint256 = self._get_held(token0)
+    held1: uint256 = self._get_held(token1)
+    deposit0: uint256 = self._compute_surplus(held0, self.reserve0)
+    deposit1: uint256 = self._compute_surplus(held1, self.reserve1)
+
+    shares: uint256 = self._compute_shares(deposit0, deposit1)
+    assert shares > 0, "no shares for that"
+    if self.totalSupply == 0:
+        # Without these, the only owner could make one share so valuable that small deposits get none.
+        self._create_shares(NOBODY, MINIMUM_LIQUIDITY)
+    self._create_shares(to, shares)
+
+    self._record_reserves(held0, held1)
+    self._restart_protocol_fee()
+    log Mint(sender=msg.sender, amount0=deposit0, amount1=deposit1)
+    return shares
+
+
+@external
+@nonreentrant
+def burn(to: address) -> (uint256, uint256):
+    """
+    @notice Get tokens for the shares that you have just sent to the pool. A tenth of all shares gets a tenth of each
+            token.
+    @return The amounts of token 0 and token 1.
+    """
+    shares: uint256 = self.balanceOf[self]
+    assert shares > 0, "no tokens for that"
+    self._charge_protocol_fee()
+    payout0: uint256 = self._get_held(token0) * shares // self.totalSupply
+    payout1: uint256 = self._get_held(token1) * shares // self.totalSupply
+    assert payout0 > 0 and payout1 > 0, "no tokens for that"
+
+    self._destroy_shares(shares)
+    self._give(token0, to, payout0)
+    self._give(token1, to, payout1)
+
+    self._record_holdings()
+    self._restart_protocol_fee()
+    log Burn(sender=msg.sender, amount0=payout0, amount1=payout1, to=to)
+    return payout0, payout1
+
+
+@internal
+@view
+def _compute_shares(deposit0: uint256, deposit1: uint256) -> uint256:
+    """
+    @dev Return the shares that a depositor gets.
+    """
+    if self.totalSupply == 0:
+        first_shares: uint256 = self._compute_size(deposit0 * deposit1)
+        return self._compute_surplus(first_shares, MINIMUM_LIQUIDITY)
+    shares_for0: uint256 = self.totalSupply * deposit0 // self.reserve0
+    shares_for1: uint256 = self.totalSupply * deposit1 // self.reserve1
+    return min(shares_for0, shares_for1)  # too much of one token is a gift to all owners
+
+
+@internal
+@pure
+def _compute_size(product: uint256) -> uint256:
+    """
+    @dev A pool's size is the square root of its product, rounded down. Twice as much of both tokens doubles it.
+    """
+    return isqrt(product)
+
+
+# ---- the reserves
+
+
+@external
+@view
+def getReserves() -> (uint256, uint256, uint256):
+    """
+    @notice The reserves of token 0 and token 1, and the time at which they were recorded.
+    """
+    return self.reserve0, self.reserve1, self.blockTimestampLast
 
 
 @external
 @nonreentrant
 def skim(to: address):
     """
-    @notice Withdraw the tokens that exceed the reserves.
+    @notice Take whatever the pool holds above its reserves.
     """
-    balance0: uint256 = 0
-    balance1: uint256 = 0
-    balance0, balance1 = self._get_balances()
-    self._pay(token0, to, balance0 - self.reserve0)
-    self._pay(token1, to, balance1 - self.reserve1)
+    surplus0: uint256 = self._compute_surplus(self._get_held(token0), self.reserve0)
+    surplus1: uint256 = self._compute_surplus(self._get_held(token1), self.reserve1)
+    self._give(token0, to, surplus0)
+    self._give(token1, to, surplus1)
 
 
 @external
 @nonreentrant
 def sync():
     """
-    @notice Set the reserves to the actual balances, and update the price accumulators.
+    @notice Make the reserves equal to what the pool holds. A surplus then belongs to the owners of the shares.
     """
-    balance0: uint256 = 0
-    balance1: uint256 = 0
-    balance0, balance1 = self._get_balances()
-    self._update(balance0, balance1)
+    self._record_holdings()
+
+
+@internal
+def _record_holdings():
+    held0: uint256 = self._get_held(token0)
+    held1: uint256 = self._get_held(token1)
+    self._record_reserves(held0, held1)
+
+
+@internal
+def _record_reserves(held0: uint256, held1: uint256):
+    assert held0 <= MAX_RESERVE and held1 <= MAX_RESERVE, "too much for the pool"
+    self._add_up_prices()  # first, because the old reserves have set the price until now
+    self.reserve0 = held0
+    self.reserve1 = held1
+    log Sync(reserve0=convert(held0, uint112), reserve1=convert(held1, uint112))
+
+
+@internal
+def _add_up_prices():
+    """
+    @dev Whoever reads a sum twice can divide its growth by the seconds in between, and gets the average price.
+    """
+    elapsed_s: uint256 = block.timestamp - self.blockTimestampLast
+    if elapsed_s == 0:
+        return
+    self.blockTimestampLast = block.timestamp
+    if self.reserve0 == 0 or self.reserve1 == 0:
+        return  # an empty pool has no price
+    price0: uint256 = self.reserve1 * PRICE_OF_ONE // self.reserve0
+    price1: uint256 = self.reserve0 * PRICE_OF_ONE // self.reserve1
+    # A sum that gets too large starts again at 0, like an odometer. Reverting would lock the pool for good.
+    self.price0CumulativeLast = unsafe_add(self.price0CumulativeLast, unsafe_mul(price0, elapsed_s))
+    self.price1CumulativeLast = unsafe_add(self.price1CumulativeLast, unsafe_mul(price1, elapsed_s))
+
+
+# ---- the protocol fee
 
 
 @external
 def setFeeTo(receiver: address):
     """
-    @notice Set the receiver of one sixth of future fees. The zero address turns this off.
+    @notice Choose who gets a sixth of the fees. With the zero address, all of them go to the owners of the shares.
     """
     assert msg.sender == feeToSetter, "only the creator"
     self.feeTo = receiver
+
+
+@internal
+def _charge_protocol_fee():
+    """
+    @dev Between deposits and withdrawals, the fees make the pool grow. Create shares that are worth a sixth of that
+         growth. Their number solves: shares / (supply + shares) = (growth / 6) / size_now.
+    """
+    if self.feeTo == NOBODY or self.kLast == 0:
+        return
+    size_before: uint256 = self._compute_size(self.kLast)
+    size_now: uint256 = self._compute_size(self.reserve0 * self.reserve1)
+    if size_now <= size_before:
+        return
+    growth: uint256 = size_now - size_before
+    shares: uint256 = self.totalSupply * growth // (PROTOCOL_FEE_DIVISOR * size_now - growth)
+    if shares > 0:
+        self._create_shares(self.feeTo, shares)
+
+
+@internal
+def _restart_protocol_fee():
+    """
+    @dev Measure the growth from here on, so that a deposit isn't mistaken for fees.
+    """
+    if self.feeTo == NOBODY:
+        self.kLast = 0
+    else:
+        self.kLast = self.reserve0 * self.reserve1
+
+
+# ---- the shares, which are a token themselves (ERC-20)
 
 
 @external
@@ -220,14 +327,15 @@ def transfer(receiver: address, amount: uint256) -> bool:
     """
     @notice Send some of your shares.
     """
-    self._move(msg.sender, receiver, amount)
+    self._move_shares(msg.sender, receiver, amount)
     return True
 
 
 @external
 def approve(spender: address, amount: uint256) -> bool:
     """
-    @notice Allow an address to transfer up to this number of your shares.
+    @notice Allow an address, usually the router, to transfer up to this amount of your shares. Replaces any earlier
+            allowance. The maximum uint256 is never used up.
     """
     self.allowance[msg.sender][spender] = amount
     log Approval(owner=msg.sender, spender=spender, amount=amount)
@@ -241,73 +349,58 @@ def transferFrom(owner: address, receiver: address, amount: uint256) -> bool:
     """
     allowed: uint256 = self.allowance[owner][msg.sender]
     assert allowed >= amount, "more than allowed"
-    self.allowance[owner][msg.sender] = allowed - amount
-    self._move(owner, receiver, amount)
+    if allowed != UNLIMITED:
+        self.allowance[owner][msg.sender] = allowed - amount
+    self._move_shares(owner, receiver, amount)
     return True
 
 
 @internal
-@view
-def _get_balances() -> (uint256, uint256):
-    return staticcall IERC20(token0).balanceOf(self), staticcall IERC20(token1).balanceOf(self)
-
-
-@internal
-def _update(balance0: uint256, balance1: uint256):
-    """
-    @dev Add price × time to the accumulators at most once per second, at the price before this change. They can
-         overflow, because only differences are used.
-    """
-    assert balance0 <= MAX_RESERVE and balance1 <= MAX_RESERVE, "too much for the pool"
-    elapsed_s: uint256 = block.timestamp - self.blockTimestampLast
-    if elapsed_s > 0 and self.reserve0 > 0 and self.reserve1 > 0:
-        price0: uint256 = (self.reserve1 << 112) // self.reserve0
-        price1: uint256 = (self.reserve0 << 112) // self.reserve1
-        self.price0CumulativeLast = unsafe_add(self.price0CumulativeLast, unsafe_mul(price0, elapsed_s))
-        self.price1CumulativeLast = unsafe_add(self.price1CumulativeLast, unsafe_mul(price1, elapsed_s))
-    self.reserve0 = balance0
-    self.reserve1 = balance1
-    self.blockTimestampLast = block.timestamp
-    log Sync(reserve0=convert(balance0, uint112), reserve1=convert(balance1, uint112))
-
-
-@internal
-def _mint_fee():
-    """
-    @dev If the protocol fee is on, issue shares for a sixth of the growth in the product's square root.
-    """
-    if self.feeTo == empty(address) or self.kLast == 0:
-        return
-    root: uint256 = isqrt(self.reserve0 * self.reserve1)
-    root_last: uint256 = isqrt(self.kLast)
-    if root > root_last:
-        liquidity: uint256 = self.totalSupply * (root - root_last) // (root * 5 + root_last)
-        if liquidity > 0:
-            self._mint(self.feeTo, liquidity)
-
-
-@internal
-def _remember_k():
-    self.kLast = self.reserve0 * self.reserve1 if self.feeTo != empty(address) else 0
-
-
-@internal
-def _pay(token: address, receiver: address, amount: uint256):
-    if amount > 0:
-        assert extcall IERC20(token).transfer(receiver, amount, default_return_value=True), "not transferred"
-
-
-@internal
-def _mint(receiver: address, amount: uint256):
-    self.totalSupply += amount
-    self.balanceOf[receiver] += amount
-    log Transfer(sender=empty(address), receiver=receiver, amount=amount)
-
-
-@internal
-def _move(sender: address, receiver: address, amount: uint256):
-    assert receiver != empty(address), "no receiver"
+def _move_shares(sender: address, receiver: address, amount: uint256):
+    assert receiver != NOBODY, "no receiver"
     assert self.balanceOf[sender] >= amount, "more than there is"
     self.balanceOf[sender] -= amount
     self.balanceOf[receiver] += amount
     log Transfer(sender=sender, receiver=receiver, amount=amount)
+
+
+@internal
+def _create_shares(receiver: address, amount: uint256):
+    self.totalSupply += amount
+    self.balanceOf[receiver] += amount
+    log Transfer(sender=NOBODY, receiver=receiver, amount=amount)
+
+
+@internal
+def _destroy_shares(amount: uint256):
+    self.balanceOf[self] -= amount
+    self.totalSupply -= amount
+    log Transfer(sender=self, receiver=NOBODY, amount=amount)
+
+
+# ---- the two tokens
+
+
+@internal
+@view
+def _get_held(token: address) -> uint256:
+    return staticcall IERC20(token).balanceOf(self)
+
+
+@internal
+def _give(token: address, receiver: address, amount: uint256):
+    if amount > 0:
+        # Some tokens answer nothing when a transfer succeeds.
+        is_sent: bool = extcall IERC20(token).transfer(receiver, amount, default_return_value=True)
+        assert is_sent, "not transferred"
+
+
+@internal
+@pure
+def _compute_surplus(amount: uint256, level: uint256) -> uint256:
+    """
+    @dev Return how far an amount is above a level, or 0 if it isn't.
+    """
+    if amount <= level:
+        return 0
+    return amount - level

@@ -8,7 +8,7 @@
         it has no price, you can only repay debts and add coins.
 @dev A vault's debt is stored in shares of a growing rate, so one multiplication charges the fee to all vaults. The fee
      is paid in new tokens to the treasury, so the supply never exceeds the debts. Sources: MakerDAO, Vat, Jug and Dog
-     (collateralized debt, rate, rpow). There are no auctions: a liquidator pays the oracle's price minus the penalty.
+     (collateralized debt, rate). There are no auctions: a liquidator pays the oracle's price minus the penalty.
      Amounts are in the smallest unit of coins and tokens, the oracle returns the value of 10**18 units of coins in
      units of the token, rates are fractions of 10**27, and ratios of 10**18.
 """
@@ -351,18 +351,20 @@ def _compute_rate() -> uint256:
 @pure
 def _power(base: uint256, exponent: uint256) -> uint256:
     """
-    @dev Exponentiation by squaring: 25 steps for a year instead of 31 million.
+    @dev Squaring again and again gives base**1, base**2, base**4 and so on. The exponent's binary digits say which of
+         them to multiply: 13 is 1101 in binary, so base**13 = base**1 * base**4 * base**8.
     """
-    result: uint256 = RAY if exponent % 2 == 0 else base
-    square: uint256 = base
-    left: uint256 = exponent // 2
-    for step: uint256 in range(64):
-        if left == 0:
-            break
-        square = self._multiply(square, square)
-        if left % 2 == 1:
-            result = self._multiply(result, square)
-        left //= 2
+    result: uint256 = RAY
+    factor: uint256 = base
+    digits_left: uint256 = exponent
+    for position: uint256 in range(256):  # a uint256 has no more digits
+        lowest_digit: uint256 = digits_left % 2
+        if lowest_digit == 1:
+            result = self._multiply(result, factor)
+        digits_left //= 2
+        if digits_left == 0:
+            break  # the next square isn't needed, and could overflow
+        factor = self._multiply(factor, factor)
     return result
 
 

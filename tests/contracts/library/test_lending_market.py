@@ -163,6 +163,53 @@ def test_reserves_absorb_losses_first() -> None:
     assert market.lending.get("supplied_of", BOB) == pytest.approx(before, abs=1)
 
 
+def test_suppliers_bear_the_loss_that_exceeds_the_reserves() -> None:
+    market = build_loan()
+    lending = market.lending
+    market.stage.pass_time(SECONDS_PER_YEAR)
+    lending.send(DAVE, "accrue")
+    reserves = lending.get("reserves")
+    supplied = lending.get("supplied_total")
+    market.oracle.send(ALICE, "report", UNIT)
+    done = lending.send(DAVE, "liquidate", CAROL, UNLIMITED)
+    [lost] = [event.values["amount"] for event in done.events if event.name == "DebtLost"]
+    assert lost > reserves > 0
+    assert (lending.get("reserves"), lending.get("supplied_total")) == (0, supplied - (lost - reserves))
+    assert (lending.get("borrow_shares"), lending.get("borrow_shares_of", CAROL)) == (0, 0)
+
+
+def test_no_debt_is_lost_if_the_last_collateral_pays_for_all_of_it() -> None:
+    market = build_market(2 * UNIT)
+    market.lending.send(BOB, "supply", 10)
+    market.lending.send(CAROL, "add_collateral", 1)
+    market.lending.send(CAROL, "borrow", 1)
+    market.oracle.send(ALICE, "report", UNIT)
+    done = market.lending.send(DAVE, "liquidate", CAROL, UNLIMITED)
+    assert (market.lending.get("collateral_of", CAROL), market.lending.get("debt_of", CAROL)) == (0, 0)
+    assert "DebtLost" not in [event.name for event in done.events]
+
+
+def test_a_lost_debt_that_is_rounded_up_takes_the_total_only_to_zero() -> None:
+    """Bob's debts are rounded up, so each time he repays, the total falls by a little more than his part."""
+    market = build_market(PRICE)
+    lending = market.lending
+    lending.send(BOB, "supply", 2000)
+    for borrower in (BOB, CAROL):
+        lending.send(borrower, "add_collateral", 10)
+    lending.send(BOB, "borrow", 500)
+    market.stage.pass_time(SECONDS_PER_YEAR)
+    lending.send(CAROL, "borrow", 20)
+    for _ in range(3):
+        lending.send(BOB, "borrow", 1)
+        lending.send(BOB, "repay", BOB, UNLIMITED)
+    total = lending.get("borrows")
+    assert lending.get("debt_of", CAROL) > total
+    market.oracle.send(ALICE, "report", UNIT)
+    events = {event.name: event.values for event in lending.send(DAVE, "liquidate", CAROL, UNLIMITED).events}
+    assert events["DebtLost"]["amount"] == total - events["Liquidated"]["repaid"]
+    assert (lending.get("borrows"), lending.get("debt_of", CAROL)) == (0, 0)
+
+
 def test_anyone_can_repay_a_debt_up_to_its_amount() -> None:
     market = build_loan()
     before = market.cash.get("balanceOf", DAVE)

@@ -78,44 +78,36 @@ def test_burning_shares_returns_their_part_of_the_reserves() -> None:
     assert (pool.get("totalSupply"), tuple(pool.get("getReserves"))[:2]) == (MINIMUM, (1000, 1000))
 
 
-def test_prices_accumulate_over_time() -> None:
-    """Uniswap's test "price{0,1}CumulativeLast": a price of one for ten seconds, then of a third (and of three)."""
-    exchange = build_exchange(3 * UNIT, 3 * UNIT)
+def test_each_price_is_added_up_for_as_long_as_it_held() -> None:
+    exchange = build_exchange(2 * UNIT, 8 * UNIT)
     pool = exchange.pool
     one = 2**112
-    exchange.stage.pass_time(1)
+    exchange.stage.pass_time(7)
+    exchange.gold.send(ALICE, "transfer", pool, 22 * UNIT)  # from now on, gold is worth a third of silver
     pool.send(ALICE, "sync")
-    assert (pool.get("price0CumulativeLast"), pool.get("price1CumulativeLast")) == (one, one)
-    exchange.gold.send(ALICE, "transfer", pool, 3 * UNIT)
-    exchange.stage.pass_time(9)
-    pool.send(ALICE, "swap", 0, UNIT, ALICE, b"")
-    assert (pool.get("price0CumulativeLast"), pool.get("price1CumulativeLast")) == (10 * one, 10 * one)
-    exchange.stage.pass_time(10)
+    exchange.stage.pass_time(60)
     pool.send(ALICE, "sync")
-    assert pool.get("price0CumulativeLast") == 10 * one + 10 * (one // 3)
-    assert pool.get("price1CumulativeLast") == 10 * one + 10 * (one * 3)
+    assert pool.get("price0CumulativeLast") == 7 * (4 * one) + 60 * (one // 3)
+    assert pool.get("price1CumulativeLast") == 7 * (one // 4) + 60 * (3 * one)
     assert pool.get("getReserves")[2] == exchange.stage.time_s
 
 
-@pytest.mark.parametrize("on", [False, True])
-def test_the_protocol_fee_is_a_sixth_of_the_fees(on: bool) -> None:
-    """Uniswap's tests "feeTo:off" and "feeTo:on"."""
+@pytest.mark.parametrize(("receiver", "shares"), [(NOBODY, 0), (CAROL, 249750499251388)])
+def test_the_protocol_fee_matches_the_published_value(receiver: bytes, shares: int) -> None:
+    """The number is from Uniswap's test "feeTo:on": a pool with 1000 of each token has been paid 1."""
     exchange = build_exchange()
     pool = exchange.pool
-    if on:
-        pool.send(ALICE, "setFeeTo", CAROL)
+    pool.send(ALICE, "setFeeTo", receiver)
     bring(exchange, 1000 * UNIT, 1000 * UNIT)
-    exchange.silver.send(ALICE, "transfer", pool, UNIT)
-    pool.send(ALICE, "swap", 996006981039903216, 0, ALICE, b"")
-    pool.send(ALICE, "transfer", pool, 1000 * UNIT - MINIMUM)
-    pool.send(ALICE, "burn", ALICE)
-    sixth = 249750499251388 if on else 0
-    assert (pool.get("totalSupply"), pool.get("balanceOf", CAROL)) == (MINIMUM + sixth, sixth)
-    if on:
-        assert exchange.gold.get("balanceOf", pool.address) == 1000 + 249501683697445
-        assert exchange.silver.get("balanceOf", pool.address) == 1000 + 250000187312969
+    exchange.gold.send(ALICE, "transfer", pool, UNIT)
+    pool.send(ALICE, "swap", 0, compute_amount_out(UNIT, 1000 * UNIT, 1000 * UNIT), ALICE, b"")
+    bring(exchange, UNIT, UNIT)
+    assert pool.get("balanceOf", CAROL) == shares
+
+
+def test_only_the_creator_sets_the_protocol_fee() -> None:
     with pytest.raises(Reverted, match="only the creator"):
-        pool.send(BOB, "setFeeTo", BOB)
+        build_exchange().pool.send(BOB, "setFeeTo", BOB)
 
 
 @pytest.mark.parametrize(

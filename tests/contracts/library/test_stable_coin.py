@@ -82,6 +82,14 @@ def test_the_stability_fee_accrues_to_the_treasury(seconds: int) -> None:
     assert stable.get("totalSupply") <= debt
 
 
+def test_the_rate_needs_no_square_beyond_the_exponent() -> None:
+    """A debt that doubles every second can be computed for 64 seconds, although the next square would overflow."""
+    stage, _, stable = build_bank(fee=2 * RAY)
+    stage.pass_time(64)
+    stable.send(CAROL, "collect_fee")
+    assert stable.get("rate") == compute_ray_power(2 * RAY, 64) == 2**64 * RAY
+
+
 def test_accrues_five_percent_in_a_year() -> None:
     stage, _, stable = build_vault()
     stage.pass_time(SECONDS_PER_YEAR)
