@@ -179,7 +179,7 @@ async def take(shot: Shot) -> str:
         for key in shot.keys:
             await pilot.press(key)
             app.show()
-        for view in app.screen.query(AnalyticsView):
+        for view in (view for view in app.screen.query(AnalyticsView) if view.display):
             view._readings.read(math.inf)  # how much it reads in a frame depends on the machine
         for _ in range(8):  # slow views update only every few frames
             app.show()
