@@ -1,5 +1,6 @@
 """``chainroom check``: compare simulated with known values (chain/lab/checks.py), or test random runs."""
 
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +15,7 @@ from app.storage.paths import get_shipped_manual
 from chain.errors import InvalidInput
 from chain.lab.all_checks import CHECKS
 from chain.lab.checks import Check, CheckContext, compute_row
+from chain.lab.checks_released import FORMER_CHECKS, FORMER_NAMES
 
 DEFAULT_SEED = 1
 EXAMPLE = (
@@ -82,13 +84,23 @@ def write_starter(target: Path) -> None:
 
 def choose_checks(quick: bool, only: tuple[str, ...]) -> list[Check]:
     """Return the checks that match a part of their names, or by default all, or all quick ones. Raises InvalidInput."""
-    names = [part.casefold() for part in only]
-    if not names:
+    parts = [part.casefold() for part in only]
+    if not parts:
         return [check for check in CHECKS if check.is_quick or not quick]
-    for part in names:
-        if not any(part in check.name.casefold() for check in CHECKS):
+    for part in parts:
+        if not _list_matches([part]):
             raise InvalidInput("name", part, "a part of a name in the table, such as leak, stale, quorum or base fee")
-    return [check for check in CHECKS if any(part in check.name.casefold() for part in names)]
+    return _list_matches(parts)
+
+
+def _list_matches(parts: list[str]) -> list[Check]:
+    """Return the checks of all releases whose names contain one of the parts, each under the name that does."""
+    matches = []
+    for check in (*CHECKS, *FORMER_CHECKS):
+        names = (check.name, FORMER_NAMES.get(check.name, check.name))
+        if fitting := [name for name in names if any(part in name.casefold() for part in parts)]:
+            matches.append(replace(check, name=fitting[0]))
+    return matches
 
 
 def get_cells(row: dict[str, Any]) -> tuple[str, ...]:

@@ -94,7 +94,8 @@ RARE_INTERVALS_S: Final = (1500, 600, 150, 60)
 """With a relay network, each of their values rests on 3 to 25 stale blocks. Only together do they differ from none."""
 
 
-def _build_race_check(interval_s: float, has_relay: bool) -> Check:
+def build_race_check(interval_s: float, has_relay: bool) -> Check:
+    """Return the row for one published share of stale blocks."""
     share = PUBLISHED_RACES[has_relay][interval_s] / 100
     return Check(
         name=f"stale blocks of 16 pools, {interval_s:g} s, {'relay' if has_relay else 'standard'}",
@@ -142,7 +143,7 @@ CHECKS: Final = (
         for pool, share in enumerate((0.07775, 0.10199, 0.11163, 0.1184))
     ),
     *(
-        _build_race_check(interval_s, has_relay)
+        build_race_check(interval_s, has_relay)
         for has_relay, interval_s in product(PUBLISHED_RACES, PUBLISHED_INTERVALS_S)
         if not (has_relay and interval_s in RARE_INTERVALS_S)
     ),

@@ -181,9 +181,9 @@ def measure_spread(bench: CheckContext, scenario: str, key: str, quick: int, ful
     return Outcome(value or 0.0, len(spreads), error)
 
 
-def measure_hops(bench: CheckContext) -> Outcome:
+def measure_hops(bench: CheckContext, degree: int = 4) -> Outcome:
     """Return the mean distance between nodes of a random regular graph, derived from arrival times of blocks."""
-    settings = ("network.nodes=1000", "network.topology=regular", "network.degree=4", "network.delay_us=100000")
+    settings = ("network.nodes=1000", "network.topology=regular", f"network.degree={degree}", "network.delay_us=100000")
     until = f"{bench.choose(20, 60) * 600}s"
     simulation = bench.run("bitcoin-2019", *MINERS, *DELAYED[1:], *settings, until=until)
     means = [

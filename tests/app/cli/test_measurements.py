@@ -74,7 +74,7 @@ def test_check_runs_a_real_measurement(chainroom: Chainroom) -> None:
 
 
 def test_check_says_what_was_run_also_where_rows_share_a_network(chainroom: Chainroom) -> None:
-    head, *rows, _ = chainroom("check", "--only", "base fee", "--only", "at once, altair").stdout.splitlines()
+    head, *rows, _ = chainroom("check", "--only", "block, factor", "--only", "at once, altair").stdout.splitlines()
     assert [row[head.index("RUN") :].split()[0] for row in rows] == ["network", "network", "network", "model"]
 
 
