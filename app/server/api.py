@@ -23,6 +23,7 @@ from uvicorn.protocols.http.auto import AutoHTTPProtocol
 from app.server.authentication import BODY_LIMIT_BYTES, DEV_BODY_LIMIT_BYTES, HEALTH, Authenticator, Guard, allow
 from app.server.class_api import PREFIX, build_class_api
 from app.server.classroom.room import Classroom
+from app.server.forwarding import LocalForwarding
 from app.server.host import SessionHost
 from app.server.monitor import Monitor
 from app.server.public_url import PublicUrl
@@ -263,11 +264,12 @@ class Server(uvicorn.Server):
     """A server that leaves signals and the terminal to the program around it."""
 
     def __init__(self, api: Guard, proxies: Collection[str] = (), **tls: Any) -> None:
-        """Only the addresses or networks in ``proxies`` are believed when they say whose request they forward."""
+        """``proxies`` are the addresses or networks whose forwarded headers count. Without any, this machine's do."""
         limits: Any = {"ws_max_size": api.max_body_bytes, "limit_concurrency": 5000, "timeout_graceful_shutdown": 5}
         protocols: Any = {"http": _Connection, "ws": "websockets-sansio"}
         protocols |= {"proxy_headers": bool(proxies), "forwarded_allow_ips": [*proxies]}
-        super().__init__(uvicorn.Config(api, log_config=None, access_log=False, **protocols, **limits, **tls))
+        app = api if proxies else LocalForwarding(api)
+        super().__init__(uvicorn.Config(app, log_config=None, access_log=False, **protocols, **limits, **tls))
 
     @contextmanager
     def capture_signals(self) -> Iterator[None]:

@@ -4,7 +4,7 @@ import hmac
 import time
 from collections import defaultdict, deque
 from datetime import date, timedelta
-from typing import Final
+from typing import Final, NamedTuple
 
 from app.server.authentication import Authenticator
 from app.server.classroom.controls import Controls
@@ -15,6 +15,19 @@ LETTERS: Final = "ABCDEFGHJKMNPQRSTUVWXYZ23456789"
 CODE_LENGTH: Final = 6
 WRONG_A_MINUTE: Final = 10
 """Wrong codes allowed per minute and machine."""
+WRONG_A_MINUTE_BY_PROXY: Final = 20 * WRONG_A_MINUTE
+"""The same for all machines behind an unnamed proxy, which may pass on an address that a client has made up."""
+
+
+class Machine(NamedTuple):
+    """Where a code comes from."""
+
+    address: str = ""
+    has_unnamed_proxy: bool = False
+    """Whether the address was forwarded by a program on this computer that ``--proxy`` doesn't name."""
+
+
+UNKNOWN_MACHINE: Final = Machine()
 
 
 class JoinCodes:
@@ -24,7 +37,8 @@ class JoinCodes:
         self._controls = controls
         self._access = access
         self._salt = salt
-        self._wrong = defaultdict[str, deque[float]](lambda: deque(maxlen=WRONG_A_MINUTE))  # times by machine
+        self._wrong = defaultdict[str, deque[float]](lambda: deque(maxlen=WRONG_A_MINUTE))  # times by address
+        self._wrong_by_proxy = deque[float](maxlen=WRONG_A_MINUTE_BY_PROXY)
 
     def compute(self, name: str = "") -> str:
         """Return the day's code to join the class or, with a name, this participant's lasting code to return."""
@@ -54,14 +68,22 @@ class JoinCodes:
         codes = {self.compute(name), *(self._compute_daily(name, days_ago) for days_ago in (0, 1, -1))}
         return any(hmac.compare_digest(code.encode(), typed.encode(errors="replace")) for code in codes)
 
-    def check_guesses(self, machine: str) -> None:
+    def check_guesses(self, machine: Machine) -> None:
         """Raise Refusal if a machine has sent too many wrong codes."""
-        wrong = self._wrong[machine]
-        if len(wrong) == WRONG_A_MINUTE and time.monotonic() - wrong[0] < 60:
+        is_proxy_used_up = machine.has_unnamed_proxy and _is_used_up(self._wrong_by_proxy)
+        if is_proxy_used_up or _is_used_up(self._wrong.get(machine.address, deque())):
             raise Refusal("code", "There were too many wrong codes. Try again in a minute.")
 
-    def check(self, typed: str, machine: str) -> None:
+    def check(self, typed: str, machine: Machine) -> None:
         """Check the class's code. Raises Refusal."""
-        if not self.fits(typed):
-            self._wrong[machine].append(time.monotonic())
-            raise Refusal("code", "This code is wrong. Check the projector.")
+        if self.fits(typed):
+            return
+        self._wrong[machine.address].append(time.monotonic())
+        if machine.has_unnamed_proxy:
+            self._wrong_by_proxy.append(time.monotonic())
+        raise Refusal("code", "This code is wrong. Check the projector.")
+
+
+def _is_used_up(times_s: deque[float]) -> bool:
+    """Return whether as many wrong codes as the queue holds have come within the last minute."""
+    return len(times_s) == times_s.maxlen and time.monotonic() - times_s[0] < 60

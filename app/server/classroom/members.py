@@ -23,7 +23,7 @@ from app.server.classroom.names import are_confusable, check_name, check_scripts
 from app.server.classroom.naming import WaitingRoom, generate_name
 from app.server.classroom.notes import Notes
 from app.server.host import SessionHost
-from app.server.join_codes import JoinCodes
+from app.server.join_codes import UNKNOWN_MACHINE, JoinCodes, Machine
 from chain.adversary.selfish_mining import Selfish
 from chain.errors import CommandRefused, InvalidTransaction
 from chain.simulation.commands import LeaveNode, RequestCoins, TakeNode, TurnByzantine
@@ -87,7 +87,7 @@ class Members:
         """Return the fields of ``Notes`` that are about the participants."""
         return {"devices": self._devices, "salt": self._salt, "wallets": sorted(self._wallets)}
 
-    def find_seat(self, code: str, name: str, machine: str = "", device: str = "") -> Seat:
+    def find_seat(self, code: str, name: str, machine: Machine = UNKNOWN_MACHINE, device: str = "") -> Seat:
         """Return a participant's own seat, or a free one for a newcomer. Raises CommandRefused and InvalidInput."""
         self._check_open(machine)
         world = self.host.world
@@ -115,7 +115,7 @@ class Members:
         self._check_newcomer(name, device)
         return Seat(self._find_free_node(), name, is_new=True)
 
-    def offer_names(self, code: str, machine: str) -> list[str]:
+    def offer_names(self, code: str, machine: Machine) -> list[str]:
         """Return the names of the class list that nobody present has. Raises CommandRefused and Refusal."""
         self._check_open(machine)
         self.codes.check(code, machine)
@@ -125,7 +125,7 @@ class Members:
         taken = {name for owner in owners for name in (owner.name, self.get_first_names()[owner.address])}
         return [name for name in self._controls.class_list if name not in taken]
 
-    def _check_open(self, machine: str) -> None:
+    def _check_open(self, machine: Machine) -> None:
         if self._controls.is_ended:
             raise CommandRefused("command/lock", "This class has ended.")
         self.codes.check_guesses(machine)
@@ -175,7 +175,9 @@ class Members:
         if self._controls.is_locked and not self.waiting.is_approved(name, device):
             raise CommandRefused("command/lock", "The class is locked. Ask your teacher to let you in.")
 
-    async def join(self, code: str, name: str, own: Address | None = None, machine: str = "", device: str = "") -> int:
+    async def join(
+        self, code: str, name: str, own: Address | None = None, machine: Machine = UNKNOWN_MACHINE, device: str = ""
+    ) -> int:
         """Take the seat that ``find_seat`` returns, with coins if it is new. ``own`` is the participant's address."""
         await self.host.settle()  # no await from here to TakeNode, or two participants could get the same node
         node, name, is_new = self.find_seat(code, name, machine, device)

@@ -8,6 +8,8 @@ from starlette.requests import HTTPConnection
 
 from app.server.authentication import Authenticator
 from app.server.classroom.controls import Naming
+from app.server.forwarding import has_unnamed_proxy
+from app.server.join_codes import Machine
 from app.server.routes.base import ERRORS
 from app.server.routes.classroom import Room, Short
 from chain.wallet.address import decode_address
@@ -16,11 +18,12 @@ joining = APIRouter(prefix="/join", tags=["class"], responses=ERRORS)
 Text = Annotated[str, Body(max_length=120)]
 
 
-async def _get_machine(connection: HTTPConnection) -> str:
-    return connection.client.host if connection.client else ""
+async def _get_machine(connection: HTTPConnection) -> Machine:
+    address = connection.client.host if connection.client else ""
+    return Machine(address, has_unnamed_proxy(connection.scope))
 
 
-Machine = Annotated[str, Depends(_get_machine)]
+Sender = Annotated[Machine, Depends(_get_machine)]
 
 
 class EntranceModel(BaseModel):
@@ -40,7 +43,7 @@ async def get_entrance(room: Room) -> EntranceModel:
 async def join(
     room: Room,
     connection: HTTPConnection,
-    machine: Machine,
+    machine: Sender,
     code: Short,
     name: Text = "",
     address: Annotated[str, Body()] = "",
@@ -58,12 +61,12 @@ async def join(
 
 
 @joining.post("/check")
-async def check(room: Room, machine: Machine, code: Short, name: Text = "", device: Text = "") -> None:
+async def check(room: Room, machine: Sender, code: Short, name: Text = "", device: Text = "") -> None:
     """Check a code and a name without joining."""
     room.members.find_seat(code, name, machine, device)
 
 
 @joining.post("/names")
-async def list_names(room: Room, machine: Machine, code: Annotated[Short, Body(embed=True)]) -> list[str]:
+async def list_names(room: Room, machine: Sender, code: Annotated[Short, Body(embed=True)]) -> list[str]:
     """Return the names of the class list that can still be picked."""
     return room.members.offer_names(code, machine)

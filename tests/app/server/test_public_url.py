@@ -3,6 +3,7 @@
 import json
 import os
 import sys
+from typing import Any
 
 import httpx2
 import pexpect
@@ -12,7 +13,7 @@ from playwright.async_api import expect
 from websockets.asyncio.client import connect as open_socket
 
 from app.server.api import build_api
-from app.server.join_codes import WRONG_A_MINUTE
+from app.server.join_codes import WRONG_A_MINUTE, WRONG_A_MINUTE_BY_PROXY
 from app.server.public_url import read_public_url
 from app.storage.encryption import CHEAPEST
 from app.storage.keystore import Keystore
@@ -23,6 +24,9 @@ from tests.app.server.stage_pages import connect
 from tests.app.server.test_saved_classes import ask
 from tests.conftest import DESKTOP, PATIENCE_MS, PHONE
 from tests.test_browser import PASSWORD, PHRASE
+
+WRONG = "This code is wrong. Check the projector."
+TOO_MANY = "There were too many wrong codes. Try again in a minute."
 
 
 @pytest.mark.parametrize(
@@ -61,19 +65,63 @@ async def test_a_proxy_may_keep_or_replace_host_and_sub_path(host, access, forwa
         assert (await client.get("/", headers={"Host": "other.example"})).status_code == 421
 
 
-@pytest.mark.parametrize(("options", "is_believed"), [((), False), (("--proxy", "127.0.0.0/8"), True)])
-async def test_forwarded_addresses_count_only_from_a_named_proxy(serve, options, is_believed: bool) -> None:
+async def try_code(url: str, code: str, source: str = "127.0.0.1", claimed: str = "", tls: Any = False) -> str:
+    """Send a code from one of this machine's addresses, and return the refusal, if there is one."""
+    transport = httpx2.AsyncHTTPTransport(local_address=source, verify=tls)
+    headers = {"X-Forwarded-For": claimed} if claimed else {}
+    async with connect(url, transport=transport) as api:
+        response = await api.post("/join/check", json={"code": code, "name": "Ana"}, headers=headers)
+    return "" if response.is_success else response.json()["detail"]
+
+
+@pytest.mark.parametrize(
+    ("options", "source", "is_believed"),
+    [
+        ((), "127.0.0.1", True),
+        ((), "127.0.0.2", False),
+        (("--proxy", "127.0.0.2/31"), "127.0.0.2", True),
+        (("--proxy", "127.0.0.2/31"), "127.0.0.1", False),
+    ],
+)
+async def test_forwarded_addresses_count_from_named_proxies_or_else_from_this_machine(
+    serve, options, source: str, is_believed: bool
+) -> None:
     served = serve("--class", *options)
+    for _ in range(WRONG_A_MINUTE):
+        assert await try_code(served.url, "WRONG1", source, "192.0.2.1") == WRONG
+    assert await try_code(served.url, served.code, source, "192.0.2.1") == TOO_MANY
+    assert await try_code(served.url, served.code, source, "192.0.2.2") == ("" if is_believed else TOO_MANY)
+
+
+async def test_behind_an_unnamed_nginx_a_student_locks_out_nobody_else(serve, proxy: Proxy) -> None:
+    served = serve("--class", *proxy.options[: proxy.options.index("--proxy")])
+    tls = proxy.tls
+    forged = [f"192.0.2.{number}" for number in range(WRONG_A_MINUTE_BY_PROXY + 1)]
+    refusals = [await try_code(proxy.url, "WRONG1", "127.0.0.2", claimed, tls) for claimed in forged]
+    assert (refusals.count(WRONG), refusals[-1]) == (WRONG_A_MINUTE, TOO_MANY)
+    assert await try_code(proxy.url, served.code, "127.0.0.3", tls=tls) == ""
+
+
+@pytest.mark.parametrize(("options", "refusal"), [((), TOO_MANY), (("--proxy", "127.0.0.1"), "")])
+async def test_all_addresses_from_an_unnamed_proxy_share_a_limit(serve, options, refusal: str) -> None:
+    """A tunnel passes on whatever its clients claim."""
+    served = serve("--class", *options)
+    for number in range(WRONG_A_MINUTE_BY_PROXY):
+        assert await try_code(served.url, "WRONG1", claimed=f"192.0.2.{number}") == WRONG
+    assert await try_code(served.url, served.code, claimed="198.51.100.1") == refusal
+    assert await try_code(served.url, served.code, "127.0.0.2") == ""
+
+
+async def test_a_forwarded_request_is_neither_the_teacher_s_nor_local(serve) -> None:
+    served = serve("--class")
     async with connect(served.url) as api:
-
-        async def join(code: str, machine: str) -> bool:
-            body = {"code": code, "name": "Ana"}
-            return (await api.post("/join", json=body, headers={"X-Forwarded-For": machine})).is_success
-
-        for _ in range(WRONG_A_MINUTE):
-            await join("WRONG1", "192.0.2.1")
-        assert not await join(served.code, "192.0.2.1")
-        assert await join(served.code, "192.0.2.2") == is_believed
+        assert (await api.get("/class", headers={"X-Forwarded-For": "127.0.0.1"})).status_code == 401
+    chain = serve("--dev")
+    call = {"jsonrpc": "2.0", "id": 1, "method": "chainroom_debug", "params": []}
+    async with connect() as client:
+        direct = await client.post(chain.url, json=call)
+        forwarded = await client.post(chain.url, json=call, headers={"X-Forwarded-For": "192.0.2.1"})
+    assert ["on its own machine" in response.text for response in (direct, forwarded)] == [False, True]
 
 
 async def test_a_class_moves_behind_nginx_and_rejoins_by_itself(serve, open_page, proxy: Proxy) -> None:
