@@ -71,11 +71,6 @@ def _list_answered(room: Classroom) -> list[ClassQuestion]:
     return [question for question in room.questions.list_all() if any(question.count_votes())]
 
 
-def _number_named(room: Classroom) -> dict[int, ClassQuestion]:
-    """Return the questions that have a column beside the names, by their numbers in the report."""
-    return {number: question for number, question in enumerate(_list_answered(room), 1) if not question.is_anonymous}
-
-
 async def _find_network(room: Classroom) -> tuple[World, list[str]]:
     """Return the network whose blocks and coins count, and the columns. A class may have only a lesson."""
     try:
@@ -90,14 +85,13 @@ def _list_cells(result: PersonResult) -> list[str]:
 
 
 async def build_report_csv(room: Classroom) -> str:
-    """Return a row for each participant, with a column for each question that isn't anonymous."""
+    """Return a row for each participant, with a column for each question. That of an anonymous one is empty."""
     world, columns = await _find_network(room)
-    named = _number_named(room)
-    columns += [f"{number}. {question.ask}" for number, question in named.items()]
+    questions = _list_answered(room)
+    columns += [f"{number}. {question.ask}" for number, question in enumerate(questions, 1)]
     rows = []
     for result in list_results(room, world):
-        votes = [(question, question.votes.get(result.node)) for question in named.values()]
-        answers = ["" if vote is None else question.answers[vote] for question, vote in votes]
+        answers = [_get_answer(question, result.node) for question in questions]
         rows.append([make_harmless(cell) for cell in (*_list_cells(result), *answers)])
     return build_csv([make_harmless(column) for column in columns], rows)
 
@@ -114,10 +108,9 @@ async def build_report_page(room: Classroom) -> str:
         f"{plural(len(results), 'participant')}, {plural(len(questions), 'question')}.",
         "" if ended_us is None else describe_winner(world, ended_us),
     ]
-    named = _number_named(room)
-    columns += map(str, named)
+    columns += [str(number) for number in range(1, len(questions) + 1)]
     rows = [
-        _draw_row([*_list_cells(result), *(_mark_vote(question, result.node) for question in named.values())])
+        _draw_row([*_list_cells(result), *(_mark_vote(question, result.node) for question in questions)])
         for result in results
     ]
     lines = [
@@ -133,7 +126,14 @@ async def build_report_page(room: Classroom) -> str:
     return "\n".join(lines)
 
 
+def _get_answer(question: ClassQuestion, node: int) -> str:
+    vote = question.votes.get(node)
+    return "" if vote is None or question.is_anonymous else question.answers[vote]
+
+
 def _mark_vote(question: ClassQuestion, node: int) -> str:
+    if question.is_anonymous:
+        return ""
     vote = question.votes.get(node)
     if vote is None:
         return "–"

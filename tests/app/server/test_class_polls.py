@@ -1,5 +1,6 @@
 """Opinion polls are anonymous in all files, and everybody still has one vote."""
 
+import csv
 import json
 
 import pytest_asyncio
@@ -81,5 +82,8 @@ async def test_the_report_has_only_counts_even_if_the_teacher_calls_an_answer_ri
     await room.do("POST", "/class/question/answer", right=1)
     table = (await room.send("GET", "/class/report.csv")).text
     assert ("Nobody" in table, '"Ana","0"' in table) == (False, True)
+    head, *rows = csv.reader(table.splitlines())
+    assert (head[4:], [row[4:] for row in rows]) == (["1. Whom do you trust?"], [[""]] * 3)
     questions, _, people = (await room.send("GET", "/class/report.html")).text.partition('id="participants"')
     assert ("B: Nobody" in questions, "✓" in people) == (True, False)
+    assert ("<th><bdi>1</bdi></th>" in people, people.count("<td><bdi></bdi></td>")) == (True, 3)
