@@ -117,7 +117,11 @@ class InvalidEncoding(InvalidInput):
 
 
 class InvalidScenario(InvalidInput):
-    """An unknown scenario key, or a value that is not allowed."""
+    """An unknown scenario key, or a value that is not allowed.
+
+    ``thing`` and ``value`` are the key and the value of the first mistake that was found. For an unknown key, they are
+    ``"key"`` and that key. For a mistake of syntax, they are the file with the line's number, and that line.
+    """
 
 
 class RuleBroken(ChainroomError):

@@ -5,6 +5,7 @@ allowed. ``[[event]]`` tables are commands with a time: ``at = "30m"``, ``comman
 """
 
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from functools import partial
 from operator import index
 from typing import Annotated, Any, Literal
@@ -26,7 +27,7 @@ from chain.network.parameters import NetworkParameters
 from chain.network.placement import build_places, check_place
 from chain.randomness import draw_below, draw_bytes, draw_normal
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION, merge_tables, read_earlier_defaults
-from chain.schema import read_toml
+from chain.schema import AlreadyReported, read_toml
 from chain.simulation.anchoring import Anchoring
 from chain.simulation.commands import Command, CutLink, Fault, OpenLink, SetLinkLag
 from chain.simulation.faults import check_fault
@@ -149,8 +150,7 @@ def _read_table(reader: TomlReader, table: dict[str, Any], rules_version: int) -
     if isinstance(table.get("event"), (list, tuple)):
         nested["event"] = [_nest_command(entry) for entry in table["event"]]
     scenario = reader.convert(nested, Scenario)
-    _check_limits(reader, scenario, rules_version)
-    parameters = _read_consensus(reader, scenario.consensus, rules_version)
+    parameters = _check_tables(reader, scenario, rules_version)
     for key in scenario.consensus:  # the table has no types, and so would keep a number's quotes
         if type(value := getattr(parameters, str(key), None)) in (int, str):
             scenario.consensus[key] = value
@@ -234,12 +234,11 @@ def _nest_command(entry: Any) -> Any:
 def check_scenario(scenario: Scenario, rules_version: int = RULES_VERSION) -> None:
     """Check the constraints that the types cannot express. Raises InvalidScenario."""
     with TomlReader(InvalidScenario) as reader:
-        _check_limits(reader, scenario, rules_version)
-        _read_consensus(reader, scenario.consensus, rules_version)
+        _check_tables(reader, scenario, rules_version)
 
 
-def _check_limits(reader: TomlReader, scenario: Scenario, rules_version: int) -> None:
-    """Check the tables against each other, except for ``consensus``."""
+def _check_tables(reader: TomlReader, scenario: Scenario, rules_version: int) -> Any:
+    """Check the tables against each other. Return the typed parameters of the protocol, unless they have a mistake."""
     with reader.within():
         for number, entry in enumerate(scenario.node):
             with reader.within(f"node[{number}]"):
@@ -254,6 +253,9 @@ def _check_limits(reader: TomlReader, scenario: Scenario, rules_version: int) ->
     with reader.within():
         if (count := len(scenario.nodes.hash_rates_per_s)) > (nodes := scenario.network.nodes):
             raise InvalidScenario("nodes.hash_rates_per_s", f"{count} rates", f"at most {nodes}, one per node")
+    parameters = None
+    with suppress(AlreadyReported):
+        parameters = _read_consensus(reader, scenario.consensus, rules_version)
     with reader.within():
         if scenario.application and scenario.ledger.decimals != COIN_DECIMALS:
             raise InvalidScenario("ledger.decimals", scenario.ledger.decimals, "9 in scenarios with applications")
@@ -270,6 +272,7 @@ def _check_limits(reader: TomlReader, scenario: Scenario, rules_version: int) ->
             get_public_scenario(scenario, rules_version)
         elif scenario.public:
             raise InvalidScenario("public", ", ".join(scenario.public), "nothing, unless access.kind is hybrid")
+    return parameters
 
 
 def _check_node(key: str, node: int, scenario: Scenario) -> None:

@@ -13,7 +13,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from datetime import time
 from decimal import Decimal
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 import msgspec
 from msgspec import inspect as types
@@ -44,8 +44,9 @@ def read_toml(text: str) -> dict[str, Any]:
 
     tomllib takes quadratic time for dotted keys, so very long ones are rejected.
     """
-    if any(line.count(".") >= MAX_PARTS and re.search(_LONG_KEY, line) for line in text.split("\n")):
-        raise ValueError(f"a key of more than {MAX_PARTS} parts")
+    for number, line in enumerate(text.split("\n"), 1):
+        if line.count(".") >= MAX_PARTS and re.search(_LONG_KEY, line):
+            raise ValueError(f"a key of more than {MAX_PARTS} parts (at line {number}, column 1)")
     try:
         return tomllib.loads(text.removeprefix("\ufeff"))
     except RecursionError:
@@ -227,6 +228,20 @@ def spell(value: object) -> str | None:
 # Converting ------------------------------------------------------------------------------------------------------
 
 
+class UnknownKey(Mistake):
+    """A key that its table doesn't have. Its value is the key's last part."""
+
+    __slots__ = ()
+
+
+class Culprit(NamedTuple):
+    """The attributes of an InvalidInput, by which programs tell what is wrong."""
+
+    thing: str
+    value: object
+    allowed: str
+
+
 class AlreadyReported(Exception):
     """A check needs a value whose mistake is known, so that it has nothing to add."""
 
@@ -259,6 +274,8 @@ class Conversion:
     def __init__(self, report: Callable[[Mistake], None], spell: Callable[[str, object], str | None]) -> None:
         self._report = report
         self._spell = spell
+        self.obvious_forms: dict[str, tuple[object, object]] = {}
+        """The values that were given as another type, each with what it became, by key."""
 
     def convert(self, value: Any, info: types.Type, key: str) -> Any:
         """Return the typed value at a key. With mistakes, it is FAULTY, or is or contains an Incomplete."""
@@ -277,6 +294,7 @@ class Conversion:
                     return items if _has_length(value, member) else self._refuse(value, info, key)
                 case types.VarTupleType(), str() if _has_length([value], member):
                     if isinstance(_unwrap(member.item_type), types.StrType):
+                        self.obvious_forms[key] = value, (value,)
                         return self._convert_list([value], [member.item_type], key)
                 case types.TupleType(), list() | tuple() if len(value) == len(member.item_types):
                     return self._convert_list(value, list(member.item_types), key)
@@ -285,8 +303,11 @@ class Conversion:
         members.sort(key=lambda member: isinstance(member, types.StrType) != isinstance(value, str))
         for member in members:
             result = _convert_exact(value, member) if spelling is None else _convert_plain(value, spelling, member)
-            if result is not FAULTY:
-                return result
+            if result is FAULTY:
+                continue
+            if isinstance(value, str) != isinstance(result, str) and not isinstance(result, Span):
+                self.obvious_forms[key] = value, result
+            return result
         return self._refuse(value, info, key)
 
     def _refuse(self, value: object, info: types.Type, key: str) -> Any:
@@ -356,7 +377,7 @@ class Conversion:
                 meant.update(difflib.get_close_matches(word, names, 1))
                 allowed = ", ".join(names) or "no other keys"
                 reason = f"there is no such key{suggest(word, names)}; allowed: {allowed}"
-                self._report(Mistake(join_key(key, name), reason, name, allowed))
+                self._report(UnknownKey(join_key(key, name), reason, name, allowed))
         return meant
 
     def _build(self, kind: type[msgspec.Struct], values: dict[str, Any]) -> Any:
@@ -372,6 +393,24 @@ def _has_mistake(value: object) -> bool:
     if isinstance(value, tuple | dict):
         return any(isinstance(item, Incomplete) for item in (value.values() if isinstance(value, dict) else value))
     return value is FAULTY or isinstance(value, Incomplete)
+
+
+def to_culprit(mistake: Mistake) -> Culprit:
+    """Return the attributes of an error about a mistake."""
+    if isinstance(mistake, UnknownKey):
+        return Culprit("key", mistake.key, mistake.allowed + suggest(mistake.value, mistake.allowed.split(", ")))
+    value = str(mistake.value).lower() if isinstance(mistake.value, bool) else mistake.value  # as TOML spells it
+    return Culprit(mistake.key, value, mistake.allowed)
+
+
+def find_refused_key(error: Exception, key: str) -> str:
+    """Return the key at which msgspec has stopped in the table at ``key``. It has that only as text."""
+    if isinstance(error, InvalidInput):  # from __post_init__
+        return error.thing
+    reason, _, path = str(error).partition(" - at `$")
+    field = re.search(r"(?:unknown|missing required) field `(.*)`", reason)
+    found = key + path.removesuffix("`") + (f".{field[1]}" if field else "")
+    return found.replace("].command.", "].").removeprefix(".")  # files write the keys of an event's command beside `at`
 
 
 def explain(error: msgspec.ValidationError, kind: type, table: Any, prefix: str = "") -> InvalidScenario:

@@ -10,6 +10,9 @@
 The end of the block raises one error with all mistakes, a line for each, in the order of the file: those of the syntax,
 of the types, and of the format's own checks. A check that needs a faulty value ends silently, since it could only add
 a consequence. Lines are looked up only if there is a mistake, so a valid file costs no more than tomllib and msgspec.
+
+An InvalidInput has the attributes of one mistake, that at which a strict reader would stop: syntax comes before types,
+and types before checks.
 """
 
 import re
@@ -23,7 +26,17 @@ import msgspec
 from msgspec.inspect import type_info
 
 from chain.errors import ChainroomError, InvalidInput, Mistake, format_value
-from chain.schema import FAULTY, UNPARSED, AlreadyReported, Conversion, read_toml, spell
+from chain.schema import (
+    FAULTY,
+    UNPARSED,
+    AlreadyReported,
+    Conversion,
+    Culprit,
+    find_refused_key,
+    read_toml,
+    spell,
+    to_culprit,
+)
 from chain.units import Span, parse_span
 
 if TYPE_CHECKING:
@@ -53,6 +66,9 @@ class TomlReader:
         """The assignments with a mistake of syntax, by key."""
         self._allowed: dict[str, str] = {}
         """What their keys allow."""
+        self._first: Culprit | None = None
+        """The mistake that gives the error its attributes."""
+        self._conversion = Conversion(self.add, self._spell)
 
     def __enter__(self) -> Self:
         return self
@@ -67,20 +83,28 @@ class TomlReader:
         """Return the table of the text, as far as it can be read."""
         try:
             return read_toml(self._text)
-        except ValueError:
-            return self._parse_statements()
+        except ValueError as error:
+            self._first = self._first or self._locate_syntax_error(error)
+        return self._parse_statements()
 
     def convert(self, table: Any, kind: type[T], key: str = "") -> T:
         """Return the typed value of the table at a key. With mistakes, only its valid fields can be read."""
-        with suppress(msgspec.ValidationError, InvalidInput, RecursionError):
+        try:
             return msgspec.convert(table, kind, dec_hook=_decode_span)
-        value: T = Conversion(self.add, self._spell).convert(table, type_info(kind), key)
+        except (msgspec.ValidationError, InvalidInput, RecursionError) as error:
+            refused_key = find_refused_key(error, key)
+        is_first = self._first is None
+        value: T = self._conversion.convert(table, type_info(kind), key)
+        refused = [mistake for _, mistake in self._mistakes if mistake.key == refused_key]
+        if is_first and refused:  # msgspec goes in the order of the table, and the conversion in that of the type
+            self._first = to_culprit(refused[0])
         if value is FAULTY:
             raise AlreadyReported
         return value
 
     def add(self, mistake: Mistake, line: int = 0) -> None:
         """Note a mistake. Its line is by default that of its key."""
+        self._first = self._first or to_culprit(mistake)
         if mistake.key in self._unparsed and mistake.value == UNPARSED:
             self._allowed[mistake.key] = mistake.allowed
         else:
@@ -115,6 +139,8 @@ class TomlReader:
         except AlreadyReported:
             pass
         except ChainroomError as error:
+            if self._first is None and isinstance(error, InvalidInput):
+                self._first = Culprit(f"{key}.{error.thing}".strip("."), error.value, error.allowed)
             for mistake in error.list_mistakes():
                 self.add(mistake._replace(key=f"{key}.{mistake.key}".strip(".")))
 
@@ -150,6 +176,15 @@ class TomlReader:
         return spell(value)
 
     # Syntax ------------------------------------------------------------------------------------------------------
+
+    def _locate_syntax_error(self, error: ValueError) -> Culprit:
+        """Return the line at which tomllib has stopped, unless it looks like one of a password file."""
+        reason, number = _split_error(error)
+        lines = self._text.removesuffix("\n").split("\n")
+        number = min(number or len(lines), len(lines))
+        line = lines[number - 1].strip()
+        shown = line if re.search(r"[=\[]|^\W*$", line) else "another text"
+        return Culprit(f"{self._file_name}, line {number}", shown, f"TOML ({reason})")
 
     def _parse_statements(self) -> dict[str, Any]:
         """Parse each statement by itself to find all mistakes of syntax, and then the others together."""
@@ -203,7 +238,18 @@ class TomlReader:
         shown = texts[:MAX_SHOWN_MISTAKES]
         if more := len(texts) - len(shown):
             shown.append(f"and {more} more" if is_complete else f"and at least {more} more")
-        return self._error_type.gather([mistake for _, mistake in located], "\n".join(shown))
+        error = self._error_type.gather([mistake for _, mistake in located], "\n".join(shown))
+        if isinstance(error, InvalidInput) and self._first is not None:
+            error.thing, error.value, error.allowed = self._find_as_written(self._first)
+        return error
+
+    def _find_as_written(self, culprit: Culprit) -> Culprit:
+        """Return a culprit as it was written, if a check has refused what an obvious form became."""
+        for key, (written, converted) in self._conversion.obvious_forms.items():
+            is_same_table = key.rpartition(".")[0] == culprit.thing.rpartition(".")[0]
+            if key == culprit.thing or (is_same_table and converted == culprit.value):
+                return Culprit(key, written, culprit.allowed)
+        return culprit
 
     def _format(self, line: int, mistake: Mistake) -> str:
         text = f"{self._file_name}, line {line}: {mistake}" if self._file_name else str(mistake)
@@ -212,7 +258,8 @@ class TomlReader:
 
 def _decode_span(kind: type, value: Any) -> Any:
     if kind is Span and isinstance(value, str):
-        return Span(parse_span(value))
+        with suppress(InvalidInput):  # msgspec adds the key only to a ValueError
+            return Span(parse_span(value))
     raise ValueError("not a span")
 
 

@@ -151,7 +151,7 @@ size = 2
         "line 15: row[2].sise: there is no such key (did you mean size?)",
         "line 18: row[3].size: this key is there twice. Remove one",
     ]
-    assert caught.value.thing == "texts"
+    assert (caught.value.thing, caught.value.list_mistakes()[0].key) == ("mine.toml, line 4", "texts")
     assert str(pickle.loads(pickle.dumps(caught.value))) == str(caught.value)
 
 

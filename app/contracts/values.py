@@ -153,7 +153,8 @@ def _parse_address(kind: Elementary, text: str, resolve: Resolve) -> bytes:
         return decode_address(text)
     except InvalidAddress as error:
         allowed = f"cr1q…, 0x and {2 * ADDRESS_BYTES} hexadecimal digits, or a name you know"
-        detail = f" ({error.thing}: {error.allowed})" if text.lower().startswith("cr1") else ""
+        [mistake] = error.list_mistakes()
+        detail = f" ({mistake.key}: {mistake.allowed})" if text.lower().startswith("cr1") else ""
         raise _refuse(kind, text, allowed + detail) from None
 
 

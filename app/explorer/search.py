@@ -104,7 +104,8 @@ def explain_nothing(world: World, query: str, at_us: TimeUs) -> str:
         try:
             decode_address(query)
         except InvalidInput as error:
-            return f"{error.thing}: {error.value} is not valid; allowed: {error.allowed}."
+            [mistake] = error.list_mistakes()
+            return f"{mistake.key}: {mistake.value} is not valid; allowed: {mistake.allowed}."
     if _HASH.fullmatch(query):
         return f"No block or transaction whose hash begins or ends with {query} has been published by {moment}."
     return f"Nothing at {moment} matches “{query[:60]}”. Search takes {ALLOWED}."

@@ -52,15 +52,16 @@ def get_advice(rule: str) -> str:
 
 def explain_mistake(error: ChainroomError, limit: int = 120) -> str:
     """Return an error as text, without file paths and with at most ``limit`` cells of the user's input."""
+    first = error.list_mistakes()[0]
     if isinstance(error, InvalidAddress) and error.thing == "checksum":
         return f"this address has a typo; {error.hint or 'its checksum does not match'}"
-    if isinstance(error, InvalidAddress) and error.thing == "shortened address":
+    if isinstance(error, InvalidAddress) and first.key == "shortened address":
         return "this address is shortened, and others may have the same ends; copy the whole one"
     if isinstance(error, InvalidAddress) and error.thing == "address length":
         return f"this address has {error.value} characters; a complete one has {error.allowed}"
-    if isinstance(error, InvalidInput) and str(error) == str(error.list_mistakes()[0]):  # it has no words of its own
-        typed = clean(str(error.value), limit)
-        return f"{error.thing} '{typed}': it must be {error.allowed}" if typed else f"{error.thing}: {error.allowed}"
+    if isinstance(error, InvalidInput) and str(error) == str(first):  # it has no words of its own
+        typed = clean(str(first.value), limit)
+        return f"{first.key} '{typed}': it must be {first.allowed}" if typed else f"{first.key}: {first.allowed}"
     if isinstance(error, RuleBroken):
         return error.message
     if isinstance(error, StorageError) and Path(error.where).suffix == ".json":

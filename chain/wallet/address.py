@@ -66,14 +66,25 @@ def decode_address(text: str) -> Address:
     the full text, which may be a recovery phrase pasted into the wrong field.
     """
     clean = "".join(text.split())
+    try:
+        return _decode(clean, len(text.strip()))
+    except InvalidAddress as error:
+        if not (is_address(clean) and ("…" in clean or "..." in clean)):
+            raise
+        # It is never completed, since a look-alike has the same ends. Programs go by the fault that it has as a text.
+        shortened = InvalidAddress("shortened address", f"{len(clean)} characters", "the whole address")
+        shortened.thing = error.thing
+        shortened.value = error.value
+        raise shortened from None
+
+
+def _decode(clean: str, typed_length: int) -> Address:
     lower = clean.lower()
-    if is_address(clean) and ("…" in clean or "..." in clean):  # never completed: a look-alike has the same ends
-        raise InvalidAddress("shortened address", f"{len(clean)} characters", "the whole address")
     if lower.startswith(ETHEREUM_PREFIX):
         return _decode_ethereum_address(clean[len(ETHEREUM_PREFIX) :])
     if not lower.startswith(_HEAD):
         raise InvalidAddress(
-            "address", f"{len(text.strip())} characters", f"a text that begins with {_HEAD} or {ETHEREUM_PREFIX}"
+            "address", f"{typed_length} characters", f"a text that begins with {_HEAD} or {ETHEREUM_PREFIX}"
         )  # never show the text
     check_case(clean)
     if len(lower) != ADDRESS_LENGTH:
