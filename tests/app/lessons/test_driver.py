@@ -8,7 +8,7 @@ import pytest
 from app.homework.assignment import Assignment
 from app.homework.grading import grade
 from app.lessons.catalogue import find_lesson, find_lesson_of, get_own
-from app.lessons.driver import LessonRun
+from app.lessons.driver import TAKEN_BACK, LessonRun
 from app.lessons.progress import Progress
 from app.lessons.view import describe
 from app.run.last_run import continue_document
@@ -22,6 +22,16 @@ from chain.units import SECOND
 OUTAGE = Path(__file__).with_name("outage.toml").read_text(encoding="utf-8")
 RIGHT = {"miner": "7", "when": "soon"}
 REFUSED = {"miner": "3", "when": "soon"}
+BY_HAND = (
+    OUTAGE.partition("[[step]]")[0]
+    + """[[step]]
+text = "This step has no button."
+task = "Pay Omar."
+show = ["0s pay 5 to Omar", "5s mine-block node=7"]
+goal = { is = "condition", holds = "paid_to('Omar') == 10", says = "Omar is paid." }
+hints = ["Use the wallet."]
+"""
+)
 
 
 def install(text=OUTAGE):
@@ -176,6 +186,50 @@ def test_a_refusal_stays_until_the_learner_goes_back():
     assert (run.session.simulation.log, run.entries) == ([], REFUSED)
     run.commit({"miner": "7"})
     assert play(run).stage == "reached"
+
+
+def test_going_back_forgets_an_attempt_that_was_refused_in_the_first_moment_of_its_step():
+    """A branch keeps the marks of the moment at which it begins."""
+    run = begin(BY_HAND)
+    run.begin(["0s mine-block node=99"])
+    assert [mark.time_us for mark in run.marks if mark.kind in ("try", "refusal")] == [run.progress.since_us] * 2
+    run.go_back()
+    assert {"try", "refusal"}.isdisjoint(mark.kind for mark in run.marks)
+    assert reopen(run).progress.setback == ""
+
+
+def test_going_back_takes_the_place_of_the_session_that_it_leaves():
+    run = begin()
+    first = run.session
+    run.commit(RIGHT)
+    run.go_back()
+    assert (run.session.parent, run.session.guides, first.guides) == (None, [run], [])
+
+
+def test_going_back_drops_the_actions_that_were_still_to_come():
+    run = begin()
+    run.commit(RIGHT)
+    run.go_back()
+    run.session.is_playing = True
+    play(run, ticks=20)
+    assert (run.session.now_us > 12 * SECOND, run.session.simulation.log) == (True, [])
+
+
+def test_taking_an_answer_back_forgets_the_hints_of_the_step_after_it():
+    run = begin(OUTAGE + "\n" + BY_HAND[BY_HAND.index("[[step]]") :])
+    finish(run)
+    run.hint()
+    assert run.hints
+    run.take_back_answer()
+    assert run.hints == []
+
+
+def test_an_answer_that_is_changed_before_its_outcome_counts_as_wrong():
+    run = begin(OUTAGE.replace("rules = 5", "rules = 6"))
+    run.commit({"miner": "7", "when": "late"})
+    run.go_back()
+    run.commit(RIGHT)
+    assert (run.first_answer.verdict, run.first_answer.text) == ("wrong", TAKEN_BACK)
 
 
 def test_a_wrong_decision_can_be_followed_by_another():

@@ -276,6 +276,53 @@ def test_a_payment_expires_at_its_time():
     assert (payer.view(payment).state, payer.view(payment).reason) == ("expired", reasons.Expired(60_000_000))
 
 
+def test_a_payment_is_void_once_it_has_ended_outside_the_chain():
+    payer = Payer("proof-of-work", MANUAL, "ledger.expiry_us=60000000")
+    replaced = payer.send(nonce=0)
+    included = payer.send(nonce=0, tip=200, fee_cap=100_000)
+    refused = payer.send(coins=120, nonce=1)
+    payer.include(included)
+    expired = payer.send(nonce=1)
+    payer.run(60)
+    pending = payer.send(nonce=1, tip=200, fee_cap=100_000)
+    queued = payer.send(nonce=5)
+    views = map(payer.view, (replaced, refused, expired, included, pending, queued))
+    assert {view.state: (view.is_void, view.is_waiting) for view in views} == {
+        "replaced": (True, False),
+        "refused": (True, False),
+        "expired": (True, False),
+        "confirmed": (False, False),
+        "pending": (False, True),
+        "queued": (False, True),
+    }
+    assert payer.view(expired).obstacle is None
+
+
+@pytest.mark.parametrize(("room_for_tip", "paid_tip"), [(59, 59), (61, 60)], ids=["capped", "below its cap"])
+def test_the_fee_of_a_waiting_payment_is_what_the_next_block_charges(room_for_tip, paid_tip):
+    payer = Payer("proof-of-work", MANUAL)
+    base_fee = TransactionViews(payer.world, payer.simulation.now_us).base_fee
+    payment = payer.send(tip=60, fee_cap=base_fee + room_for_tip)
+    waiting = payer.view(payment)
+    assert (waiting.fee, waiting.max_fee) == (21_000 * (base_fee + paid_tip), 21_000 * (base_fee + room_for_tip))
+    assert payer.include(payment).fee == waiting.fee
+
+
+def test_counts_the_nodes_that_have_a_payment_and_the_blocks_that_confirm_it():
+    payer = Payer("proof-of-work", MANUAL)
+    payment = payer.send()
+    assert (payer.view(payment).nodes_reached, payer.view(payment).confirmations) == (1, 0)
+    payer.run(2)
+    assert (payer.view(payment).nodes_reached, payer.include(payment).confirmations) == (12, 1)
+
+
+def test_the_next_nonce_fills_the_first_gap():
+    payer = Payer("proof-of-work", MANUAL)
+    payer.send(nonce=0)
+    later = payer.send(nonce=2)
+    assert payer.view(later, 0).observer.get_next_nonce(payer.address) == 1
+
+
 def test_a_refused_payment_names_its_rule_until_a_node_takes_it():
     payer = Payer("tendermint")
     payment = payer.send(Transfer(PAYEE, 120 * COIN), nonce=0, fee_cap=10_000)

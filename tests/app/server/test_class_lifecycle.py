@@ -44,6 +44,42 @@ async def test_an_ended_class_is_closed_until_it_continues(saves, access, monkey
         assert (await room.do("Ana", "GET", "/class/me"))["is_playing"]
 
 
+@pytest.mark.quick
+async def test_continuing_a_class_leaves_the_clock_to_its_lesson(saves, access, monkeypatch) -> None:
+    async with open_class(saves, access, monkeypatch, ["Ana"]) as room:
+        await room.do("teacher", "PUT", "/class/lesson", name="forks")
+        await room.do("teacher", "PATCH", "/class/controls", is_ended=True)
+        await room.do("teacher", "PATCH", "/class/controls", is_ended=False)
+        assert not room.host.session.is_playing
+
+
+@pytest.mark.quick
+@pytest.mark.parametrize(("least", "nodes"), [(11, 12), (13, 13)])
+async def test_a_new_class_has_as_many_seats_as_the_last(saves, access, monkeypatch, least: int, nodes: int) -> None:
+    monkeypatch.setattr("app.server.classroom.lifecycle.CLASS_NODES", least)
+    async with open_class(saves, access, monkeypatch, []) as room:
+        await room.do("teacher", "POST", "/class", name="later")
+        assert room.host.world.node_count == nodes
+
+
+@pytest.mark.quick
+async def test_a_class_that_has_not_begun_is_not_offered_as_another_one(saves, access, monkeypatch) -> None:
+    async with open_class(saves, access, monkeypatch, []) as room:
+        await room.do("teacher", "POST", "/run/actions", text="partition half for 1m")
+        room.tokens["teacher"] = await room.do("teacher", "POST", "/class", name="first")
+        room.tokens["teacher"] = await room.do("teacher", "POST", "/class", name="second")
+        others = (await room.do("teacher", "GET", "/class/controls"))["other_classes"]
+        assert [other["name"] for other in others] == ["first"]
+
+
+@pytest.mark.quick
+async def test_a_class_is_not_deleted_while_another_run_is_prepared(saves, access, monkeypatch) -> None:
+    async with open_class(saves, access, monkeypatch, ["Ana Ruiz"]) as room:
+        await room.host.leave()
+        assert "being prepared" in await room.refuse("teacher", "DELETE", "/class", id=room.classroom.id)
+        assert find_traces(saves.directory, "Ana Ruiz")
+
+
 async def test_deleting_finds_every_copy_and_spares_another_class(saves, access, monkeypatch, tmp_path) -> None:
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
     monkeypatch.setattr("app.run.run_cache.MIN_WORK", 0)
@@ -77,6 +113,16 @@ async def test_deleting_finds_every_copy_and_spares_another_class(saves, access,
     assert find_traces(tmp_path, *secrets) == []
     (get_home() / FILE_NAME).unlink()  # so that its backup is read
     assert ClassKeys(access, print).find("Imported", Signer(b"k" * 32).address) is None
+
+
+@pytest.mark.quick
+async def test_deleting_removes_the_list_of_those_who_have_voted(saves, access, monkeypatch) -> None:
+    async with open_class(saves, access, monkeypatch, ["Ana"]) as room:
+        await room.do("teacher", "PUT", "/class/question", ask="Why?", answers=["So", "No"], is_poll=True)
+        await room.do("Ana", "POST", "/class/me/vote", answer=1)
+        assert [*saves.directory.glob("*.voters")]
+        await delete(room)
+        assert not [*saves.directory.glob("*.voters")]
 
 
 async def test_a_class_that_cannot_be_deleted_stays_open(saves, access, monkeypatch) -> None:
