@@ -2,6 +2,7 @@
 
 import asyncio
 import time
+from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -14,7 +15,7 @@ from app.shell.keys_in_force import describe_way
 from app.shell.waiting import Cancelled, Wait
 from app.widgets.modal import Modal
 from app.widgets.models import WorkView
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, TooMuchWork
 
 if TYPE_CHECKING:
     from textual.notifications import Notification
@@ -158,7 +159,10 @@ class SwitchingApp(RunApp):
             self.show_notice(f"{_name_run(source)} was not opened.")
             return
         except ChainroomError as error:
-            self.show_notice(f"{_name_run(source)} was not opened: {error}", "error")
+            if isinstance(error, TooMuchWork) and source.trust is not None:
+                self._ask_to_go_on(source, source.trust)
+            else:
+                self.show_notice(f"{_name_run(source)} was not opened: {error}", "error")
             return
         except Exception as error:  # such as a protocol that fails while it starts; the open run must not end with it
             why = OUT_OF_MEMORY if isinstance(error, MemoryError) else f"This is a bug ({type(error).__name__})."
@@ -172,6 +176,19 @@ class SwitchingApp(RunApp):
         if problem:
             self.show_notice(problem, "warning")
         await self._show_run(session)
+
+    def _ask_to_go_on(self, source: "Source", trust: Callable[[], None]) -> None:
+        from app.lessons.catalogue import SLOW_LESSON
+        from app.shell.forms import Dialog, Form
+
+        def answer(is_wanted: object) -> None:
+            if is_wanted:
+                trust()
+                self.open_run(source)
+
+        self.input_queue.drop_waiting()  # keys that were pressed meanwhile must not answer
+        form = Form(title="Go on?", lead=SLOW_LESSON, fields=(), button="Go on", act=lambda _: True)
+        self.push_screen(Dialog(form), answer)
 
     async def _show_run(self, session: "Session") -> None:
         """Switch to another run. The current one has been saved, if possible."""

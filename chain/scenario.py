@@ -125,6 +125,8 @@ class Scenario(msgspec.Struct, frozen=True, forbid_unknown_fields=True, repr_omi
     view: ViewParameters = ViewParameters()
     account: tuple[AccountParameters, ...] = ()
     """Accounts with a balance in the genesis block, in addition to those of simulated people."""
+    student: str = ""
+    """Whose homework the run is. Lessons set it, and it has no effect on the run."""
 
 
 # Reading ---------------------------------------------------------------------------------------------------------
@@ -161,6 +163,8 @@ def to_table(scenario: Scenario) -> dict[str, Any]:
     """Return the scenario as plain values for ``convert_scenario``."""
     table: dict[str, Any] = msgspec.to_builtins(scenario, enc_hook=str)
     table["event"] = [{"at": entry["at"]} | entry["command"] for entry in table["event"]]
+    if not scenario.student:  # earlier releases can then read the run
+        del table["student"]
     return table
 
 

@@ -4,16 +4,22 @@ Work is counted and not timed, so a file gets the same verdict on every computer
 effort depends on the input. Outside ``limit_work``, that does nothing, and no result ever depends on it.
 
 A unit is about a microsecond on a laptop. The prices are rough: they only have to grow as the effort does.
+
+Long work is a ``Job``, which is done in slices. Between them, a front end shows the progress and may cancel it.
 """
 
-from collections.abc import Iterator
+from collections.abc import Callable, Generator, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import Final
+from typing import Final, TypeVar, cast
 
 from chain.errors import TooMuchWork
 
+T = TypeVar("T")
+Job = Generator[float, None, T]
+"""Yields the share of its work that is done after each slice, and returns its result."""
 WORK_PER_S: Final = 1_000_000
+UNLIMITED: Final = 2**63
 EVENT_WORK: Final = 20
 COMMAND_WORK: Final = 500
 KEY_WORK: Final = 100
@@ -56,9 +62,13 @@ def limit_work(limit: int, refusal: str, *, is_separate: bool = False) -> Iterat
     """Raise TooMuchWork with ``refusal`` if the block needs more. A run that it was advancing is then unusable.
 
     The work also counts for the limits around this one, unless it ``is_separate``. That is for results that are cached,
-    which would otherwise cost only the first file that asks for them.
+    which would otherwise cost only the first file that asks for them. A separate limit allows at least as much as the
+    one around it, and everything if there is none.
     """
-    budget = Budget(limit, None if is_separate else _budget.get())
+    outer = _budget.get()
+    budget = Budget(limit, outer)
+    if is_separate:
+        budget = Budget(max(limit, outer.limit) if outer else UNLIMITED, None)
     token = _budget.set(budget)
     try:
         yield budget
@@ -68,6 +78,38 @@ def limit_work(limit: int, refusal: str, *, is_separate: bool = False) -> Iterat
         raise TooMuchWork(refusal) from None
     finally:
         _budget.reset(token)
+
+
+def limit_job(job: Job[T], limit: int, refusal: str) -> Job[T]:
+    """Do a job, and raise TooMuchWork if all its slices need more. What happens between them is not counted."""
+    while True:
+        with limit_work(limit, refusal) as budget:
+            try:
+                share = next(job)
+            except StopIteration as end:
+                return cast("T", end.value)
+        limit -= budget.spent
+        yield share
+
+
+def scale_job(job: Job[T], first: float, last: float) -> Job[T]:
+    """Do a job that is the part of a larger one between two shares."""
+    while True:
+        try:
+            share = next(job)
+        except StopIteration as end:
+            return cast("T", end.value)
+        yield first + (last - first) * share
+
+
+def finish(job: Job[T], report: Callable[[float], object] = lambda _: None) -> T:
+    """Do all of a job, and return its result. ``report`` is told each share, and may raise an exception to cancel."""
+    while True:
+        try:
+            share = next(job)
+        except StopIteration as end:
+            return cast("T", end.value)
+        report(share)
 
 
 def spend(work: int) -> None:

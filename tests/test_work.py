@@ -5,7 +5,7 @@ import pytest
 from chain.contracts.evm import Account, Context, MemoryHost, Message, Mode, execute_message
 from chain.errors import TooMuchWork
 from chain.scenario import build, load_scenario
-from chain.work import limit_work, spend
+from chain.work import Job, finish, limit_job, limit_work, spend
 
 CONTRACT = b"\xc0" * 20
 LOOP = bytes.fromhex("5b5f56")
@@ -53,3 +53,24 @@ def test_work_counts_for_outer_limits_unless_it_is_separate() -> None:
         spend(6)
     with limit_work(5, "outer"), limit_work(100, "inner", is_separate=True):
         spend(6)
+
+
+def test_a_separate_limit_applies_only_inside_another_and_allows_as_much() -> None:
+    with limit_work(5, "inner", is_separate=True):
+        spend(6)
+    with limit_work(6, "outer"), limit_work(5, "inner", is_separate=True):
+        spend(6)
+    with pytest.raises(TooMuchWork, match="inner"), limit_work(6, "outer"), limit_work(5, "inner", is_separate=True):
+        spend(7)
+
+
+def test_the_slices_of_a_job_share_its_limit_but_not_the_work_between_them() -> None:
+    def work() -> Job[str]:
+        for share in (0.5, 1):
+            spend(3)
+            yield share
+        return "result"
+
+    assert finish(limit_job(work(), 6, ""), lambda _: spend(100)) == "result"
+    with pytest.raises(TooMuchWork, match="too long"):
+        finish(limit_job(work(), 5, "too long"))

@@ -1,6 +1,7 @@
 """``chainroom lesson``: lessons for students, their teachers and authors."""
 
 import re
+from functools import partial
 from pathlib import Path
 
 import click
@@ -83,8 +84,10 @@ def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None
     A name can also be unit-NAME, exam-NAME or short-path. Homework and lists go on where they were left.
     """
     from app.cli.root import open_interface
+    from app.cli.waiting import wait_or_ask
     from app.homework.assignment import Assignment, parse_student
     from app.homework.links import read_set
+    from app.lessons.catalogue import trust_lesson
     from app.lessons.history import read_attempts
     from app.lessons.saving import resume_lesson
     from app.lessons.sets import build_set, describe_set, remember_set
@@ -96,7 +99,8 @@ def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None
         chosen = build_set(names)
         student = parse_student(student)
     if chosen.is_single and not student:
-        start = Assignment(chosen.lessons[0]).build_start(seed)
+        [only] = chosen.lessons
+        start = wait_or_ask(partial(Assignment(only).prepare_start, seed), partial(trust_lesson, only))
         open_interface(write_line(start, start.now_us))
         return
     if seed is not None and not student:
@@ -107,7 +111,8 @@ def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None
     first = next((lesson for lesson in chosen.lessons if waiting and lesson.name == waiting.name), chosen.lessons[-1])
     line = None
     if not resume_lesson(saves, first, student):
-        start = Assignment(first, student).build_next_start(read_attempts(saves))
+        prepare = partial(Assignment(first, student).prepare_next_start, read_attempts(saves))
+        start = wait_or_ask(prepare, partial(trust_lesson, first))
         line = write_line(start, start.now_us)
     open_interface(line, first_page=() if chosen.is_single else ("homework.set_list:show_set", chosen, student))
 
@@ -284,8 +289,8 @@ def _write_list(target: Path, content: bytes, force: bool) -> None:
     "--budget",
     "budgets",
     default=1,
-    type=click.IntRange(1, 1000),
-    help="Multiple of the usual work for each file.",
+    type=click.IntRange(min=1),
+    help="Multiple of the usual work for the parts of a run in which nothing happens.",
 )
 @encoding_option
 @force_option

@@ -11,6 +11,7 @@ from typing import Any
 import click
 
 from app.cli.base import collect, note, print_text
+from app.cli.waiting import show_preparing
 from app.formatting import format_clock, plural
 from app.lab.batches import iter_results
 from app.lessons.checking import SeedResult, check_seed, measure_coverage
@@ -26,7 +27,8 @@ def check(lesson: Lesson, seed_count: int, *, lists_outcomes: bool) -> None:
     version = choose_rules(lesson)
     if lesson.rules is None and version < RULES_VERSION:
         note(f"It is written like a lesson of an earlier release, so it follows rules version {version}.")
-    own = Examination(lesson, lesson.seed)
+    with show_preparing() as report:
+        own = Examination(lesson, lesson.seed, report)
     seeds = list_seeds(lesson, seed_count)
     try:
         trial, surveys, results = _play(lesson, own, seeds[1:], lists_outcomes=lists_outcomes)

@@ -1,14 +1,19 @@
 """The output of ``chainroom lesson grade``."""
 
-from contextlib import closing
+import sys
+from collections.abc import Sequence
+from contextlib import closing, suppress
 from functools import partial
 from itertools import groupby
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import Final
 
-from app.cli.base import collect, note, print_table, print_text
+import click
+
+from app.cli.base import note, print_table, print_text, show_progress
 from app.homework.class_list import ClassList
-from app.homework.grading import grade_submission
+from app.homework.grading import HomeworkGrade, grade_submission
 from app.homework.report import (
     GRADE_COLUMNS,
     ClassReport,
@@ -18,11 +23,14 @@ from app.homework.report import (
     write_choices,
     write_grades,
 )
-from app.homework.submissions import find_submissions
+from app.homework.submissions import Submission, find_submissions, name_files
 from app.lab.batches import iter_results
 from app.lessons.sets import LessonSet
 from app.run.csv_export import write_csv
 from app.storage.atomic import STANDARD_STREAM
+from chain.work import UNLIMITED
+
+STEPS_PER_FILE: Final = 100
 
 
 def grade_files(
@@ -32,12 +40,44 @@ def grade_files(
     with TemporaryDirectory() as scratch:
         submissions = find_submissions(files, Path(scratch))
         check_submissions(submissions)
-        with closing(iter_results(submissions, partial(grade_submission, budgets=budgets))) as grades:
-            graded = collect("grading", len(submissions), grades)
+        graded = _grade_all(submissions, budgets)
+        waiting = [index for index, grade in enumerate(graded) if grade.may_go_on]
+        names = name_files(submissions)
+        if waiting and _ask_to_go_on([names[index] for index in waiting]):
+            with suppress(KeyboardInterrupt):  # the other marks are not lost
+                for index in waiting:
+                    [graded[index]] = _grade_all([submissions[index]], UNLIMITED)
     report = build_report(submissions, graded, class_list, assigned)
     for text in report.notes:
         note(text)
     return report
+
+
+def _grade_all(submissions: Sequence[Submission], budgets: int) -> list[HomeworkGrade]:
+    """Grade files, with a progress bar on a terminal that also moves during a long one."""
+    graded: list[HomeworkGrade] = []
+    work = partial(grade_submission, budgets=budgets)
+    with show_progress("grading", STEPS_PER_FILE * len(submissions)) as advance:
+
+        def report(share: float) -> None:
+            advance(int(STEPS_PER_FILE * (len(graded) + share)))
+
+        with closing(iter_results(submissions, work, work_here=partial(work, report=report))) as grades:
+            for grade in grades:
+                graded.append(grade)
+                report(0)
+    return graded
+
+
+def _ask_to_go_on(names: Sequence[str]) -> bool:
+    if not (sys.stdin.isatty() and sys.stderr.isatty()):
+        return False
+    for name in names:
+        note(f"{name} needs far more computing than its events explain.")
+    try:
+        return click.confirm("Go on without a limit? Ctrl+C then stops, and keeps the other marks.", err=True)
+    except click.Abort:
+        return False
 
 
 def show_grades(report: ClassReport, target: Path, *, force: bool) -> None:
@@ -49,8 +89,6 @@ def show_grades(report: ClassReport, target: Path, *, force: bool) -> None:
     for grade in report.grades:
         if grade.reason:
             note(f"{grade.file} is {grade.describe_result()}")
-    if any(grade.reason and grade.is_accepted for grade in report.grades):
-        note("To replay more of a long run, add --budget 10.")
     _write_table(target, write_grades(report), "--csv FILE or --force", force=force)
 
 

@@ -8,6 +8,7 @@ import time
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from difflib import get_close_matches
+from functools import partial
 from pathlib import Path
 
 import click
@@ -45,9 +46,10 @@ def read_source(
     if warning := warn_of_line(source):
         note(warning)
     if is_link(source):
-        from app.homework.links import read_link  # slow to import
+        from app.cli.waiting import wait_or_ask
+        from app.homework.links import prepare_link, trust_link  # slow to import
 
-        return read_link(source, open_saves())
+        return wait_or_ask(partial(prepare_link, source, open_saves()), partial(trust_link, source))
     if is_line(source):
         read_line(source)  # raises errors before the screen switches
         return source, None

@@ -5,7 +5,7 @@ up by code among the shipped contracts and those the user compiled or opened (``
 """
 
 import re
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Mapping
 from functools import cache
 from itertools import islice
@@ -268,6 +268,8 @@ def get_interactions(world: World, address: Address, at_us: TimeUs) -> tuple[Int
     contracts = get_contract_index(world)
     interactions = contracts.interactions.get(address, [])
     known = contracts.known.get(address)
+    if known is not None and head.height < known[0].height and index.is_on_branch(head, known[0]):
+        return known[1][: bisect_right(known[1], head.height, key=lambda interaction: interaction.block.height)]
     if known is None or not index.is_on_branch(known[0], head):
         found = tuple(
             interaction
@@ -279,9 +281,10 @@ def get_interactions(world: World, address: Address, at_us: TimeUs) -> tuple[Int
     else:
         older, answer = known
         start = bisect_left(interactions, older.published_us, key=lambda interaction: interaction.block.published_us)
+        stop = bisect_right(interactions, head.published_us, key=lambda interaction: interaction.block.published_us)
         later = (
             interaction
-            for interaction in interactions[start:]
+            for interaction in interactions[start:stop]
             if older.height < interaction.block.height <= head.height
         )
         found = answer + tuple(interaction for interaction in later if index.is_on_branch(interaction.block, head))

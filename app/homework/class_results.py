@@ -1,16 +1,21 @@
 """From graded files to one result for each student and lesson.
 
-A student's best save counts, so backups and second copies do no harm. A copy of someone else's work counts against the
-student who has uploaded it, and never against its author.
+A student's best save counts, so backups and second copies do no harm. One that is not judged may be the best, so only
+the full mark takes its place. A copy of someone else's work counts against the student who has uploaded it, and never
+against its author.
 """
 
+import math
 from collections.abc import Iterator, Mapping, Sequence
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from app.formatting import plural
-from app.homework.grading import HomeworkGrade
+from app.homework.grading import NOT_JUDGED, HomeworkGrade
 from app.homework.roster import Roster, split_name
 from app.homework.submissions import NO_SAVE, Submission, name_files
+
+UNJUDGED_RANK: Final = math.nextafter(100, 0)
+"""Above every mark but the full one."""
 
 
 class ClassResults(NamedTuple):
@@ -101,6 +106,8 @@ def _guess_lesson(grade: HomeworkGrade, lessons: Sequence[str]) -> str:
 def _rank(grade: HomeworkGrade) -> tuple[float, int, bool, bool, int]:
     """Prefer more points, then a later state of the same run, then a save, then a name without “(1)” or “.bak”."""
     percent = -1 if grade.percent is None else grade.percent
+    if grade.result == NOT_JUDGED:
+        percent = UNJUDGED_RANK
     return percent, grade.completed, grade.review != "not answered", grade.reason != NO_SAVE, -len(grade.file)
 
 

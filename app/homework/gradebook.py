@@ -89,7 +89,7 @@ def add_links(class_list: ClassList, title: str, links: Mapping[str, str]) -> by
 def add_marks(
     class_list: ClassList, grades: Sequence[HomeworkGrade], title: str = "", points: float | None = None
 ) -> MarkedList:
-    """Return the list with the marks of accepted homework. The cells of the other students stay as they are.
+    """Return the list with the marks that there are. The cells of the other students stay as they are.
 
     ``title`` names the column, and ``points`` is the full mark. Raises StorageError if they can't be numbers.
     """

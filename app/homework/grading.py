@@ -1,38 +1,49 @@
 """Grading of homework. Saves are re-executed, so they can't be written by hand, and a copied one has another's seed.
 
-A file may contain anything, and costs only its own row. Nothing is computed until its name, seed and scenario are the
-lesson's. Then it has a budget of work (chain/work.py), and any error becomes its result.
+A file may contain anything, and costs only its own row. Nothing is computed until its name and seed are a student's.
+A save has a digest for each event, which shows that its author has computed the run, so it is replayed however long it
+is. Only work that no digest vouches for is limited (chain/work.py). A run that isn't judged to its end gets no mark.
 """
 
-from contextlib import suppress
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Final, Literal, NamedTuple
 
 from msgspec.structs import replace
 
-from app.formatting import format_clock
-from app.homework.assignment import iter_seeds
 from app.homework.submissions import MAX_NAME_LETTERS, MAX_SAVE_BYTES, Submission
 from app.lessons.catalogue import find_named_lesson
 from app.lessons.editions import get_edition
 from app.lessons.first_choices import FirstChoice, list_first_choices
-from app.lessons.lesson import Lesson, build_start, get_saved_student, parse_scenario_name
+from app.lessons.lesson import Lesson, get_saved_student, parse_scenario_name, prepare_start
 from app.lessons.marks import compute_independence, grade_review
 from app.lessons.points import compute_percent
 from app.lessons.progress import Progress
-from app.run.lesson_marks import read_marks
+from app.lessons.students import iter_seeds, list_endings
+from app.run.lesson_marks import Mark, read_marks
 from app.storage.errors import MissingFile, StorageError
 from app.storage.saves import SaveDocument, read_save_file
 from app.widgets.text import clean
 from chain.errors import ChainroomError, InvalidReplay, InvalidScenario, TooMuchWork
 from chain.replay import Replay, RunDocument, check_rules_version, read
 from chain.scenario import Scenario, convert_scenario
-from chain.work import WORK_PER_S, limit_work
+from chain.simulation.simulation import Simulation
+from chain.snapshot import Report, ignore_progress
+from chain.work import WORK_PER_S, Job, finish, limit_job, limit_work, scale_job
 
-FILE_WORK: Final = 10 * WORK_PER_S
-"""For replaying a save, and again for judging its steps. No solution in the course needs a quarter of it."""
+IDLE_WORK: Final = 60 * WORK_PER_S
+"""For replaying from one event to the next, and for judging a run without events: about a week of virtual time."""
+RECORD_WORK: Final = WORK_PER_S // 10
+"""What each event adds for judging: more than the seconds between two blocks of Bitcoin need."""
 SLICE_EVENTS: Final = 10
-TOO_MUCH: Final = "it takes too much computing for a run of this lesson"
+SLICE_SECONDS: Final = 100
+TOO_MUCH: Final = (
+    "it needs far more computing than its events explain. "
+    "To judge it anyway, grade it with a larger --budget, such as 100, or press “Go on” at the desk"
+)
+NOT_JUDGED: Final = "not judged"
+TEXTS: Final = ("title", "description", "student")
+"""Keys of a scenario that a release may reword or lack."""
 MAX_REASON_LETTERS: Final = 400
 
 
@@ -42,24 +53,26 @@ class HomeworkGrade(NamedTuple):
     student: str
     lesson: str
     steps: str
-    result: Literal["done", "not done", "missing", "rejected", "unreadable"]
+    result: Literal["done", "not done", "not judged", "missing", "rejected", "unreadable"]
     file: str
     help: str = ""
     """A value of ``Independence``, such as ``with hints``; empty for a save from before help was recorded."""
     review: str = ""
     """``right``, ``wrong`` or ``not answered``; empty if the lesson has no review question."""
     percent: float | None = None
-    """The mark (app/lessons/points.py); None if the save is not accepted."""
+    """The mark (app/lessons/points.py); None if the save is not accepted, or not judged to its end."""
     title: str = ""
     """The lesson's."""
     reason: str = ""
-    """Why it is rejected or unreadable, or why later steps may be missing."""
+    """Why it has no mark."""
     completed: int = 0
     """The number of steps."""
     exam: str = ""
     """The exam that the lesson is a task of."""
     rules_version: int = 0
     choices: tuple[FirstChoice, ...] = ()
+    may_go_on: bool = False
+    """Whether it is not judged only because that would have taken more work."""
 
     def describe_result(self) -> str:
         """Return the result with its reason."""
@@ -67,24 +80,25 @@ class HomeworkGrade(NamedTuple):
 
     @property
     def is_accepted(self) -> bool:
-        """Whether the save is a true run of the lesson, finished or not."""
-        return self.percent is not None
+        """Whether the save is a student's run of the lesson, as far as it was judged."""
+        return self.result in ("done", "not done", NOT_JUDGED)
 
 
-def grade_submission(submission: Submission, budgets: int = 1) -> HomeworkGrade:
-    """Grade a file, or say why it is unreadable."""
-    if submission.path is None:
-        return _build_unreadable(submission.parts[-1], submission.problem)
-    return grade(submission.path, budgets)
-
-
-def _build_unreadable(file: str, reason: str) -> HomeworkGrade:
-    reason = clean(reason, MAX_REASON_LETTERS)
-    return HomeworkGrade(student="", lesson="", steps="", result="unreadable", file=file, reason=reason)
+def grade_submission(submission: Submission, budgets: int = 1, report: Report = ignore_progress) -> HomeworkGrade:
+    """Grade a file, with a multiple of the usual limits. Any error becomes its result."""
+    return finish(begin_grading(submission, budgets), report)
 
 
 def grade(path: Path, budgets: int = 1) -> HomeworkGrade:
-    """Re-execute a save and count its points, with a multiple of the usual work. Never raises."""
+    """Grade the save at a path."""
+    return grade_submission(Submission((path.name,), path), budgets)
+
+
+def begin_grading(submission: Submission, budgets: int = 1) -> Job[HomeworkGrade]:
+    """Grade a file in slices. To give up after a slice, throw TooMuchWork with the reason into the job."""
+    path = submission.path
+    if path is None:
+        return _build_unreadable(submission.parts[-1], submission.problem)
     try:
         document = read_save_file(path, MAX_SAVE_BYTES)
     except MissingFile:
@@ -93,82 +107,114 @@ def grade(path: Path, budgets: int = 1) -> HomeworkGrade:
         return _build_unreadable(path.name, f"it {error.reason}")
     except Exception as error:
         return _build_unreadable(path.name, _explain(error))
-    claimed = ""
+    student = ""
     try:
-        claimed = clean(get_saved_student(document), MAX_NAME_LETTERS)
-        return _grade_run(document, budgets * FILE_WORK)._replace(file=path.name)
+        student = _find_claimed_student(document)
+        result = yield from _grade_run(document, student, budgets)
     except Exception as error:
-        reason = clean(_explain(error), MAX_REASON_LETTERS)
-        return HomeworkGrade(student=claimed, lesson="", steps="", result="rejected", file=path.name, reason=reason)
+        claimed = clean(student, MAX_NAME_LETTERS)
+        return HomeworkGrade(claimed, lesson="", steps="", result="rejected", file=path.name, reason=_explain(error))
+    return result._replace(student=student[:MAX_NAME_LETTERS], file=path.name)
+
+
+def _build_unreadable(file: str, reason: str) -> HomeworkGrade:
+    reason = clean(reason, MAX_REASON_LETTERS)
+    return HomeworkGrade(student="", lesson="", steps="", result="unreadable", file=file, reason=reason)
 
 
 def _explain(error: Exception) -> str:
-    return str(error) if isinstance(error, ChainroomError) else f"chainroom fails on it ({type(error).__name__})"
+    if isinstance(error, ChainroomError):
+        return clean(str(error), MAX_REASON_LETTERS)
+    return f"chainroom fails on it ({type(error).__name__})"
 
 
-def _grade_run(document: SaveDocument, work: int) -> HomeworkGrade:
-    student = get_saved_student(document)
-    lesson = _identify(read(document), student)
-    replay = _replay(document, work)
-    run = replay.simulation
-    bookmarks = replay.document.bookmarks
-    marks = read_marks(bookmarks)
-    progress = Progress(lesson, run)
-    proved = [mark for mark in marks if replay.is_finished or mark.time_us <= run.now_us]
-    is_whole = False
-    with suppress(TooMuchWork), limit_work(work, TOO_MUCH):  # the steps up to there stay proved
-        progress.advance(run.world, proved)
-        is_whole = replay.is_finished
-    cut = f"its run is too long, and counts up to {format_clock(min(progress.next_us, run.now_us))}"
-    records_help = get_edition(run.rules_version).records_help or any(bookmark.values for bookmark in bookmarks)
-    return HomeworkGrade(
+def _find_claimed_student(document: SaveDocument) -> str:
+    """Return the student of a save. If it has none, return the name that its title ends with, for its rejection."""
+    scenario = document.get("scenario")
+    endings = list_endings(str(scenario.get("title", ""))) if isinstance(scenario, dict) else []
+    return get_saved_student(document) or next(reversed(endings), "")
+
+
+def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[HomeworkGrade]:
+    """Re-execute a save, and count its points. Raises ChainroomError if it is not the student's run of a lesson."""
+    saved = read(document)
+    lesson = _identify(saved, student)
+    unjudged = HomeworkGrade(
         student=student,
         lesson=lesson.name,
+        steps="",
+        result=NOT_JUDGED,
+        file="",
+        title=lesson.title,
+        exam=lesson.exam,
+        rules_version=saved.rules_version,
+    )
+    try:
+        start = yield from scale_job(prepare_start(lesson, saved.seed, student, saved.rules_version), 0, 0.1)
+        _check_start(saved, start)
+        run = yield from scale_job(_replay(document, budgets * IDLE_WORK), 0.1, 0.7)
+        marks = read_marks(saved.bookmarks)
+        progress = Progress(lesson, run)
+        work = budgets * (IDLE_WORK + RECORD_WORK * len(run.history.records))
+        yield from scale_job(limit_job(_judge(progress, run, marks), work, TOO_MUCH), 0.7, 1)
+    except InvalidReplay:
+        raise
+    except TooMuchWork as error:
+        return unjudged._replace(reason=str(error), may_go_on=True)
+    except Exception as error:  # it may be the fault of the lesson or of this computer, and not of the student
+        return unjudged._replace(reason=f"{_explain(error).rstrip('.')}. Open the file, and mark it by hand")
+    records_help = get_edition(run.rules_version).records_help or any(bookmark.values for bookmark in saved.bookmarks)
+    return unjudged._replace(
         steps=f"{len(progress.reached)} of {len(lesson.step)}",
         result="done" if progress.is_done else "not done",
-        file="",
         help=compute_independence(marks) if progress.reached and records_help else "",
         review=grade_review(progress.lesson, marks),
         percent=compute_percent(progress, marks),
-        title=lesson.title,
-        reason="" if is_whole or progress.is_done else cut,
         completed=len(progress.reached),
-        exam=lesson.exam,
-        rules_version=run.rules_version,
         choices=tuple(list_first_choices(progress, marks)),
     )
 
 
 def _identify(saved: RunDocument, student: str) -> Lesson:
-    """Return the lesson that a save begins like, without building its network. Raises ChainroomError."""
+    """Return the lesson of a save whose seed is the student's. Raises ChainroomError."""
     check_rules_version(saved.rules_version)
     scenario_name = str(saved.scenario.get("name", ""))
     if not parse_scenario_name(scenario_name)[0]:
         raise InvalidReplay("it is not a saved lesson")
     lesson = find_named_lesson(scenario_name, saved.rules_version)
-    is_name = 0 < len(student) <= MAX_NAME_LETTERS and student.encode(errors="replace").decode() == student
-    if not is_name or saved.seed not in iter_seeds(lesson, student):
+    is_name = student and student.encode(errors="replace").decode() == student
+    if not is_name or saved.seed not in iter_seeds(lesson.name, student):
         raise InvalidReplay(f"its seed is not that of {student or 'a student'}")
-    start = build_start(lesson, saved.seed, student, saved.rules_version)
-    assert isinstance(start.scenario, Scenario)
-    try:
-        with limit_work(FILE_WORK, TOO_MUCH):
-            scenario = convert_scenario(saved.scenario, saved.rules_version)
-    except InvalidScenario as error:
-        raise InvalidReplay(f"this run is damaged: {error}") from None
-    texts = {name: getattr(start.scenario, name) for name in ("title", "description")}  # a release may reword them
-    if replace(scenario, **texts) != start.scenario or [*saved.commands[: len(start.log)]] != start.log:
-        raise InvalidReplay("it does not begin like the lesson")
     return lesson
 
 
-def _replay(document: SaveDocument, work: int) -> Replay:
-    """Re-execute a save as far as the work goes, since a student may have left the clock running for hours.
+def _check_start(saved: RunDocument, start: Simulation) -> None:
+    """Raise InvalidReplay unless a save begins like its lesson. The network of the save is not built for that."""
+    assert isinstance(start.scenario, Scenario)
+    try:
+        with limit_work(IDLE_WORK, TOO_MUCH):
+            scenario = convert_scenario(saved.scenario, saved.rules_version)
+    except InvalidScenario as error:
+        raise InvalidReplay(f"this run is damaged: {error}") from None
+    texts = {name: getattr(start.scenario, name) for name in TEXTS}
+    if replace(scenario, **texts) != start.scenario or [*saved.commands[: len(start.log)]] != start.log:
+        raise InvalidReplay("it does not begin like the lesson")
 
-    Raises InvalidReplay, and TooMuchWork if a few events need as much again.
-    """
-    with limit_work(2 * work, TOO_MUCH) as budget:
-        replay = Replay(document)
-        while not replay.is_finished and budget.spent < work:
+
+def _replay(document: SaveDocument, idle_work: int) -> Job[Simulation]:
+    """Re-execute a save. Raises InvalidReplay, and TooMuchWork if it needs more than ``idle_work`` for an event."""
+    replay = Replay(document)
+    run = replay.simulation
+    left = idle_work
+    while not replay.is_finished:
+        compared = len(run.history.records)
+        with limit_work(left, TOO_MUCH) as budget:
             replay.advance(SLICE_EVENTS)
-    return replay
+        left = idle_work if len(run.history.records) > compared else left - budget.spent
+        yield run.now_us / max(1, replay.document.end_us)
+    return run
+
+
+def _judge(progress: Progress, run: Simulation, marks: Sequence[Mark]) -> Job[None]:
+    while not progress.advance(run.world, marks, SLICE_SECONDS):
+        yield min(1, progress.next_us / max(1, run.now_us))

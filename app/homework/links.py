@@ -5,7 +5,7 @@
 is not in the course, compressed and in URL-safe Base64. ``set=forks,fees`` is the list of a set. After
 ``lesson=fees``, it says where that lesson leads back to. A set carries each lesson of its own as ``&file-NAME=…``.
 
-Links are untrusted, so they can contain names but no paths.
+Links are untrusted, so they can contain names but no paths, and the work of their lessons is limited.
 """
 
 import re
@@ -16,7 +16,7 @@ from typing import Final
 from urllib.parse import parse_qsl, quote, unquote, urlsplit
 
 from app.homework.assignment import Assignment, parse_student
-from app.lessons.catalogue import MAX_BYTES, adopt_text, find_lesson, is_known, read_own_text
+from app.lessons.catalogue import MAX_BYTES, adopt_text, find_lesson, is_known, read_own_text, trust_lesson
 from app.lessons.history import read_attempts
 from app.lessons.lesson import Lesson
 from app.lessons.sets import LessonSet, build_set
@@ -26,6 +26,7 @@ from app.storage.errors import MissingFile
 from app.storage.saves import SaveDocument, Saves
 from chain.errors import InvalidInput
 from chain.scenario import Scenario
+from chain.work import Job
 
 LESSON_KEY: Final = "lesson="
 SET_KEY: Final = "set="
@@ -34,8 +35,8 @@ _TARGET: Final = re.compile(r"(?:https?://[^\s#]*)?#(lesson|scenario|play)=([a-z
 _FILE_NAME: Final = re.compile(r"[^\W_][^\0-\x1f/\\:]{0,99}")
 
 
-def read_link(text: str, saves: Saves) -> tuple[Scenario | str | None, SaveDocument | None]:
-    """Return the scenario or moment, or the saved run, that a link opens. Raises ChainroomError."""
+def prepare_link(text: str, saves: Saves) -> Job[tuple[Scenario | str | None, SaveDocument | None]]:
+    """Compute the scenario or moment, or the saved run, that a link opens. Raises ChainroomError."""
     if is_line(text):
         read_line(text)
         return find_line(text), None
@@ -50,7 +51,7 @@ def read_link(text: str, saves: Saves) -> tuple[Scenario | str | None, SaveDocum
         if kind != "lesson":
             return _read_shipped(kind, name, saves)
         fragment = f"{LESSON_KEY}{name}"
-    start = read_assignment(fragment).build_next_start(read_attempts(saves))
+    start = yield from read_assignment(fragment).prepare_next_start(read_attempts(saves))
     return write_line(start, start.now_us), None
 
 
@@ -66,6 +67,11 @@ def read_assignment(fragment: str) -> Assignment:
     fields = dict(parse_qsl(fragment))
     student = _read_student(fields)
     return Assignment(_read_lesson(fields, fields.get("lesson", "")), student)
+
+
+def trust_link(link: str) -> None:
+    """Lift the limit on the work of the lesson that a link opens. Raises ChainroomError."""
+    trust_lesson(read_assignment(link.strip().partition("#")[2]).lesson)
 
 
 def read_set(fragment: str) -> tuple[LessonSet, str]:
@@ -92,7 +98,7 @@ def _read_student(fields: dict[str, str]) -> str:
 def _read_lesson(fields: dict[str, str], name: str) -> Lesson:
     code = fields.get(f"file-{name}" if "set" in fields else "file")
     if code is not None and _FILE_NAME.fullmatch(name):
-        return adopt_text(name, _unpack(code))
+        return adopt_text(name, _unpack(code), is_from_link=True)
     if not is_known(name):
         raise MissingFile(f"there is no lesson '{name}'")
     return find_lesson(name)

@@ -1,6 +1,7 @@
 """What a teacher gets for a class's hand-ins. The command line and the desk only lay it out.
 
 A set or an exam has one mark: the share of all its points. A lesson without an accepted save earns none of its own.
+If one of its saves is not judged, the set has no mark.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -8,7 +9,7 @@ from typing import Final, NamedTuple
 
 from app.homework.class_list import ClassList
 from app.homework.class_results import compute_results
-from app.homework.grading import HomeworkGrade
+from app.homework.grading import NOT_JUDGED, HomeworkGrade
 from app.homework.submissions import NO_SAVE, Submission
 from app.lessons.first_choices import ChoiceCount, count_first_choices
 from app.lessons.points import count_points
@@ -38,7 +39,7 @@ class ClassReport(NamedTuple):
     totals: list[HomeworkGrade]
     """For each student and set."""
     marks: list[HomeworkGrade]
-    """What goes into the gradebook: the totals, and the lessons that are marked on their own."""
+    """What goes into the gradebook: the totals, and the lessons that are marked on their own. Some may have no mark."""
     choices: list[LessonChoices]
     notes: list[str]
 
@@ -74,6 +75,8 @@ def build_report(
         marks = [grade for grade in accepted if grade.lesson in expected] if assigned.is_single else totals
         notes += [f"{grade.file} doesn't count, since {grade.lesson} was not assigned" for grade in others]
     counted = [grade for grade in accepted if grade.student in listed or not listed]
+    unmarked = (mark for mark in marks if mark.percent is None)
+    notes += [f"{mark.student} gets no mark for {mark.lesson} until it is judged" for mark in unmarked]
     return ClassReport(grades, totals, marks, _count_choices(counted, expected), [*notes, *_note_editions(counted)])
 
 
@@ -98,15 +101,15 @@ def _iter_totals(lesson_set: LessonSet, grades: Sequence[HomeworkGrade]) -> Iter
         if grade.is_accepted and grade.lesson in weights:
             by_student.setdefault(grade.student, []).append(grade)
     for student, own in by_student.items():
+        total = HomeworkGrade(student, ",".join(lesson_set.names), steps="", result=NOT_JUDGED, file="", title=title)
+        if unjudged := [grade.lesson for grade in own if grade.result == NOT_JUDGED]:
+            yield total._replace(reason=f"it includes {', '.join(unjudged)}, which has to be judged first")
+            continue
         points = sum(weights[grade.lesson] * (grade.percent or 0) / 100 for grade in own)
-        yield HomeworkGrade(
-            student=student,
-            lesson=",".join(lesson_set.names),
+        yield total._replace(
             steps=f"{round(points, 1):g} of {possible} points",
             result="done" if sum(grade.result == "done" for grade in own) == len(weights) else "not done",
-            file="",
             percent=100 * points / possible,
-            title=title,
         )
 
 

@@ -23,13 +23,12 @@ from app.storage.archives import (
     list_entries,
 )
 from app.storage.database import HEADER_TABLE
-from app.storage.saves import SAVE
+from app.storage.saves import IMPORT_LIMIT_BYTES, SAVE
 from app.widgets.text import clean
 
 MAX_BYTES: Final = 2**30
 """What a zip file may unpack to, with those inside it."""
-MAX_SAVE_BYTES: Final = 32 * 2**20
-"""A run that is this long would be far beyond the budget of grading."""
+MAX_SAVE_BYTES: Final = IMPORT_LIMIT_BYTES
 TOO_LARGE: Final = f"it is larger than {MAX_SAVE_BYTES // 2**20} MB, which is too much for a saved lesson"
 MAX_NAME_LETTERS: Final = 500
 HEAD_BYTES: Final = 256

@@ -17,10 +17,13 @@ WORTH_WORKERS_S: Final = 3.0
 """Remaining work from which workers pay. Each needs about a second to start."""
 
 
-def iter_results(items: Sequence[T], work: Callable[[T], R], item_s: float = 0.0) -> Generator[R, None, None]:
+def iter_results(
+    items: Sequence[T], work: Callable[[T], R], item_s: float = 0.0, *, work_here: Callable[[T], R] | None = None
+) -> Generator[R, None, None]:
     """Yield the results in order. ``item_s`` is a first estimate of an item's time.
 
-    Items are done in this process until their times show that the rest is worth starting workers.
+    Items are done in this process until their times show that the rest is worth starting workers. ``work_here``
+    then takes the place of ``work``, if there is one. Unlike a worker, it can show its progress.
     """
     # Workers could not charge a budget that covers the whole batch.
     may_share = IS_POSSIBLE and count_cores() > 1 and not is_limited()
@@ -32,7 +35,7 @@ def iter_results(items: Sequence[T], work: Callable[[T], R], item_s: float = 0.0
             yield from _iter_from_workers(items[done:], work)
             return
         started_s = process_time()
-        result = work(item)
+        result = (work_here or work)(item)
         spent_s = process_time() - started_s
         total_s += spent_s
         longest_s = max(longest_s, spent_s)

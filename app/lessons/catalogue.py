@@ -2,7 +2,7 @@
 
 A run names its lesson (``lesson-forks``), so that it can be continued and graded, with the edition of the course that
 it belongs to. A file that was opened by its path is copied into the data directory, and the run names that copy
-(``lesson-mine@1f3a9c07``).
+(``lesson-mine@1f3a9c07``). So is a file that came in a link. Its work is limited until the user trusts it.
 """
 
 from collections.abc import Callable, Collection, Iterator, Sequence
@@ -32,6 +32,9 @@ UNITS: Final = COURSE.with_name("units")
 ANY_FILE: Final = "*.[tT][oO][mM][lL]"
 MAX_BYTES: Final = 64 * 1024
 UNNUMBERED: Final = 1000
+UNTRUSTED: Final = "untrusted"
+"""An empty file beside the copy of a lesson that came in a link."""
+SLOW_LESSON: Final = "This lesson came in a link, and needs a lot of computing."
 
 
 class Heading(msgspec.Struct, frozen=True):
@@ -263,24 +266,48 @@ def adopt_lesson(name: str) -> Lesson:
     """Return a lesson that is about to be started. If ``name`` is a path, keep a copy for the runs of that lesson."""
     if name in find_names() or not _is_file_name(name):
         return find_lesson(name)
-    return adopt_text(Path(name).stem, read_text(Path(name), MAX_BYTES))
+    lesson = adopt_text(Path(name).stem, read_text(Path(name), MAX_BYTES))
+    if Path(name).parent != _get_folder(lesson.fingerprint):  # sets name the copies, also those from links
+        trust_lesson(lesson)
+    return lesson
 
 
-def adopt_text(name: str, text: str) -> Lesson:
+def adopt_text(name: str, text: str, *, is_from_link: bool = False) -> Lesson:
     """Check the text of a lesson, and keep a copy for its runs. Raises InvalidLesson, StorageError."""
     data = text.encode()
     fingerprint = sha256(data).hexdigest()[:8]
-    copy = get_own() / "opened" / fingerprint / f"{name}.toml"
+    copy = _get_folder(fingerprint) / f"{name}.toml"
     lesson = _number(parse_lesson(text, copy))
     if not copy.exists():
+        is_new = not copy.parent.exists()
         make_directory(copy.parent)
+        if is_from_link and is_new:
+            write_new(copy.with_name(UNTRUSTED), b"", mode=SHARED_MODE)
         write_new(copy, data, mode=SHARED_MODE)
     return replace(lesson, fingerprint=fingerprint)
 
 
+def _get_folder(fingerprint: str) -> Path:
+    return get_own() / "opened" / fingerprint
+
+
+def explain_limit(lesson: Lesson) -> str:
+    """Return what to say if a lesson needs much work and nobody can be asked; empty if its work is not limited."""
+    sign = _get_folder(lesson.fingerprint) / UNTRUSTED
+    if not (lesson.fingerprint and sign.exists()):
+        return ""
+    return f"{SLOW_LESSON} To go on anyway, delete the file {sign}, and open the lesson again."
+
+
+def trust_lesson(lesson: Lesson) -> None:
+    """Let a lesson from a link compute as much as it needs, from now on."""
+    with suppress(OSError):  # the user is then asked again
+        (_get_folder(lesson.fingerprint) / UNTRUSTED).unlink()
+
+
 def find_own_file(lesson: Lesson) -> Path | None:
     """Return the file of a lesson that other computers don't have; None for one of the course."""
-    folder = get_own() / "opened" / lesson.fingerprint if lesson.fingerprint else get_own()
+    folder = _get_folder(lesson.fingerprint) if lesson.fingerprint else get_own()
     return next((path for path in folder.glob(ANY_FILE) if path.stem == lesson.name), None)
 
 

@@ -22,6 +22,7 @@ from app.lessons.solving import Stages, play_entries
 from app.run.sharing import is_line
 from chain.errors import CommandRefused, InvalidInput
 from chain.simulation.simulation import Simulation
+from chain.snapshot import Report, ignore_progress
 from chain.units import TimeUs, parse_span
 
 SEEDS: Final = 20
@@ -99,10 +100,11 @@ def judge_claims(lesson: Lesson, refutations_by_seed: Sequence[list[Refutation]]
 class Examination:
     """The claims of a lesson on one seed. Its methods raise ChainroomError."""
 
-    def __init__(self, lesson: Lesson, seed: int) -> None:
+    def __init__(self, lesson: Lesson, seed: int, report: Report = ignore_progress) -> None:
+        """``report`` is told how far the run before the first step is."""
         self.seed = seed
         self._written = lesson
-        self._stages: dict[tuple[str, ...], Stages] = {}
+        self._stages: dict[tuple[str, ...], Stages] = {(): Stages(lesson, seed, report)}
         self.lesson = self.get_stages().last.lesson
         """With the dice of this seed."""
 

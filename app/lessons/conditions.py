@@ -17,12 +17,13 @@ from app.lessons.measurements import list_measurements
 from app.lessons.probe import Probe
 from chain.errors import InvalidInput
 from chain.schema import suggest
-from chain.work import WORK_PER_S, limit_work
+from chain.work import WORK_PER_S, is_limited, limit_work
 
 Expression = Callable[[Probe], Any]
 
 MAX_LENGTH: Final = 600
 MAX_WORK: Final = 10 * WORK_PER_S
+"""For one condition of a lesson from a link."""
 _OPERATORS: Final[dict[type, Callable[..., Any]]] = {
     ast.Add: lambda left, right: _as_number(left) + _as_number(right),
     ast.Sub: operator.sub,
@@ -54,7 +55,9 @@ _FIELD: Final = re.compile(r"\{=([^{}]+)\}")
 def evaluate(text: str, probe: Probe) -> Any:
     """Return the value of a condition or another expression. Raises InvalidInput, TooMuchWork."""
     try:
-        with limit_work(MAX_WORK, "a condition of this lesson takes too much computing"):
+        if probe is None or not probe.too_much or is_limited():  # grading has a limit of its own
+            return parse_condition(text)(probe)
+        with limit_work(MAX_WORK, probe.too_much):
             return parse_condition(text)(probe)
     except (TypeError, ValueError, LookupError, ArithmeticError) as error:
         raise InvalidInput("condition", text, f"one that can be measured in this run ({error})") from None

@@ -29,7 +29,7 @@ def build_moment(run: LessonRun, entries: Entries | None = None) -> Moment:
     index = run.seen
     step = run.lesson.step[index]
     ends = [progress.begin_us, *(mark.time_us for mark in progress.reached), run.session.now_us]
-    probe = Probe(run.world, ends[index], ends[index + 1], progress.begin_us)
+    probe = Probe(run.world, ends[index], ends[index + 1], progress.begin_us, too_much=progress.too_much)
     present = progress.build_starts(run.world, index) | _find_committed(run) | run.entries
     entries = present if entries is None else entries
     phase = _find_phase(run)

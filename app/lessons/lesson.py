@@ -6,7 +6,7 @@ so it is saved and graded with the run.
 
 import re
 import secrets
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import partial
 from typing import Annotated, Any, Final, Literal
@@ -19,6 +19,7 @@ from app.actions.language import parse_actions, parse_timed
 from app.lessons.dice import PLACEHOLDERS, fill
 from app.lessons.editions import Vocabulary, find_written_edition, get_edition
 from app.lessons.own_dice import Die, fill_json, roll_dice, substitute
+from app.lessons.students import OF, find_student_in_title
 from app.lessons.wording import KEYBOARD, ONLOOKER, PHONE, Reader, Voice, fill_controls
 from app.run.session import LESSON
 from app.run.sharing import is_line, read_line
@@ -31,17 +32,10 @@ from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.simulation import Simulation
 from chain.snapshot import Report, ignore_progress
 from chain.units import MINUTE, Span, TimeUs, parse_span
-from chain.work import WORK_PER_S, limit_work
+from chain.work import Job, finish
 
-OF: Final = " · "
-"""Separates a lesson's title from the student's name."""
 SEED_BITS: Final = 48
 EVENTS_PER_REPORT: Final = 20
-ReportTime = Callable[[TimeUs], None]
-"""Receives the time that a run has reached."""
-START_WORK: Final = 15 * WORK_PER_S
-"""The budget for the run before the first step. Lessons travel in links, and must not hold up whoever opens one."""
-SLOW_START: Final = "this lesson takes too much computing to begin: it needs an earlier start or a smaller network"
 _SCENARIO_NAME: Final = re.compile(rf"{LESSON}(.*?)(?:@([0-9a-f]{{8}}))?", re.DOTALL)
 
 Short = Annotated[str, Meta(min_length=1, max_length=100)]
@@ -485,7 +479,6 @@ def choose_rules(lesson: Lesson) -> int:
     return lesson.rules or find_written_edition(roll_lesson(lesson, lesson.seed).vocabulary).rules
 
 
-@limit_work(START_WORK, SLOW_START)
 def build_start(
     lesson: Lesson,
     seed: int | None = None,
@@ -494,10 +487,18 @@ def build_start(
     report: Report = ignore_progress,
 ) -> Simulation:
     """Return the run of a lesson at the start of its first step. Raises ChainroomError."""
+    return finish(prepare_start(lesson, seed, student, rules_version), report)
+
+
+def prepare_start(
+    lesson: Lesson, seed: int | None = None, student: str = "", rules_version: int | None = None
+) -> Job[Simulation]:
+    """Compute the run of a lesson up to the start of its first step, in slices. Raises ChainroomError."""
     check_share = 0.5 if is_line(lesson.scenario) else 0.0  # a shared moment is first computed as it was shared
     if is_line(lesson.scenario):
         line = read_line(lesson.scenario)
-        _run_until(line.simulation, line.at_us, lambda now_us: report(check_share * now_us / max(1, line.at_us)))
+        for now_us in _iter_times(line.simulation, line.at_us):
+            yield check_share * now_us / max(1, line.at_us)
         line.check()
         scenario = line.simulation.scenario
         seed = line.simulation.seed
@@ -511,42 +512,34 @@ def build_start(
     lesson = roll_lesson(lesson, seed, rules_version)
     scenario = apply_settings(scenario, lesson.settings)
     title = f"{lesson.title}{OF}{student}" if student else lesson.title
-    scenario = replace(scenario, name=get_scenario_name(lesson), title=title, description=lesson.idea)
+    scenario = replace(scenario, name=get_scenario_name(lesson), title=title, description=lesson.idea, student=student)
     simulation = build(scenario, seed, rules_version=rules_version)
     simulation.feed(line.simulation.log if is_line(lesson.scenario) else [])
     end_us = max(1, begin_us, *(at_us for at_us, _ in parse_actions(lesson.before)))
-
-    def report_time(now_us: TimeUs) -> None:
-        report(check_share + (1 - check_share) * now_us / end_us)
-
-    perform(simulation, lesson.before, TimeUs(0), report_time)
-    _wait_for_begin(simulation, begin_us, report_time)
+    for now_us in _iter_performance(simulation, lesson.before, begin_us):
+        yield check_share + (1 - check_share) * now_us / end_us
     return simulation
 
 
-def _run_until(simulation: Simulation, end_us: int, report: ReportTime) -> None:
+def _iter_times(simulation: Simulation, end_us: int) -> Iterator[TimeUs]:
+    """Run until a time, and yield the time that the run has reached after every few events."""
     while not simulation.run_until(Span(end_us), EVENTS_PER_REPORT):
-        report(simulation.now_us)
+        yield simulation.now_us
 
 
-def _wait_for_begin(simulation: Simulation, begin_us: TimeUs, report: ReportTime) -> None:
-    """Run until a lesson begins. A hopeless wait is refused soon, by what a hundredth of it costs."""
-    settled_us = simulation.now_us + 10 * MINUTE  # the author's actions may keep the network busy until then
-    if begin_us > settled_us:
-        _run_until(simulation, settled_us, report)
-        with limit_work(START_WORK // 20, SLOW_START):
-            simulation.run_until(Span(settled_us + (begin_us - settled_us) // 100))
-    _run_until(simulation, begin_us, report)
-
-
-def perform(simulation: Simulation, texts: Iterable[str], end_us: TimeUs, report: ReportTime = ignore_progress) -> None:
-    """Perform an author's actions, with times counted from now, then run until ``end_us``."""
+def _iter_performance(simulation: Simulation, texts: Iterable[str], end_us: TimeUs) -> Iterator[TimeUs]:
     begin_us = simulation.now_us
     for at_us, plan in sorted(parse_actions(texts), key=lambda action: action[0]):
-        _run_until(simulation, begin_us + at_us, report)
+        yield from _iter_times(simulation, begin_us + at_us)
         for command in plan(simulation):
             simulation.submit(command)
-    simulation.run_until(end_us)
+    yield from _iter_times(simulation, end_us)
+
+
+def perform(simulation: Simulation, texts: Iterable[str], end_us: TimeUs) -> None:
+    """Perform an author's actions, with times counted from now, then run until ``end_us``."""
+    for _ in _iter_performance(simulation, texts, end_us):
+        pass
 
 
 def get_scenario_name(lesson: Lesson) -> str:
@@ -574,13 +567,26 @@ def get_lesson_name(simulation: Simulation) -> str:
 
 def get_student(simulation: Simulation) -> str:
     """Return the student whose homework a run is; empty if it is not homework."""
-    return simulation.scenario.title.partition(OF)[2]
+    scenario = simulation.scenario
+    if not isinstance(scenario, Scenario):
+        return ""
+    return _find_student(scenario.student, scenario.name, scenario.title, simulation.seed)
 
 
 def get_saved_student(document: SaveDocument) -> str:
     """Return the student whose homework a save claims to be, without running it; empty if it names none."""
-    scenario = document.get("scenario")
-    return str(scenario.get("title", "")).partition(OF)[2] if isinstance(scenario, dict) else ""
+    match document:
+        case {"scenario": dict(scenario), "seed": int(seed)}:
+            student, name, title = (str(scenario.get(key, "")) for key in ("student", "name", "title"))
+            return _find_student(student, name, title, seed)
+    return ""
+
+
+def _find_student(student: str, scenario_name: str, title: str, seed: int) -> str:
+    lesson_name = parse_scenario_name(scenario_name)[0]
+    if not lesson_name:
+        return ""
+    return student or find_student_in_title(lesson_name, title, seed)
 
 
 def get_save_name(simulation: Simulation) -> str:

@@ -1,10 +1,11 @@
 """What a measurement can see."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterator, Mapping
 from types import MappingProxyType
-from typing import NamedTuple
+from typing import Any, Final, NamedTuple, TypeVar
 
+from app.run.cache import per_world
 from app.run.given_commands import iter_commands
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
@@ -12,6 +13,17 @@ from chain.ledger.transaction import decode_transaction
 from chain.simulation.commands import Command, LeaveNode, RequestCoins, SubmitTransaction, TakeNode
 from chain.simulation.world import World
 from chain.units import NodeId, TimeUs
+
+T = TypeVar("T")
+_get_folds: Final = per_world(dict[Hashable, dict[int, Any]])
+"""For each run, key and block: the value of ``Probe.fold_new_blocks``."""
+
+
+class _Link(NamedTuple):
+    """A list of blocks that shares its earlier ones with other lists."""
+
+    record: BlockRecord
+    earlier: "_Link | None"
 
 
 class Probe(NamedTuple):
@@ -32,6 +44,8 @@ class Probe(NamedTuple):
     """Whether a teacher does the step for a class, whose students may join and pay each other meanwhile."""
     shown: tuple[str, ...] = ()
     """For a claim about a figure: its sentence, then all other texts of the step's figures."""
+    too_much: str = ""
+    """For a lesson whose work is limited: what to say if a condition exceeds the limit."""
 
     @property
     def head(self) -> BlockRecord:
@@ -44,6 +58,40 @@ class Probe(NamedTuple):
             if record.parent is None or record.published_us < self.since_us:
                 return
             yield record
+
+    def fold_new_blocks(self, key: Hashable, start: T, add: Callable[[T, BlockRecord], T]) -> T:
+        """Return what becomes of ``start`` when ``add`` is applied for each of the step's canonical blocks, in order.
+
+        A condition is measured at every second. So that this doesn't get slower as a step goes on, the value after each
+        block is remembered under ``key``, which must name ``start`` and all that ``add`` depends on.
+        """
+        values = _get_folds(self.world).setdefault((key, self.since_us), {})
+        value = start
+        unseen = []
+        for record in self.iter_new_blocks():
+            if record.index in values:
+                value = values[record.index]
+                break
+            unseen.append(record)
+        for record in reversed(unseen):
+            value = add(value, record)
+            values[record.index] = value
+        return value
+
+    def sum_new_blocks(self, key: Hashable, measure: Callable[[BlockRecord], int]) -> int:
+        """Return the sum of a number over the step's canonical blocks. ``key`` is as in ``fold_new_blocks``."""
+        return self.fold_new_blocks(key, 0, lambda total, record: total + measure(record))
+
+    def iter_some_new_blocks(self, key: Hashable, is_wanted: Callable[[BlockRecord], bool]) -> Iterator[BlockRecord]:
+        """Yield some of the step's canonical blocks, newest first. ``key`` is as in ``fold_new_blocks``."""
+
+        def link(earlier: _Link | None, record: BlockRecord) -> _Link | None:
+            return _Link(record, earlier) if is_wanted(record) else earlier
+
+        found = self.fold_new_blocks(key, None, link)
+        while found is not None:
+            yield found.record
+            found = found.earlier
 
     def iter_commands(self) -> Iterator[tuple[TimeUs, Command]]:
         """Yield the commands that were given during the step, with their times, newest first."""

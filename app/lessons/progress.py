@@ -10,6 +10,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from app.lessons.catalogue import explain_limit
 from app.lessons.conditions import evaluate, fill_template
 from app.lessons.dice import roll
 from app.lessons.editions import get_edition
@@ -34,7 +35,7 @@ PRESS: Final = "press"
 ANSWER_WORK: Final = 50_000
 """Of judging an answer, which may run a playground."""
 CHECK_WORK: Final = 100
-"""Of checking a second (chain/work.py), besides looking through the run so far."""
+"""Of checking a second (chain/work.py)."""
 UNEXPLAINED: Final = "That doesn't solve it yet."
 
 
@@ -67,6 +68,8 @@ class Progress:
         """Which of the step's setbacks says either, from 1; 0 if none does."""
         self.next_us = _get_next_second(self.begin_us)
         """The first second that has not been checked."""
+        self.too_much = explain_limit(lesson)
+        """What to say if a condition needs too much work; empty if that is not limited."""
         self._filled: dict[tuple[str, int, TimeUs], str] = {}
 
     @property
@@ -121,7 +124,15 @@ class Progress:
         """Return a moment of the current step, for measurements."""
         is_shared = not (self.is_done or self.step.is_manual or self.step.is_personal)
         has_onlookers = self.reader.is_in_class and is_shared
-        return Probe(world, self.since_us, at_us, self.begin_us, fields or {}, has_onlookers=has_onlookers)
+        return Probe(
+            world,
+            self.since_us,
+            at_us,
+            self.begin_us,
+            fields or {},
+            has_onlookers=has_onlookers,
+            too_much=self.too_much,
+        )
 
     def count_commands(self, world: World) -> int:
         """Return how many commands have been given during the current step."""
@@ -136,7 +147,7 @@ class Progress:
         """Return the entries with which the figures of a step begin."""
         step = self.lesson.step[index]
         since_us = self.reached[index - 1].time_us if index else self.begin_us
-        probe = Probe(world, since_us, since_us, self.begin_us)
+        probe = Probe(world, since_us, since_us, self.begin_us, too_much=self.too_much)
         starts = {}
         for field in step.input if step.figure else ():
             usual = "" if field.choices or field.letters else str(field.min)
@@ -276,15 +287,16 @@ class Progress:
             if not (self.is_asked and mark.time_us <= world.now_us and self.answer(world, mark.time_us, mark.fields)):
                 self._reach(mark)
 
-    def advance(self, world: World, marks: Sequence[Mark] = (), max_seconds: int = 10**9) -> None:
-        """Check further seconds of the run, and the answers among its marks."""
+    def advance(self, world: World, marks: Sequence[Mark] = (), max_seconds: int = 10**9) -> bool:
+        """Check further seconds of the run, and the answers among its marks. Return whether that was all."""
         for _ in range(max_seconds):
             if self.is_done or self.setback or not self._check_next(world, self._list_own(marks)):
-                return
+                return True
+        return False
 
     def _check_next(self, world: World, marks: Sequence[Mark]) -> bool:
         """Check the next second, or the answers, with the current step's marks. Return whether there may be more."""
-        spend(CHECK_WORK + len(world.history.records) // 4)
+        spend(CHECK_WORK)
         if self.is_asked:
             return any(self.answer(world, mark.time_us, mark.fields) for mark in marks if mark.kind == "step")
         if self.attempt is None and self.reader is not Reader.CLASS_TERMINAL:  # there, the marks are the teacher's

@@ -16,6 +16,7 @@ from app.run.session import Session
 from chain.errors import ChainroomError, CommandRefused
 from chain.replay import Bookmark
 from chain.simulation.simulation import Simulation
+from chain.snapshot import Report, ignore_progress
 from chain.units import MINUTE, TimeUs
 
 MAX_STEP_US: Final = 90 * MINUTE
@@ -73,9 +74,9 @@ def copy_run(lesson: Lesson, run: LessonRun) -> LessonRun:
     return _open(lesson, run.session.simulation.copy(), run.session.bookmarks)
 
 
-def iter_solution(lesson: Lesson, seed: int | None = None) -> Iterator[LessonRun]:
+def iter_solution(lesson: Lesson, seed: int | None = None, report: Report = ignore_progress) -> Iterator[LessonRun]:
     """Yield the same run at the start, and after each step that the lesson's solution completes."""
-    run = _open(lesson, build_start(lesson, seed), [])
+    run = _open(lesson, build_start(lesson, seed, report=report), [])
     yield run
     while not run.progress.is_done and solve_step(run):
         yield run
@@ -98,9 +99,9 @@ def solve(lesson: Lesson, seed: int | None = None) -> LessonRun:
 class Stages:
     """A lesson's solution on a seed, step by step. Only as many steps are played as are asked for."""
 
-    def __init__(self, lesson: Lesson, seed: int | None = None) -> None:
+    def __init__(self, lesson: Lesson, seed: int | None = None, report: Report = ignore_progress) -> None:
         self.lesson = lesson
-        self._solution = iter_solution(lesson, seed)
+        self._solution = iter_solution(lesson, seed, report)
         self.last = next(self._solution)
         """The run as far as it has been played."""
         self._runs = [copy_run(lesson, self.last)]

@@ -73,6 +73,8 @@ class Source(NamedTuple):
     """Whether the user only goes there for one task, so that their own network remains the one they left."""
     prepare: Callable[[Report], Simulation] | None = None
     """Computes the start of a lesson, in place of a scenario."""
+    trust: Callable[[], None] | None = None
+    """Lifts the limit on the work of ``prepare``, if the user wants to go on with a lesson from a link."""
 
 
 def build_session(

@@ -2,18 +2,17 @@
 
 import asyncio
 import gc
-from typing import Any, Final
+import time
+from typing import Any
 
 import msgspec
 
 from app.formatting import to_sentence
 from app.storage.paths import get_site
 from app.tab.bridge import send, send_file
+from app.tab.loop import PAUSE_S, TURN_S
 from app.web.desk import Choices, Desk
 from chain.errors import ChainroomError
-
-PAUSE_S: Final = 0.001
-"""Between files, so that the page's calls get through."""
 
 
 class DeskHost:
@@ -46,6 +45,15 @@ class DeskHost:
         """Add a file. Grading begins with the next report."""
         self._desk.add_hand_in(tuple(path.strip("/").split("/")), None if content is None else content.to_bytes())
 
+    def skip(self) -> None:
+        """Leave the file that is being graded without a mark."""
+        self._desk.skip()
+
+    def go_on(self) -> None:
+        """Judge the files that were left without a mark."""
+        self._desk.go_on()
+        self.report()
+
     def download(self, kind: str) -> None:
         """Send one of the desk's files."""
         try:
@@ -67,7 +75,9 @@ class DeskHost:
 
     async def _grade(self) -> None:
         while self._desk.is_grading:
-            self._desk.grade_next()
+            turn_ends_s = time.monotonic() + TURN_S
+            while self._desk.is_grading and time.monotonic() < turn_ends_s:
+                self._desk.grade_next()
             send("deskProgress", self._desk.describe_progress())
             await asyncio.sleep(PAUSE_S)
         self.report()

@@ -1,16 +1,37 @@
 """The event loop. Pyodide's own one crosses from JavaScript to Python for every callback, which is slow."""
 
 import asyncio
+import time
 from asyncio import events
 from collections import deque
 from collections.abc import Callable
 from types import SimpleNamespace
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
+
+from chain.work import Job
 
 T = TypeVar("T")
 SLICE_S = 0.01
 REST_S = 1.0
 """Longest time without looking for input, and longest time between slices."""
+TURN_S = 0.1
+"""Time for which long work has the loop to itself."""
+PAUSE_S = 0.001
+"""Between such turns, so that the page's calls get through."""
+
+
+async def finish_in_turns(job: Job[T], report: Callable[[float], None]) -> T:
+    """Return the result of a job. ``report`` is told the share after each turn, and may raise to cancel."""
+    turn_ends_s = time.monotonic() + TURN_S
+    while True:
+        try:
+            share = next(job)
+        except StopIteration as end:
+            return cast("T", end.value)
+        if time.monotonic() >= turn_ends_s:
+            await asyncio.sleep(PAUSE_S)
+            report(share)
+            turn_ends_s = time.monotonic() + TURN_S
 
 
 class TabLoop(asyncio.BaseEventLoop):

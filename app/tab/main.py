@@ -18,7 +18,8 @@ import msgspec
 
 from app.formatting import to_sentence
 from app.homework.hand_in import build_set_hand_in
-from app.homework.links import read_set
+from app.homework.links import LESSON_KEY, read_set, trust_link
+from app.lessons.catalogue import SLOW_LESSON
 from app.lessons.saving import build_hand_in, save_lesson
 from app.run.journal import SUFFIX
 from app.run.last_run import is_own, save_killed
@@ -26,14 +27,14 @@ from app.storage.archives import UnreadableArchive
 from app.storage.paths import get_home
 from app.storage.persistence import PERSISTENCE
 from app.tab.bridge import open_saves, send, send_file
-from app.tab.loop import TabLoop
+from app.tab.loop import TabLoop, finish_in_turns
 from app.tab.merge import Merge, import_archive, read_export
 from app.tab.page import PageHost
 from app.tab.start import import_terminal
 from app.web.history import is_overtaken, read_visits
 from app.web.hosted import HostedSet
 from app.web.web_set import describe_list, retake_exam
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, TooMuchWork
 from chain.wallet.secret import Secret
 
 if TYPE_CHECKING:
@@ -147,6 +148,16 @@ def close_page() -> None:
         visit.page = None
 
 
+def trust(target: str) -> None:
+    """Let the lesson of a link compute as much as it needs. ``target`` is what follows ``#lesson=``."""
+    trust_link(f"#{LESSON_KEY}{target}")
+
+
+def give_up() -> None:
+    """Stop preparing a lesson."""
+    _switch(partial(asyncio.sleep, 0))
+
+
 def act(action: str, values: str) -> None:
     """Pass on what the visitor has done on a web page. ``values`` are texts by name, as JSON."""
     if visit.page is not None:
@@ -205,11 +216,22 @@ def open_program(opening: str) -> None:
 async def _run_program(described: str) -> None:
     import_terminal()
     from app.tab.driver import TabDriver
-    from app.tab.program import Opening, build_program, continue_throwaway, report_state
+    from app.tab.program import Opening, continue_throwaway, prepare_program, report_state
 
     opening = msgspec.json.decode(described, type=Opening)
     TabDriver.size = opening.size
-    start = build_program(opening)
+
+    def report(share: float) -> None:
+        if visit.task is not asyncio.current_task():
+            raise asyncio.CancelledError
+        send("program", {"ticket": opening.ticket, "share": share})
+
+    try:
+        start = await finish_in_turns(prepare_program(opening), report)
+    except TooMuchWork:
+        send("program", {"ticket": opening.ticket, "question": SLOW_LESSON})
+        return
+    send("program", {"ticket": opening.ticket, "share": None})
     app = visit.app = start.app
     if visit.throwaway is not None:
         continue_throwaway(app, visit.throwaway)

@@ -7,16 +7,18 @@ from contextlib import suppress
 from typing import Any, Final
 
 from app.formatting import to_sentence
+from app.lessons.catalogue import SLOW_LESSON
 from app.run.advice import explain_mistake
 from app.run.last_run import save_killed
 from app.run.session import SLICE_S, Session
 from app.tab.bridge import open_saves, send
+from app.tab.loop import finish_in_turns
 from app.web.hosted import HostedLesson
 from app.web.page_run import PageRun, Values
 from app.web.sandbox import Sandbox
 from app.web.scene import build_geography
 from app.web.web_lesson import WebLesson
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, TooMuchWork
 
 BUSY_PAUSE_S: Final = 0.03
 """Time between ticks while the run needs most of the time that a tick gives it."""
@@ -39,26 +41,38 @@ class PageHost:
         self._shown: dict[str, Any] = {}
         self._is_closed = False
 
-    def _open(self) -> PageRun:
+    async def _open(self) -> PageRun:
         if self._kind != "lesson":
             return Sandbox(self._name, is_playing=self._kind == "network")
         saves = open_saves()
+        lesson: WebLesson
         if self._hosted_state is not None:
-            return HostedLesson(self._name, saves, self._hosted_state)
-        with suppress(ChainroomError):  # the program reports what can't be read
-            save_killed(saves)
-        return WebLesson(self._name, saves)
+            lesson = HostedLesson(self._name, saves, self._hosted_state, is_prepared_later=True)
+        else:
+            with suppress(ChainroomError):  # the program reports what can't be read
+                save_killed(saves)
+            lesson = WebLesson(self._name, saves, is_prepared_later=True)
+        await finish_in_turns(lesson.prepare(), self._report_share)
+        return lesson
+
+    def _report_share(self, share: float) -> None:
+        if self._is_closed:
+            raise asyncio.CancelledError
+        gc.enable()  # a long start would fill the memory
+        self._send(share=share)
 
     async def keep_going(self) -> None:
         """Keep the clock going until ``close``."""
         try:
-            self.run = self._open()
+            self.run = await self._open()
             if not gc.isenabled():  # what has been imported is not garbage
                 gc.freeze()
                 gc.enable()
             if self.run.has_map:
                 self._send(geography=build_geography(self.run.world))
             await self._follow(self.run)
+        except TooMuchWork:
+            self._send(question=SLOW_LESSON)
         except ChainroomError as error:
             self._send(problem=to_sentence(str(error)))
         except Exception as error:
@@ -100,9 +114,13 @@ class PageHost:
             if self.run is not None:
                 try:
                     self.run.act(action, values)
+                except TooMuchWork:
+                    raise
                 except ChainroomError as error:
                     refusal = to_sentence(explain_mistake(error))
                 self._report(self.run)
+        except TooMuchWork:
+            self._send(question=SLOW_LESSON)
         finally:  # the page sends no further gesture before this answer
             send("acted", refusal)
 

@@ -11,7 +11,7 @@ from textual.widgets import Input, Static, TextArea
 
 from app.app import ChainroomApp
 from app.formatting import format_amount
-from app.homework.links import read_assignment, read_link
+from app.homework.links import prepare_link, read_assignment
 from app.lessons.lesson import get_student
 from app.lessons.saving import resume_lesson
 from app.run.address_holders import Holders
@@ -31,11 +31,12 @@ from app.tab.merge import POSITION_FILE
 from app.timeline.screens.bookmarks import name_open_page
 from app.wallet.screens.wallet import WalletView
 from app.widgets.text import clean, list_keys
-from chain.errors import ChainroomError
+from chain.errors import ChainroomError, TooMuchWork
 from chain.ledger.actions import Transfer
 from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.world import World
 from chain.wallet.secret import Secret
+from chain.work import Job
 
 POLL_S: Final = 0.03
 """Interval of checking whether the run has opened."""
@@ -96,8 +97,8 @@ def _prepare_last_run(opening: Opening, entry: dict[str, str], saves: Saves) -> 
     return False
 
 
-def build_program(opening: Opening) -> ProgramStart:
-    """Return the program for a link."""
+def prepare_program(opening: Opening) -> Job[ProgramStart]:
+    """Compute the program for a link. Raises TooMuchWork."""
     saves = open_saves()
     entry = dict(parse_qsl(opening.target))
     is_continued = "join" in entry or _prepare_last_run(opening, entry, saves)
@@ -112,8 +113,10 @@ def build_program(opening: Opening) -> ProgramStart:
         app = TabApp(saves=lambda: saves)
     else:
         try:
-            scenario, document = read_link(f"#{opening.target}", saves)
+            scenario, document = yield from prepare_link(f"#{opening.target}", saves)
             app = TabApp(scenario, document=document, saves=lambda: saves)
+        except TooMuchWork:
+            raise
         except ChainroomError as error:
             problem = f"The link cannot be opened: {clean(str(error), 300)}"
             view = ""

@@ -7,8 +7,9 @@ lesson that a link has left among the visitor's own files can stand in for the t
 import os
 import re
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
+from functools import partial
 from hashlib import sha256
 from itertools import count
 from pathlib import Path
@@ -20,21 +21,23 @@ import msgspec
 from app.formatting import to_sentence
 from app.homework.class_list import ClassList, read_class_list
 from app.homework.gradebook import MarkedList, add_links, add_marks
-from app.homework.grading import HomeworkGrade, grade_submission
+from app.homework.grading import HomeworkGrade, begin_grading
 from app.homework.links import write_set_link
 from app.homework.report import ClassReport, build_report, check_submissions, write_choices, write_grades, write_title
 from app.homework.submissions import Finder, Submission
-from app.lessons.catalogue import MAX_BYTES, adopt_text, find_lesson, is_known
+from app.lessons.catalogue import MAX_BYTES, adopt_text, find_lesson, is_known, list_tasks
 from app.lessons.lesson import Lesson
 from app.lessons.sets import LessonSet, build_set, list_groups
 from app.storage.archives import is_litter
 from app.storage.errors import MissingFile
 from app.storage.texts import read_text
 from app.web.scorm import build_package
-from chain.errors import ChainroomError, InvalidInput
+from chain.errors import ChainroomError, InvalidInput, TooMuchWork
+from chain.work import UNLIMITED, Job
 
 MAX_POINTS: Final = 10**6
 TOO_LARGE: Final = "it is too large for a browser. Unpack it, and use the folder"
+SKIPPED: Final = "it was skipped. To judge it, press “Go on” at the desk"
 
 
 class Choices(msgspec.Struct, frozen=True):
@@ -62,6 +65,11 @@ class Desk:
         self._submissions: list[Submission] = []
         self._graded: dict[int, HomeworkGrade] = {}
         self._waiting: deque[int] = deque()
+        self._job: Job[HomeworkGrade] | None = None
+        """Grades the first file that is waiting."""
+        self._share = 0.0
+        self._unlimited: set[int] = set()
+        """The files that the teacher has chosen to go on with."""
 
     def close(self) -> None:
         """Delete all that it was given."""
@@ -93,10 +101,13 @@ class Desk:
             lesson = adopt_text(Path(name).stem, read_text(self._store(name, content), MAX_BYTES))
         self._own[lesson.name] = lesson
         refused = [index for index, grade in self._graded.items() if grade.result == "rejected"]
-        for index in refused:  # they may have been waiting for it
+        self._grade_again(refused)  # they may have been waiting for it
+        return lesson.name
+
+    def _grade_again(self, indices: Sequence[int]) -> None:
+        for index in indices:
             del self._graded[index]
             self._waiting.append(index)
-        return lesson.name
 
     def set_list(self, name: str, content: bytes) -> None:
         """Replace the class list."""
@@ -123,10 +134,34 @@ class Desk:
         return bool(self._waiting)
 
     def grade_next(self) -> None:
-        """Grade one file."""
-        index = self._waiting.popleft()
-        with self._at_home():
-            self._graded[index] = grade_submission(self._submissions[index])
+        """Do a slice of the grading."""
+        index = self._waiting[0]
+        if self._job is None:
+            self._job = begin_grading(self._submissions[index], UNLIMITED if index in self._unlimited else 1)
+        self._continue(self._job.__next__)
+
+    def skip(self) -> None:
+        """Leave the file that is being graded without a mark."""
+        if self._job is not None:
+            self._continue(partial(self._job.throw, TooMuchWork(SKIPPED)))
+
+    def _continue(self, resume: Callable[[], float]) -> None:
+        try:
+            with self._at_home():
+                self._share = resume()
+        except StopIteration as end:
+            self._graded[self._waiting.popleft()] = end.value
+            self._job = None
+            self._share = 0.0
+
+    def _list_unjudged(self) -> list[int]:
+        return [index for index, grade in self._graded.items() if grade.may_go_on]
+
+    def go_on(self) -> None:
+        """Grade the files again that were skipped or needed too much work, now without a limit."""
+        unjudged = self._list_unjudged()
+        self._unlimited.update(unjudged)
+        self._grade_again(unjudged)
 
     # What follows from it ---------------------------------------------------------------------------------------------
 
@@ -188,9 +223,14 @@ class Desk:
                 raise MissingFile("choose a lesson first")
             return name, add_links(class_list, "Link", self._write_links(chosen, class_list))
 
-    def describe_progress(self) -> dict[str, int]:
-        """Return how many files are graded."""
-        return {"graded": len(self._graded), "files": len(self._submissions)}
+    def describe_progress(self) -> dict[str, float]:
+        """Return how many files are graded, how far the next one is, and how many the teacher may go on with."""
+        return {
+            "graded": len(self._graded),
+            "files": len(self._submissions),
+            "share": self._share,
+            "unjudged": len(self._list_unjudged()),
+        }
 
     def describe(self) -> dict[str, Any]:
         """Return what the page shows. Each section has its own problem, and the others go on without it."""
@@ -250,7 +290,7 @@ def _describe_report(report: ClassReport, chosen: LessonSet | None, class_list: 
         "title": write_title(chosen) if chosen else "",
         "columns": [{"title": title, "isTotal": name in sets} for name, title in columns.items()],
         "rows": rows,
-        "accepted": len({grade.student for grade in report.marks}),
+        "accepted": len({grade.student for grade in report.marks if grade.percent is not None}),
         "troubles": _list_troubles(report.grades),
         "notes": report.notes,
         "choices": [
@@ -267,7 +307,9 @@ def _describe_report(report: ClassReport, chosen: LessonSet | None, class_list: 
 
 
 def _name_column(lesson: Lesson) -> str:
-    return f"Task {lesson.name.rpartition('-')[2]}" if lesson.exam else lesson.title
+    if not lesson.exam:
+        return lesson.title
+    return f"Task {list_tasks()[lesson.name].task_names.index(lesson.name) + 1}"
 
 
 def _describe_cell(student: str, lesson: str, cells: dict[tuple[str, str], HomeworkGrade]) -> dict[str, object]:

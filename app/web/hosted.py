@@ -19,6 +19,7 @@ from app.run.lesson_marks import read_mark
 from app.storage.saves import Saves
 from app.web.page_run import Values
 from app.web.web_lesson import WebLesson
+from chain.work import Job
 
 
 @dataclass
@@ -62,16 +63,18 @@ class HostedSet:
 class HostedLesson(WebLesson):
     """A lesson of such a set."""
 
-    def __init__(self, target: str, saves: Saves, state: str) -> None:
+    def __init__(self, target: str, saves: Saves, state: str, *, is_prepared_later: bool = False) -> None:
         self._hosted = HostedSet(f"{LESSON_KEY}{target}", state)
         self._suspended = self._hosted.suspend()
-        super().__init__(target, saves)
+        super().__init__(target, saves, is_prepared_later=is_prepared_later)
 
     def _list_attempts(self) -> list[SavedAttempt]:
         return self._hosted.list_attempts()
 
-    def _resume(self) -> None:
-        self._begin(self._assignment.build_start())
+    def prepare(self) -> Job[None]:
+        """Compute a new run, and play it as far as the host says. Raises ChainroomError."""
+        start = yield from self._assignment.prepare_start()
+        self._begin(start)
         if entry := self._hosted.entries.get(self.run.lesson.name):
             self._restore(entry)
 

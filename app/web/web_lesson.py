@@ -35,6 +35,7 @@ from chain.node.transaction_records import TransactionRecord
 from chain.simulation.commands import RequestCoins, SubmitTransaction
 from chain.simulation.double_spend_attack import get_people
 from chain.units import SECOND
+from chain.work import Job, finish
 
 if TYPE_CHECKING:
     from app.web.transactions import BlockContents
@@ -67,7 +68,7 @@ class PageStory(msgspec.Struct):
 class WebLesson(PageRun):
     """Continues the furthest attempt at a lesson, or begins one."""
 
-    def __init__(self, target: str, saves: Saves) -> None:
+    def __init__(self, target: str, saves: Saves, *, is_prepared_later: bool = False) -> None:
         """``target`` is what follows ``#lesson=`` in a link. Raises ChainroomError."""
         self._assignment = read_assignment(f"{LESSON_KEY}{target}")
         self._saves = saves
@@ -75,18 +76,21 @@ class WebLesson(PageRun):
         self._saved: object = None
         """The number of commands and the bookmarks when the run was last saved."""
         self._list = find_list(f"{LESSON_KEY}{target}", self._assignment)
-        self._resume()
+        if not is_prepared_later:
+            finish(self.prepare())
 
     def _list_attempts(self) -> list[SavedAttempt]:
         return read_attempts(self._saves)
 
-    def _resume(self) -> None:
+    def prepare(self) -> Job[None]:
+        """Compute the run that the page begins with. Raises ChainroomError."""
         attempts = self._list_attempts()
         try:
             document = self._saves.read(gather_attempt(self._saves, attempts, *self._assignment))
             self._open(continue_document(document, lambda _: None, sys.maxsize))
         except ChainroomError:  # there is none, or the program says what is wrong with it
-            self._begin(self._assignment.build_next_start(attempts))
+            start = yield from self._assignment.prepare_next_start(attempts)
+            self._begin(start)
 
     def _begin(self, simulation: Any) -> None:
         self._save_name = ""

@@ -1,24 +1,28 @@
 """The list of a set or an exam: how far the learner has got, what comes next, and the file to hand in."""
 
 from collections.abc import Iterator
+from functools import partial
 from typing import Final
 
 from app.background import IS_POSSIBLE
 from app.homework.assignment import Assignment
 from app.homework.hand_in import build_set_hand_in
+from app.lessons.catalogue import trust_lesson
 from app.lessons.history import read_attempts
 from app.lessons.lesson import Lesson
 from app.lessons.saving import save_lesson
 from app.lessons.screens.attempt import get_attempt
 from app.lessons.screens.lesson import continue_lesson, open_lesson, show_course
 from app.lessons.sets import LessonSet, SetView, describe_set
-from app.run.sharing import write_line
 from app.run.starting import Source
 from app.shell.dialogs import ChoiceDialog
 from app.shell.program import Program
 from app.storage.atomic import SHARED_MODE, write_whole
 from app.widgets.models import Choice
 from app.widgets.text import clean
+from chain.simulation.simulation import Simulation
+from chain.snapshot import Report
+from chain.work import finish
 
 DOTS: Final = {"open": "○", "begun": "◇", "done": "✓", "missed": "✗"}
 
@@ -93,8 +97,12 @@ def _iter_offers(view: SetView, student: str) -> Iterator[Choice]:
 
 def _open(app: Program, lesson: Lesson, student: str) -> None:
     if not continue_lesson(app, lesson, student):
-        start = Assignment(lesson, student).build_next_start(read_attempts(app.saves))
-        app.open_run(Source("scenario", write_line(start, start.now_us)))
+        attempts = read_attempts(app.saves)
+
+        def prepare(report: Report) -> Simulation:
+            return finish(Assignment(lesson, student).prepare_next_start(attempts), report)
+
+        app.open_run(Source("scenario", lesson.name, prepare=prepare, trust=partial(trust_lesson, lesson)))
 
 
 def _hand_in(app: Program, lesson_set: LessonSet, student: str) -> None:

@@ -4,8 +4,7 @@ from itertools import pairwise
 
 from app.lessons.probe import Probe
 from app.run.heads import get_node_finalized, get_node_head
-from chain.consensus.block_tree import BlockRecord
-from chain.simulation.facts import compute_wait, find_strays, get_online_heads, is_ancestor
+from chain.simulation.facts import compute_wait, find_strays, get_online_heads
 from chain.units import SECOND, TimeUs
 
 
@@ -21,7 +20,7 @@ def measure_height_at(probe: Probe, node: str) -> int:
 
 def measure_new_blocks(probe: Probe) -> int:
     """Return the number of canonical blocks that were published during the step."""
-    return sum(1 for _ in probe.iter_new_blocks())
+    return probe.sum_new_blocks("blocks", lambda _: 1)
 
 
 def measure_seconds_without_block(probe: Probe) -> float:
@@ -31,9 +30,9 @@ def measure_seconds_without_block(probe: Probe) -> float:
 
 def measure_share_of_blocks(probe: Probe, nodes: str) -> float:
     """Return the share that some nodes made of the step's canonical blocks, from 0 to 1."""
-    makers = set(probe.read_nodes(nodes))
-    origins = [record.origin for record in probe.iter_new_blocks()]
-    return sum(origin in makers for origin in origins) / max(1, len(origins))
+    makers = frozenset(probe.read_nodes(nodes))
+    made = probe.sum_new_blocks(("made by", makers), lambda record: record.origin in makers)
+    return made / max(1, measure_new_blocks(probe))
 
 
 def measure_lost_blocks(probe: Probe) -> int:
@@ -53,7 +52,7 @@ def measure_split_depth(probe: Probe) -> int:
     depths = [0]
     for index in set(get_online_heads(probe.world, probe.at_us).values()):
         head = probe.world.tree.records[index]
-        fork = _find_common_block(probe, head, probe.head)
+        fork = probe.world.tree.get_fork_point(head, probe.head)
         depths.append(min(head.height, probe.head.height) - fork.height)
     return max(depths)
 
@@ -69,7 +68,8 @@ def measure_deepest_reorg_at(probe: Probe, node: str) -> int:
     arrivals = {TimeUs(int(record.known_us[index])) for record in probe.world.tree.records}
     times = sorted(time_us for time_us in arrivals if probe.since_us < time_us <= probe.at_us)
     heads = [get_node_head(probe.world, index, time_us) for time_us in (probe.since_us, *times)]
-    return max((old.height - _find_common_block(probe, old, new).height for old, new in pairwise(heads)), default=0)
+    tree = probe.world.tree
+    return max((old.height - tree.get_fork_point(old, new).height for old, new in pairwise(heads)), default=0)
 
 
 def measure_largest_block_at(probe: Probe, node: str) -> int:
@@ -81,7 +81,3 @@ def measure_largest_block_at(probe: Probe, node: str) -> int:
 def measure_epochs_without_finality(probe: Probe) -> int:
     """Return the age of the newest final block, in epochs."""
     return compute_wait(probe.world, probe.at_us).epochs
-
-
-def _find_common_block(probe: Probe, one: BlockRecord, other: BlockRecord) -> BlockRecord:
-    return next(record for record in probe.world.tree.iter_branch(one) if is_ancestor(probe.world, record, other))

@@ -1,5 +1,7 @@
 """Contracts: the step's calls and their results. A contract is named as in actions, by its latest deployment."""
 
+from bisect import bisect_left
+
 from app.contracts.contracts import ContractLibrary, Deployed, Interaction, list_deployed
 from app.lessons.probe import Probe
 from app.run.address_holders import Holders
@@ -59,9 +61,10 @@ def _list_calls(probe: Probe, contract: str, function: str) -> list[Interaction]
         return []
     selector = deployed.abi.get_function(function).selector if function else None
     calls = []
-    for interaction in deployed.interactions:
+    first = bisect_left(deployed.interactions, probe.since_us, key=lambda interaction: interaction.block.published_us)
+    for interaction in deployed.interactions[first:]:
         action = interaction.signed.transaction.action
-        if interaction.block.published_us < probe.since_us or not isinstance(action, Call):
+        if not isinstance(action, Call):
             continue
         if action.recipient == deployed.address and selector in (None, action.data[:SELECTOR_BYTES]):
             calls.append(interaction)

@@ -1,6 +1,5 @@
 """Hidden faults: the cases of the playground “Case”, and what the learned diagnosis says about them."""
 
-import sys
 from functools import lru_cache
 from itertools import count
 from typing import Final
@@ -12,7 +11,7 @@ from chain.analytics.diagnosis import CAUSE_NAMES, diagnose
 from chain.errors import InvalidInput
 from chain.randomness import draw_below
 from chain.simulation.simulation import Simulation
-from chain.work import limit_work
+from chain.work import UNLIMITED, limit_work
 
 DISGUISE_SEED: Final = 1
 _BEGIN: Final = "100s"
@@ -78,7 +77,7 @@ def measure_case_is_named(probe: Probe, step: int) -> bool:
 
 
 @lru_cache(maxsize=len(_DISGUISES))
-@limit_work(sys.maxsize, "", is_separate=True)  # these few runs are the same for all
+@limit_work(UNLIMITED, "", is_separate=True)  # these few runs are the same for all
 def _run_disguise(fault: str, rules_version: int) -> Simulation:
     if fault not in _DISGUISES:
         raise InvalidInput("fault", fault, ", ".join(_DISGUISES))

@@ -16,7 +16,6 @@ from chain.consensus.block_tree import BlockRecord
 from chain.consensus.difficulty import compute_work, decode_compact
 from chain.consensus.proof_of_work import ProofOfWorkRules
 from chain.simulation.commands import TurnByzantine
-from chain.simulation.facts import is_ancestor
 from chain.theory.mining import compute_stale_share
 from chain.units import SECOND, TimeUs
 
@@ -117,13 +116,15 @@ def measure_mined_coins_by(probe: Probe, height: int) -> float:
 
 def measure_miners_income(probe: Probe) -> float:
     """Return the coins that the step's canonical blocks have paid their miners, in subsidies and tips."""
-    executions = [probe.world.ledger.execution(record.hash) for record in probe.iter_new_blocks()]
-    return sum(execution.subsidy + execution.tips for execution in executions) / probe.world.setup.ledger.coin
+    ledger = probe.world.ledger
+    subsidies = probe.sum_new_blocks("subsidies", lambda record: ledger.execution(record.hash).subsidy)
+    tips = probe.sum_new_blocks("tips", lambda record: ledger.execution(record.hash).tips)
+    return (subsidies + tips) / probe.world.setup.ledger.coin
 
 
 def measure_empty_blocks(probe: Probe) -> int:
     """Return the number of the step's canonical blocks that have no transaction."""
-    return sum(not record.block.transactions for record in probe.iter_new_blocks())
+    return probe.sum_new_blocks("empty", lambda record: not record.block.transactions)
 
 
 def measure_own_blocks(probe: Probe, node: str, other: str) -> int:
@@ -172,5 +173,4 @@ def _get_head(probe: Probe, node: str, at_us: TimeUs) -> BlockRecord:
 
 
 def _count_apart(probe: Probe, head: BlockRecord, other: BlockRecord) -> int:
-    branch = probe.world.tree.iter_branch(head)
-    return head.height - next(record.height for record in branch if is_ancestor(probe.world, record, other))
+    return head.height - probe.world.tree.get_fork_point(head, other).height

@@ -42,9 +42,9 @@ def measure_base_fee(probe: Probe) -> int:
 
 def measure_burned_share(probe: Probe) -> float:
     """Return the share of the step's fees that was burned, from 0 to 1. The rest are tips."""
-    executions = [probe.world.ledger.execution(record.hash) for record in probe.iter_new_blocks()]
-    burned = sum(execution.burned for execution in executions)
-    tips = sum(execution.tips for execution in executions)
+    ledger = probe.world.ledger
+    burned = probe.sum_new_blocks("burned", lambda record: ledger.execution(record.hash).burned)
+    tips = probe.sum_new_blocks("tips", lambda record: ledger.execution(record.hash).tips)
     return burned / max(1, burned + tips)
 
 

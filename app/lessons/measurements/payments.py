@@ -1,6 +1,6 @@
 """Payments that commands have submitted: refusals, fees and mempools."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Hashable, Iterator
 from itertools import takewhile
 
 from app.actions.accounts import LEARNER, read_lesson_account
@@ -12,7 +12,7 @@ from chain.ledger.fees import compute_effective_tip
 from chain.ledger.transaction import SignedTransaction, decode_transaction
 from chain.node.mempool import check_admissible
 from chain.simulation.commands import SubmitTransaction
-from chain.units import MILLISECOND, NodeId
+from chain.units import MILLISECOND, Address, NodeId
 
 
 def measure_refusals(probe: Probe, rule: str = "") -> int:
@@ -60,29 +60,26 @@ def measure_tips_offered(probe: Probe, name: str = LEARNER) -> int:
 
 def measure_paid_by(probe: Probe, name: str) -> float:
     """Return the coins in an account's payments that were submitted during the step and are in a block."""
-    submitted = {signed.id for signed in _iter_submitted_by(probe, name)}
-    amounts = (signed.transaction.action.amount for _, signed in _iter_confirmed(probe) if signed.id in submitted)
-    return sum(amounts) / probe.world.setup.ledger.coin
+    submitted = frozenset(signed.id for signed in _iter_submitted_by(probe, name))
+    return _sum_coins(probe, ("paid with", submitted), lambda signed: signed.id in submitted)
 
 
 def measure_paid_to(probe: Probe, name: str) -> float:
     """Return the coins that an account has received in the step's blocks."""
     address = find_address(probe.world, name)
-    actions = (signed.transaction.action for _, signed in _iter_confirmed(probe))
-    return sum(action.amount for action in actions if action.recipient == address) / probe.world.setup.ledger.coin
+    return _sum_coins(probe, ("paid to", address), lambda signed: signed.transaction.action.recipient == address)
 
 
 def measure_fee_paid(probe: Probe, part: str, name: str = LEARNER) -> int:
     """Return the ``burned`` base fee or the ``tip`` per gas of an account's latest payment in the step's blocks."""
     address = read_lesson_account(probe.world, name).address
-    for record, signed in _iter_confirmed(probe):
-        if signed.sender == address:
-            base_fee = record.block.header.base_fee_per_gas
-            tip = compute_effective_tip(
-                signed.transaction.max_fee_per_gas, signed.transaction.max_tip_per_gas, base_fee
-            )
-            return {"burned": base_fee, "tip": tip}[part] // probe.world.setup.ledger.price_step
-    return 0
+    record = next(iter_blocks_signed_by(probe, address), None)
+    if record is None:
+        return 0
+    latest = next(signed.transaction for signed in reversed(record.block.transactions) if signed.sender == address)
+    base_fee = record.block.header.base_fee_per_gas
+    tip = compute_effective_tip(latest.max_fee_per_gas, latest.max_tip_per_gas, base_fee)
+    return {"burned": base_fee, "tip": tip}[part] // probe.world.setup.ledger.price_step
 
 
 def measure_next_base_fee(probe: Probe) -> int:
@@ -141,5 +138,19 @@ def _iter_submitted_by(probe: Probe, name: str) -> Iterator[SignedTransaction]:
     return (signed for _, signed in _iter_submissions(probe) if signed.sender == address)
 
 
-def _iter_confirmed(probe: Probe) -> Iterator[tuple[BlockRecord, SignedTransaction]]:
-    return ((record, signed) for record in probe.iter_new_blocks() for signed in reversed(record.block.transactions))
+def _sum_coins(probe: Probe, key: Hashable, is_counted: Callable[[SignedTransaction], bool]) -> float:
+    """Return the coins in some of the transactions in the step's blocks."""
+
+    def measure(record: BlockRecord) -> int:
+        return sum(signed.transaction.action.amount for signed in record.block.transactions if is_counted(signed))
+
+    return probe.sum_new_blocks(key, measure) / probe.world.setup.ledger.coin
+
+
+def iter_blocks_signed_by(probe: Probe, address: Address) -> Iterator[BlockRecord]:
+    """Yield those of the step's blocks that have a transaction of an account, newest first."""
+
+    def is_signed(record: BlockRecord) -> bool:
+        return any(signed.sender == address for signed in record.block.transactions)
+
+    return probe.iter_some_new_blocks(("signed by", address), is_signed)

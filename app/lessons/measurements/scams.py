@@ -1,6 +1,6 @@
 """Scams: tokens, approvals, what a wallet shows, and where coins have gone. Accounts are named as in actions."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import lru_cache, partial
 from itertools import islice
 from typing import NamedTuple
@@ -12,9 +12,11 @@ from app.contracts.preview import compute_effects
 from app.contracts.tokens import ASK_GAS, get_token
 from app.formatting import group_address
 from app.lessons.conditions import fill_template
+from app.lessons.measurements.payments import iter_blocks_signed_by
 from app.lessons.probe import Probe
 from app.playgrounds.exercises import draw_backup
 from app.run.address_holders import Holders
+from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.contracts.evm.message import Log, Message, Result
 from chain.contracts.evm.transaction import execute_message
@@ -67,7 +69,7 @@ def measure_extra_functions(probe: Probe, token: str) -> str:
 def measure_failure(probe: Probe, name: str = LEARNER) -> str:
     """Return why an account's latest failed call in the step's blocks reverted; empty if none did."""
     address = find_address(probe.world, name)
-    for signed, receipt in _iter_transactions(probe, probe.since_us):
+    for signed, receipt in _iter_transactions(probe, iter_blocks_signed_by(probe, address)):
         if signed.sender == address and not receipt.is_success:
             return Abi().explain_revert(receipt.output)
     return ""
@@ -105,8 +107,11 @@ def measure_highest_coins(probe: Probe, name: str) -> float:
     """Return an account's highest balance after any of the step's blocks."""
     address = find_address(probe.world, name)
     ledger = probe.world.ledger
-    balances = (ledger.state(record.hash).get_account(address).balance for record in probe.iter_new_blocks())
-    return max(balances, default=0) / probe.world.setup.ledger.coin
+
+    def keep_highest(highest: int, record: BlockRecord) -> int:
+        return max(highest, ledger.state(record.hash).get_account(address).balance)
+
+    return probe.fold_new_blocks(("highest", address), 0, keep_highest) / probe.world.setup.ledger.coin
 
 
 def measure_owed_by(probe: Probe, name: str) -> float:
@@ -157,7 +162,8 @@ def measure_verdict(probe: Probe, number: int) -> str:
 def measure_misjudged(probe: Probe, first: int, last: int) -> str:
     """Return what is wrong with the first of some requests that the step's blocks show to be misjudged, if any."""
     learner = find_address(probe.world, LEARNER)
-    confirmed = (signed for signed, _ in _iter_transactions(probe, probe.since_us) if signed.sender == learner)
+    transactions = _iter_transactions(probe, iter_blocks_signed_by(probe, learner))
+    confirmed = (signed for signed, _ in transactions if signed.sender == learner)
     actions = [signed.transaction.action for signed in confirmed]
     for number in range(first, last + 1):
         request = get_request(probe.world.setup.seed, number)
@@ -200,16 +206,18 @@ def read_transfer(probe: Probe, log: Log) -> Movement | None:
     return Movement(sender, receiver, amount / 10 ** int(token.decimals or 0), token.symbol)
 
 
-def _iter_transactions(probe: Probe, since_us: int = 0) -> Iterator[tuple[SignedTransaction, Receipt]]:
-    """Yield the confirmed transactions since a time, newest first."""
-    for record in probe._replace(since_us=TimeUs(since_us)).iter_new_blocks():
+def _iter_transactions(probe: Probe, blocks: Iterable[BlockRecord]) -> Iterator[tuple[SignedTransaction, Receipt]]:
+    """Yield the transactions in some blocks, which are given newest first, in that order."""
+    for record in blocks:
         receipts = probe.world.ledger.receipts(record.hash)
         yield from zip(reversed(record.block.transactions), reversed(receipts), strict=True)
 
 
 def _iter_movements(probe: Probe) -> Iterator[Movement]:
     """Yield all payments in coins and tokens, newest first."""
-    for signed, receipt in _iter_transactions(probe):
+    whole_run = probe._replace(since_us=TimeUs(0))
+    blocks = whole_run.iter_some_new_blocks("not empty", lambda record: bool(record.block.transactions))
+    for signed, receipt in _iter_transactions(probe, blocks):
         action = signed.transaction.action
         if isinstance(action, Transfer):
             yield Movement(signed.sender, action.recipient, action.amount / probe.world.setup.ledger.coin, "coins")

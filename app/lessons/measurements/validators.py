@@ -1,5 +1,7 @@
 """Validators: who leads, who is faulty, what they lose, and whether their final blocks agree."""
 
+from itertools import takewhile
+
 from app.lessons.probe import Probe
 from chain.consensus.beacon_chain import BeaconState
 from chain.consensus.tendermint_rules import TendermintRules, TendermintState
@@ -78,8 +80,10 @@ def measure_settled_payments(probe: Probe, seconds: int) -> int:
     """Return the number of transactions in canonical blocks from after the step's latest command, if this old."""
     since_us = next((time_us for time_us, _ in probe.iter_commands()), probe.since_us)
     until_us = probe.at_us - seconds * SECOND
-    blocks = [record.block for record in probe.iter_new_blocks() if since_us < record.published_us <= until_us]
-    return sum(len(block.transactions) for block in blocks)
+    after_command = probe._replace(since_us=TimeUs(since_us + 1))
+    recent = takewhile(lambda record: record.published_us > until_us, after_command.iter_new_blocks())
+    confirmed = after_command.sum_new_blocks("transactions", lambda record: len(record.block.transactions))
+    return confirmed - sum(len(record.block.transactions) for record in recent)
 
 
 def _find_fault(probe: Probe) -> ActiveFault | None:

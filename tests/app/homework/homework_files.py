@@ -13,7 +13,7 @@ from click.testing import CliRunner, Result
 from app.cli.root import cli
 from app.homework.assignment import Assignment, choose_seed
 from app.lessons.catalogue import find_lesson
-from app.lessons.lesson import OF, Question, Values, compute_begin, fill_lesson, perform, roll_lesson
+from app.lessons.lesson import Question, Values, compute_begin, fill_lesson, perform, roll_lesson
 from app.lessons.solving import Stages, play_entries
 from app.run.lesson_marks import Mark
 from app.run.starting import record_session
@@ -61,7 +61,7 @@ def play_homework(student: str, name: str, *, is_careless: bool = False) -> byte
     if run.lesson.review:
         run.review(answer(run.lesson.review))
     document = record_session(run.session)
-    document["scenario"]["title"] += f"{OF}{student}"
+    document["scenario"]["student"] = student
     return write_save(document)
 
 

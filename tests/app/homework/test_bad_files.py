@@ -7,18 +7,10 @@ from pathlib import Path
 import pytest
 
 from app.homework import grading, submissions
-from app.homework.assignment import Assignment
-from app.homework.grading import TOO_MUCH, grade
-from app.homework.links import read_assignment, write_homework_link
-from app.lessons.catalogue import adopt_text, find_lesson
+from app.homework.grading import grade
 from app.lessons.conditions import fill_constants
 from app.lessons.progress import Progress
-from chain.errors import TooMuchWork
-from chain.replay import record
-from chain.simulation.commands import MineBlock, SetTraffic, StopNode
-from chain.units import DAY, SECOND
-from tests.app.homework.homework_files import do_homework, pack, play_homework, read_results, run_grade, write_save
-from tests.web_lessons import LESSON
+from tests.app.homework.homework_files import do_homework, pack, play_homework, read_results, run_grade
 
 
 @pytest.fixture(autouse=True)
@@ -32,9 +24,9 @@ def change(student: str, edit: Callable[[dict], object], lesson: str = "forks") 
     return json.dumps(save).encode()
 
 
-def grade_bytes(content: bytes, budgets: int = 1) -> grading.HomeworkGrade:
+def grade_bytes(content: bytes) -> grading.HomeworkGrade:
     Path("one.json").write_bytes(content)
-    return grade(Path("one.json"), budgets)
+    return grade(Path("one.json"))
 
 
 def enlarge(run: dict) -> None:
@@ -79,50 +71,12 @@ def test_a_save_is_compared_with_its_lesson_before_it_is_replayed(edit, reason, 
     assert reason in grade_bytes(change("Ana", edit)).reason
 
 
-def test_a_bug_becomes_the_files_row(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_bug_becomes_the_files_row_and_leaves_it_without_a_mark(monkeypatch: pytest.MonkeyPatch) -> None:
     files = {"a.zip": pack({"a.json": do_homework("Ana")})}
     monkeypatch.setattr(Progress, "advance", lambda *_: 1 / 0)
     assert run_grade(files, "").exit_code == 0
-    assert read_results() == [("Ana", "rejected: chainroom fails on it (ZeroDivisionError)")]
-
-
-def test_a_long_run_keeps_the_steps_within_its_budget(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(grading, "FILE_WORK", 40_000)
-    run = Assignment(find_lesson("forks"), "Ana").build_start()
-    run.feed(grading.read(json.loads(do_homework("Ana"))["run"]["1"]).commands)
-    run.run_until("1m")
-    for _ in range(100):  # the student plays on
-        run.submit(MineBlock(0))
-        run.run_until(run.now_us + SECOND)
-    damaged_end = write_save(record(run) | {"digest": "00"})
-    assert grade_bytes(damaged_end).describe_result() == "done"
-    assert grade_bytes(damaged_end, budgets=100).result == "rejected", "more work reaches the end"
-
-
-def test_an_endless_wait_is_cut_at_the_same_second_each_time(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(grading, "FILE_WORK", 200_000)
-    run = Assignment(adopt_text("mine", LESSON.replace('holds = "', 'holds = "0 and ')), "Ana").build_start()
-    run.submit(SetTraffic(0))
-    for node in range(run.world.node_count):
-        run.submit(StopNode(node))
-    run.run_until(run.now_us + 10_000 * DAY)
-    first, second = (grade_bytes(write_save(record(run))).describe_result() for _ in range(2))
-    assert first == second
-    assert first.startswith("not done: its run is too long")
-
-
-def test_a_single_costly_event_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(grading, "FILE_WORK", 100)
-    assert grade_bytes(do_homework("Ana")).describe_result() == f"rejected: {TOO_MUCH}"
-
-
-@pytest.mark.parametrize("line", ['begin = "300d"', 'settings = ["network.nodes=20000", "network.degree=1000"]'])
-def test_a_lesson_in_a_link_has_a_budget(line: str) -> None:
-    step = '[[step]]\ntext = "A."\ntask = "B."\ngoal = { is = "condition", holds = "height > 1", says = "C." }'
-    lesson = adopt_text("slow", f'title = "Slow"\nidea = "Slow."\n{line}\n{step}')
-    link = write_homework_link("https://example.org/", Assignment(lesson, "Ana"))
-    with pytest.raises(TooMuchWork, match="earlier start or a smaller network"):
-        read_assignment(link.partition("#")[2]).build_start()
+    result = "not judged: chainroom fails on it (ZeroDivisionError). Open the file, and mark it by hand"
+    assert read_results() == [("Ana", result)]
 
 
 def test_rounding_to_any_place_is_quick() -> None:

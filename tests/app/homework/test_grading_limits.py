@@ -9,14 +9,16 @@ from app.homework.assignment import choose_seed
 from app.homework.grading import TOO_MUCH, grade, grade_submission
 from app.homework.submissions import Submission
 from app.lessons.catalogue import adopt_text
+from app.lessons.conditions import evaluate
 from app.lessons.lesson import build_start, perform
-from app.lessons.solving import solve
+from app.lessons.probe import Probe
+from app.lessons.progress import Progress
 from app.run.lesson_marks import Mark
-from chain.replay import Replay, record
+from chain.consensus.block_tree import BlockTree
+from chain.replay import record
 from chain.units import SECOND
-from chain.work import limit_work
+from chain.work import finish, limit_work
 from tests.app.homework.homework_files import write_save
-from tests.app.lessons.test_on_figures import OWN_LESSON
 
 LESSON = """
 title = "Stop"
@@ -55,8 +57,8 @@ def hand_in(document, **options):
     return row
 
 
-@pytest.mark.parametrize(("letters", "result"), [(0, "rejected"), (1, "done"), (500, "done"), (501, "rejected")])
-def test_a_name_has_1_to_500_letters(letters, result):
+@pytest.mark.parametrize(("letters", "result"), [(0, "rejected"), (1, "done"), (501, "done")])
+def test_a_name_needs_a_letter(letters, result):
     assert hand_in(play("A" * letters)).result == result
 
 
@@ -106,36 +108,62 @@ def test_says_why_a_file_cannot_be_read(monkeypatch):
     assert grade(path).describe_result() == "unreadable: chainroom fails on it (ZeroDivisionError)"
 
 
-def measure_work(document):
-    with limit_work(10**9, "") as budget:
-        replay = Replay(document)
-        while not replay.is_finished:
-            replay.advance(100)
+def measure_work(job):
+    with limit_work(10**12, "") as budget:
+        finish(job)
     return budget.spent
 
 
-def test_a_step_beyond_the_budget_counts_only_with_a_larger_one(monkeypatch):
-    document = play(idle_s=100)
-    monkeypatch.setattr(grading, "FILE_WORK", measure_work(document) * 2 // 3)
-    assert hand_in(document).describe_result().startswith("not done: its run is too long, and counts up to 00:0")
-    assert hand_in(document, budgets=2).describe_result() == "done"
+def test_a_run_is_replayed_however_long_it_is_as_long_as_it_has_events(monkeypatch):
+    document = play(idle_s=300)
+    monkeypatch.setattr(grading, "IDLE_WORK", measure_work(grading._replay(document, 10**12)) // 5)
+    assert hand_in(document).percent == 100
 
 
-def test_answers_count_although_the_rest_of_the_run_is_cut_off(monkeypatch):
-    lesson = adopt_text("four", OWN_LESSON)
-    seed = choose_seed(lesson, "Ana")
-    run = build_start(lesson, seed, "Ana")
-    run.run_until(600 * SECOND)
-    damaged_end = record(run, tuple(solve(lesson, seed).session.bookmarks)) | {"digest": "00"}
-    monkeypatch.setattr(grading, "FILE_WORK", 60_000)  # enough for judging one answer
-    assert hand_in(damaged_end).describe_result() == "done"
+def test_a_run_is_not_judged_if_one_event_needs_too_much(monkeypatch):
+    monkeypatch.setattr(grading, "IDLE_WORK", 100)
+    row = hand_in(play())
+    assert (row.describe_result(), row.percent, row.steps) == (f"not judged: {TOO_MUCH}", None, "")
+    assert hand_in(play(), budgets=1000).percent == 100
 
 
-def test_building_the_network_may_take_twice_the_budget(monkeypatch):
-    document = play()
-    with limit_work(10**9, "") as budget:
-        Replay(document)
-    monkeypatch.setattr(grading, "FILE_WORK", (budget.spent + 1) // 2)
-    assert hand_in(document).is_accepted
-    monkeypatch.setattr(grading, "FILE_WORK", (budget.spent - 1) // 2)
-    assert hand_in(document).reason == TOO_MUCH
+def test_the_end_of_a_run_is_checked_although_its_steps_are_done():
+    assert hand_in(play(idle_s=100) | {"digest": "00"}).result == "rejected"
+
+
+def test_the_charge_for_judging_is_in_proportion_to_the_length():
+    charges = []
+    for idle_s in (100, 200, 300):
+        run = finish(grading._replay(play(idle_s=idle_s), 10**12))
+        charges.append(measure_work(grading._judge(Progress(adopt_text("stop", LESSON), run), run, [])))
+    assert charges[2] - charges[1] == charges[1] - charges[0]
+
+
+@pytest.mark.parametrize(
+    "holds",
+    [
+        "new_blocks + lost_blocks + empty_blocks + share_of_blocks('n00') + burned_share + miners_income",
+        "paid_to('you') + paid_by('you') + fee_paid('tip') + highest_coins('you') + settled_payments(0)",
+        "failure",
+    ],
+)
+def test_a_late_second_reads_no_more_blocks_than_an_early_one(holds, monkeypatch):
+    run = build_start(adopt_text("stop", LESSON))
+    run.run_until("10m")
+    probes = [Probe(run.world, 5 * SECOND, second * SECOND) for second in range(6, 600)]
+    walk = BlockTree.iter_branch
+    read = []
+
+    def note_blocks(tree, head):
+        for block in walk(tree, head):
+            read.append(block)
+            yield block
+
+    monkeypatch.setattr(BlockTree, "iter_branch", note_blocks)
+    counts = []
+    for probe in probes:
+        read.clear()
+        value = evaluate(holds, probe)
+        counts.append(len(read))
+    assert max(counts[-100:]) <= max(counts[:100])
+    assert value == evaluate(holds, probes[-1]._replace(world=run.copy().world)), "as if nothing were remembered"

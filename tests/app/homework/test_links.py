@@ -7,11 +7,12 @@ import pytest
 from click.testing import CliRunner, Result
 
 from app.cli.root import cli
-from app.homework.links import read_link
+from app.homework.links import prepare_link
 from app.lessons.lesson import get_student
 from app.run.sharing import read_line
 from app.storage.errors import MissingFile
 from app.storage.saves import Saves
+from chain.work import finish
 from tests.web_lessons import LESSON
 
 SITE = "https://example.org/chainroom/"
@@ -36,7 +37,7 @@ def test_a_link_has_the_students_name_and_seed(saves: Saves, lesson: str, monkey
     assert len(rows) == 4
     for row in rows:
         assert row["link"].startswith(f"{SITE}#lesson=")
-        run = read_line(read_link(row["link"], saves)[0]).simulation
+        run = read_line(finish(prepare_link(row["link"], saves))[0]).simulation
         assert (get_student(run), run.seed) == (row["student"], row["seed"])
 
 
@@ -44,7 +45,7 @@ def test_refuses_a_link_that_is_cut_off_or_names_a_path(saves: Saves) -> None:
     link = json.loads(assign("Übung 1.toml", "--site", SITE, "--json").stdout)[0]["link"]
     for damaged in (link[:-20], link.replace("lesson=", "lesson=..%2F"), "#lesson=forks&student=Zo%C3"):
         with pytest.raises(MissingFile):
-            read_link(damaged, saves)
+            finish(prepare_link(damaged, saves))
 
 
 def test_the_table_has_links_once_the_site_is_known(saves: Saves, monkeypatch: pytest.MonkeyPatch) -> None:

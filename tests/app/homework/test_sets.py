@@ -9,7 +9,7 @@ from click.testing import CliRunner
 
 from app.cli.root import cli
 from app.homework.hand_in import build_set_hand_in
-from app.homework.links import read_assignment, read_link, read_set
+from app.homework.links import prepare_link, read_assignment, read_set
 from app.lessons.catalogue import find_lesson, list_exams, read_short_path
 from app.lessons.points import compute_percent
 from app.lessons.sets import build_set, find_set, remember_set
@@ -124,7 +124,7 @@ def test_two_different_lessons_of_one_name_are_refused(saves: Saves) -> None:
 
 def test_play_says_how_to_open_a_set(saves: Saves) -> None:
     with pytest.raises(ChainroomError, match="lesson start"):
-        read_link(f"{SITE}#set=keys,fees", saves)
+        next(prepare_link(f"{SITE}#set=keys,fees", saves))
 
 
 def test_an_older_tab_does_not_hide_finished_homework(saves: Saves) -> None:

@@ -37,7 +37,7 @@ def test_writes_the_same_files_as_the_command_line(desk: Desk) -> None:
     for _ in range(2):
         desk.add_hand_in(("all.zip",), pack(files))
     view = finish(desk)
-    assert view["progress"] == {"graded": 2, "files": 2}
+    assert view["progress"] == {"graded": 2, "files": 2, "share": 0, "unjudged": 0}
     assert [row["cells"][0]["result"] for row in view["results"]["rows"]] == ["not done", "unreadable"]
     run_grade(files, CLASS, "--set", "merkle,forks", "--misconceptions")
     for kind in ("marks", "grades", "misconceptions"):

@@ -10,7 +10,7 @@ export function Notes(title, notes, open = false) {
 }
 
 function Cell({ result, percent, detail }, { isTotal }) {
-  if (percent === null) return h("td", { class: result }, result);
+  if (percent === null) return h("td", { class: result.replace(" ", "-") }, result);
   return h(
     "td",
     { class: classes(isTotal && "total"), style: `--share: ${percent}%` },

@@ -222,7 +222,14 @@ async function takeHandIns(files) {
   call("at_desk", "report");
 }
 
-function HandIns({ progress: { graded, files }, problems }) {
+function GoOn(unjudged) {
+  return [
+    h("p", { class: "caution", role: "alert" }, `Judging has stopped for ${plural(unjudged, "file")}. Go on without a limit?`),
+    h("div", { class: "row" }, Button("Go on", () => call("at_desk", "go_on"))),
+  ];
+}
+
+function HandIns({ progress: { graded, files, share, unjudged }, problems }) {
   const isGrading = graded < files;
   return Step(
     "desk-files",
@@ -234,8 +241,10 @@ function HandIns({ progress: { graded, files }, problems }) {
       h("p", null, "Drop files, folders or your platform's zip file here. You can add more later."),
       FileButton("desk-hand-ins", "Choose files…", takeHandIns, { multiple: true }),
     ),
-    isGrading && h("progress", { "aria-label": "Graded files", max: files, value: graded }),
+    isGrading && h("progress", { "aria-label": "Graded files", max: files, value: graded + share }),
     isGrading && h("p", { class: "weak" }, `${graded} of ${files} files replayed.`),
+    isGrading && h("div", { class: "row" }, Button("Skip this file", () => call("at_desk", "skip"))),
+    !isGrading && unjudged > 0 && GoOn(unjudged),
     Problem(problems.files),
   );
 }

@@ -201,6 +201,21 @@ export function keepForLater({ engine, route, page, earlyGuess }) {
   keepPage();
 }
 
+/** Let the lesson of the link compute as much as it needs, and open it again. */
+export function trustLesson() {
+  call("trust", parseLesson(location.hash.slice(1))?.target);
+  running = null;
+  store.update({});
+}
+
+/** Stop preparing a lesson, and go to the course. */
+export function giveUpLesson() {
+  call("give_up");
+  running = null;
+  store.update({ route: { kind: "course" } }); // at once, or the next report would open the lesson again
+  location.assign("#course");
+}
+
 /** Return from a lesson or an attack to the visitor's own network. */
 export function openOwn() {
   if (running?.kind === "program") call("open_own");

@@ -21,7 +21,7 @@ import {
   Onward,
   SeeSolution,
 } from "./lesson-frame.js";
-import { Loading, MainLink, Picture } from "./parts.js";
+import { Loading, MainLink, Picture, Preparing } from "./parts.js";
 import { Playground } from "./playground.js";
 import { findListed, linkToLesson } from "./routes.js";
 import { ShareButton } from "./share.js";
@@ -192,14 +192,18 @@ function EarlyQuestion({ earlyGuess, engine, page }, view) {
 
 /** @param {State} state */
 function build(state, { name, student }) {
-  const { view, problem } = state.page;
+  const { view, problem, question } = state.page;
   if (problem) {
     const alert = h("p", { class: "problem", role: "alert" }, `This lesson cannot be opened. ${problem}`);
     return { words: [alert, MainLink("#course", "Choose a lesson")] };
   }
+  if (question) return { words: Preparing(state.engine, state.page) };
   const early = findEarlyView(state);
   if (early) return { words: EarlyQuestion(state, early) };
-  if (!view?.stage) return { words: [h("p", { class: "idea" }, findListed(name)?.idea), Loading(state.engine)] };
+  if (!view?.stage) {
+    const waiting = Preparing(state.engine, state.page) || Loading(state.engine);
+    return { words: [h("p", { class: "idea" }, findListed(name)?.idea), waiting] };
+  }
   if (view.stage === "summary") return view.is_task ? { words: Verdict(view) } : Summary(view, student);
   if (view.stage === "review")
     return { words: Ask(view.question, "review", "One last question"), picture: Network(state) };
@@ -219,7 +223,7 @@ function Stage(state, route) {
 export function LessonPage(state, route) {
   const { view } = state.page;
   const { problem } = state.unsaved;
-  const hasFigures = isOnFigures(view);
+  const hasFigures = isOnFigures(view) && !state.page.question;
   const data = { "data-stage": view?.stage, "data-step": view?.number, "data-busy": state.busy.length > 0 };
   return h(
     "section",

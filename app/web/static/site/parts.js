@@ -2,7 +2,7 @@
 import { Chain } from "../components/chain.js";
 import { h } from "../components/dom.js";
 import { WorldMap } from "../components/map.js";
-import { tryAgain } from "./engine.js";
+import { giveUpLesson, trustLesson, tryAgain } from "./engine.js";
 
 /** @import {Geography, Scene} from "../components/models.js" */
 /** @import {State} from "./state.js" */
@@ -59,5 +59,25 @@ export function Loading({ phase, progress, problem }, cancel) {
     h("p", { role: "status" }, text),
     h("progress", { "aria-label": "Loading", max: 1, value: progress }),
     phase === "ready" && cancel && h("p", null, h("button", { type: "button", onclick: cancel }, "Cancel")),
+  );
+}
+
+/**
+ * How far a lesson with a long start is, or the question whether to go on with one from a link. Nothing otherwise.
+ * @param {State["engine"]} engine
+ * @param {{share: number | null, question: string}} work
+ */
+export function Preparing(engine, { share, question }) {
+  if (!question) return share !== null && Loading({ ...engine, progress: share }, giveUpLesson);
+  return h(
+    "div",
+    { class: "loading" },
+    h("p", { role: "alert" }, `${question} Go on?`),
+    h(
+      "div",
+      { class: "row" },
+      h("button", { type: "button", class: "main", onclick: trustLesson }, "Go on"),
+      h("button", { type: "button", onclick: giveUpLesson }, "Cancel"),
+    ),
   );
 }

@@ -2,7 +2,7 @@
 import story from "OURS/story.js";
 import { byId, h } from "../components/dom.js";
 import { call } from "./engine.js";
-import { Loading, VERIFIED } from "./parts.js";
+import { Loading, Preparing, VERIFIED } from "./parts.js";
 import { getSet, parseLesson } from "./routes.js";
 import { store } from "./state.js";
 import { getTerminal, LEAVE_KEY } from "./terminal.js";
@@ -96,7 +96,7 @@ export function ProgramPage(state) {
     h("div", { id: "terminal", translate: "no" }),
     h("p", { id: "spoken", class: "unseen", "aria-live": "polite" }),
     h("p", { id: "column", class: "unseen", "aria-live": "polite" }, program.lesson),
-    isOpen && isLoading && h("div", { id: "loading" }, Loading({ ...engine, progress }, cancel)),
+    isOpen && isLoading && h("div", { id: "loading" }, Preparing(engine, program) || Loading({ ...engine, progress }, cancel)),
     isOpen &&
       !isLoading &&
       state.isComputing &&

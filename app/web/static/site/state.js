@@ -14,6 +14,8 @@ export const NEW_PROGRAM = {
   isShown: false,
   progress: 0,
   canCancel: false,
+  share: /** @type {number | null} */ (null),
+  question: "",
   problem: "",
   payment: "",
   isVerified: false,
@@ -30,9 +32,9 @@ export const NEW_PROGRAM = {
 
 /**
  * What Python reports about a lesson or the live network (app/tab/page.py), likewise.
- * @type {{geography: Geography | null, view: any, problem: string}}
+ * @type {{geography: Geography | null, view: any, problem: string, share: number | null, question: string}}
  */
-export const NEW_PAGE = { geography: null, view: null, problem: "" };
+export const NEW_PAGE = { geography: null, view: null, problem: "", share: null, question: "" };
 
 /** The teacher's desk. `choices` and `view` are those of app/web/desk.py. It is never stored. */
 export const NEW_DESK = {
