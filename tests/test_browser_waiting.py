@@ -11,13 +11,24 @@ from app.lessons.catalogue import SLOW_LESSON, adopt_text
 from app.run.sharing import write_line
 from app.run.starting import build_session
 from chain.units import HOUR
-from tests.app.homework.test_slow_lessons import LESSON as SLOW
 from tests.app.homework.test_unjudged import LESSON as SILENT
 from tests.app.homework.test_unjudged import play
 from tests.test_browser import see
 from tests.test_browser_desk import drop
 from tests.test_browser_storage import run_python
 from tests.web_host import Host, serve_folder
+
+SLOW = """
+title = "Slow"
+idea = "It has a history."
+scenario = "quiet"
+begin = "20s"
+
+[[step]]
+text = ""
+task = "Stop a node."
+goal = { is = "condition", holds = "online < nodes", says = "Done." }
+"""
 
 
 @pytest.fixture

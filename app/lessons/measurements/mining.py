@@ -11,6 +11,7 @@ from app.lessons.probe import Probe
 from app.playgrounds.fields import read_number
 from app.playgrounds.playground import hash_text
 from app.protocols.presentation import get_hash_rate
+from app.run.cache import per_world
 from app.run.heads import get_node_head
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.difficulty import compute_work, decode_compact
@@ -19,6 +20,8 @@ from chain.simulation.commands import TurnByzantine
 from chain.theory.mining import compute_stale_share
 from chain.units import SECOND, TimeUs
 
+_get_large_counts: Final = per_world(dict[int, tuple[list[int], list[int]]])
+"""For an amount of gas: how many blocks use more, among the first so many and on the branch of each block."""
 MAX_HEIGHT: Final = 100_000
 HASH_DIGITS: Final = 64
 DIGIT_BITS: Final = 4
@@ -140,10 +143,14 @@ def measure_abandoned_at(probe: Probe, node: str) -> int:
 def measure_blocks_above(probe: Probe, gas: int, node: str = "") -> int:
     """Return the number of blocks that use more than so much gas: in a node's chain, or else of all published."""
     tree = probe.world.tree
-    records = tree.records[: tree.count_published(probe.at_us)]
+    published, on_branch = _get_large_counts(probe.world).setdefault(gas, ([0], []))
+    for record in tree.records[len(on_branch) :]:
+        is_large = record.block.header.gas_used > gas
+        published.append(published[-1] + is_large)
+        on_branch.append(is_large + (on_branch[record.parent.index] if record.parent else 0))
     if node:
-        records = list(tree.iter_branch(_get_head(probe, node, probe.at_us)))
-    return sum(record.block.header.gas_used > gas for record in records)
+        return on_branch[_get_head(probe, node, probe.at_us).index]
+    return published[tree.count_published(probe.at_us)]
 
 
 def measure_seconds_behind(probe: Probe, nodes: str) -> int:

@@ -145,6 +145,7 @@ def test_the_charge_for_judging_is_in_proportion_to_the_length():
         "new_blocks + lost_blocks + empty_blocks + share_of_blocks('n00') + burned_share + miners_income",
         "paid_to('you') + paid_by('you') + fee_paid('tip') + highest_coins('you') + settled_payments(0)",
         "failure",
+        "blocks_above(0, 'n00')",
     ],
 )
 def test_a_late_second_reads_no_more_blocks_than_an_early_one(holds, monkeypatch):
