@@ -21,7 +21,7 @@ from tests.web_host import Host, serve_folder
 SLOW = """
 title = "Slow"
 idea = "It has a history."
-scenario = "quiet"
+scenario = "classroom"
 begin = "20s"
 
 [[step]]

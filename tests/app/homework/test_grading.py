@@ -39,7 +39,7 @@ def test_only_a_solved_lesson_is_graded_as_done(tmp_path: Path) -> None:
     assert grade(tmp_path / "missing.json").describe_result() == "unreadable: there is no such file"
 
 
-@pytest.mark.parametrize(("key", "value", "why"), [("title", "Forks · Ben", "that of Ben"), ("seed", 5, "rejected")])
+@pytest.mark.parametrize(("key", "value", "why"), [("student", "Ben", "that of Ben"), ("seed", 5, "rejected")])
 def test_a_copy_under_another_name_is_rejected(tmp_path: Path, key: str, value: Any, why: str) -> None:
     document = read_save_file(do_homework(tmp_path, "Ana", LESSON.step[0].show))
     (document if key in document else document["scenario"])[key] = value

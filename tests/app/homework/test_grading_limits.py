@@ -16,6 +16,7 @@ from app.lessons.progress import Progress
 from app.run.lesson_marks import Mark
 from chain.consensus.block_tree import BlockTree
 from chain.replay import record
+from chain.scenario import build, load_scenario
 from chain.units import SECOND
 from chain.work import finish, limit_work
 from tests.app.homework.homework_files import write_save
@@ -149,8 +150,9 @@ def test_the_charge_for_judging_is_in_proportion_to_the_length():
     ],
 )
 def test_a_late_second_reads_no_more_blocks_than_an_early_one(holds, monkeypatch):
-    run = build_start(adopt_text("stop", LESSON))
+    run = build(load_scenario('consensus.interval = "10s"\nnetwork.nodes = 4\ntraffic.rate_per_s = 0.1', "lesson-busy"))
     run.run_until("10m")
+    assert run.world.get_canonical().height > 40
     probes = [Probe(run.world, 5 * SECOND, second * SECOND) for second in range(6, 600)]
     walk = BlockTree.iter_branch
     read = []

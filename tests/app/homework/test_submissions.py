@@ -59,7 +59,7 @@ def test_files_that_are_named_directly_are_left_to_grading():
 
 
 def test_the_size_limit_applies_to_saves_but_not_to_zip_files(monkeypatch):
-    assert (submissions.MAX_SAVE_BYTES, submissions.MAX_BYTES) == (33_554_432, 1_073_741_824)
+    assert (submissions.MAX_SAVE_BYTES, submissions.MAX_BYTES) == (268_435_456, 1_073_741_824)
     monkeypatch.setattr(submissions, "MAX_SAVE_BYTES", 50)
     files = {"a.json": bytes(50), "b.json": bytes(51), "c.zip": pack({"c.json": b""}), "d.zip": bytes(51)}
     assert find_problems({"all.zip": pack(files)}) == {

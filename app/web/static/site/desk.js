@@ -224,8 +224,16 @@ async function takeHandIns(files) {
 
 function GoOn(unjudged) {
   return [
-    h("p", { class: "caution", role: "alert" }, `Judging has stopped for ${plural(unjudged, "file")}. Go on without a limit?`),
-    h("div", { class: "row" }, Button("Go on", () => call("at_desk", "go_on"))),
+    h(
+      "p",
+      { class: "caution", role: "alert" },
+      `Judging has stopped for ${plural(unjudged, "file")}. Go on without a limit?`,
+    ),
+    h(
+      "div",
+      { class: "row" },
+      Button("Go on", () => call("at_desk", "go_on")),
+    ),
   ];
 }
 
@@ -243,7 +251,12 @@ function HandIns({ progress: { graded, files, share, unjudged }, problems }) {
     ),
     isGrading && h("progress", { "aria-label": "Graded files", max: files, value: graded + share }),
     isGrading && h("p", { class: "weak" }, `${graded} of ${files} files replayed.`),
-    isGrading && h("div", { class: "row" }, Button("Skip this file", () => call("at_desk", "skip"))),
+    isGrading &&
+      h(
+        "div",
+        { class: "row" },
+        Button("Skip this file", () => call("at_desk", "skip")),
+      ),
     !isGrading && unjudged > 0 && GoOn(unjudged),
     Problem(problems.files),
   );

@@ -96,7 +96,9 @@ export function ProgramPage(state) {
     h("div", { id: "terminal", translate: "no" }),
     h("p", { id: "spoken", class: "unseen", "aria-live": "polite" }),
     h("p", { id: "column", class: "unseen", "aria-live": "polite" }, program.lesson),
-    isOpen && isLoading && h("div", { id: "loading" }, Preparing(engine, program) || Loading({ ...engine, progress }, cancel)),
+    isOpen &&
+      isLoading &&
+      h("div", { id: "loading" }, Preparing(engine, program) || Loading({ ...engine, progress }, cancel)),
     isOpen &&
       !isLoading &&
       state.isComputing &&
