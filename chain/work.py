@@ -63,7 +63,7 @@ def limit_work(limit: int, refusal: str, *, is_separate: bool = False) -> Iterat
 
     The work also counts for the limits around this one, unless it ``is_separate``. That is for results that are cached,
     which would otherwise cost only the first file that asks for them. A separate limit allows at least as much as the
-    one around it, and everything if there is none.
+    one around it, or everything if there is none, and is refused in that one's words.
     """
     outer = _budget.get()
     budget = Budget(limit, outer)
@@ -75,6 +75,8 @@ def limit_work(limit: int, refusal: str, *, is_separate: bool = False) -> Iterat
     except _Exhausted as exhausted:
         if exhausted.budget is not budget:
             raise
+        if is_separate and outer is not None:
+            raise _Exhausted(outer) from None
         raise TooMuchWork(refusal) from None
     finally:
         _budget.reset(token)

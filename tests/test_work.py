@@ -60,7 +60,7 @@ def test_a_separate_limit_applies_only_inside_another_and_allows_as_much() -> No
         spend(6)
     with limit_work(6, "outer"), limit_work(5, "inner", is_separate=True):
         spend(6)
-    with pytest.raises(TooMuchWork, match="inner"), limit_work(6, "outer"), limit_work(5, "inner", is_separate=True):
+    with pytest.raises(TooMuchWork, match="outer"), limit_work(6, "outer"), limit_work(5, "inner", is_separate=True):
         spend(7)
 
 

@@ -58,7 +58,6 @@ class PageHost:
     def _report_share(self, share: float) -> None:
         if self._is_closed:
             raise asyncio.CancelledError
-        gc.enable()  # a long start would fill the memory
         self._send(share=share)
 
     async def keep_going(self) -> None:

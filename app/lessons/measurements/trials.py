@@ -27,7 +27,7 @@ SEED: Final = 1
 FAULT_US: Final = TimeUs(30 * SECOND)
 USUAL_WORK: Final = WORK_PER_S // 10
 MAX_WORK: Final = 30 * WORK_PER_S
-TOO_LONG: Final = "the trial of this design takes too much computing"
+"""For a trial whose design comes from a link, a hand-in or a student in a class."""
 MAX_NODES: Final = 16
 MAX_SECONDS: Final = 3600
 
@@ -86,7 +86,7 @@ def strike(trial: DesignTrial) -> Simulation:
 
 
 @lru_cache(maxsize=256)
-@limit_work(MAX_WORK, TOO_LONG, is_separate=True)
+@limit_work(MAX_WORK, "", is_separate=True)
 def compute_trial_wait(trial: DesignTrial) -> int:
     """Return the seconds until a block made after the fault is final; -1 if none is in time."""
     run = strike(trial)
@@ -98,7 +98,7 @@ def compute_trial_wait(trial: DesignTrial) -> int:
 
 
 @lru_cache(maxsize=256)
-@limit_work(MAX_WORK, TOO_LONG, is_separate=True)
+@limit_work(MAX_WORK, "", is_separate=True)
 def has_trial_conflict(trial: DesignTrial) -> bool:
     """Return whether final blocks conflict at the end."""
     run = strike(trial)

@@ -64,7 +64,7 @@ def test_the_size_limit_applies_to_saves_but_not_to_zip_files(monkeypatch):
     files = {"a.json": bytes(50), "b.json": bytes(51), "c.zip": pack({"c.json": b""}), "d.zip": bytes(51)}
     assert find_problems({"all.zip": pack(files)}) == {
         "all.zip/a.json": "",
-        "all.zip/b.json": "it is larger than 32 MB, which is too much for a saved lesson",
+        "all.zip/b.json": "it is larger than 256 MB, which is too much for a saved lesson",
         "all.zip/c.zip/c.json": "",
         "all.zip/d.zip": "it is a damaged zip file",
     }
