@@ -88,7 +88,7 @@ def test_a_set_with_such_a_run_has_no_total(monkeypatch):
 
 
 @pytest.mark.parametrize(("is_solved", "row"), [(False, ("not judged", "")), (True, ("done", "100"))])
-def test_only_the_full_mark_of_another_save_takes_its_place(is_solved, row):
+def test_only_another_save_with_the_full_mark_counts_instead(is_solved, row):
     output = run_grade({"long.json": play("Ana", LONG_S), "b.json": play("Ana", 1, is_solved=is_solved)}, "").output
     assert read_marks() == [("start", *row)]
     assert "not judged" in next(line for line in output.splitlines() if "long.json" in line)
