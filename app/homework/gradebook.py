@@ -178,7 +178,8 @@ def _find_points(sheet: _Sheet, column: int) -> float:
     if sheet.points_row:
         cell = sheet.points_row.get(column)
     elif column == _find_grade_column(sheet):
-        cell = next(iter(sheet.rows.values())).get(column + 1)
+        maximum = _find_column(sheet, ["maximum grade"])
+        cell = next(iter(sheet.rows.values())).get(column + 1 if maximum is None else maximum)
     else:
         return DEFAULT_POINTS
     if points := _parse_number(cell):

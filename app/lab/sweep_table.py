@@ -2,6 +2,7 @@
 
 import codecs
 import csv
+import re
 from collections.abc import Iterable
 from contextlib import suppress
 from io import StringIO
@@ -9,8 +10,11 @@ from pathlib import Path
 from typing import Final
 
 from app.storage.atomic import SHARED_MODE, write_whole
+from app.storage.file_names import choose_free
+from app.storage.texts import fold_heading
 from chain.errors import ChainroomError, InvalidInput
 from chain.lab.sweep import PROVENANCE, Row
+from chain.scenario import Scenario
 
 SEPARATORS: Final = ",;\t"
 
@@ -18,14 +22,15 @@ SEPARATORS: Final = ",;\t"
 def read_table(path: Path, columns: list[str], key: Row) -> tuple[list[str], list[Row]]:
     """Return the heading and rows of a sweep's table. ``key`` is that of one of the sweep's trials.
 
+    The table may have ``columns`` in any order and case, and others that someone has added.
     Raises ChainroomError for any other file, and for a table whose values were changed.
     """
     content = path.read_bytes() if path.exists() else b""
     if not content:
         return columns, []
     text = _decode(content)
-    lines = _split(text, first_columns=[name for name in key if name not in PROVENANCE])
-    if not lines:
+    lines = _split(text, columns, needed={*key} - {*PROVENANCE})
+    if not lines or any(_is_setting(name) and name not in columns for name in lines[0]):
         raise InvalidInput("--csv", str(path), "a new file, or one from the same sweep")
     head, *body = lines
     if body and not text.endswith(("\n", "\r")) and not _is_whole(body[-1], head, key):
@@ -36,7 +41,8 @@ def read_table(path: Path, columns: list[str], key: Row) -> tuple[list[str], lis
                 f"{path} can't be continued: another program, such as a spreadsheet, has changed its row {number}. "
                 "Name a new file with --csv."
             )
-    return head, [dict(zip(head, cells, strict=True)) for cells in body]
+    rows: list[Row] = [{name: cell for name, cell in zip(head, cells, strict=True) if name} for cells in body]
+    return [name for name in head if name], rows
 
 
 def _decode(content: bytes) -> str:
@@ -48,18 +54,37 @@ def _decode(content: bytes) -> str:
         return content.decode("cp1252", errors="replace")
 
 
-def _split(text: str, first_columns: list[str]) -> list[list[str]]:
-    """Return the cells of each line that has any; nothing if the text is not a table that begins with these columns."""
+def _split(text: str, columns: list[str], needed: set[str]) -> list[list[str]]:
+    """Return the cells of each line that has any; nothing if the text is not a table with the needed columns."""
     for separator in SEPARATORS:
         with suppress(csv.Error):
-            lines = [cells for cells in csv.reader(StringIO(text, newline=""), delimiter=separator) if any(cells)]
-            if lines and lines[0][: len(first_columns)] == first_columns:
-                return lines
+            reader = csv.reader(StringIO(text, newline=""), delimiter=separator, skipinitialspace=True)
+            lines = [cells for cells in reader if any(cells)]
+            if lines and needed <= {*(head := _name_columns(lines, columns))}:
+                return [head, *lines[1:]]
     return []
 
 
+def _name_columns(lines: list[list[str]], columns: list[str]) -> list[str]:
+    """Return the headings as the sweep spells them. Each is unique, except that an empty column has none."""
+    spellings = {fold_heading(name): name for name in columns}
+    names: list[str] = []
+    for index, heading in enumerate(lines[0]):
+        is_empty = not any("".join(cells[index : index + 1]) for cells in lines)
+        name = heading if heading in columns else spellings.get(fold_heading(heading), heading or "column")
+        names.append("" if is_empty else choose_free(name, names))
+    return names
+
+
+def _is_setting(heading: str) -> bool:
+    """Return whether a column is a key that was varied, such as ``network.degree``."""
+    table = re.match(r"(\w+)[.\[]\w", heading.strip().lower())
+    return table is not None and table[1] in Scenario.__struct_fields__
+
+
 def _is_whole(cells: list[str], head: list[str], key: Row) -> bool:
-    return len(cells) == len(head) and cells[-1] == str(key.get(head[-1]))
+    last = PROVENANCE[-1]  # of the columns that a sweep fills
+    return len(cells) == len(head) and dict(zip(head, cells, strict=True)).get(last) == str(key[last])
 
 
 def _is_written_by_python(seconds: str) -> bool:

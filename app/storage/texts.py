@@ -5,10 +5,12 @@ are refused, because a wrong guess would silently alter passwords and names.
 """
 
 import codecs
+import os
 import re
 import sys
 from pathlib import Path
 from typing import Final
+from unicodedata import normalize
 from urllib.parse import unquote
 
 from app.storage.atomic import STANDARD_STREAM, explain_errors, read_whole
@@ -62,6 +64,12 @@ def read_text(path: str | Path, limit_bytes: int) -> str:
     return decode_text(data, name)
 
 
+def fold_heading(heading: str) -> str:
+    """Return the words of a column's heading in lower case, so that ``Pay_To:`` and ``pay to`` are equal."""
+    spaced = re.sub("([a-z])([A-Z])", r"\1 \2", normalize("NFKC", heading))
+    return " ".join(re.sub(r"[_.:*/-]", " ", spaced).casefold().split())
+
+
 def read_line(limit_bytes: int) -> str:
     """Read one line from standard input; empty at the end. Raises StorageError."""
     line = sys.stdin.buffer.readline(limit_bytes + 1)
@@ -75,7 +83,7 @@ def read_line(limit_bytes: int) -> str:
 def find_path(text: str) -> Path:
     """Parse a typed or pasted path, which may be quoted, have escaped spaces, or be a ``file:`` URL."""
     path = expand_home(text)
-    if path.exists():
+    if os.path.exists(path):
         return path
     plain = text.strip()
     if len(plain) > 1 and plain[0] == plain[-1] and plain[0] in "'\"":

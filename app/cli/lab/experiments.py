@@ -181,10 +181,12 @@ def fill_table(path: Path, columns: list[str], trials: Sequence[Trial], dask: st
     key = trials[0].get_key()
     with lock_file(path), explain_errors(path, "cannot be written: %s", is_writing=True):
         head, found = read_table(path, columns, key)
-        is_current = head == columns and all(row[column] == str(key[column]) for row in found for column in PROVENANCE)
+        has_columns = {*columns} <= {*head}
+        is_current = has_columns and all(row[column] == str(key[column]) for row in found for column in PROVENANCE)
         rows = dict[tuple[str, ...], Row]()
         earlier = None
         if is_current:
+            columns = columns + [name for name in head if name not in columns]  # what the user has added is kept
             for row in found:
                 rows[tuple(row[column] for column in key)] = row
         else:

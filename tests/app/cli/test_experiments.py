@@ -211,3 +211,23 @@ def test_refuses_and_keeps_a_file_that_is_not_its_table(
     assert result.exit_code == 1
     assert message in result.stderr
     assert table.read_bytes() == changed
+
+
+def test_continues_a_table_whose_columns_were_rearranged(
+    chainroom: Chainroom, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    table = tmp_path / "table.csv"
+    command = ("lab", "sweep", "quiet", "--until", "10s", "--csv", table)
+    monkeypatch.setattr(experiments, "work_on", work_here)
+    assert chainroom(*command, "--seeds", "1", "--vary", "network.degree=2").exit_code == 0
+    head, row = csv.reader(table.read_text().splitlines())
+    row[head.index("blocks")] = "99"  # shows that the row is not computed again
+    titles = [name.upper().replace("_", " ") for name in reversed(head)]
+    table.write_text(f"My notes,{','.join(titles)},\nlooks odd,{','.join(reversed(row))},")
+
+    assert "one from the same sweep" in chainroom(*command, "--seeds", "2").stderr, "a varied key is no added column"
+    assert chainroom(*command, "--seeds", "2", "--vary", "network.degree=2").exit_code == 0
+    new_head, first, second = csv.reader(table.read_text().splitlines())
+    assert new_head == [*head, "My notes"]
+    assert first == [*row, "looks odd"]
+    assert second[-1] == ""

@@ -15,6 +15,9 @@ LISTS = {
         '"Participant 102","Zoë Müller","Two lines,\nwith ""quotes""",«|1.67»,5.00,Yes,-\n'
         '"Participant 103","Ben Okafor","No submission",3.00,5.00,Yes,-\n'
     ),
+    "Moodle's worksheet with its columns rearranged": (
+        "MAXIMUM GRADE,Full name,GRADE,Room\n6,Ana Ruiz,«|6»,12\n6,Zoë Müller,«|2»,12\n"
+    ),
     "Moodle's worksheet in German": (
         'ID,"Vollständiger Name",Status,Bewertung,Bestwertung,"Bewertung kann geändert werden",Geändert\n'
         'Teilnehmer/in101,"Ana Ruiz",Abgegeben,«|20»,"20,00",Ja,-\n'

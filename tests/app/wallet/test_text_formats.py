@@ -19,7 +19,7 @@ from app.storage.keystore import Keystore
 from app.storage.paths import get_shipped_scenarios
 from app.wallet.address_book import MAX_CONTACTS, AddressBook
 from app.wallet.balances import compute_account
-from app.wallet.batch_payments import ParsedPayments, parse_payments
+from app.wallet.batch_payments import parse_payments
 from app.wallet.label_exchange import export_labels, import_labels, make_label
 from app.wallet.paper_backup import build_paper
 from app.wallet.payment_history import build_csv, filter_payments
@@ -266,11 +266,38 @@ def test_rejects_an_ambiguous_thousands_separator(text: str) -> None:
     assert parse_payments("Bakery\t1.000\trent; May", find_address, NINE_DECIMALS).amount == COIN
 
 
-def test_other_columns_never_get_into_a_memo() -> None:
-    reading = parse_payments("to,amount,memo,checked by\nBakery,2.5,rent,Omar", find_address, NINE_DECIMALS)
-    assert reading == ParsedPayments(
-        (), ("the heading has an extra column 'checked by'; keep only recipient, amount and memo",)
-    )
+@pytest.mark.parametrize(
+    "text",
+    [
+        "to,amount,memo,checked by\nBakery,2.5,rent,Omar",
+        "memo,amount,to\nrent,2.5,Bakery",
+        "AMOUNT (CR);Note;Pay To\n2,5;rent;Bakery",
+        "Betrag\tVerwendungszweck\tEmpfänger\n2,5\trent\tBakery",
+        "#,Payee,Value date,Price,Amount,Description\n1,Bakery,1 May,1.25,2.5,rent",
+        "Order,recipient_name,total,reference\n#12,Bakery,2.5,rent",
+        'Name,Address,Amount,Memo\nBakery,"1 Mill Lane, Leeds",2.5,rent',
+        "Payments of May;;\n\nmemo;to;amount;;\nrent;Bakery;2,5;;",
+        "amount,Mpokeaji,memo\n2.5,Bakery,rent",
+    ],
+)
+def test_columns_are_found_by_their_headings(text: str) -> None:
+    paid = Transfer(find_address("Bakery"), 5 * COIN // 2, "rent")
+    assert parse_payments(text, find_address, NINE_DECIMALS)[:2] == ((paid,), ())
+
+
+@pytest.mark.parametrize(
+    ("text", "problem"),
+    [
+        ("to,memo,price,total\nBakery,rent,1,2", "line 1: “price” and “total” could both be the amounts"),
+        ("a,amount,b,c\nBakery,1,x,y", "line 1: no column is named for the recipients"),
+        ("memo,to,amount\nrent,Bakery,2,5", "line 2: "),
+        ("to,amount,team,memo\nBakery,2,5,sales,rent", "line 2: it has more cells than the heading"),
+        ("id,to,amount,memo\n1,Bakery,2,5", "write 2.5 or quote the amount"),
+        ("Bakry,2,total\nBakery,2", "line 1: "),
+    ],
+)
+def test_pays_nothing_if_the_columns_are_in_doubt(text: str, problem: str) -> None:
+    assert problem in parse_payments(text, find_address, NINE_DECIMALS).problems[0]
 
 
 def test_an_error_names_its_line() -> None:
