@@ -155,3 +155,11 @@ def test_says_that_another_zip_file_is_not_an_export(fill: Fill) -> None:
 def test_rejects_a_damaged_or_empty_archive(content: bytes, reason: str) -> None:
     with pytest.raises(UnreadableArchive, match=reason):
         read_export(content)
+
+
+def test_runs_of_any_name_are_imported_under_valid_ones(fill: Fill) -> None:
+    saves = Saves(fill("Maya") / "saves")
+    content = saves.write("mine", {"seed": 1}).read_bytes()
+    said = import_archive({"saves/run (1).json": content, "saves/run [1].JSON": content + b" "})
+    assert "Loaded 2 runs. The run run (1) is added as run 1. The run run [1].JSON is added as run 1-imported." in said
+    assert saves.read("run 1") == saves.read("run 1-imported") == {"seed": 1}

@@ -1,5 +1,6 @@
 """``chainroom lesson``: lessons for students, their teachers and authors."""
 
+import os
 import re
 from functools import partial
 from pathlib import Path
@@ -43,7 +44,8 @@ def list_lessons(lists_units: bool, as_json: bool) -> None:
     if lists_units:
         _list_groups(as_json)
         return
-    lessons = list_headings()
+    problems: list[str] = []
+    lessons = list_headings(problems.append)
     files = find_lessons()
     fields = [
         {
@@ -62,6 +64,8 @@ def list_lessons(lists_units: bool, as_json: bool) -> None:
         for lesson in lessons
     ]
     print_result(as_json, fields, [("", "NAME", "TITLE", "IDEA"), *rows])
+    for problem in problems:
+        note(problem)
 
 
 def _list_groups(as_json: bool) -> None:
@@ -93,7 +97,7 @@ def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None
     from app.lessons.sets import build_set, describe_set, remember_set
     from app.run.sharing import is_link, write_line
 
-    if len(names) == 1 and is_link(names[0]):
+    if len(names) == 1 and is_link(names[0]) and not os.path.isfile(names[0]):
         chosen, student = read_set(names[0].strip().partition("#")[2])
     else:
         chosen = build_set(names)

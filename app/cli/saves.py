@@ -75,6 +75,8 @@ def _get_row(entry: "SaveEntry") -> tuple[str, str, str, str, str]:
     summary = entry.summary
     what = f"! {entry.problem}" if entry.problem else f"{summary.get('scenario', '?')}, seed {summary.get('seed', '?')}"
     what += f", {summary['done']}" if "done" in summary else ""
+    if entry.path.name != f"{entry.name}.json" and not entry.problem:
+        what += f", in the file {entry.path.name}"
     size = f"{(entry.size_bytes + 1023) // 1024} KB"
     return entry.name, whose, size, entry.changed_at.strftime("%Y-%m-%d %H:%M"), what
 
@@ -116,7 +118,7 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
     """
     if with_keys:
         target = _export_class(name, target, password, force)
-    elif target.suffix in FORMATS:
+    elif (suffix := target.suffix.lower()) in FORMATS:
         from pkgutil import resolve_name
 
         from app.cli.sources import read_save
@@ -131,11 +133,11 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
         if not (name == LAST or is_line(name) or document["scenario"]["name"].startswith(LESSON)):
             title = Path(name).stem.replace("-", " ")  # several recordings share a scenario
             document["scenario"]["title"] = title[:1].upper() + title[1:]
-        text = resolve_name(FORMATS[target.suffix])(document)
-        if target.suffix == ".csv":
+        text = resolve_name(FORMATS[suffix])(document)
+        if suffix == ".csv":
             write_csv(target, text, overwrite=force)
         else:
-            data = build_png(text) if target.suffix == ".png" else text.encode()
+            data = build_png(text) if suffix == ".png" else text.encode()
             (write_whole if force else write_new)(target, data, mode=SHARED_MODE)
     else:
         target = open_saves().export(name, target, overwrite=force)
@@ -171,7 +173,7 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     from app.server.classroom.keys import export_class
     from app.storage.errors import MissingFile
 
-    if target.suffix in FORMATS:
+    if target.suffix.lower() in FORMATS:
         raise click.UsageError(f"A {target.suffix} file can't hold keys. Use a name that ends in .json")
     found = open_saves()
     save_killed(found)
@@ -193,7 +195,10 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
 @force_option
 @saves_option
 def import_save(source: Path, name: str | None, password: PasswordSource, force: bool) -> None:
-    """Copy the file SOURCE into your saved runs. A class with its keys needs the password of its export."""
+    """Copy the file SOURCE into your saved runs. A class with its keys needs the password of its export.
+
+    If the file's name is not valid for a save, it gets the nearest one that is free.
+    """
     from app.storage.saves import CLASS_TABLE, open_save_file, read_save_file
     from chain.replay import read
 

@@ -1,9 +1,11 @@
 """Resolve command-line arguments to scenarios and saved runs.
 
 A scenario is an included name or the path of a ``.toml`` file; a saved run is a name or the path of a ``.json`` file.
-An argument is a path if it contains a folder, or if a file with this name and suffix exists.
+An argument is a path if it contains a folder, or if a file with this name and suffix exists. So is the name of any
+other file, unless a scenario or a save is called that. Without a suffix, its content tells which of the two it is.
 """
 
+import os
 import time
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
@@ -20,7 +22,8 @@ from app.run.new_run import warn_of_line, warn_of_memory
 from app.run.run_cache import cache_run
 from app.run.sharing import describe_failure, is_line, is_link, read_line
 from app.run.starting import list_scenarios
-from app.storage.errors import MissingFile
+from app.storage.errors import MissingFile, StorageError
+from app.storage.file_names import has_suffix, remove_suffix
 from app.storage.paths import get_shipped_scenarios
 from app.storage.saves import SaveDocument, read_save_file
 from app.storage.texts import read_text
@@ -45,7 +48,7 @@ def read_source(
     """Return the scenario, or a moment's or link's line, or the document of a saved run."""
     if warning := warn_of_line(source):
         note(warning)
-    if is_link(source):
+    if is_link(source) and not os.path.isfile(source):  # a file's name may begin with #
         from app.cli.waiting import wait_or_ask
         from app.homework.links import prepare_link, trust_link  # slow to import
 
@@ -97,7 +100,8 @@ def read_scenario(source: str, settings: Iterable[str] = ()) -> Scenario:
     path = find_scenario(source)
     if protocol := _get_given_protocol():
         settings = [*settings, f"{KEY}={protocol}"]
-    scenario = apply_settings(load_scenario(read_text(path, SCENARIO_LIMIT_BYTES), path.stem), settings)
+    name = remove_suffix(path.name, _SCENARIO_SUFFIX if has_suffix(path.name, _SCENARIO_SUFFIX) else path.suffix)
+    scenario = apply_settings(load_scenario(read_text(path, SCENARIO_LIMIT_BYTES), name), settings)
     if warning := warn_of_memory(scenario):
         note(warning)
     return scenario
@@ -155,18 +159,39 @@ def is_scenario(source: str) -> bool:
     if source.endswith((_SCENARIO_SUFFIX, _SAVE_SUFFIX)):
         return source.endswith(_SCENARIO_SUFFIX)
     is_known = source in list_scenarios()
-    try:
-        open_saves().get_entry(source)
-    except (MissingFile, InvalidInput):
-        if is_known:
-            return True
-        names = ", ".join(list_scenarios())
-        raise MissingFile(f"There is no scenario or saved run '{source}'. Scenarios: {names}") from None
-    if is_known:
+    is_saved = _is_saved(source)
+    if is_known and is_saved:
         note(f"Using the scenario {source}. For the saved run, type {source}{_SAVE_SUFFIX}.")
-    return is_known
+    if is_known or is_saved:
+        return is_known
+    if os.path.isfile(source):
+        return _holds_scenario(Path(source))
+    raise MissingFile(f"There is no scenario or saved run '{source}'. Scenarios: {', '.join(list_scenarios())}")
+
+
+def _is_saved(name: str) -> bool:
+    try:
+        open_saves().get_entry(name)
+    except (MissingFile, InvalidInput):
+        return False
+    return True
+
+
+def _holds_scenario(path: Path) -> bool:
+    if has_suffix(path.name, _SCENARIO_SUFFIX) or has_suffix(path.name, _SAVE_SUFFIX):
+        return has_suffix(path.name, _SCENARIO_SUFFIX)
+    try:
+        return not read_text(path, SCENARIO_LIMIT_BYTES).lstrip().startswith("{")
+    except StorageError:  # only a save can be that large
+        return False
 
 
 def is_path(source: str, suffix: str = _SAVE_SUFFIX) -> bool:
-    """Return whether an argument is the path of a file with this suffix, not a name."""
-    return "/" in source or "\\" in source or (source.endswith(suffix) and Path(source).is_file())
+    """Return whether an argument is the path of a file, not a name. ``suffix`` tells if it is a save or a scenario."""
+    if "/" in source or "\\" in source:
+        return True
+    if not os.path.isfile(source):
+        return False
+    if source.endswith(suffix):
+        return True
+    return not (_is_saved(source) if suffix == _SAVE_SUFFIX else source in list_scenarios())

@@ -13,6 +13,7 @@ import click
 
 from app.cli.base import note, print_result, show_progress
 from app.formatting import plural
+from app.storage.file_names import has_suffix
 from chain.errors import InvalidInput
 
 LEAST_S: Final = 120
@@ -23,7 +24,8 @@ TAIL_BYTES: Final = 2000
 
 def check_folder(folder: Path, count: int, seed: int, as_json: bool) -> None:
     """Test all Python files in and below a folder with the same seed. Raises ClickException if one fails."""
-    names = sorted(path.relative_to(folder) for path in folder.rglob("*.py") if path.is_file())
+    files = (path for path in folder.rglob("*") if has_suffix(path.name, ".py") and path.is_file())
+    names = sorted(path.relative_to(folder) for path in files)
     names = [name for name in names if not any(part.startswith((".", "__")) for part in name.parts)]
     if not names:
         raise InvalidInput("folder", str(folder), "one with files whose names end in .py")

@@ -32,7 +32,7 @@ LESSON_KEY: Final = "lesson="
 SET_KEY: Final = "set="
 MAX_NAME_LETTERS: Final = 200
 _TARGET: Final = re.compile(r"(?:https?://[^\s#]*)?#(lesson|scenario|play)=([a-z0-9-]{1,64})(?:&view=\w*)?", re.ASCII)
-_FILE_NAME: Final = re.compile(r"[^\W_][^\0-\x1f/\\:]{0,99}")
+_FILE_NAME: Final = re.compile(r"[^\0-\x1f/\\]{1,255}")
 
 
 def prepare_link(text: str, saves: Saves) -> Job[tuple[Scenario | str | None, SaveDocument | None]]:
@@ -83,9 +83,16 @@ def read_set(fragment: str) -> tuple[LessonSet, str]:
     student = _read_student(fields)
     find = partial(_read_lesson, fields)
     if "set" in fields:
-        return build_set(fields["set"].split(","), find), student
+        return build_set(_split_set(fields), find), student
     lesson = find(fields.get("lesson", ""))
     return build_set([lesson.exam or lesson.name], find), student
+
+
+def _split_set(fields: dict[str, str]) -> list[str]:
+    """Return the names in a set. Those of the lessons that the link carries may have commas."""
+    carried = [key.removeprefix("file-") for key in fields if key.startswith("file-")]
+    forms = [*map(re.escape, sorted(carried, key=len, reverse=True)), "[^,]*"]
+    return re.findall(f"({'|'.join(forms)}),", f"{fields['set']},")
 
 
 def _read_student(fields: dict[str, str]) -> str:
@@ -132,9 +139,6 @@ def write_set_link(site: str, lesson_set: LessonSet, student: str) -> str:
 
 def write_set_target(lesson_set: LessonSet, student: str) -> str:
     """Return the part after ``#`` of the link to a set's list. Raises InvalidInput if it can't name a lesson."""
-    for name in lesson_set.names:
-        if "," in name:
-            raise InvalidInput("lesson", name, "a file whose name has no comma")
     fields = [f"{SET_KEY}{','.join(map(_quote, lesson_set.names))}"]
     if student:
         fields.append(f"student={_quote(student)}")
@@ -148,7 +152,7 @@ def _pack(lesson: Lesson) -> str:
     if not text:
         return ""
     if not _FILE_NAME.fullmatch(lesson.name):
-        raise InvalidInput("lesson", lesson.name, "a file whose name begins with a letter and has no colon")
+        raise InvalidInput("lesson", lesson.name, "a file whose name has no backslash and no line break")
     return urlsafe_b64encode(zlib.compress(text.encode(), 9)).decode().rstrip("=")
 
 

@@ -5,6 +5,7 @@ it belongs to. A file that was opened by its path is copied into the data direct
 (``lesson-mine@1f3a9c07``). So is a file that came in a link. Its work is limited until the user trusts it.
 """
 
+import os
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import cache
@@ -19,8 +20,11 @@ from app.lessons import editions
 from app.lessons.lesson import Lesson, parse_scenario_name
 from app.lessons.validation import InvalidLesson, parse_lesson
 from app.storage.atomic import SHARED_MODE, make_directory, write_new
-from app.storage.errors import MissingFile
+from app.storage.database import Notice
+from app.storage.errors import MissingFile, StorageError
+from app.storage.file_names import find_name, has_suffix, name_files, remove_suffix
 from app.storage.paths import get_home, get_shipped_lessons
+from app.storage.saves import fit_name
 from app.storage.texts import read_text
 from chain.errors import ChainroomError
 from chain.rules_version import RULES_VERSION
@@ -29,7 +33,7 @@ from chain.toml_reader import TomlReader
 
 COURSE: Final = get_shipped_lessons()
 UNITS: Final = COURSE.with_name("units")
-ANY_FILE: Final = "*.[tT][oO][mM][lL]"
+SUFFIX: Final = ".toml"
 MAX_BYTES: Final = 64 * 1024
 UNNUMBERED: Final = 1000
 UNTRUSTED: Final = "untrusted"
@@ -141,11 +145,16 @@ def get_own() -> Path:
     return get_home() / "lessons"
 
 
+def find_own_lessons() -> dict[str, Path]:
+    """Return the files of the user's own lessons by name."""
+    return name_files(get_own(), SUFFIX)
+
+
 def find_lessons(rules_version: int = RULES_VERSION) -> dict[str, Path]:
     """Return the files of all lessons by name. The user's own replace shipped ones of the same name."""
     kept = editions.get_edition(rules_version).folder
     shipped = editions.FOLDER / kept if kept else COURSE
-    return {path.stem: path for folder in (shipped, get_own()) for path in sorted(folder.glob(ANY_FILE))}
+    return {path.stem: path for path in sorted(shipped.glob(f"*{SUFFIX}"))} | find_own_lessons()
 
 
 def find_names() -> dict[str, Path]:
@@ -156,21 +165,24 @@ def find_names() -> dict[str, Path]:
     return files
 
 
-def list_headings() -> list[Heading]:
-    """Return the headings of the valid lessons in course order."""
-    return _read_in_order(_read_heading)
+def list_headings(on_problem: Notice = lambda _: None) -> list[Heading]:
+    """Return the headings of the valid lessons in course order. ``on_problem`` is told of each other file."""
+    return _read_in_order(_read_heading, on_problem)
 
 
-def iter_lessons() -> Iterator[Lesson]:
-    """Yield the valid lessons in course order."""
-    yield from _read_in_order(read_lesson)
+def iter_lessons(on_problem: Notice = lambda _: None) -> Iterator[Lesson]:
+    """Yield the valid lessons in course order. ``on_problem`` is told of each other file."""
+    yield from _read_in_order(read_lesson, on_problem)
 
 
-def _read_in_order(read: Callable[[Path], Listed]) -> list[Listed]:
+def _read_in_order(read: Callable[[Path], Listed], on_problem: Notice) -> list[Listed]:
     lessons = []
     for path in find_lessons().values():
-        with suppress(ChainroomError):  # "lesson check" reports the problem
+        try:
             lessons.append(read(path))
+        except ChainroomError as error:
+            reason = error.describe() if isinstance(error, StorageError) else str(error)
+            on_problem(f"A lesson can't be read. {reason.splitlines()[0]}")  # "lesson check" has all mistakes
     return sorted(lessons, key=_get_position)
 
 
@@ -197,7 +209,16 @@ def read_lesson(path: Path, *, checks_shipped: bool = False) -> Lesson:
     Checking takes far longer than reading, so shipped lessons are left to the tests and to ``lesson check``.
     """
     is_trusted = _is_shipped(path) and not checks_shipped
-    return _number(parse_lesson(read_text(path, MAX_BYTES), path, is_trusted=is_trusted))
+    lesson = parse_lesson(read_text(path, MAX_BYTES), path, is_trusted=is_trusted)
+    return _number(replace(lesson, name=_name_lesson(path)))
+
+
+def _name_lesson(path: Path) -> str:
+    """Return what the lesson in a file is called."""
+    if path.suffix == SUFFIX and path.name.isprintable():
+        return path.stem
+    listed = (name for name, own in find_own_lessons().items() if own == path)
+    return next(listed, remove_suffix(path.name, SUFFIX))
 
 
 def _number(lesson: Listed) -> Listed:
@@ -250,23 +271,32 @@ def is_known(name: str) -> bool:
 
 def find_lesson(name: str, *, checks_shipped: bool = False) -> Lesson:
     """Return a lesson by its name or path. Raises MissingFile and the errors of ``read_lesson``."""
+    if _is_path(name):
+        return read_lesson(Path(name), checks_shipped=checks_shipped)
+    return find_listed_lesson(name, checks_shipped=checks_shipped)
+
+
+def find_listed_lesson(name: str, *, checks_shipped: bool = False) -> Lesson:
+    """Return a lesson by a name that is never taken for a path. Raises the errors of ``find_lesson``."""
     if name in list_tasks():
         return _read_task(name)
     files = find_names()
-    if name not in files and not _is_file_name(name):
+    listed = find_name(files, name, SUFFIX)
+    if listed is None:
         raise MissingFile(f"{name}: there is no lesson with this name. Choose one of {', '.join(find_lessons())}")
-    return read_lesson(files.get(name, Path(name)), checks_shipped=checks_shipped)
+    return read_lesson(files[listed], checks_shipped=checks_shipped)
 
 
-def _is_file_name(name: str) -> bool:
-    return name.lower().endswith(".toml")
+def _is_path(name: str) -> bool:
+    """Return whether an argument is a path. The names of lessons take precedence."""
+    return (has_suffix(name, SUFFIX) or os.path.isfile(name)) and not is_known(name)
 
 
 def adopt_lesson(name: str) -> Lesson:
     """Return a lesson that is about to be started. If ``name`` is a path, keep a copy for the runs of that lesson."""
-    if name in find_names() or not _is_file_name(name):
+    if not _is_path(name):
         return find_lesson(name)
-    lesson = adopt_text(Path(name).stem, read_text(Path(name), MAX_BYTES))
+    lesson = adopt_text(_name_lesson(Path(name)), read_text(Path(name), MAX_BYTES))
     if Path(name).parent != _get_folder(lesson.fingerprint):  # sets name the copies, also those from links
         trust_lesson(lesson)
     return lesson
@@ -276,15 +306,21 @@ def adopt_text(name: str, text: str, *, is_from_link: bool = False) -> Lesson:
     """Check the text of a lesson, and keep a copy for its runs. Raises InvalidLesson, StorageError."""
     data = text.encode()
     fingerprint = sha256(data).hexdigest()[:8]
-    copy = _get_folder(fingerprint) / f"{name}.toml"
-    lesson = _number(parse_lesson(text, copy))
+    lesson = parse_lesson(text, Path(f"{name}{SUFFIX}"))
+    copy = _get_folder(fingerprint) / f"{fit_name(name)}{SUFFIX}"  # the name may be from another system
     if not copy.exists():
         is_new = not copy.parent.exists()
         make_directory(copy.parent)
         if is_from_link and is_new:
             write_new(copy.with_name(UNTRUSTED), b"", mode=SHARED_MODE)
         write_new(copy, data, mode=SHARED_MODE)
-    return replace(lesson, fingerprint=fingerprint)
+    return _number(replace(lesson, name=name, fingerprint=fingerprint))
+
+
+def _find_copy(name: str, fingerprint: str) -> Path | None:
+    """Return a copy of ``adopt_text``. Earlier releases stored it under the lesson's own name."""
+    copies = name_files(_get_folder(fingerprint), SUFFIX)
+    return copies.get(name) or copies.get(fit_name(name))
 
 
 def _get_folder(fingerprint: str) -> Path:
@@ -307,8 +343,7 @@ def trust_lesson(lesson: Lesson) -> None:
 
 def find_own_file(lesson: Lesson) -> Path | None:
     """Return the file of a lesson that other computers don't have; None for one of the course."""
-    folder = _get_folder(lesson.fingerprint) if lesson.fingerprint else get_own()
-    return next((path for path in folder.glob(ANY_FILE) if path.stem == lesson.name), None)
+    return _find_copy(lesson.name, lesson.fingerprint) if lesson.fingerprint else find_own_lessons().get(lesson.name)
 
 
 def read_own_text(lesson: Lesson) -> str:
@@ -331,11 +366,10 @@ def find_named_lesson(scenario_name: str, rules_version: int) -> Lesson:
     if name in list_tasks() and not fingerprint:
         return _read_task(name)
     if fingerprint:
-        paths = [*get_own().glob(f"opened/{fingerprint}/*.toml"), *get_own().glob(ANY_FILE)]
+        path = _find_copy(name, fingerprint) or find_own_lessons().get(name)
     else:
-        paths = list(find_lessons(rules_version).values())
-    for path in paths:
-        if path.stem == name:
-            return replace(read_lesson(path), fingerprint=fingerprint)
+        path = find_lessons(rules_version).get(name)
+    if path is not None:
+        return _number(replace(read_lesson(path), name=name, fingerprint=fingerprint))
     advice = f"Add its file at the teacher's desk, or in a terminal to {get_own()}"
     raise MissingFile(f"the lesson '{name}' is not on this computer. {advice}")

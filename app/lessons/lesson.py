@@ -24,7 +24,7 @@ from app.lessons.wording import KEYBOARD, ONLOOKER, PHONE, Reader, Voice, fill_c
 from app.run.session import LESSON
 from app.run.sharing import is_line, read_line
 from app.run.starting import read_shipped_scenario
-from app.storage.saves import NAME_LIMIT, SaveDocument
+from app.storage.saves import NAME_LIMIT, SaveDocument, fit_name
 from chain.errors import InvalidInput
 from chain.randomness import draw_bytes
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION
@@ -597,4 +597,5 @@ def get_save_name(simulation: Simulation) -> str:
 def build_file_name(subject: str, student: str) -> str:
     """Return a name that every system allows for a file, without its suffix."""
     name = f"{subject} {student}".strip()
-    return "".join(letter if letter.isalnum() or letter in " -_" else "-" for letter in name)[:NAME_LIMIT].strip(" -_")
+    plain = "".join(letter if letter.isalnum() or letter in " -_" else "-" for letter in name)
+    return fit_name(plain[:NAME_LIMIT].strip(" -_"))

@@ -19,6 +19,7 @@ from app.run.journal import delete_unless_open
 from app.run.session import LESSON
 from app.storage.atomic import explain_errors
 from app.storage.database import delete_database, get_lock_path
+from app.storage.file_names import list_files
 from app.storage.paths import get_saves
 from app.storage.saves import SUFFIX, SaveDocument, Saves, is_left
 
@@ -61,8 +62,9 @@ def _read_traits(content: bytes) -> _Traits:
 def _read_folders(saves: Saves) -> dict[Path, _Traits]:
     files = {}
     for folder in {saves.directory.resolve(), get_saves().resolve()}:
-        for path in folder.glob("*"):
-            if _OWN_FILE.fullmatch(path.name) and path.is_file():
+        own = [path for path in folder.glob("*") if _OWN_FILE.fullmatch(path.name)]
+        for path in {*own, *list_files(folder, SUFFIX)}:
+            if path.is_file():
                 with explain_errors(path, "cannot be read: %s"), suppress(FileNotFoundError):
                     files[path] = _read_traits(path.read_bytes())
     return files
@@ -96,7 +98,7 @@ def erase_files(saves: Saves, paths: Collection[Path]) -> None:
             delete_unless_open(path)
             continue
         if path.suffix == SUFFIX:
-            delete_database(path)
+            delete_database(path, saves.on_notice)
         with explain_errors(path, "cannot be deleted: %s"):
             path.unlink(missing_ok=True)
             get_lock_path(path).unlink(missing_ok=True)

@@ -1,5 +1,6 @@
 """Deleting a save for good, with the copies of its run that the program has made. A run can hold students' names."""
 
+import os
 from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -8,7 +9,7 @@ from app.run.journal import delete_abandoned
 from app.run.last_run import continues, read_run
 from app.run.run_cache import keep_only
 from app.storage.atomic import explain_errors
-from app.storage.database import backup_of, get_lock_path
+from app.storage.database import backup_of, follow_links, get_lock_path
 from app.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
 from app.storage.saves import SaveDocument, Saves, read_save_file
 from chain.errors import ChainroomError
@@ -18,17 +19,19 @@ from chain.replay import RunDocument, read
 def erase_save(saves: Saves, name: str) -> Path:
     """Delete a save, its snapshots, and the journals and backups that hold no more than it did. Return its file.
 
-    Other saves stay. Gives notice of a copy that can't be deleted. Raises MissingFile, StorageError, InvalidInput.
+    Other saves stay, and so does the target of a link. Gives notice of a copy that can't be deleted.
+    Raises MissingFile, StorageError, InvalidInput.
     """
     document = None
     with suppress(ChainroomError):  # a damaged save can be deleted, too
         document = read_run(saves, name)
+    target = follow_links(saves.get_entry(name).path)
     path = saves.delete(name)
     with suppress(OSError):
         get_lock_path(path).unlink()  # the name of homework includes the student's
     try:
         if document is not None:
-            _delete_backups(saves, document)
+            _delete_backups(saves, document, kept=backup_of(target))
             delete_abandoned(saves.directory, lambda other: _is_part(other, document))
         erase_snapshots(saves)
     except StorageError as error:
@@ -47,11 +50,13 @@ def _iter_runs(saves: Saves) -> Iterator[RunDocument]:
             yield read(read_save_file(entry.path))
 
 
-def _delete_backups(saves: Saves, document: SaveDocument) -> None:
+def _delete_backups(saves: Saves, document: SaveDocument, kept: Path) -> None:
     """Delete the backups of other saves that hold a run, such as that of ``last`` once another run has replaced it."""
     for entry in saves.get_entries():
-        backup = backup_of(entry.path.resolve())
-        if entry.is_shipped or entry.problem or not backup.exists():  # a damaged save needs its backup
+        backup = backup_of(follow_links(entry.path))
+        if entry.is_shipped or entry.problem:  # a damaged save needs its backup
+            continue
+        if backup == kept or not os.path.exists(backup):
             continue
         with saves.lock(entry.name), suppress(DamagedFile, NewerFile, MissingFile):
             if _is_part(read_save_file(backup), document):

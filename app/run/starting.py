@@ -19,7 +19,7 @@ from app.run.session import LESSON, Session
 from app.run.sharing import is_line, read_line
 from app.storage.errors import ExistingFile
 from app.storage.paths import get_shipped_scenarios
-from app.storage.saves import LAST, SaveDocument, SaveEntry, Saves, is_left
+from app.storage.saves import LAST, SaveDocument, SaveEntry, Saves, fit_name, is_left
 from app.widgets.models import Choice
 from chain.ledger.parameters import MAINNET
 from chain.randomness import draw_below
@@ -231,8 +231,8 @@ def _build_choice(entry: SaveEntry) -> Choice:
     if entry.name == LAST and entry.summary:
         title = f"{LAST}: {entry.summary.get('scenario')}"
     key = f"{kind}/{entry.name}"
-    if entry.problem is not None:
-        return Choice(key, title, entry.problem, is_possible=False)
+    if entry.error is not None:
+        return Choice(key, title, f"unreadable · {entry.error.reason}", is_possible=False)
     length = format_clock(int(entry.summary.get("end_us", 0)))[:-4]
     description = str(entry.summary.get("description") or "")
     if entry.is_shipped:
@@ -259,7 +259,7 @@ def propose_name(session: Session) -> str:
     hours = session.now_us // HOUR
     minutes = session.now_us % HOUR // MINUTE
     name = session.simulation.scenario.name
-    return f"{name}-{session.simulation.seed}-{hours}h{minutes:02d}"
+    return fit_name(f"{name}-{session.simulation.seed}-{hours}h{minutes:02d}")
 
 
 def save_session(saves: Saves, session: Session, name: str) -> None:

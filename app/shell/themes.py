@@ -18,6 +18,7 @@ from textual.color import Color, ColorParseError
 from textual.theme import BUILTIN_THEMES, Theme
 
 from app.storage.errors import StorageError
+from app.storage.file_names import list_files
 from app.storage.texts import read_text
 from chain.errors import InvalidInput
 from chain.schema import join_key
@@ -146,7 +147,7 @@ def load_themes(folders: Iterable[Path] = (THEMES_FOLDER,), name: str = "") -> L
     """
     themes: dict[str, Theme] = {}
     problems = []
-    for path in (path for folder in folders for path in sorted(folder.glob("*.toml"))):
+    for path in (path for folder in folders for path in list_files(folder, ".toml")):
         try:
             if name in (text := read_text(path, LARGEST_FILE_BYTES)):
                 theme = parse_theme(text, path.name)

@@ -26,7 +26,9 @@ SHARED_MODE = 0o644
 DIRECTORY_MODE = 0o700
 STANDARD_STREAM = "-"
 """Stands for standard input when reading, and for standard output when writing."""
+BROKEN_LINK = "is a link to a file that is missing"
 _TEMPORARY = ".tmp"
+_HELPER_BYTES = 230  # of the 255 that a name may have, which leaves room for a mark and a suffix
 _ELSEWHERE = "choose another location, or set CHAINROOM_HOME to a directory that you can write to"
 _ADVICE = {
     errno.ENOSPC: "free some disk space and try again",
@@ -68,7 +70,7 @@ def read_whole(path: Path, limit_bytes: int) -> bytes:
         try:
             descriptor = os.open(path, os.O_RDONLY | getattr(os, "O_NONBLOCK", 0) | _OPEN_FLAGS)
         except FileNotFoundError:
-            raise MissingFile("there is no such file", path) from None
+            raise MissingFile(BROKEN_LINK if path.is_symlink() else "there is no such file", path) from None
         with open(descriptor, "rb") as file:
             status = os.fstat(descriptor)
             if not stat.S_ISREG(status.st_mode):
@@ -116,18 +118,23 @@ def write_new(path: Path, data: bytes, *, mode: int = FILE_MODE) -> None:
         _sync_directory(path.parent)
 
 
+def name_helper(path: Path) -> str:
+    """Return how the names of a file's lock and temporary files begin."""
+    return "." + os.fsencode(path.name)[:_HELPER_BYTES].decode(errors="ignore")
+
+
 def remove_leftovers(path: Path) -> None:
     """Remove temporary files of ``path`` left by killed writers. The caller must hold the lock."""
     for entry in os.listdir(path.parent):
         stem, _, mark = entry.removesuffix(_TEMPORARY).rpartition(".")
-        if entry.endswith(_TEMPORARY) and stem == f".{path.name}" and mark:
+        if entry.endswith(_TEMPORARY) and stem == name_helper(path) and mark:
             path.with_name(entry).unlink(missing_ok=True)
 
 
 @contextlib.contextmanager
 def _written_temporary(path: Path, data: bytes, mode: int) -> Iterator[Path]:
     """Yield a synced temporary file beside ``path`` that contains ``data``, and delete it unless it was renamed."""
-    temporary = path.with_name(f".{path.name}.{os.urandom(6).hex()}{_TEMPORARY}")
+    temporary = path.with_name(f"{name_helper(path)}.{os.urandom(6).hex()}{_TEMPORARY}")
     try:
         flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | _OPEN_FLAGS
         with open(os.open(temporary, flags, mode), "wb", buffering=0) as file:
@@ -145,7 +152,7 @@ def keep_copy(path: Path, keep_as: Path) -> None:
 
     The caller must hold the file's lock. Raises OSError.
     """
-    second = path.with_name(f".{path.name}.keep{_TEMPORARY}")
+    second = path.with_name(f"{name_helper(path)}.keep{_TEMPORARY}")
     try:
         os.link(path, second)
     except FileNotFoundError:

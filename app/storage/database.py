@@ -16,6 +16,7 @@ import hashlib
 import itertools
 import json
 import logging
+import os
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from datetime import UTC, datetime
@@ -26,7 +27,15 @@ from tinydb import TinyDB
 from tinydb.storages import MemoryStorage
 from tinydb.table import Document
 
-from app.storage.atomic import explain_errors, keep_copy, make_directory, read_whole, remove_leftovers, write_whole
+from app.storage.atomic import (
+    explain_errors,
+    keep_copy,
+    make_directory,
+    name_helper,
+    read_whole,
+    remove_leftovers,
+    write_whole,
+)
 from app.storage.errors import DamagedFile, MissingFile, NewerFile, StorageBusy, StorageError
 from chain.errors import ChainroomError
 
@@ -69,7 +78,7 @@ def read_database(path: Path, kind: FileKind, on_notice: Notice = log_notice) ->
 
     Raises DamagedFile, NewerFile, StorageError.
     """
-    return open_tables(_load(path.resolve(), kind, on_notice)[0])
+    return open_tables(_load(follow_links(path), kind, on_notice)[0])
 
 
 def read_entries(
@@ -164,7 +173,7 @@ def change_database(
 
 def get_lock_path(path: Path) -> Path:
     """Return the empty file that ``lock_file`` locks."""
-    return path.with_name(f".{path.name}.lock")
+    return path.with_name(f"{name_helper(path)}.lock")
 
 
 @contextlib.contextmanager
@@ -192,7 +201,7 @@ def lock_file(path: Path, timeout_s: float = LOCK_TIMEOUT_S) -> Iterator[None]:
 @contextlib.contextmanager
 def hold_file(path: Path, timeout_s: float = LOCK_TIMEOUT_S) -> Iterator[None]:
     """Keep a file locked over several reads and changes by this thread. Raises StorageBusy, StorageError."""
-    path = path.resolve()
+    path = follow_links(path)
     key = (threading.get_ident(), path)
     if key in _held:
         yield
@@ -206,13 +215,17 @@ def hold_file(path: Path, timeout_s: float = LOCK_TIMEOUT_S) -> Iterator[None]:
             _held.remove(key)
 
 
-def delete_database(path: Path) -> None:
-    """Delete the file, its symbolic link and its backup. The backup goes first, so that it cannot restore the file."""
-    target = path.resolve()
-    with lock_file(target), explain_errors(path, "cannot be deleted: %s"):
-        remove_leftovers(target)
-        for name in (backup_of(target), target, path):
-            name.unlink(missing_ok=True)
+def delete_database(path: Path, on_notice: Notice = log_notice) -> None:
+    """Delete a file and its backup. Of a symbolic link, the target stays with its backup. Raises StorageError."""
+    target = follow_links(path)
+    is_link = path.is_symlink()
+    with lock_file(follow_links(path.parent) / path.name), explain_errors(path, "cannot be deleted: %s"):
+        remove_leftovers(path)
+        for file in (backup_of(path), path):  # the backup first, so that it cannot restore the file
+            if os.path.lexists(file):
+                file.unlink(missing_ok=True)
+    if is_link and os.path.exists(target):
+        on_notice(f"{path.name} was a link. The file that it led to is kept: {target}")
 
 
 def set_aside(path: Path, mark: str = "damaged") -> Path:
@@ -236,6 +249,11 @@ def replace_file(new: Path, path: Path, mark: str) -> Path:
             backup_of(path).replace(backup_of(kept))
         new.replace(path)
     return kept
+
+
+def follow_links(path: Path) -> Path:
+    """Return the file that a path leads to. Unlike ``Path.resolve``, this doesn't fail on links in a circle."""
+    return Path(os.path.realpath(path))
 
 
 def backup_of(path: Path) -> Path:

@@ -1,6 +1,7 @@
 """Import and export of text files at paths that users type or paste."""
 
 import os
+import re
 from itertools import chain, count
 from pathlib import Path
 from typing import Final
@@ -45,7 +46,7 @@ def read_text(path: str) -> str:
 
 def read_path(text: str) -> Path:
     """Parse a typed path. Raises InvalidInput."""
-    if not text.strip() or not text.strip().isprintable():
+    if not text.strip() or re.search(r"[\x00-\x1f\x7f-\x9f\ud800-\udfff]", text.strip()):
         raise InvalidInput("file", text, "the path of a file, such as ~/labels.jsonl, of printable characters")
     try:
         return texts.find_path(text.strip()).absolute()

@@ -199,8 +199,9 @@ class Keystore:
 
     def delete(self) -> None:
         """Delete the file and its backup. Only the recovery phrase can restore it. Raises MissingFile, StorageError."""
-        self._check_present()
-        delete_database(self.path)
+        if not self.path.is_symlink():  # a link can be deleted without its target
+            self._check_present()
+        delete_database(self.path, self._on_notice)
 
     def at(self, path: Path) -> "Keystore":
         """Return a keystore for another file with the same options."""

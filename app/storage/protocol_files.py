@@ -4,6 +4,7 @@ import os
 from pathlib import Path
 from typing import Final
 
+from app.storage.file_names import has_suffix
 from app.storage.texts import find_path, read_text
 from chain.consensus.file_loading import register
 from chain.consensus.protocol_file import NO_FILES, ProtocolFile
@@ -14,7 +15,7 @@ LIMIT_BYTES: Final = 1024 * 1024
 
 def is_protocol_path(text: str) -> bool:
     """Return whether an argument is the path of a file, not the name of a protocol."""
-    return text.lower().endswith(".py") or "/" in text or "\\" in text
+    return has_suffix(text, ".py") or "/" in text or "\\" in text
 
 
 def load_protocol(path: str | Path) -> str:

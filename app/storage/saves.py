@@ -5,10 +5,14 @@ restricted so that none can refer to another directory. Packaged runs are read-o
 takes precedence. Saves contain signed transactions and public addresses but no keys or phrases, so they are not
 encrypted.
 
+A file that was copied into the folder may have any name. It is listed under the nearest valid one, and is renamed to
+that only when the program changes it.
+
 A file records when it was saved, because copying a folder changes the files' times. Tables of later releases are kept.
 """
 
 import json
+import os
 import re
 import time
 import unicodedata
@@ -19,10 +23,19 @@ from datetime import UTC, datetime
 from itertools import chain, count
 from pathlib import Path
 from typing import Any, NamedTuple
+from urllib.parse import unquote
 
 from tinydb import TinyDB
 
-from app.storage.atomic import SHARED_MODE, STANDARD_STREAM, explain_errors, read_whole, write_new, write_whole
+from app.storage.atomic import (
+    BROKEN_LINK,
+    SHARED_MODE,
+    STANDARD_STREAM,
+    explain_errors,
+    read_whole,
+    write_new,
+    write_whole,
+)
 from app.storage.database import (
     LIMIT_BYTES,
     LOCK_TIMEOUT_S,
@@ -43,6 +56,7 @@ from app.storage.database import (
     write_tables,
 )
 from app.storage.errors import DamagedFile, ExistingFile, MissingFile, StorageError
+from app.storage.file_names import choose_free, find_name, list_files, remove_suffix
 from app.storage.installation import name_program
 from chain.errors import InvalidInput
 
@@ -69,6 +83,7 @@ _KINDS = {"submit-transaction": "payment", "request-coins": "faucet request"}
 _KINDS |= dict.fromkeys(("double-spend", "turn-byzantine", "reorg"), "attack")
 """What commands are called in the names of runs. Others are changes."""
 _RESERVED = {"con", "prn", "aux", "nul", *(f"{port}{number}" for port in ("com", "lpt") for number in range(10))}
+_TAKEN = "a save of this name exists already; it was not overwritten"
 _ALLOWED = f"1 to {NAME_LIMIT} letters, digits, spaces, '-', '_', ',' or '.', beginning with a letter or digit"
 
 
@@ -83,8 +98,13 @@ class SaveEntry(NamedTuple):
     """When it was saved. For files that do not record this, their modification time."""
     summary: Mapping[str, str | int]
     """Short top-level values of the document, such as ``seed`` and ``rules_version``; empty if it is damaged."""
-    problem: str | None
-    """Reason that the file cannot be read, if any."""
+    error: StorageError | None
+    """Why the file cannot be read, if so."""
+
+    @property
+    def problem(self) -> str | None:
+        """The message of ``error``, which names the file."""
+        return None if self.error is None else str(self.error)
 
 
 def check_name(name: str) -> str:
@@ -97,6 +117,20 @@ def check_name(name: str) -> str:
     if name.partition(".")[0].lower() in _RESERVED:
         raise InvalidInput("name of a save", name, "any name that is not reserved by an operating system")
     return name
+
+
+def fit_name(text: str) -> str:
+    """Return the valid name of a save that is nearest to any text: ``Ana's run (1)`` becomes ``Anas run 1``."""
+    if _is_name(text):
+        return text
+    letters = unicodedata.normalize("NFC", unquote(text))
+    letters = "".join(letter for letter in letters if letter not in "'’" and unicodedata.category(letter)[0] != "M")
+    words = re.findall(r"[\w,.-]+", letters.replace(SUFFIX, " json"))
+    name = " ".join(words).lstrip(" -_.,") or "run"
+    if name.partition(".")[0].lower().rstrip(" ,") in _RESERVED:
+        name = f"run {name}"
+    name = name[:NAME_LIMIT].encode()[: 3 * NAME_LIMIT - 8].decode(errors="ignore")  # with room for a number
+    return unicodedata.normalize("NFC", name).rstrip(" .,")
 
 
 def is_left(name: str) -> bool:
@@ -131,15 +165,15 @@ def get_other_tables(database: TinyDB) -> Tables:
     return {name: table for name, table in tables.items() if name not in (_TABLE, _TIME_TABLE, CLASS_TABLE)}
 
 
-def read_entry(path: Path, *, is_shipped: bool = False) -> SaveEntry:
-    """Return the summary of a file, even if it is damaged."""
+def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveEntry:
+    """Return the summary of a file, even if it is damaged. ``name`` is by default that of the file."""
     summary = {}
-    problem = None
+    failure = None
     size_bytes = 0
     changed_s = 0.0
     try:
         with explain_errors(path, "cannot be read: %s"):
-            status = path.stat()
+            status = path.stat() if os.path.exists(path) else path.lstat()
             size_bytes = status.st_size
             changed_s = status.st_mtime
         database = open_save_file(path)
@@ -148,17 +182,25 @@ def read_entry(path: Path, *, is_shipped: bool = False) -> SaveEntry:
         if isinstance(saved_s, int | float) and 0 <= saved_s < _LATEST_S:
             changed_s = saved_s
     except StorageError as error:
-        problem = str(error)
+        failure = error
     changed_at = datetime.fromtimestamp(changed_s, UTC)
     return SaveEntry(
-        name=path.name.removesuffix(SUFFIX),
+        name=name or remove_suffix(path.name, SUFFIX),
         path=path,
         is_shipped=is_shipped,
         size_bytes=size_bytes,
         changed_at=changed_at,
         summary=summary,
-        problem=problem,
+        error=failure,
     )
+
+
+class _SaveFile(NamedTuple):
+    """Where a save is."""
+
+    name: str
+    path: Path
+    is_shipped: bool = False
 
 
 class Saves:
@@ -181,19 +223,21 @@ class Saves:
 
     def get_entry(self, name: str) -> SaveEntry:
         """Return the summary of a save. Raises MissingFile, InvalidInput."""
-        path, is_shipped = self._find(name)
-        return read_entry(path, is_shipped=is_shipped)
+        found = self._find(name)
+        return read_entry(found.path, found.name, is_shipped=found.is_shipped)
 
     def is_own(self, name: str) -> bool:
         """Return whether the user has a save of this name, as opposed to a packaged one."""
-        return self._get_path(name).exists()
+        return os.path.lexists(self._get_path(name)) or name in _name_saves(self.directory)
 
     def read(self, name: str) -> SaveDocument:
         """Return a saved run.
 
         Raises MissingFile, DamagedFile, NewerFile, StorageError, InvalidInput.
         """
-        path, _ = self._find(name)
+        path = self._find(name).path
+        if path.is_symlink() and not os.path.exists(path):
+            raise MissingFile(BROKEN_LINK, path)
         return _get_run(read_database(path, SAVE, self.on_notice), path)
 
     def lock(self, name: str, timeout_s: float = LOCK_TIMEOUT_S) -> AbstractContextManager[None]:
@@ -202,7 +246,7 @@ class Saves:
 
     def read_other_tables(self, name: str) -> Tables:
         """Return the tables of a save that this release doesn't know. Raises the same errors as ``read``."""
-        path, _ = self._find(name)
+        path = self._find(name).path
         return get_other_tables(read_database(path, SAVE, self.on_notice))
 
     def write(
@@ -220,10 +264,13 @@ class Saves:
 
         Raises ExistingFile, StorageError, InvalidInput.
         """
-        path = self._get_path(check_name(name))
-        taken = ExistingFile("a save of this name exists already; it was not overwritten", path)
-        if not overwrite and path.exists():
+        name = check_name(name)
+        path = self._get_path(name)
+        taken = ExistingFile(_TAKEN, path)
+        if not overwrite and self.is_own(name):
             raise taken
+        if not os.path.lexists(path) and (copied := _name_saves(self.directory).get(name)):
+            _move(copied, path)
         with change_database(path, SAVE, on_notice=self.on_notice) as database:
             if not overwrite and database.tables():  # created by another process while we waited for the lock
                 raise taken
@@ -235,9 +282,16 @@ class Saves:
 
     def rename(self, name: str, new_name: str) -> None:
         """Give one of the user's saves another name. Raises MissingFile, ExistingFile, StorageError, InvalidInput."""
-        with self.lock(name):
+        found = self._find(name)
+        if found.path.is_symlink() and not found.is_shipped:  # it stays a link, and its target is not touched
+            new_name = check_name(new_name)
+            if self.is_own(new_name):
+                raise ExistingFile(_TAKEN, self._get_path(new_name))
+            _move(found.path, self._get_path(new_name))
+            return
+        with self.lock(found.name):
             self.write(new_name, self.read(name), other_tables=self.read_other_tables(name))
-            self.delete(name)
+            self._delete(found)
 
     def propose_name(self, document: SaveDocument, left_s: float, class_name: str = "") -> str:
         """Return an unused name for a run that was left at a given time: ``classroom 22 Dec, 3 payments, 1 attack``."""
@@ -248,14 +302,14 @@ class Saves:
         day = f"{left.day} {left:%b}"
         days = chain((day, f"{day} {left:%H.%M}"), (f"{day} {left:%H.%M} {number}" for number in count(2)))
         names = (f"{stem} {day}, {done}"[:NAME_LIMIT].rstrip(" ,") for day in days)
-        return next(name for name in names if not self._get_path(name).exists())
+        return next(name for name in names if not self.is_own(name))
 
     def export(self, name: str, target: Path, *, overwrite: bool = False, more: Tables | None = None) -> Path:
         """Write a copy of a run to ``target``, a file or directory, with ``more`` tables. Return the file.
 
         Raises MissingFile, DamagedFile, ExistingFile, StorageError, InvalidInput.
         """
-        path, _ = self._find(name)
+        path = self._find(name).path
         database = open_save_file(path)
         data = encode_save(_get_run(database, path), get_other_tables(database) | (more or {}))
         if target.is_dir():
@@ -267,14 +321,21 @@ class Saves:
             write_new(target, data, mode=SHARED_MODE)
         return target
 
+    def choose_name(self, source: Path) -> str:
+        """Return the name for a file that is imported. One that had to be changed is never that of another save."""
+        name = fit_name(remove_suffix(source.name, SUFFIX))
+        if name == unicodedata.normalize("NFC", source.name).removesuffix(SUFFIX):
+            return name
+        return choose_free(name, [LAST, BEFORE, *_name_saves(self.directory)], NAME_LIMIT)
+
     def import_file(self, source: Path, name: str | None = None, *, overwrite: bool = False) -> str:
-        """Import a run from a file. Return its name, by default that of the file.
+        """Import a run from a file. Return its name, by default that of ``choose_name``.
 
         Raises MissingFile, DamagedFile, NewerFile, ExistingFile, StorageError, InvalidInput, with no changes made.
         """
         database = open_save_file(source)
         document = _get_run(database, source)
-        name = check_name(source.name if name is None else name)
+        name = self.choose_name(source) if name is None else check_name(name)
         self.write(name, document, overwrite=overwrite, other_tables=get_other_tables(database))
         return name
 
@@ -283,51 +344,64 @@ class Saves:
 
         This is for a run that lives on under another name. app/run/erasing.py deletes a run with its copies.
         """
-        path, is_shipped = self._find(name)
-        if is_shipped:
-            raise StorageError("this run is part of chainroom and cannot be deleted", path)
-        delete_database(path)
-        return path
+        found = self._find(name)
+        self._delete(found)
+        return found.path
+
+    def _delete(self, found: _SaveFile) -> None:
+        if found.is_shipped:
+            raise StorageError("this run is part of chainroom and cannot be deleted", found.path)
+        delete_database(found.path, self.on_notice)
 
     def _get_path(self, name: str) -> Path:
         return self.directory / f"{name}{SUFFIX}"
 
-    def _find(self, name: str) -> tuple[Path, bool]:
-        name = check_name(name)
-        path = self._get_path(name)
-        if name == BEFORE:
-            path = max(self._iter_left(), key=lambda left: read_entry(left).changed_at, default=path)
-        if path.exists() or backup_of(path).exists():
-            return path, False
+    def _find(self, typed: str) -> _SaveFile:
+        """Return the save with a name, or with a file of that name."""
+        if typed != BEFORE and _is_name(typed) and os.path.lexists(self._get_path(typed)):  # spares listing the folder
+            return _SaveFile(typed, self._get_path(typed))
+        own = _name_saves(self.directory)
+        name = find_name(own, typed, SUFFIX) or check_name(typed)
+        if name == BEFORE:  # earlier releases kept only one replaced run, under this name
+            left = (other for other in own if other == BEFORE or is_left(other))
+            name = max(left, key=lambda other: read_entry(own[other]).changed_at, default=name)
+        path = own.get(name, self._get_path(name))
+        if os.path.lexists(path) or backup_of(path).exists():
+            return _SaveFile(name, path)
         if self.shipped is not None and (self.shipped / path.name).exists():
-            return self.shipped / path.name, True
+            return _SaveFile(name, self.shipped / path.name, is_shipped=True)
         raise MissingFile(
             f"{name}: there is no save of this name in {self.directory}; '{name_program()} saves list' lists them"
         )
 
-    def _iter_left(self) -> Iterator[Path]:
-        """Yield the replaced runs. Earlier releases kept only one, named ``before``."""
-        for path in self.directory.glob(f"*{SUFFIX}"):
-            if path.stem == BEFORE or is_left(path.stem):
-                yield path
-
     def _get_entries_in(self, directory: Path | None, *, is_shipped: bool) -> Iterator[SaveEntry]:
-        if directory is None or not directory.is_dir():
-            return
-        with explain_errors(directory, "cannot be listed: %s"):
-            paths = sorted(directory.glob(f"*{SUFFIX}"))
-        for path in paths:
-            if _is_name(path.name):
-                yield read_entry(path, is_shipped=is_shipped)
+        if directory is not None:
+            for name, path in _name_saves(directory).items():
+                yield read_entry(path, name, is_shipped=is_shipped)
+
+
+def _name_saves(directory: Path) -> dict[str, Path]:
+    """Return the files in a folder by the names of their saves. Raises StorageError."""
+    paths = list_files(directory, SUFFIX)
+    files = {path.stem: path for path in paths if path.suffix == SUFFIX and _is_name(path.stem)}
+    for path in sorted({*paths} - {*files.values()}):
+        name = fit_name(remove_suffix(path.name, SUFFIX))
+        files[choose_free(name, [LAST, BEFORE, *files], NAME_LIMIT)] = path
+    return files
+
+
+def _move(path: Path, target: Path) -> None:
+    with explain_errors(path, "cannot be renamed: %s", is_writing=True):
+        path.rename(target)
 
 
 def _get_position(entry: SaveEntry) -> tuple[bool, str, str]:
     return entry.is_shipped, entry.name.lower(), entry.name
 
 
-def _is_name(file_name: str) -> bool:
+def _is_name(text: str) -> bool:
     try:
-        return check_name(file_name) + SUFFIX == file_name
+        return check_name(text) == text
     except InvalidInput:
         return False
 

@@ -22,9 +22,10 @@ from app.storage.archives import UnreadableArchive, read_archive, unwrap
 from app.storage.atomic import make_directory, write_new, write_whole
 from app.storage.database import backup_of, change_database, get_document, put_document, read_database
 from app.storage.errors import StorageError
+from app.storage.file_names import has_suffix, remove_suffix
 from app.storage.keystore import Keystore
 from app.storage.paths import get_home, get_saves, get_settings_file, get_wallet_file
-from app.storage.saves import LAST, NAME_LIMIT, Saves
+from app.storage.saves import LAST, NAME_LIMIT, SUFFIX, Saves, fit_name
 from app.storage.settings import SETTINGS, SETTINGS_FILE, Settings
 from app.storage.wallet_files import FIRST_FILE, MAX_WALLETS, choose_path, get_free_path, list_wallets
 from app.wallet import labels
@@ -158,6 +159,9 @@ class Merge:
         if relative.is_absolute() or ".." in relative.parts or not relative.parts:
             raise ValueError("it is outside the folder of your files")
         path = get_home() / relative
+        is_run = path.parent == get_saves() and has_suffix(path.name, SUFFIX)
+        if is_run:
+            path = path.with_name(fit_name(remove_suffix(path.name, SUFFIX)) + SUFFIX)
         if name in _WALLETS:
             target = self._find_wallet_path(path, content)
         elif _is_free(path) or _holds(path, content):
@@ -173,6 +177,8 @@ class Merge:
             if backup is not None:
                 write_new(backup_of(target), backup)
         self.paths[name] = target.relative_to(get_home()).as_posix()
+        if is_run and target.name != relative.name:
+            self.notes.append(f"The run {relative.name.removesuffix(SUFFIX)} is added as {target.stem}.")
         if name in _WALLETS and target != path:
             self.notes.append(f"The wallet is added as {_name_wallet(target.name)}: e in the wallet switches.")
 
@@ -186,9 +192,7 @@ class Merge:
     def _find_other_path(self, path: Path, content: bytes) -> Path:
         paths = (path.with_stem(stem) for stem in self._propose_names(path.stem, NAME_LIMIT))
         target = next(other for other in paths if _is_free(other) or _holds(other, content))
-        if path.parent == get_saves():
-            self.notes.append(f"The run {path.stem} is added as {target.stem}.")
-        else:
+        if path.parent != get_saves():
             self.notes.append(f"Your {path.name} is kept, and the other is ~/{target.relative_to(get_home())}.")
         return target
 

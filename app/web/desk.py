@@ -25,11 +25,12 @@ from app.homework.grading import HomeworkGrade, begin_grading
 from app.homework.links import write_set_link
 from app.homework.report import ClassReport, build_report, check_submissions, write_choices, write_grades, write_title
 from app.homework.submissions import Finder, Submission
-from app.lessons.catalogue import MAX_BYTES, adopt_text, find_lesson, is_known, list_tasks
+from app.lessons.catalogue import MAX_BYTES, SUFFIX, adopt_text, find_lesson, is_known, list_tasks
 from app.lessons.lesson import Lesson
 from app.lessons.sets import LessonSet, build_set, list_groups
 from app.storage.archives import is_litter
 from app.storage.errors import MissingFile
+from app.storage.file_names import remove_suffix
 from app.storage.texts import read_text
 from app.web.scorm import build_package
 from chain.errors import ChainroomError, InvalidInput, TooMuchWork
@@ -98,7 +99,9 @@ class Desk:
     def add_lesson(self, name: str, content: bytes) -> str:
         """Add a lesson of the teacher's own, and return its name. Raises ChainroomError."""
         with self._at_home():
-            lesson = adopt_text(Path(name).stem, read_text(self._store(name, content), MAX_BYTES))
+            lesson = adopt_text(
+                remove_suffix(Path(name).name, SUFFIX), read_text(self._store(name, content), MAX_BYTES)
+            )
         self._own[lesson.name] = lesson
         refused = [index for index, grade in self._graded.items() if grade.result == "rejected"]
         self._grade_again(refused)  # they may have been waiting for it

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from app.lessons.catalogue import ANY_FILE, choose_next, get_own, list_exams, list_tasks, read_units
+from app.lessons.catalogue import choose_next, find_own_lessons, list_exams, list_tasks, read_units
 from app.lessons.history import SavedAttempt, find_furthest, read_attempts, read_history
 from app.lessons.lesson import get_student
 from app.lessons.sets import describe_exam, list_results
@@ -37,7 +37,7 @@ def read_visits(saves: Saves, present: str = "") -> Visits:
         if name not in finished and any(row.state != "open" for row in describe_exam(unit, attempts, "").rows):
             begun.add(name)
     course = [name for unit in read_units() for name in unit.lessons]
-    stored = {attempt.lesson for attempt in attempts} | {path.stem for path in get_own().glob(ANY_FILE)}
+    stored = {attempt.lesson for attempt in attempts} | {*find_own_lessons()}
     return Visits(
         finished=finished,
         begun=sorted(begun),

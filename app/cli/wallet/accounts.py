@@ -79,6 +79,9 @@ def manage_wallets(choose: str | None, rename: str | None, delete: str | None, y
         for field in fields
     ]
     print_result(as_json, fields, [("", "NAME", "ACCOUNTS", "FILE"), *rows])
+    for entry in entries:
+        if entry.problem:
+            note(f"{entry.name} can't be read. {entry.problem}")
 
 
 @wallet.command("account")

@@ -36,6 +36,7 @@ from app.shell.bindings import get_bindings
 from app.shell.dialogs import ChoiceDialog
 from app.shell.panels import Panel, Panels
 from app.shell.view import View
+from app.storage.file_names import has_suffix
 from app.wallet.screens.holders import get_holders
 from app.wallet.screens.program import WalletProgram
 from app.widgets.field_list import FieldList
@@ -412,7 +413,7 @@ class ContractsView(Panels, View):
 
         source = self._drafts.get(name) or (original.source if original else "")
         origin = SourceOrigin()
-        if original is not None and original.path.endswith(".sol"):
+        if original is not None and has_suffix(original.path, ".sol"):
             origin = SourceOrigin(read_file_path(name), original.path, dict(original.imports))
         replaced = self.library.own.get(name)
         companions = list_companions(replaced, list(self.library.own.values())) if replaced else ()
@@ -449,7 +450,7 @@ class ContractsView(Panels, View):
         return read_shipped_scenario(WORKSHOP).ledger if self._would_move() else self.app.ledger
 
     def _take(self, new: NewContract) -> None:
-        if new.artifact.path.endswith(".sol") and self._would_move():
+        if has_suffix(new.artifact.path, ".sol") and self._would_move():
             self._has_moved = True
             self.query_one(ContractDesk).visit(WORKSHOP)
             new = new._replace(notes=(MOVED, *new.notes))

@@ -44,6 +44,7 @@ from app.run.session import PAST
 from app.run.starting import Source, read_shipped_scenario
 from app.shell.dialogs import ChoiceDialog
 from app.storage.accounts import WalletAccount
+from app.storage.file_names import has_suffix
 from app.wallet.payments import FAUCET_AMOUNT
 from app.wallet.screens.holders import get_holders
 from app.wallet.screens.pay import review_and_send
@@ -101,7 +102,7 @@ class ContractDesk(ContractForm):
         else:
             functions = (artifact.abi.constructor,)
         self.show(functions, self._contract)
-        solidity = artifact.source if artifact is not None and artifact.path.endswith(".sol") else ""
+        solidity = artifact.source if artifact is not None and has_suffix(artifact.path, ".sol") else ""
         self.ether_warning = explain_ether(solidity, self.app.ledger)
         self.misfit = None
         if artifact is not None and chosen is None:

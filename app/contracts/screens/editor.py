@@ -24,6 +24,7 @@ from app.shell.dialogs import ChoiceDialog
 from app.shell.forms import Dialog, Field, Form, Refused, Values
 from app.shell.program import Program
 from app.storage.errors import StorageError
+from app.storage.file_names import has_suffix, remove_suffix
 from app.storage.texts import find_path, read_text
 from app.widgets.keys import bind, build_way_back
 from app.widgets.modal import Modal
@@ -243,11 +244,13 @@ class ArtifactDialog(Dialog):
         except (ChainroomError, ValueError) as error:
             why = error.describe() if isinstance(error, StorageError) else error
             raise Refused(f"This file was not read: {why}. Check the path, or paste the file's content.") from None
-        if path.suffix.lower() == ".vy":
-            return NewContract(await run_beside(compile_vyper, text, _fit_name(path.stem)))
-        if path.suffix.lower() == ".sol" or _is_solidity(text):
-            return await self._compile(text, SourceOrigin(path.absolute()), path.stem)
-        opened = await self._open(text.encode(), path.stem)
+        suffix = next((suffix for suffix in (".vy", ".sol", ".json") if has_suffix(path.name, suffix)), path.suffix)
+        name = remove_suffix(path.name, suffix)
+        if suffix == ".sol" or (suffix != ".vy" and _is_solidity(text)):
+            return await self._compile(text, SourceOrigin(path.absolute()), name)
+        if suffix == ".vy" or (not _is_json(text) and detect_language(text) == "Vyper"):
+            return NewContract(await run_beside(compile_vyper, text, _fit_name(name)))
+        opened = await self._open(text.encode(), name)
         return opened._replace(artifact=await run_beside(add_sources, opened.artifact, path.absolute().parent))
 
     def _take_paste(self, pasted: str) -> bool:

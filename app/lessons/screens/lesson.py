@@ -279,7 +279,8 @@ def leave_task(app: Program, attempt: Attempt) -> None:
 
 def show_course(app: Program) -> None:
     """Show the map of the course, beginning with the next lesson, and open the selected one."""
-    lessons = {lesson.name: lesson for lesson in list_headings()}
+    problems: list[str] = []
+    lessons = {lesson.name: lesson for lesson in list_headings(problems.append)}
     attempt = get_attempt(app.run_shown)
     attempts = read_attempts(app.saves)
     finished, begun = read_history(attempts)
@@ -321,6 +322,8 @@ def show_course(app: Program) -> None:
             _do_other(app, attempt, kind)
 
     app.push_screen(CourseMap(first, others, [*lessons.values()], finished, results), choose)
+    if problems:
+        app.show_notice("\n".join(problems), "warning")
 
 
 def _do_other(app: Program, attempt: Attempt, key: str) -> None:

@@ -110,7 +110,7 @@ def import_class(
     if network is not None:
         read(network)
     carried = _open_keys(content.get("keys"), password, source)
-    name = check_name(source.name if name is None else name)
+    name = saves.choose_name(source) if name is None else check_name(name)
     keys.add(carried)  # first, so that the class is never here without them
     saves.import_file(source, name, overwrite=overwrite)
     if network is not None:

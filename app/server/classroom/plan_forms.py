@@ -10,6 +10,7 @@ from typing import Any, Final
 
 from app.lessons.catalogue import find_names, list_headings
 from app.run.address_holders import fold_name
+from app.storage.file_names import find_name
 from chain.schema import read_toml
 from chain.toml_statements import Statement, list_statements
 
@@ -142,4 +143,5 @@ def _name_lessons(parts: list[dict[str, Any]]) -> None:
     titles = {fold_name(lesson.title): lesson.name for lesson in list_headings()} if unknown else {}
     for part in unknown:
         written = fold_name(part["lesson"])
-        part["lesson"] = titles.get(written, written.removesuffix(".toml").replace(" ", "-"))
+        guess = titles.get(written, written.removesuffix(".toml").replace(" ", "-"))
+        part["lesson"] = find_name(known, part["lesson"], ".toml") or guess

@@ -14,6 +14,7 @@ from app.lessons.validation import InvalidLesson
 from app.server.classroom.bait import BaitName
 from app.server.classroom.plan_forms import mend_syntax, mend_values
 from app.storage.errors import MissingFile
+from app.storage.file_names import name_files
 from app.storage.paths import get_home
 from app.storage.texts import read_text
 from chain.errors import ChainroomError
@@ -29,7 +30,7 @@ ControlName = Literal["paying", "mining", "pools", "secret-blocks"]
 Heading = Annotated[str, Meta(min_length=1, max_length=60)]
 LessonName = Annotated[
     str,
-    Meta(pattern="^[a-z0-9-]{1,40}$", description="a name from 'chainroom lesson list' in quotes"),
+    Meta(pattern="^[^/]{1,255}$", description="a name from 'chainroom lesson list' in quotes"),
 ]
 Answer = Annotated[str, Meta(min_length=1, max_length=MAX_ANSWER_LETTERS)]
 
@@ -86,8 +87,7 @@ class ClassPlan(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 def find_plans() -> dict[str, Path]:
     """Return the files of all plans by name. The user's own replace shipped ones of the same name."""
-    folders = (SHIPPED_PLANS, get_home() / "plans")
-    return {path.stem: path for folder in folders for path in sorted(folder.glob("*.toml"))}
+    return name_files(SHIPPED_PLANS, ".toml") | name_files(get_home() / "plans", ".toml")
 
 
 def read_plan_text(name: str) -> str:

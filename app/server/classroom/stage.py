@@ -7,7 +7,7 @@ from typing import Final, Literal, get_args
 from pydantic import BaseModel, Field
 
 from app.lab.war_game import PRICES, compute_scores, get_team
-from app.lessons.catalogue import find_lesson
+from app.lessons.catalogue import find_listed_lesson
 from app.lessons.lesson import get_lesson_name
 from app.server.actions import HEAL_EVERYTHING, perform_action
 from app.server.classroom.bait import Bait
@@ -168,7 +168,7 @@ def _name_part(part: PlanPart) -> str:
         return SCENE_TITLES[part.scene]
     if part.drill:
         return SCENE_TITLES["bait"]
-    return part.ask or part.heading or find_lesson(part.lesson or "").title
+    return part.ask or part.heading or find_listed_lesson(part.lesson or "").title
 
 
 def describe_outline(room: Classroom) -> OutlineModel | None:

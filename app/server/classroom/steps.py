@@ -7,7 +7,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from app.lessons.catalogue import find_lesson
+from app.lessons.catalogue import find_listed_lesson
 from app.lessons.forms import StepFormModel, build_form, is_offered, is_plain_payment
 from app.lessons.lesson import Lesson, Question, Step, build_start, fill_lesson, get_lesson_name
 from app.lessons.view import describe_step
@@ -66,7 +66,7 @@ def is_guess_in_background(room: Classroom) -> bool:
 
 async def start_lesson(room: Classroom, name: str) -> None:
     """Start a lesson for the class, with the clock paused. Raises MissingFile."""
-    lesson = find_lesson(name)
+    lesson = find_listed_lesson(name)
     world = room.host.world
     simulation = await asyncio.to_thread(build_start, lesson)
     if simulation.world.node_count < world.node_count:  # never fewer than its own, which its steps may name

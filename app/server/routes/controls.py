@@ -118,7 +118,9 @@ async def set_controls(
 
 
 @controls.put("/list", dependencies=is_teacher)
-async def set_class_list(room: Room, name: Short, content: Annotated[Base64Bytes, Body()]) -> list[str]:
+async def set_class_list(
+    room: Room, name: Annotated[str, Body(min_length=1, max_length=255)], content: Annotated[Base64Bytes, Body()]
+) -> list[str]:
     """Let students pick their names from a file, of which only the names are kept. Return notes on how it was read."""
     settings = room.controls
     try:

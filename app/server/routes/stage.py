@@ -66,7 +66,7 @@ async def list_plans() -> list[PlanChoiceModel]:
 
 
 @stage.get("/plans/{name}", dependencies=is_teacher, response_class=PlainTextResponse)
-async def get_plan_file(name: Annotated[str, Path(max_length=200)]) -> str:
+async def get_plan_file(name: Annotated[str, Path(max_length=255)]) -> str:
     """Return the file of a plan."""
     return read_plan_text(name)
 
@@ -74,7 +74,7 @@ async def get_plan_file(name: Annotated[str, Path(max_length=200)]) -> str:
 @stage.put("/plan", dependencies=is_teacher)
 async def choose_plan(
     room: Room,
-    name: Annotated[str, Body(min_length=1, max_length=200)],
+    name: Annotated[str, Body(min_length=1, max_length=255)],
     text: Annotated[str | None, Body(max_length=MAX_PLAN_BYTES)] = None,
 ) -> None:
     """Begin one of `/class/plans` or, with `text`, the plan in a file of this name."""

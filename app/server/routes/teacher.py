@@ -174,9 +174,14 @@ def _find_trouble(room: Classroom, node: int, height: int, away_s: int | None) -
 
 @teacher.get("/choices", dependencies=is_teacher)
 async def list_choices() -> dict[str, list[tuple[str, str, str]]]:
-    """Return the lessons that phones can follow, faults and attacks, each with its command, title and effect."""
-    lessons = [(lesson.name, lesson.title, lesson.idea) for lesson in iter_lessons() if not lesson.needs_program]
-    return {"lessons": lessons, "actions": list_menu()}
+    """Return the lessons that phones can follow, faults and attacks, each with its command, title and effect.
+
+    `unreadable` has the files of lessons that can't be read, with the reason in place of the effect.
+    """
+    unreadable: list[tuple[str, str, str]] = []
+    readable = iter_lessons(lambda problem: unreadable.append(("", "", problem)))
+    lessons = [(lesson.name, lesson.title, lesson.idea) for lesson in readable if not lesson.needs_program]
+    return {"lessons": lessons, "unreadable": unreadable, "actions": list_menu()}
 
 
 @teacher.patch("/participants/{node}", dependencies=is_teacher)
@@ -224,7 +229,7 @@ async def show(room: Room, node: Annotated[int | None, Body(embed=True, strict=T
 
 
 @teacher.put("/lesson", dependencies=is_teacher)
-async def start_lesson(room: Room, name: Annotated[str, Body(embed=True, pattern="^[a-z0-9-]{1,40}$")]) -> None:
+async def start_lesson(room: Room, name: Annotated[str, Body(embed=True, pattern="^[^/]{1,255}$")]) -> None:
     """Start a lesson, which has its own network and coins."""
     await steps.start_lesson(room, name)
 

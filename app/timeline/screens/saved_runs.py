@@ -1,5 +1,7 @@
 """Dialogs for saving and opening runs, for their futures, and for the theme."""
 
+import os
+from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 
@@ -22,6 +24,7 @@ from app.shell.dialogs import ChoiceDialog, NameDialog, TextDialog
 from app.shell.forms import Dialog, Form, FormButton, Refused, Values
 from app.shell.keys_in_force import describe_way
 from app.storage.errors import ExistingFile
+from app.storage.file_names import has_suffix
 from app.storage.import_export import read_path, read_text
 from app.storage.saves import LAST, SUFFIX, check_name, is_left
 from app.timeline.screens.protocol_comparison import name_protocol
@@ -60,9 +63,14 @@ class OpenDialog(ChoiceDialog):
         self._own: dict[str, str] = {}
         """The names of the user's saves, by the keys of their lines."""
         choices = self._list_runs()
-        latest = next((key for key in self._own if not key.startswith(f"{LIVE}/")), "")
+        replayable = (choice.key for choice in choices if choice.is_possible and choice.key.startswith("save/"))
+        latest = next((key for key in replayable if key in self._own), "")
         hint = "type to search, or paste a moment or a file's path"
         super().__init__("Replay or open a run", choices, latest, hint=hint, others=[*own_buttons, opener])
+
+    def show_choices(self, choices: Sequence[Choice], current: str) -> None:
+        """List the runs. One that can't be read can be selected too, so that it can be deleted."""
+        super().show_choices([choice._replace(is_possible=True) for choice in choices], current)
 
     def _list_runs(self) -> list[Choice]:
         """Return the lines, without earlier states of runs that are listed or on screen."""
@@ -136,14 +144,17 @@ class OpenDialog(ChoiceDialog):
 
     def find(self, text: str) -> list[Choice]:
         """Return the matching runs, or the pasted moment, or what is in the file with this path."""
+        files = []
         with suppress(ChainroomError):
-            if text.strip().endswith(SUFFIX) and read_path(text).is_file():
-                return [Choice(f"{FILE}/{text.strip()}", "the run in this file", "It is replayed and verified.")]
-            if text.strip().endswith(".txt"):
-                text = read_text(text)
+            if os.path.isfile(path := read_path(text)):
+                files = [Choice(f"{FILE}/{text.strip()}", "the run in this file", "It is replayed and verified.")]
+                if has_suffix(path.name, SUFFIX):
+                    return files
+                if has_suffix(path.name, ".txt") and is_line(content := read_text(text)):
+                    text = content
         if is_line(text):
             return [Choice(f"moment/{text.strip()}", "the moment you pasted", "It is recomputed and verified.")]
-        return super().find(text)
+        return [*super().find(text), *files]  # a word that is searched for may be a file's name by chance
 
 
 def ask_open(app: WalletProgram) -> None:

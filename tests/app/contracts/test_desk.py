@@ -231,7 +231,7 @@ async def test_a_failing_call_shows_its_reason_and_advice_before_sending(start_s
 async def test_reports_an_invalid_contract_file_and_allows_a_retry(start_still, tmp_path):
     (tmp_path / "abi.json").write_text(json.dumps(LEDGER["abi"]))
     nameless = {"abi": LEDGER["abi"], "bytecode": LEDGER["evm"]["bytecode"]["object"]}
-    (tmp_path / "My-Book 2.json").write_text(json.dumps(nameless))
+    (tmp_path / "My-Book (2).JSON.txt").write_text(json.dumps(nameless))
     async with start_still(scenario="token-launch", seconds=0) as (app, pilot):
         person = Person(app, pilot)
         await pilot.press("5", "L")
@@ -247,7 +247,7 @@ async def test_reports_an_invalid_contract_file_and_allows_a_retry(start_still, 
             await pilot.press("enter")
             await pilot.pause()
             assert problem in app.get_text()
-        field.value = str(tmp_path / "My-Book 2.json")
+        field.value = str(tmp_path / "My-Book (2).JSON.txt")
         await pilot.press("enter")
         await app.wait_until(lambda: app.screen is app.home and bool(person.view.library.own))
         assert list(person.view.library.own) == ["MyBook2"]

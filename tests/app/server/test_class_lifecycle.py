@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import sys
 import time
 from pathlib import Path
 from types import SimpleNamespace
@@ -170,3 +171,18 @@ def test_each_class_has_its_link_and_a_released_one_keeps_its_own(serve, tmp_pat
     kill(served)
     assert find_traces(home / "saves", "Ana Ruiz") == []
     assert find_traces(home / "saves", "Newcomer")
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="symbolic links need privileges")
+async def test_deleting_takes_copies_of_any_name_and_leaves_the_targets_of_links(
+    saves, access, monkeypatch, tmp_path_factory
+) -> None:
+    elsewhere = tmp_path_factory.mktemp("elsewhere")
+    async with open_class(saves, access, monkeypatch, ["Ana Ruiz"]) as room:
+        await room.restart()
+        for copy in (elsewhere / "kept.json", elsewhere / "kept.json.bak", saves.directory / "class (1).JSON.txt"):
+            shutil.copy(saves.directory / "last.json", copy)
+        (saves.directory / "link.json").symlink_to(elsewhere / "kept.json")
+        await delete(room)
+    assert find_traces(saves.directory, "Ana Ruiz") == []
+    assert sorted(find_traces(elsewhere, "Ana Ruiz")) == ["kept.json", "kept.json.bak"]

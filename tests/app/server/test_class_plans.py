@@ -1,11 +1,13 @@
 """Plans as teachers write them, and the mistakes that they make."""
 
 import re
+import shutil
 from pathlib import Path
 
 import msgspec
 import pytest
 
+from app.lessons.catalogue import COURSE
 from app.server.classroom.plans import ClassPlan, PlanPart, parse_plan
 from app.storage.paths import get_home
 
@@ -113,3 +115,22 @@ async def test_refuses_a_lesson_that_needs_the_whole_program(ask) -> None:
     text = 'title = "Mine"\n[[part]]\nlesson = "script"\n'
     response = await ask("teacher").put("/class/plan", json={"name": "mine.toml", "text": text})
     assert (response.status_code, "needs the whole program" in response.json()["detail"]) == (422, True)
+
+
+async def test_plans_and_lessons_may_have_any_file_name(ask, tmp_path, monkeypatch) -> None:
+    lessons = get_home() / "lessons"
+    plans = get_home() / "plans"
+    lessons.mkdir(parents=True)
+    plans.mkdir()
+    shutil.copy(COURSE / "forks.toml", lessons / "Ana's forks (1).toml")
+    (lessons / "cut.toml").write_text('title = "')
+    (plans / "Monday (1).TOML.txt").write_text('''title = "Mine"\n[[part]]\nlesson = "Ana's forks (1).toml"''')
+    teacher = ask("teacher")
+    ((_, _, problem),) = (await teacher.get("/class/choices")).json()["unreadable"]
+    assert "cut.toml" in problem
+    assert (await teacher.put("/class/plan", json={"name": "Monday (1)"})).is_success
+    assert (await teacher.put("/class/lesson", json={"name": "Ana's forks (1)"})).is_success
+
+    monkeypatch.chdir(tmp_path)
+    shutil.copy(COURSE / "forks.toml", "unlisted.toml")
+    assert (await teacher.put("/class/lesson", json={"name": "unlisted.toml"})).status_code == 404, "never a path"

@@ -104,7 +104,7 @@ def test_an_invalid_theme_is_reported_with_key_value_and_allowed_values(text: st
 
 
 def test_a_bad_file_is_reported_and_skipped(tmp_path: Path) -> None:
-    (tmp_path / "a.toml").write_text(GOOD)
+    (tmp_path / "a (1).TOML.txt").write_text(GOOD)
     (tmp_path / "b.toml").write_text("primary = 3")
     (tmp_path / "c.toml").write_bytes(b"\xff\xfe")
     (tmp_path / "d.toml").write_text("#" * (LARGEST_FILE_BYTES + 1))

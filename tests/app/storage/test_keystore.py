@@ -522,8 +522,8 @@ def test_a_symlink_and_its_target_are_the_same_wallet(made: Keystore, tmp_path: 
     made.path.write_bytes(made.path.read_bytes()[:50])
     assert [account.label for account in linked.get_accounts()] == ["Maya"], "the backup beside the file it leads to"
     delete_database(linked.path)
-    assert not made.exists()
     assert not linked.path.is_symlink()
+    assert [account.label for account in made.get_accounts()] == ["Maya"], "the target stays, with its backup"
 
 
 def test_a_lack_of_memory_is_not_reported_as_a_wrong_password(made: Keystore, monkeypatch: pytest.MonkeyPatch) -> None:

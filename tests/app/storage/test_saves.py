@@ -10,7 +10,7 @@ import pytest
 
 from app.storage.database import FileKind, write_tables
 from app.storage.errors import DamagedFile, ExistingFile, MissingFile, NewerFile, StorageError
-from app.storage.saves import IMPORT_LIMIT_BYTES, SAVE, Saves, check_name, read_save_file
+from app.storage.saves import IMPORT_LIMIT_BYTES, SAVE, Saves, check_name, fit_name, read_save_file
 from chain.errors import InvalidInput
 
 RUN = {
@@ -65,7 +65,7 @@ def test_a_missing_directory_lists_no_saves(tmp_path: Path) -> None:
 def test_lists_damaged_saves_and_skips_unrelated_files(saves: Saves) -> None:
     saves.write("good", RUN)
     (saves.directory / "bad.json").write_text('{"chainroom"')
-    for name in (".hidden.json", "good.json.bak", "notes.txt", "CON.json"):
+    for name in ("._good.json", "good.json.bak", "notes.txt", "good.json.damaged-20260101"):
         (saves.directory / name).write_text("{}")
     own = [entry for entry in saves.get_entries() if not entry.is_shipped]
     assert [(entry.name, bool(entry.problem)) for entry in own] == [("bad", True), ("good", False)]
@@ -124,6 +124,13 @@ def test_rejects_names_that_escape_the_folder(saves: Saves, name: str) -> None:
 def test_plain_names_are_allowed(saves: Saves, name: str) -> None:
     saves.write(name, RUN)
     assert [entry.name for entry in saves.get_entries() if not entry.is_shipped] == [name]
+
+
+@pytest.mark.parametrize(
+    "text", [*OUTSIDE, *UNPRINTABLE, *AWKWARD, "con (1)", "nul,", "a.json!", "𝒜" * 100, "数" * 100, "हिन्दी", "%ff"]
+)
+def test_any_text_gives_a_valid_name(text: str) -> None:
+    assert check_name(fit_name(text)) == fit_name(text)
 
 
 def test_normalizes_save_names() -> None:

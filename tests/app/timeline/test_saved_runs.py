@@ -1,7 +1,13 @@
 """The list of runs: starting points first, the user's saves to replay, rename and delete."""
 
+import shutil
+from pathlib import Path
 from typing import Any
 
+from textual.widgets import Input
+
+from app.lessons.catalogue import get_own
+from app.lessons.screens.lesson import show_course
 from app.palette import Commands
 from app.run.starting import STARTING_POINTS, build_choices
 from app.storage.paths import get_cache
@@ -46,3 +52,38 @@ async def test_the_palette_finds_the_main_tasks_under_their_usual_words(start_st
         for query, title in expected.items():
             hits = [hit async for hit in provider.search(query)]
             assert str(max(hits, key=lambda hit: hit.score).match_display) == title
+
+
+async def test_files_of_any_name_are_listed_renamed_and_opened(start_still: Any, tmp_path: Path) -> None:
+    async with start_still((80, 24), seconds=10) as (app, pilot):
+        await pilot.press("ctrl+s", *"mine", "enter")
+        await app.wait_until(lambda: app.saves.is_own("mine"))
+        folder = app.saves.directory
+        sent = shutil.copy(folder / "mine.json", tmp_path / "👩\u200d🏫 [2].JSON.txt")
+        (folder / "mine.json").rename(folder / "run (1).json")
+        (folder / "cut [b].json").write_text('{"chainroom"')
+        await pilot.press("o")
+        await app.wait_until(lambda: "is cut off" in app.get_text())
+        await pilot.press("f2", *"ours", "enter")
+        await app.wait_until(lambda: isinstance(app.screen, OpenDialog))
+        assert (folder / "ours.json").exists()
+        assert not (folder / "run (1).json").exists()
+
+        await pilot.press("down", "f8")
+        await app.wait_until(lambda: "“cut b” will be deleted" in app.get_text())
+        await pilot.press("enter")
+        await app.wait_until(lambda: isinstance(app.screen, OpenDialog))
+        assert not (folder / "cut [b].json").exists()
+
+        app.screen.query_one(Input).value = str(sent)
+        await app.wait_until(lambda: "the run in this file" in app.get_text())
+        await pilot.press("enter")
+        await app.wait_until(lambda: app.run_shown.replay is not None)
+
+
+async def test_the_course_names_a_lesson_that_it_cannot_read(start_still: Any) -> None:
+    get_own().mkdir(parents=True)
+    (get_own() / "cut [b].toml").write_text('title = "')
+    async with start_still((80, 24), seconds=0) as (app, _):
+        show_course(app)
+        await app.wait_until(lambda: "cut [b].toml" in app.get_text())

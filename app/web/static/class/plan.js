@@ -163,6 +163,9 @@ function PlanChoice(state) {
       button: "Begin the plan",
       onSubmit: ({ name }) => act("plans", () => request("PUT", "/class/plan", { name })),
     }),
+    plans.map(({ problem }) =>
+      problem ? h("p", { class: "weak unreadable" }, `A plan can't be used. ${problem.split("\n")[0]}`) : null,
+    ),
     h(
       "details",
       { id: "own-plan" },

@@ -170,7 +170,7 @@ function buildMenu(kind, entries) {
 
 /** @param {State} state */
 function LessonForm(state) {
-  const { lessons } = state.choices;
+  const { lessons, unreadable } = state.choices;
   const form = Form(
     {
       id: "begin",
@@ -181,6 +181,7 @@ function LessonForm(state) {
       onSubmit: ({ name }) => act("begin", () => requestIfSure("Start the lesson", "PUT", "/class/lesson", { name })),
     },
     h("p", { class: "weak" }, lessons[state.chosen.lesson]?.[2]),
+    unreadable.map(([, , problem]) => h("p", { class: "weak unreadable" }, problem)),
   );
   return h("section", { key: "begin" }, form);
 }

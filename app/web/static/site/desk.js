@@ -109,7 +109,7 @@ function Lessons({ choices: { lessons: chosen }, view, lessonProblem }) {
       [{ title: story.shortPath.title, lessons: SHORT_PATH }, ...story.units].map((unit) => Unit(chosen, unit)),
     ),
     [...own, ...lacking].map(({ name, title }) => Tick(chosen, [name], title, "Your own")),
-    view && FileButton("desk-own", "Add a lesson of your own…", addLessons, { accept: ".toml" }),
+    view && FileButton("desk-own", "Add a lesson of your own…", addLessons, { accept: ".toml,.txt" }),
     Problem(lessonProblem || view?.problems.lessons),
     view && chosen.length > 0 && Scorm(),
   );
