@@ -356,3 +356,13 @@ async def test_a_phone_warns_of_a_lookalike_and_takes_the_bait(serve, open_page,
     await expect(screen.locator("#bait")).to_contain_text("1 signed, and 0 rejected it.")
     await expect(screen.locator("#bait")).not_to_contain_text("Ana")
     await expect(phone.locator("#bait")).to_contain_text("It was a scam")
+
+
+async def test_the_teachers_page_names_the_files_that_cannot_be_read(serve, open_page, tmp_path) -> None:
+    for folder in (tmp_path / "home" / "lessons", tmp_path / "home" / "plans"):
+        folder.mkdir(parents=True)
+        (folder / f"my {folder.name} (1).toml").write_text('title = "')
+    teacher = await open_page()
+    await teacher.goto(serve("classroom", "--class").teacher)
+    await expect(teacher.locator(".unreadable", has_text="my plans (1).toml")).to_be_attached()
+    await expect(teacher.locator(".unreadable", has_text="my lessons (1).toml")).to_be_attached()
