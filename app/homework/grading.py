@@ -69,7 +69,8 @@ class HomeworkGrade(NamedTuple):
     """The number of steps."""
     exam: str = ""
     """The exam that the lesson is a task of."""
-    rules_version: int = 0
+    edition: int = 0
+    """The edition of the course that it is marked by, as its ``rules``."""
     choices: tuple[FirstChoice, ...] = ()
     may_go_on: bool = False
     """Whether it is not judged only because that would have taken more work."""
@@ -147,7 +148,7 @@ def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[Homewo
         file="",
         title=lesson.title,
         exam=lesson.exam,
-        rules_version=saved.rules_version,
+        edition=get_edition(saved.rules_version).rules,
     )
     try:
         start = yield from scale_job(prepare_start(lesson, saved.seed, student, saved.rules_version), 0, 0.1)

@@ -117,9 +117,9 @@ def _note_editions(grades: Sequence[HomeworkGrade]) -> Iterator[str]:
     """Name those who have done an earlier edition than their classmates, which has other steps and marks."""
     latest: dict[str, int] = {}
     for grade in grades:
-        latest[grade.lesson] = max(grade.rules_version, latest.get(grade.lesson, 0))
+        latest[grade.lesson] = max(grade.edition, latest.get(grade.lesson, 0))
     for grade in grades:
-        if grade.rules_version < latest[grade.lesson]:
+        if grade.edition < latest[grade.lesson]:
             yield f"{grade.student} has done {grade.lesson} as an earlier release had it, and is marked by its rules"
 
 
@@ -131,7 +131,7 @@ def _count_choices(grades: Sequence[HomeworkGrade], order: Sequence[str]) -> lis
     groups: dict[tuple[str, int], list[HomeworkGrade]] = {}
     for grade in grades:
         if grade.choices:
-            groups.setdefault((grade.lesson, grade.rules_version), []).append(grade)
+            groups.setdefault((grade.lesson, grade.edition), []).append(grade)
     tables = [
         LessonChoices(name, group[0].title, count_first_choices(choice for grade in group for choice in grade.choices))
         for (name, _), group in groups.items()

@@ -297,8 +297,7 @@ def adopt_lesson(name: str) -> Lesson:
     if not _is_path(name):
         return find_lesson(name)
     lesson = adopt_text(_name_lesson(Path(name)), read_text(Path(name), MAX_BYTES))
-    if Path(name).parent != _get_folder(lesson.fingerprint):  # sets name the copies, also those from links
-        trust_lesson(lesson)
+    trust_lesson(lesson)
     return lesson
 
 
@@ -362,7 +361,11 @@ def find_named_lesson(scenario_name: str, rules_version: int) -> Lesson:
 
     Runs come from other people, so the name in a run is never used as a path.
     """
-    name, fingerprint = parse_scenario_name(scenario_name)
+    return find_known_lesson(*parse_scenario_name(scenario_name), rules_version)
+
+
+def find_known_lesson(name: str, fingerprint: str, rules_version: int = RULES_VERSION) -> Lesson:
+    """Return a lesson by its name, or its copy if it has a fingerprint. Raises the errors of ``find_named_lesson``."""
     if name in list_tasks() and not fingerprint:
         return _read_task(name)
     if fingerprint:

@@ -13,9 +13,9 @@ from app.formatting import plural
 from app.lessons.catalogue import (
     Unit,
     adopt_lesson,
+    find_known_lesson,
     find_lesson,
     find_names,
-    find_own_file,
     get_own,
     list_exams,
     read_short_path,
@@ -196,6 +196,11 @@ def list_results(attempts: Sequence[SavedAttempt]) -> dict[str, str]:
 class _Latest(msgspec.Struct):
     chosen: list[str]
     student: str
+    fingerprints: dict[str, str] = {}
+    """Of the lessons that are copies, by name. 0.5.0 had their paths in ``chosen`` instead."""
+
+    def find(self, name: str) -> Lesson:
+        return find_known_lesson(name, self.fingerprints[name]) if name in self.fingerprints else adopt_lesson(name)
 
 
 def _get_latest_file() -> Path:
@@ -204,8 +209,8 @@ def _get_latest_file() -> Path:
 
 def remember_set(lesson_set: LessonSet, student: str) -> None:
     """Make this the set that its lessons lead back to, also after a restart. Raises StorageError."""
-    copies = {lesson.name: str(find_own_file(lesson)) for lesson in lesson_set.lessons if lesson.fingerprint}
-    latest = _Latest([copies.get(name, name) for name in lesson_set.names], student)
+    fingerprints = {lesson.name: lesson.fingerprint for lesson in lesson_set.lessons if lesson.fingerprint}
+    latest = _Latest([*lesson_set.names], student, fingerprints)
     make_directory(get_own())
     write_whole(_get_latest_file(), msgspec.json.encode(latest), mode=SHARED_MODE)
 
@@ -214,7 +219,7 @@ def find_set(lesson: Lesson, student: str) -> LessonSet | None:
     """Return the latest set if someone's lesson is in it, or else the exam that it is a task of."""
     with suppress(OSError, msgspec.DecodeError, ChainroomError):  # the lesson then stands alone
         latest = msgspec.json.decode(_get_latest_file().read_bytes(), type=_Latest)
-        lesson_set = build_set(latest.chosen) if latest.student == student else None
+        lesson_set = build_set(latest.chosen, latest.find) if latest.student == student else None
         if lesson_set and get_full_name(lesson) in map(get_full_name, lesson_set.lessons):
             return None if lesson_set.is_single and not lesson.exam else lesson_set
     return build_set([lesson.exam]) if lesson.exam else None

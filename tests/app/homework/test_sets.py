@@ -185,3 +185,24 @@ def test_an_exam_has_other_seeds_than_its_lessons() -> None:
     task = read_assignment("lesson=exam-keys-1&student=Ana")
     lesson = task._replace(lesson=find_lesson(list_exams()["exam-keys"].exam[0].lesson))
     assert task.build_start().seed != lesson.build_start().seed
+
+
+@pytest.mark.parametrize("name", ["week", "week (1)", "Week 3: coins"])
+def test_a_lesson_leads_back_to_its_set_whatever_its_file_is_called(saves: Saves, tmp_path: Path, name: str) -> None:
+    path = tmp_path / f"{name}.toml"
+    path.write_text(LESSON, encoding="utf-8")
+    chosen = build_set([str(path), "fees"])
+    remember_set(chosen, "Ana")
+    assert find_set(chosen.lessons[0], "Ana") == chosen
+
+
+def test_homework_of_rules_versions_6_and_7_belongs_to_one_edition(saves: Saves, tmp_path: Path) -> None:
+    page = begin("forks&student=Ben", saves)
+    finish(page)
+    assert page.session.simulation.rules_version == 7
+    earlier = Path(__file__).parents[2] / "released/files/991971ae/homework/forks Ana Ruiz.json"
+    files = [str(earlier), str(saves.get_entry("forks Ben").path)]
+    result = CliRunner().invoke(cli, ["lesson", "grade", *files, "--csv", str(tmp_path / "marks.csv")])
+    assert result.exit_code == 0, result.output
+    assert "earlier release" not in result.output
+    assert result.stdout.count("2 of 2") == 2
