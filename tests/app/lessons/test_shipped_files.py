@@ -36,9 +36,10 @@ def test_lists_only_the_valid_ones_of_the_users_lessons(tmp_path: Path, monkeypa
     get_own().mkdir()
     (get_own() / "my-sound.toml").write_text(SOUND, encoding="utf-8")
     (get_own() / "my-faulty.toml").write_text(FAULTY, encoding="utf-8")
-    listed = CliRunner().invoke(cli, ["lesson", "list"]).output
-    assert "my-sound" in listed
-    assert "my-faulty" not in listed
+    result = CliRunner().invoke(cli, ["lesson", "list"])
+    assert "my-sound" in result.stdout
+    assert "my-faulty" not in result.stdout
+    assert "my-faulty.toml" in result.stderr
 
 
 def test_lesson_check_does_not_trust_the_course(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -82,10 +82,11 @@ def test_only_a_class_of_an_early_release_owns_lessons_by_their_students_alone(s
 
 def test_finds_what_the_program_has_written_in_both_folders_but_no_file_of_the_user(saves: Saves) -> None:
     own = {"a.json.bak", "a.json.damaged-20260101", "a.json.unreadable-20260101", ".a.json.0123.tmp", "a.journal"}
-    for name in (*own, "a.json.txt"):
+    saved = {"a (1).json.txt"}  # it is listed as a save
+    for name in (*own, *saved, "a.notes.txt"):
         write(saves.directory, name, build_run(OURS, ANA))
     write(get_saves(), "usual.json", build_run(OURS, ANA))
-    assert find_names(saves) == own | {"usual.json"}
+    assert find_names(saves) == own | saved | {"usual.json"}
 
 
 def test_erasing_leaves_neither_backups_nor_locks_and_spares_other_files(saves: Saves) -> None:
