@@ -15,6 +15,7 @@ EXCEPTIONS = {
     "app/contracts/compiler.py": "reads Vyper's messages",
     "app/contracts/solidity/build.py": "reads solc's messages",
     "app/storage/database.py": "reads the messages of json",
+    "chain/schema.py": "reads msgspec's messages",
     "chain/toml_reader.py": "reads the messages of tomllib",
     "app/actions/language.py": "reads msgspec's messages",
     "app/homework/gradebook.py": "reads the columns of Moodle",

@@ -32,7 +32,7 @@ lesson assign exam-voting --class class.csv --site https://example.org/ --json
 lesson grade sets --class class.csv --set exam-voting --misconceptions --budget 2
 lesson list --json
 lesson list --units --json
-replay workshop/saves/mine.json --json
+replay workshop/saves/mine.json --protocol ./mine.py --json
 run workshop --protocol ./mine.py --until 30s --json
 saves list --json
 wallet history "Tools 🔧" --run wallet --json

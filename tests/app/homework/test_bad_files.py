@@ -41,7 +41,7 @@ def test_bad_files_among_300_cost_only_their_rows(monkeypatch: pytest.MonkeyPatc
         "Cut": do_homework("Cut")[:500],
         "Deep": b"[" * 100_000,
         "Foreign": b"%PDF-1.7",
-        "Half": change("Half", lambda run: run["scenario"].update(title="Forks · \ud800")),
+        "Half": change("Half", lambda run: run["scenario"].update(student="\ud800")),
         "Huge": b" " * 2**21,
         "Network": change("Network", enlarge),
         "Odd": change("Odd", lambda run: run["scenario"].update(name=["lesson-forks"])),

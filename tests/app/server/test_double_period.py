@@ -349,7 +349,9 @@ async def check_report(school: School, teacher: Page, screen: Page, units: dict[
     assert {name: int(Decimal(cells[2]) * COIN) for name, cells in report.items()} == units
     assert len(school.payments) > len(EVERYBODY)
     for name, cells in report.items():
-        assert cells[3:] == [votes.get(name, "") for _, votes in sorted(school.votes.items())]
+        first_poll, *answers, last_poll = cells[3:]
+        assert (first_poll, last_poll) == ("", ""), "polls are anonymous"
+        assert answers == [votes.get(name, "") for _, votes in sorted(school.votes.items())]
     for name in IDLE:
         assert (report[name][:2], units[name]) == (["0", "0"], 100 * COIN)
         await expect(screen.locator("#podium")).not_to_contain_text(name)
