@@ -10,8 +10,8 @@ import re
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
+from app.actions.backups import draw_backup, restore_key
 from app.actions.roles import list_roles
-from app.playgrounds.exercises import draw_backup, restore_key
 from app.run.address_holders import get_person_name
 from chain.crypto.signatures import PUBLIC_KEY_BYTES, SEED_BYTES, get_public_key, sign
 from chain.errors import InvalidInput

@@ -41,7 +41,7 @@ from app.formatting import read_amount
 from app.lab.attacks import NETWORK_ATTACKS
 from app.run.address_holders import Holders, is_lesson
 from app.run.faults import parse_fault
-from app.wallet.payments import FAUCET_AMOUNT
+from app.run.payment import FAUCET_AMOUNT
 from app.wallet.signing import sign_action
 from chain.contracts.abi import Abi, Function, encode_arguments
 from chain.contracts.library import iter_names, load_artifact

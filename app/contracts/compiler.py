@@ -7,13 +7,13 @@ import importlib.util
 import subprocess
 import sys
 import tempfile
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
 import msgspec
 
 from app.background import IS_POSSIBLE
+from app.contracts.compiler_problem import CompilerProblem
 from app.storage.installation import name_install
 from chain.contracts.artifact import Artifact, read_artifact
 from chain.errors import ChainroomError, InvalidInput
@@ -30,34 +30,6 @@ NOT_INSTALLED: Final = (
 KILLED: Final = "the compiler was ended from outside, perhaps by the system for lack of memory; compile again"
 OUT_OF_MEMORY: Final = "the compiler ran out of memory; close other programs, or shorten the source"
 _WORKER: Final = Path(__file__).with_name("compiler_worker.py")
-
-
-@dataclass(frozen=True, slots=True)
-class CompilerProblem:
-    """A compiler error."""
-
-    message: str
-    line: int | None = None
-    """1-based; None if the error concerns the whole source."""
-    column: int | None = None
-    """0-based."""
-    hint: str = ""
-    file: str = ""
-    """The imported file in which line and column count; empty for the source itself."""
-    import_line: int | None = None
-    """The line of the source whose import leads to that file."""
-
-    def describe(self) -> str:
-        """Return the error with its position and hint."""
-        position = "" if self.line is None else f"line {self.line}, column {(self.column or 0) + 1}: "
-        file = f"{self.file}, " if self.file else ""
-        return f"{file}{position}{self.message}" + (f" ({self.hint})" if self.hint else "")
-
-    def get_cursor(self) -> tuple[int, int] | None:
-        """Return row and column in the source itself, both from 0."""
-        if self.import_line is not None:
-            return self.import_line - 1, 0
-        return None if self.line is None else (self.line - 1, self.column or 0)
 
 
 class _Failure(msgspec.Struct):

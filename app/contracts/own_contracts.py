@@ -6,7 +6,7 @@ from itertools import count
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
-from app.contracts.compiler import CompilerProblem
+from app.contracts.compiler_problem import CompilerProblem
 from app.storage.database import (
     FileKind,
     Notice,

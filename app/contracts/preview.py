@@ -15,7 +15,6 @@ from app.run.address_holders import Holders
 from app.run.movements import read_token_movement
 from app.run.token_approvals import NOBODY, read_approval
 from app.wallet.effects import Effects, Flow
-from app.wallet.payments import Payments
 from app.wallet.signing_warnings import Preview, find_acquaintances, find_warnings
 from app.widgets.text import clean
 from chain.consensus.block_tree import BlockRecord
@@ -32,21 +31,6 @@ from chain.units import COIN_SYMBOL, Address, NodeId, TimeUs
 
 MAX_QUERIED_TOKENS: Final = 8
 """Contracts whose balances are compared, in case they move tokens without a log."""
-
-
-def preview_in_wallet(payments: Payments, sender: Address, transaction: Transaction) -> Preview:
-    """Return the preview of a wallet's transaction, with its names and the history of all its accounts."""
-    world = payments.world
-    wallets = payments.wallets
-    return build_preview(
-        world,
-        payments.node,
-        payments.session.cursor_us,
-        transaction,
-        sender=sender,
-        holders=Holders(world, wallets.get_labels()),
-        accounts=[account.address for account in wallets.get_all() if not account.is_watch_only],
-    )
 
 
 def build_preview(

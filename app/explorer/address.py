@@ -16,10 +16,9 @@ from app.run.actions import describe_action
 from app.run.address_holders import HolderKind, Holders
 from app.run.heads import get_canonical
 from app.run.index import Selection, get_index
-from app.run.payment import Payment, read_payment
+from app.run.payment import Payment, format_change, read_payment
 from app.run.transaction_view import TransactionViews
 from app.run.transaction_words import STATE_MARKS
-from app.wallet.payment_history import format_change
 from app.widgets.models import Cell, Column, Explanation, NamedValue, Table, Tone
 from app.widgets.text import clean
 from chain.consensus.block_tree import BlockRecord

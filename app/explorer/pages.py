@@ -18,7 +18,7 @@ from app.explorer.public_chain import build_public_chain
 from app.explorer.stale_blocks import build_stale_blocks
 from app.explorer.transaction import build_transaction_page
 from app.formatting import name_node
-from app.network.node import explain_state
+from app.protocols.fork_choice import explain_state
 from app.run.address_holders import Holders
 from app.widgets.models import Explanation, NamedValue
 from chain.simulation.simulation import Simulation

@@ -10,10 +10,10 @@ from app.formatting import (
     plural,
     shorten_hash,
 )
-from app.network.permissions import explain_anchor
 from app.run.address_holders import Holders
 from app.run.heads import get_canonical, get_finalized
 from app.run.index import get_index
+from app.run.private_network import explain_anchor
 from app.widgets.models import Cell, Column, Explanation, NamedValue, Table
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.anchoring import Anchoring, AnchorRecord, get_anchoring

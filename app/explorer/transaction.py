@@ -27,12 +27,12 @@ from app.formatting import (
     plural,
     shorten_hash,
 )
-from app.network.permissions import build_commitment_fields
 from app.run import reasons
 from app.run.actions import describe_action
 from app.run.address_holders import Holders
 from app.run.index import get_index
 from app.run.movements import has_run_code
+from app.run.private_network import build_commitment_fields
 from app.run.refusals import list_refused
 from app.widgets.models import Explanation, Milestone, NamedValue, Table
 from app.widgets.text import clean

@@ -12,8 +12,8 @@ from app.formatting import format_bytes, name_node, plural
 from app.lab.attacks import describe_attack, get_beginning
 from app.lab.attacks.base import AttackStatus, get_share
 from app.lab.scoreboard import Score, name_protocol
-from app.network.map import list_dishonest
 from app.run.address_holders import get_person_name
+from app.run.byzantine import list_dishonest
 from app.run.faults import write_fault
 from app.widgets.models import Bar, ComparedBar, ExperimentResult
 from chain.simulation.commands import DoubleSpend

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from app.playgrounds.exercises import SMUDGE_LETTERS, draw_backup
+from app.actions.backups import SMUDGE_LETTERS, draw_backup
 from app.playgrounds.playground import hash_text
 from chain.randomness import draw_below, draw_bytes
 from chain.rules_version import RULES_VERSION

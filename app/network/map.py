@@ -14,15 +14,14 @@ import numpy as np
 from app.commands import name_key
 from app.formatting import format_span, name_node, plural
 from app.protocols.presentation import count_proposers, get_hash_rate, get_making, get_presentation
+from app.run.byzantine import list_dishonest
 from app.run.heads import get_canonical, get_finalized, name_block
 from app.run.liveness import get_interval_us, is_halted
 from app.run.tree import build_tree
 from app.widgets.models import BlockSpread, ChainBlock, HeadGroup, MapFlight, MapLink, MapNode, MapView, Pulse
-from chain.adversary.byzantine import Byzantine
 from chain.adversary.double_spending import DoubleSpending
 from chain.consensus.block_tree import BlockRecord
 from chain.network.propagation import Spread
-from chain.simulation.commands import DoubleSpend, TurnByzantine
 from chain.simulation.facts import compute_heads
 from chain.simulation.world import World
 from chain.units import HOUR, MINUTE, NEVER, SECOND, Hash, NodeId, TimeUs
@@ -176,22 +175,6 @@ class NetworkPresenter:
             self._strip_key = key
             self._strip = build_tree(self.world, at_us, head.height - STRIP_HEIGHTS, head.height + STRIP_HEIGHTS)
         return self._strip
-
-
-def list_dishonest(world: World, at_us: TimeUs) -> list[NodeId]:
-    """Return the nodes that break the protocol at a time."""
-    bad = [node for node, agent in world.consensus.agents.items() if isinstance(agent, Byzantine)]
-    if not bad or at_us >= world.now_us:
-        return bad
-    commands = reversed(world.history.commands.items())
-    records = world.history.records
-    turns = (
-        (command.node, records[index].time_us)
-        for index, command in commands
-        if isinstance(command, TurnByzantine | DoubleSpend)
-    )
-    turned_us = dict(turns)  # the first time of each node
-    return [node for node in bad if turned_us.get(node, 0) <= at_us]
 
 
 def is_cut(world: World, link: int, at_us: TimeUs) -> bool:

@@ -11,15 +11,14 @@ from app.commands import name_key
 from app.entities import Entity
 from app.formatting import format_clock, name_node, plural, shorten_hash
 from app.run.index import get_index
+from app.run.private_network import explain_anchor
 from app.wallet.signing import sign_action
 from app.widgets.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Table, Tone
 from chain.access import Access, Right
-from chain.anchors import Verdict, verify_anchor
 from chain.consortium import build_members
 from chain.encoding import encode
 from chain.errors import AccessRefused, CommandRefused, InvalidInput
 from chain.ledger.actions import Commit
-from chain.ledger.transaction import SignedTransaction
 from chain.network.placement import find_nodes
 from chain.node.payloads import SALT_BYTES, Payload, PayloadRecord, compute_commitment
 from chain.simulation.anchoring import AnchorRecord, get_anchoring
@@ -182,29 +181,6 @@ def build_payloads(world: World, node: int, at_us: TimeUs) -> Table[PayloadRecor
     )
 
 
-def describe_commitment(world: World, commitment: Hash, at_us: TimeUs) -> str:
-    """Return the public description: ``members only: commitment abcd…; n03, n05 may read``."""
-    record = world.tables.payloads.records.get(commitment)
-    members = record.members if record is not None and record.shared_us <= at_us else ()
-    who = ", ".join(name_node(world, member) for member in members) or "no one here"
-    return f"members only: commitment {shorten_hash(commitment)}; {who} may read"
-
-
-def build_commitment_fields(world: World, signed: SignedTransaction, at_us: TimeUs) -> list[NamedValue]:
-    """Return the transaction page's fields for a commitment; none for other actions."""
-    action = signed.transaction.action
-    if not isinstance(action, Commit):
-        return []
-    return [
-        NamedValue(
-            "members",
-            "members",
-            describe_commitment(world, action.commitment, at_us),
-            note=f"press {name_key('go.access')} to read",
-        )
-    ]
-
-
 def explain_payload(world: World, commitment: Hash, node: int, at_us: TimeUs) -> Explanation:
     """Return the verification of a commitment by a node that may read the text, or the rule that forbids it."""
     title = f"Commitment {shorten_hash(commitment)}, seen by {name_node(world, node)}"
@@ -258,35 +234,6 @@ def build_anchors(world: World, at_us: TimeUs) -> Table[AnchorRecord]:
         empty="No block has been anchored yet",
         explain=lambda anchor: explain_anchor(world, anchor, at_us),
     )
-
-
-def verify(world: World, anchor: AnchorRecord, at_us: TimeUs) -> tuple[Verdict, dict[str, object]] | None:
-    """Return the verdict on an anchor and its proof, or None while it is not in a public block.
-
-    The proof is checked against the private chain's current block at that height.
-    """
-    anchoring = get_anchoring(world)
-    document = anchoring.build_proof(world, anchor, at_us) if anchoring is not None else None
-    if anchoring is None or document is None:
-        return None
-    head = world.get_canonical(at_us)
-    shown = world.tree.get_ancestor(head, anchor.height).block.header
-    return verify_anchor(document, shown, anchoring.signer.address), document
-
-
-def explain_anchor(world: World, anchor: AnchorRecord, at_us: TimeUs) -> Explanation:
-    """Return the steps of the proof and its trust assumptions."""
-    checked = verify(world, anchor, at_us)
-    title = f"Anchor of private block #{anchor.height}"
-    if checked is None:
-        return Explanation(
-            title, "access/anchor", (), "It is on its way: no block of the public chain includes it yet."
-        )
-    verdict = checked[0]
-    last = {step.name: step for step in verdict.steps}  # the last of several steps with the same name
-    numbers = tuple((f"{'✓' if step.is_good else '✗'} {step.name}", step.text) for step in last.values())
-    word = "Every step holds." if verdict.is_good else f"Step “{verdict.steps[-1].name}” fails."
-    return Explanation(title, "access/anchor", numbers, f"{word} On trust: {'; '.join(verdict.trusted)}.")
 
 
 # Kind of network -------------------------------------------------------------------------------------------------

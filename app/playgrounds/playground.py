@@ -13,6 +13,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from app.actions.backups import build_path, restore_key
 from app.figures.hash import HASH_BITS, count_flipped
 from app.formatting import count_zeros, plural
 from app.playgrounds import exercises, mysteries
@@ -289,10 +290,10 @@ def _compute_restored(values: Values) -> tuple[OutputLine, ...]:
     if (count := len(words.split())) < PHRASE_WORDS:  # not a mistake yet
         return (OutputLine("words", f"{count} of {PHRASE_WORDS} so far", "muted"),)
     account = read_number(values["account"], 0, exercises.MAX_ACCOUNT)
-    key = exercises.restore_key(words, values["passphrase"], account)
+    key = restore_key(words, values["passphrase"], account)
     return (
         OutputLine("checksum", "✓ these words are a valid recovery phrase", "good"),
-        OutputLine("path", exercises.build_path(account), "muted"),
+        OutputLine("path", build_path(account), "muted"),
         OutputLine("address", encode_address(compute_address(get_public_key(key.reveal()))), "strong"),
     )
 

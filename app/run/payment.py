@@ -1,11 +1,16 @@
 """A transaction from the side of one account, for every list of an account's payments."""
 
 from collections.abc import Iterator
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
+from app.formatting import format_amount
 from app.run.transaction_view import State, TransactionView
 from chain.ledger.actions import Action, Batch
-from chain.units import Address, Hash, TimeUs
+from chain.ledger.parameters import LedgerParameters
+from chain.units import COIN, Address, Hash, TimeUs
+
+FAUCET_AMOUNT: Final = 100 * COIN
+"""In 10⁻⁹ coins."""
 
 
 class Payment(NamedTuple):
@@ -102,3 +107,17 @@ def iter_parts(payment: Payment, address: Address) -> Iterator[Payment]:
             memo=transfer.memo,
             part=part,
         )
+
+
+def format_change(payment: Payment, ledger: LedgerParameters, decimals: int | None = None) -> str:
+    """Return a payment's signed effect on the account's balance."""
+    if payment.is_own or payment.view.has_failed:
+        return format_amount(0, ledger)
+    if payment.tokens:
+        return f"{'−' if payment.is_outgoing else '+'}{payment.tokens}"
+    return format_signed(payment.signed_amount, ledger, decimals)
+
+
+def format_signed(amount: int, ledger: LedgerParameters, decimals: int | None) -> str:
+    """Return an amount with its sign: ``−25``, ``+3.5``."""
+    return ("−" if amount < 0 else "+") + format_amount(abs(amount), ledger, decimals)

@@ -15,7 +15,7 @@ from app.run.address_holders import NO_LABELS, Holders
 from app.run.advice import get_advice
 from app.run.csv_export import format_number, make_harmless
 from app.run.lookalikes import find_distinct_parts
-from app.run.payment import Payment
+from app.run.payment import Payment, format_change, format_signed
 from app.run.transaction_view import State, TransactionView
 from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_approval, name_reason
 from app.storage.accounts import WalletAccount
@@ -161,20 +161,6 @@ def describe_other(payment: Payment, holders: Holders) -> str:
 def describe_payment(payment: Payment, holders: Holders) -> str:
     """Return amount, counterparty and state: ``−5 → Omar: final``."""
     return f"{format_change(payment, holders.ledger)} {describe_other(payment, holders)}: {payment.state}"
-
-
-def format_change(payment: Payment, ledger: LedgerParameters, decimals: int | None = None) -> str:
-    """Return a payment's signed effect on the account's balance."""
-    if payment.is_own or payment.view.has_failed:
-        return format_amount(0, ledger)
-    if payment.tokens:
-        return f"{'−' if payment.is_outgoing else '+'}{payment.tokens}"
-    return format_signed(payment.signed_amount, ledger, decimals)
-
-
-def format_signed(amount: int, ledger: LedgerParameters, decimals: int | None) -> str:
-    """Return an amount with its sign: ``−25``, ``+3.5``."""
-    return ("−" if amount < 0 else "+") + format_amount(abs(amount), ledger, decimals)
 
 
 def compute_row_key(payment: Payment) -> object:

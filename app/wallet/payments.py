@@ -14,6 +14,7 @@ from app.commands import name_key, name_keys
 from app.formatting import format_coins, parse_moment, to_sentence
 from app.run.advice import get_advice
 from app.run.outlook import Outlook, compute_outlook
+from app.run.payment import FAUCET_AMOUNT
 from app.run.refusals import describe_shortfall
 from app.run.session import PAST, Session
 from app.storage.accounts import WalletAccount
@@ -35,11 +36,9 @@ from chain.ledger.transaction_validation import check_balance, check_fee_cap, ch
 from chain.simulation.commands import RequestCoins, SubmitTransaction
 from chain.simulation.double_spend_attack import get_people
 from chain.simulation.world import World
-from chain.units import COIN, Address, Hash, NodeId, TimeUs
+from chain.units import Address, Hash, NodeId, TimeUs
 
 CANCEL_MEMO: Final = "cancelled"
-FAUCET_AMOUNT: Final = 100 * COIN
-"""In 10⁻⁹ coins."""
 
 
 class NotSent(ChainroomError):

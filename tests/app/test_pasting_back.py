@@ -14,7 +14,7 @@ from app.explorer.search import search
 from app.formatting import format_coins, format_count, group_address, parse_moment, read_amount, shorten_hash
 from app.run.address_holders import Holders
 from app.run.advice import explain_mistake
-from app.wallet.payment_history import format_signed
+from app.run.payment import format_signed
 from app.widgets.internals import keep_numbers_on_one_line
 from app.widgets.text import wrap
 from chain.errors import InvalidAddress, InvalidInput

@@ -16,13 +16,13 @@ from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_op
 from app.formatting import MOMENTS, format_clock, format_coins, parse_moment, plural, read_amount
 from app.run.address_holders import Holders
 from app.run.csv_export import write_csv
-from app.run.payment import read_payment
+from app.run.payment import format_change, read_payment
 from app.run.transaction_words import describe_why, name_approval
 from app.storage.atomic import FILE_MODE
 from app.storage.texts import read_text
 from app.wallet.batch_payments import FindAddress, parse_payments
 from app.wallet.fee_estimates import NORMAL_TIP
-from app.wallet.payment_history import build_csv, describe_other, filter_payments, format_change
+from app.wallet.payment_history import build_csv, describe_other, filter_payments
 from app.wallet.payments import Payments, build_action
 from chain.errors import InvalidInput
 from chain.ledger.actions import Batch, Transfer, check_memo

@@ -5,7 +5,7 @@ import sys
 import click
 
 from app.cli.base import note
-from app.contracts.preview import preview_in_wallet
+from app.contracts.wallet_preview import preview_in_wallet
 from app.run.transaction_words import describe_reason
 from app.wallet.payments import Draft, Payments
 

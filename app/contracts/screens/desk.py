@@ -40,12 +40,12 @@ from app.run.address_holders import Holders
 from app.run.advice import get_advice
 from app.run.engine_thread import run_in_turns
 from app.run.heads import get_canonical
+from app.run.payment import FAUCET_AMOUNT
 from app.run.session import PAST
 from app.run.starting import Source, read_shipped_scenario
 from app.shell.dialogs import ChoiceDialog
 from app.storage.accounts import WalletAccount
 from app.storage.file_names import has_suffix
-from app.wallet.payments import FAUCET_AMOUNT
 from app.wallet.screens.holders import get_holders
 from app.wallet.screens.pay import review_and_send
 from app.wallet.screens.program import WalletProgram

@@ -37,7 +37,7 @@ class LibraryLookup:
 
     def preview(self, sender: Address, transaction: Transaction) -> "Preview":
         """Return what a transaction would do, and the warnings about it."""
-        from app.contracts.preview import preview_in_wallet
+        from app.contracts.wallet_preview import preview_in_wallet
 
         return preview_in_wallet(self._app.payments, sender, transaction)
 

@@ -10,7 +10,8 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from app.contracts.compiler import CompileFailed, CompilerProblem, fail
+from app.contracts.compiler import CompileFailed, fail
+from app.contracts.compiler_problem import CompilerProblem
 from app.contracts.console_log import get_console_sources
 from app.contracts.deployment_size import find_misfit
 from app.contracts.linking import list_products

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from typing import Any, Final
 
-from app.contracts.compiler import CompilerProblem
+from app.contracts.compiler_problem import CompilerProblem
 from app.contracts.solidity import openzeppelin
 from app.contracts.solidity.sources import SourceSet
 from chain.contracts.compiler_output import dig, get_list, get_table

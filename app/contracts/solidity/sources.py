@@ -13,7 +13,8 @@ from types import MappingProxyType
 from typing import Final, NamedTuple
 
 from app.background import IS_POSSIBLE
-from app.contracts.compiler import CompileFailed, CompilerProblem
+from app.contracts.compiler import CompileFailed
+from app.contracts.compiler_problem import CompilerProblem
 from app.contracts.console_log import get_console_sources
 from app.contracts.solidity import openzeppelin
 from app.contracts.solidity.packages import OPENZEPPELIN, NpmPackage, read_members

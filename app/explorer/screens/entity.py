@@ -20,6 +20,7 @@ from app.run.index import get_including_block
 from app.run.session import Session
 from app.shell.bindings import get_bindings
 from app.shell.panels import Panel
+from app.shell.program import find_page
 from app.shell.run_screen import RunScreen
 from app.wallet.screens.holders import get_holders
 from app.wallet.screens.program import WalletProgram
@@ -200,13 +201,12 @@ class EntityPage(PageScreen):
 
     def action_debug(self) -> None:
         """Open the debugger for the transaction."""
-        from app.contracts.screens.debugger import build_debugger_screen
-
         entity = self._get_entity_of("transaction")
         session = self.app.run_shown
         screen = None
         if entity is not None:
-            screen = build_debugger_screen(session.simulation.world, Hash(entity.key), session.cursor_us)
+            build_debugger = find_page("contracts.debugger:build_debugger_screen")
+            screen = build_debugger(session.simulation.world, Hash(entity.key), session.cursor_us)
         self._push(
             screen,
             f"Select a confirmed transaction that created or called a contract, then press {name_key('page.debug')}.",

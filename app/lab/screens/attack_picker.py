@@ -10,7 +10,6 @@ from app.commands import name_key
 from app.contracts.contracts import get_library
 from app.contracts.exploits import DetectedExploit, Exploit, find_attacks, open_attack
 from app.contracts.exploits import list_attacks as list_contract_attacks
-from app.contracts.screens.debugger import DebuggerScreen
 from app.formatting import to_sentence
 from app.lab.attacks import NETWORK_ATTACKS, double_spend, list_attacks
 from app.lab.attacks.base import WATCHED_S, Attack
@@ -18,7 +17,7 @@ from app.run.session import SPEEDS
 from app.run.starting import describe_scenario, parse_choice
 from app.shell.dialogs import ChoiceDialog
 from app.shell.forms import Dialog, Field, Form, Refused, Values
-from app.shell.program import Program
+from app.shell.program import Program, find_page
 from app.wallet.screens.program import WalletProgram
 from app.widgets.models import Choice
 from chain.units import SECOND
@@ -148,4 +147,5 @@ def _show_attack(app: Program, found: DetectedExploit) -> None:
     session.is_playing = False
     session.seek(block.published_us)
     debugger = open_attack(session.simulation, found, library)
-    app.push_screen(DebuggerScreen(block, position, library, debugger, found.attack.note))
+    build_screen = find_page("contracts.debugger:DebuggerScreen")
+    app.push_screen(build_screen(block, position, library, debugger, found.attack.note))

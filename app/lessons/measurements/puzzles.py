@@ -4,6 +4,7 @@ from itertools import count
 from typing import Final
 
 from app.actions.accounts import build_multisig, sign_with
+from app.actions.backups import restore_key
 from app.explorer.wagons import build_edited_copy
 from app.figures.hash import count_flipped
 from app.lessons.dice import roll
@@ -95,7 +96,7 @@ def measure_restored_coins(probe: Probe, words: str = "") -> float:
     phrase = str(words) or exercises.join_words(probe.fields)
     account = read_number(probe.fields.get("account", ""), 0, exercises.MAX_ACCOUNT)
     try:
-        key = exercises.restore_key(phrase, probe.fields.get("passphrase", ""), account)
+        key = restore_key(phrase, probe.fields.get("passphrase", ""), account)
     except ChainroomError:
         return 0
     address = compute_address(get_public_key(key.reveal()))

@@ -6,6 +6,7 @@ from itertools import islice
 from typing import NamedTuple
 
 from app.actions.accounts import LEARNER
+from app.actions.backups import draw_backup
 from app.actions.language import build_own_action, find_account, find_address
 from app.actions.signing_requests import get_request
 from app.contracts.preview import compute_effects
@@ -14,7 +15,6 @@ from app.formatting import group_address
 from app.lessons.conditions import fill_template
 from app.lessons.measurements.payments import iter_blocks_signed_by
 from app.lessons.probe import Probe
-from app.playgrounds.exercises import draw_backup
 from app.run.address_holders import Holders
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi

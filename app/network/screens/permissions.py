@@ -17,6 +17,7 @@ from app.entities import Entity
 from app.formatting import name_node, plural
 from app.network import permissions as present
 from app.network.permissions import RIGHTS, build_share
+from app.run.private_network import verify
 from app.run.session import Session
 from app.shell.bindings import CommandButtons, get_bindings
 from app.shell.dialogs import build_save_dialog
@@ -187,7 +188,7 @@ class AccessPage(Panels, RunScreen):
             self.app.show_notice("There is no anchor yet. Let the run continue until one is sent.", "warning")
             return
         anchor = anchors.model.items[anchors.cursor]
-        checked = present.verify(session.simulation.world, anchor, session.cursor_us)
+        checked = verify(session.simulation.world, anchor, session.cursor_us)
         if checked is None:
             self.app.show_notice(
                 "This anchor is still pending: no public block includes it yet. Try again later.", "warning"

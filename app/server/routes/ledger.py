@@ -8,12 +8,12 @@ from pydantic import BaseModel, Field
 from app.explorer.status import Status, get_block_status
 from app.run.heads import get_canonical
 from app.run.index import get_block, get_index, get_parties, get_submitted
+from app.run.payment import FAUCET_AMOUNT
 from app.run.transaction_view import Standing, TransactionViews
 from app.run.transaction_words import describe_reason, describe_why
 from app.server.authentication import allow
 from app.server.host import SessionHost
 from app.server.routes.base import AddressText, Hex, ListPage, NodeNumber, Part, Run, Units, build_router, fill
-from app.wallet.payments import FAUCET_AMOUNT
 from app.widgets.models import BlockState
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.transaction import encode_transaction

@@ -15,9 +15,9 @@ from textual.widgets import Input, Select
 from app.network.consensus import parse_hash_rate
 from app.protocols.presentation import find_presentation, rank_protocols
 from app.run.new_run import RunParameter, build_scenario, list_parameters, read_seed, set_protocol, warn_of_memory
+from app.run.payment import FAUCET_AMOUNT
 from app.run.starting import DEFAULT_SCENARIO, Source, list_scenarios, read_shipped_scenario
 from app.shell.forms import Dialog, Field, Form, Values
-from app.wallet.payments import FAUCET_AMOUNT
 from app.wallet.screens.program import WalletProgram
 from chain.errors import ChainroomError, InvalidScenario
 from chain.scenario import Scenario, get_consensus_parameters

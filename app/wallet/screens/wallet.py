@@ -22,7 +22,7 @@ from app.formatting import format_amount
 from app.protocols.finality import get_promise
 from app.run.address_holders import Holders, write_address
 from app.run.healing import heal
-from app.run.payment import Payment
+from app.run.payment import Payment, format_signed
 from app.run.session import Session
 from app.shell.bindings import get_bindings
 from app.shell.dialogs import build_save_dialog
@@ -49,7 +49,6 @@ from app.wallet.payment_history import (
     describe_keys,
     explain_payment,
     filter_payments,
-    format_signed,
     round_up,
 )
 from app.wallet.screens.accounts import get_coins

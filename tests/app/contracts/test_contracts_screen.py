@@ -18,12 +18,12 @@ from app.contracts.screens.debugger import DebuggerScreen
 from app.contracts.screens.editor import ContractEditor
 from app.contracts.screens.form import ContractForm
 from app.run.heads import get_canonical
+from app.run.payment import FAUCET_AMOUNT
 from app.run.sharing import read_line, write_line
 from app.run.starting import DEFAULT_SCENARIO
 from app.shell.dialogs import ChoiceDialog
 from app.storage.encryption import CHEAPEST
 from app.storage.keystore import Keystore
-from app.wallet.payments import FAUCET_AMOUNT
 from app.wallet.screens.dialogs import ReviewDialog
 from app.wallet.screens.holders import get_holders
 from app.widgets.source_view import SourceView

@@ -1,11 +1,11 @@
 import pytest
 from mnemonic import Mnemonic
 
+from app.actions.backups import draw_backup
 from app.figures.screens import tree as painter
 from app.lessons.catalogue import find_lesson
 from app.lessons.gestures import commit, touch
 from app.lessons.solving import iter_solution
-from app.playgrounds.exercises import draw_backup
 from app.playgrounds.figures import list_playground_figures
 from chain.crypto.merkle import compute_root
 from chain.errors import InvalidInput

@@ -14,14 +14,8 @@ from app.network.map import (
     describe_mining,
     iter_flights,
 )
-from app.network.node import (
-    build_events,
-    build_fields,
-    build_mempool_table,
-    build_peers,
-    explain_state,
-    get_lag_us,
-)
+from app.network.node import build_events, build_fields, build_mempool_table, build_peers, get_lag_us
+from app.protocols.fork_choice import explain_state
 from app.run.address_holders import Holders
 from app.run.session import Session
 from app.run.tree import build_tree

@@ -16,6 +16,7 @@ from app.network import permissions as present
 from app.network.node import build_fields
 from app.network.screens.permissions import AccessPage
 from app.run.address_holders import Holders
+from app.run.private_network import describe_commitment, explain_anchor
 from app.shell.forms import Dialog
 from app.storage.encryption import CHEAPEST
 from app.storage.keystore import Keystore
@@ -89,7 +90,7 @@ def test_private_content_is_visible_only_to_members() -> None:
         assert (text in table.get_row(0)[-1].text) == (node in record.members)
         assert (text in why.text) == (node in record.members)
         assert why.rule == "access/read"
-    assert text not in present.describe_commitment(world, record.commitment, at_us)
+    assert text not in describe_commitment(world, record.commitment, at_us)
     assert present.build_payloads(world, 0, TimeUs(0)).count == 0
 
 
@@ -102,8 +103,8 @@ def test_an_anchor_goes_from_pending_to_final_and_verifies() -> None:
         for at_us in (first.sent_us, simulation.now_us)
     ]
     assert states == ["◔ on its way", "▣ final there"]
-    assert "on its way" in present.explain_anchor(world, first, first.sent_us).text
-    why = present.explain_anchor(world, first, simulation.now_us)
+    assert "on its way" in explain_anchor(world, first, first.sent_us).text
+    why = explain_anchor(world, first, simulation.now_us)
     assert all(name.startswith("✓") for name, _ in why.numbers)
     assert "Every step holds" in why.text
 

@@ -8,9 +8,10 @@ from app.explorer.block import build_block_fields, build_block_page
 from app.explorer.status import get_block_status
 from app.network.consensus import build_board, list_changes, parse_hash_rate
 from app.network.map import compute_mining, describe_mining
-from app.network.node import build_fields, explain_state
+from app.network.node import build_fields
 from app.protocols.events import get_log
 from app.protocols.finality import get_promise
+from app.protocols.fork_choice import explain_state
 from app.protocols.presentation import get_presentation
 from app.run.address_holders import Holders
 from app.run.heads import get_canonical, get_finalized

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from app.contracts.preview import preview_in_wallet
+from app.contracts.wallet_preview import preview_in_wallet
 from app.run.address_holders import Holders
 from app.run.liveness import get_interval_us
 from app.run.session import Session

@@ -10,8 +10,8 @@ from wallet_player import Player, play_with_coins
 from app.actions.accounts import LOOK_ALIKES
 from app.contracts.approvals import build_revocation, list_approvals
 from app.contracts.calls import build_call, build_create
-from app.contracts.preview import preview_in_wallet
 from app.contracts.tokens import list_tokens
+from app.contracts.wallet_preview import preview_in_wallet
 from app.run.address_holders import Holders
 from app.run.lookalikes import find_distinct_parts
 from app.run.token_approvals import Approval

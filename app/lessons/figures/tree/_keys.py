@@ -5,11 +5,11 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from app.actions.backups import restore_key
 from app.figures.model import Part
 from app.figures.tree import Node
 from app.formatting import format_amount
 from app.lessons.figures.subject import Moment
-from app.playgrounds.exercises import restore_key
 from chain.crypto.signatures import get_public_key
 from chain.units import Address
 from chain.wallet.address import compute_address, encode_address

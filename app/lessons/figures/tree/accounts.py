@@ -8,6 +8,7 @@ from msgspec import Meta
 from msgspec.structs import replace
 
 from app.actions.accounts import read_lesson_account
+from app.actions.backups import build_path
 from app.figures.model import COMMIT, State
 from app.figures.tree import Node, TreeFigure
 from app.lessons.figures.subject import BaseSubject, Moment, Phase
@@ -15,7 +16,7 @@ from app.lessons.figures.tree._cards import build_picks, build_text_field, chain
 from app.lessons.figures.tree._keys import build_phrase_node, format_balance
 from app.lessons.figures.tree._smudge import read_smudge
 from app.lessons.measurements.puzzles import measure_phrase_is_valid
-from app.playgrounds.exercises import MAX_ACCOUNT, build_path
+from app.playgrounds.exercises import MAX_ACCOUNT
 from app.playgrounds.fields import read_number
 from chain.crypto.signatures import get_public_key
 from chain.units import Address
