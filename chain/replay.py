@@ -1,6 +1,6 @@
 """A run as a plain document (scenario, seed, commands and digests), and its re-execution.
 
-Save files contain this document (app/storage/saves.py)::
+Save files contain this document (app/base/storage/saves.py)::
 
     format          "chainroom-run", format_version 1
     rules_version   the rules that the run follows, also when it is replayed

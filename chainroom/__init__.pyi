@@ -1,7 +1,7 @@
 # The names that `import chainroom` offers. _exports.py reads this file, so a line here is all that a new one needs.
 
-from app.lab.chaos import check_protocol as check_protocol
-from app.storage.protocol_files import load_protocol as load_protocol
+from app.base.storage.protocol_files import load_protocol as load_protocol
+from app.views.lab.chaos import check_protocol as check_protocol
 from chain.analytics.analysis import Analysis as Analysis
 from chain.analytics.analysis import find_metrics as find_metrics
 from chain.analytics.diagnosis import Diagnosis as Diagnosis

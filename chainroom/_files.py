@@ -3,9 +3,9 @@
 from os import PathLike, fspath
 from pathlib import Path
 
-from app.storage.atomic import SHARED_MODE, write_whole
-from app.storage.errors import DamagedFile, ExistingFile
-from app.storage.saves import encode_save, read_save_file
+from app.base.storage.atomic import SHARED_MODE, write_whole
+from app.base.storage.errors import DamagedFile, ExistingFile
+from app.base.storage.saves import encode_save, read_save_file
 from chain.replay import Replay, record
 from chain.scenario import Scenario
 from chain.simulation.simulation import Simulation

@@ -3,7 +3,7 @@
 from html import escape
 from typing import Final
 
-from app.formatting import format_clock, plural
+from app.base.formatting import format_clock, plural
 from app.run.heads import get_finalized
 from app.run.index import get_index
 from app.web.blocks import list_blocks

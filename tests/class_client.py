@@ -8,6 +8,7 @@ from typing import Any
 import httpx2
 import pytest
 
+from app.base.storage.saves import Saves
 from app.run import saved_classes
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
@@ -15,7 +16,6 @@ from app.server.api import build_api
 from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from chain.scenario import apply_settings, build
 from chain.units import SECOND, TimeUs
 

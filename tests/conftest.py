@@ -31,7 +31,7 @@ from filelock import FileLock
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
 
-from app.contracts.contracts import ContractLibrary, get_library
+from app.run.contracts.contracts import ContractLibrary, get_library
 from chain.consensus import mining
 from chain.consensus.registry import PROTOCOLS
 from chain.crypto import signatures
@@ -342,8 +342,8 @@ def site(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactor
 @pytest.fixture(scope="session")
 def solidity_cache(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> Path:
     """A cache with the Solidity compiler and OpenZeppelin's contracts. The first worker downloads them for all."""
-    from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SOLC
-    from app.contracts.solidity.toolchain import SystemToolchain
+    from app.views.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SOLC
+    from app.views.contracts.solidity.toolchain import SystemToolchain
 
     own = tmp_path_factory.getbasetemp()
     shared = own if worker_id == "master" else own.parent
@@ -369,7 +369,7 @@ def without_solc(monkeypatch: pytest.MonkeyPatch) -> None:
 def solidity(without_solc: None, solidity_cache: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Solidity compiles in this process without a download."""
     find_program("node")
-    monkeypatch.setattr("app.contracts.solidity.toolchain.get_cache", lambda: solidity_cache)
+    monkeypatch.setattr("app.views.contracts.solidity.toolchain.get_cache", lambda: solidity_cache)
 
 
 @pytest.fixture
@@ -378,7 +378,7 @@ def first_edition(monkeypatch: pytest.MonkeyPatch) -> None:
 
     They are also in the format without buttons, in which users have written lessons of their own.
     """
-    from app.lessons import catalogue, editions
+    from app.course import catalogue, editions
 
     monkeypatch.setattr(catalogue, "COURSE", editions.FOLDER / "first")
 
@@ -386,6 +386,6 @@ def first_edition(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture
 def second_edition(monkeypatch: pytest.MonkeyPatch) -> None:
     """Offer the frozen lessons with buttons and forms, but without figures."""
-    from app.lessons import catalogue, editions
+    from app.course import catalogue, editions
 
     monkeypatch.setattr(catalogue, "COURSE", editions.FOLDER / "second")

@@ -14,9 +14,9 @@ import httpx2
 import pytest
 from playwright.async_api import Page, expect
 
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
 from app.run.sharing import read_line
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
 from chain.consensus.registry import PROTOCOLS
 from chain.wallet.secret import Secret
 
@@ -27,7 +27,7 @@ PHRASE = "abandon abandon abandon abandon abandon abandon abandon abandon abando
 OTHER = "legal winner thank year wave sausage worth useful legal winner thank yellow"
 HEAD = "from app.tab.main import visit; visit.app.session.simulation.world.get_canonical().hash.hex()"
 LOG = "from app.tab.main import visit; len(visit.app.session.simulation.log)"
-SLOW_START = "import app.app; app.app.REST_AFTER_S = 3"
+SLOW_START = "import app.terminal.application; app.terminal.application.REST_AFTER_S = 3"
 """Makes the first keys arrive after the first view, and before the others exist."""
 RUN = """
 from app.run.starting import read_shipped_scenario

@@ -7,11 +7,11 @@ import pytest
 from msgspec.structs import replace
 from playwright.async_api import Page, expect
 
-from app.homework.assignment import Assignment, choose_seed
-from app.homework.links import write_homework_link
-from app.lessons.catalogue import COURSE, adopt_text, find_lesson, get_own, iter_lessons, read_short_path
-from app.lessons.lesson import fill_lesson
-from app.storage.saves import Saves
+from app.base.storage.saves import Saves
+from app.course.catalogue import COURSE, adopt_text, find_lesson, get_own, iter_lessons, read_short_path
+from app.course.homework.assignment import Assignment, choose_seed
+from app.course.homework.links import write_homework_link
+from app.course.lesson import fill_lesson
 from app.web.history import read_visits
 from app.web.web_lesson import WebLesson
 from tests.conftest import IS_FULL

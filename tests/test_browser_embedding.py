@@ -12,11 +12,11 @@ from pathlib import Path
 import pytest
 from playwright.async_api import FrameLocator, Page, Route, expect
 
-from app.homework.assignment import Assignment, choose_seed
-from app.homework.links import write_homework_link
-from app.lessons.catalogue import adopt_lesson, find_lesson
-from app.lessons.lesson import Lesson, Values, roll_lesson
-from app.lessons.sets import build_set
+from app.course.catalogue import adopt_lesson, find_lesson
+from app.course.homework.assignment import Assignment, choose_seed
+from app.course.homework.links import write_homework_link
+from app.course.lesson import Lesson, Values, roll_lesson
+from app.course.sets import build_set
 from app.web.scorm import build_package
 from tests.conftest import DESKTOP, OpenPage
 from tests.web_host import Host, serve_folder

@@ -7,10 +7,10 @@ import pytest
 from msgspec.structs import replace
 from playwright.async_api import Locator, Page, expect
 
+from app.course.catalogue import COURSE, find_lesson, get_own
+from app.course.exploring import Gesture
+from app.course.subjects.chart import formula
 from app.figures.model import Type
-from app.lessons.catalogue import COURSE, find_lesson, get_own
-from app.lessons.exploring import Gesture
-from app.lessons.figures.chart import formula
 from tests.web_bridge import Bridge
 from tests.web_lessons import FIGURE_LESSON, STORY_LESSON
 from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist

@@ -9,9 +9,9 @@ from click.testing import CliRunner
 from playwright.async_api import Page, expect
 
 from app.cli.root import cli
-from app.homework.assignment import choose_seed
-from app.lessons.catalogue import find_lesson
-from app.lessons.lesson import roll_lesson
+from app.course.catalogue import find_lesson
+from app.course.homework.assignment import choose_seed
+from app.course.lesson import roll_lesson
 from tests.conftest import PATIENCE_MS, Serve
 from tests.test_browser import see, wait_until_kept
 from tests.test_browser_storage import run_python

@@ -7,17 +7,17 @@ from zipfile import ZipFile
 
 import pytest
 
-from app.contracts.own_contracts import read_own, write_own
-from app.storage.archives import UnreadableArchive
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.storage.saves import LAST, Saves
-from app.storage.settings import Settings
-from app.storage.wallet_files import choose_path, list_wallets
+from app.base.storage.archives import UnreadableArchive
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.base.storage.saves import LAST, Saves
+from app.base.storage.settings import Settings
+from app.base.storage.wallet_files import choose_path, list_wallets
+from app.run.contracts.own_contracts import read_own, write_own
 from app.tab.merge import import_archive, read_export
-from app.wallet.address_book import AddressBook
-from app.wallet.labels import LabelBook
-from app.wallet.scheduled_payments import Schedule
+from app.views.wallet.address_book import AddressBook
+from app.views.wallet.labels import LabelBook
+from app.views.wallet.scheduled_payments import Schedule
 from chain.ledger.actions import Transfer
 from chain.wallet.secret import Secret
 

@@ -12,10 +12,10 @@ from pathlib import Path
 import pytest
 from playwright.async_api import Locator, Page, expect
 
-from app.lessons.catalogue import find_lesson, iter_lessons, read_short_path
-from app.lessons.forms import is_offered, is_plain_payment
-from app.lessons.lesson import Lesson, Step
-from app.lessons.progress import PRESS
+from app.course.catalogue import find_lesson, iter_lessons, read_short_path
+from app.course.forms import is_offered, is_plain_payment
+from app.course.lesson import Lesson, Step
+from app.course.progress import PRESS
 from tests.test_browser import see
 from tests.web_host import Host, serve_folder
 from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist, reach, swipe

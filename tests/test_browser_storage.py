@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from playwright.async_api import Page, expect
 
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
 from chain.wallet.secret import Secret
 from tests.test_browser import OTHER, PASSWORD, PHRASE, load_wallet, press, see, wait_for, wait_until_kept
 
@@ -80,7 +80,7 @@ async def test_the_active_tab_saves_without_losing_data_of_other_tabs(
     second = await first.context.new_page()
     await second.goto(f"{site}?visitor=2")
     await expect(second.locator("html")).to_have_attribute("data-engine", "ready")
-    assert await run_python(second, "from app.storage.paths import get_site; get_site()") == site
+    assert await run_python(second, "from app.base.storage.paths import get_site; get_site()") == site
     await run_python(first, "open('/home/chainroom/a.txt', 'w').write('still saving')")
     await wait_until_kept(first, "still saving")
 

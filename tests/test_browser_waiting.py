@@ -5,9 +5,9 @@ from collections.abc import Iterator
 import pytest
 from playwright.async_api import Page, expect
 
-from app.homework.assignment import Assignment
-from app.homework.links import write_homework_link
-from app.lessons.catalogue import SLOW_LESSON, adopt_text
+from app.course.catalogue import SLOW_LESSON, adopt_text
+from app.course.homework.assignment import Assignment
+from app.course.homework.links import write_homework_link
 from app.run.sharing import write_line
 from app.run.starting import build_session
 from chain.units import HOUR
@@ -64,7 +64,7 @@ async def test_a_slow_lesson_from_a_link_asks_whether_to_go_on(view: str, host: 
     question = phone.get_by_role("alert").filter(has_text=SLOW_LESSON)
     await phone.goto(f"{host.url}#course")
     await phone.wait_for_selector("html[data-engine=ready]")
-    await run_python(phone, "from app.homework import assignment; assignment.START_WORK = 1000")
+    await run_python(phone, "from app.course.homework import assignment; assignment.START_WORK = 1000")
 
     await phone.goto(endless + view)
     await expect(question).to_be_visible()

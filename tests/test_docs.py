@@ -16,9 +16,9 @@ import pytest
 from playwright.async_api import Page
 
 from app.cli.root import cli
-from app.lessons.catalogue import read_lesson
-from app.lessons.solving import Stages, try_lesson
-from app.shell.themes import OWN_VARIABLES
+from app.course.catalogue import read_lesson
+from app.course.solving import Stages, try_lesson
+from app.terminal.shell.themes import OWN_VARIABLES
 from chain.adversary.behaviours import BEHAVIOURS
 from chain.analytics.grades import read_weights
 from chain.lab.compare import compute_score

@@ -43,7 +43,7 @@ def test_opening_the_interface_imports_nothing_of_the_server(tmp_path: Path) -> 
 import os, sys
 os.environ["CHAINROOM_HOME"] = sys.argv[1]
 import app.cli.root
-from app.app import ChainroomApp
+from app.terminal.application import ChainroomApp
 
 async def leave_when_open(pilot):
     while pilot.app.session is None:
@@ -54,7 +54,7 @@ ChainroomApp("quiet").run(headless=True, auto_pilot=leave_when_open)
 print(*sys.modules)
 """
     imported = set(subprocess.check_output([sys.executable, "-c", program, tmp_path], text=True, timeout=120).split())
-    assert "app.main_screen" in imported
+    assert "app.terminal.main_screen" in imported
     assert not imported & {*SERVER, "starlette", "pydantic"}
 
 

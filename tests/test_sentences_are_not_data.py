@@ -12,14 +12,14 @@ TEXTS = {"text", "message", "verdict", "caption", "sentence", "detail"}
 SEARCHES = {"startswith", "endswith", "removeprefix", "removesuffix", "replace", "partition", "rpartition"}
 JAVASCRIPT = re.compile(rf"\.(includes|startsWith|endsWith|replace|replaceAll|split)\([\"`][^\"`]*{PROSE.pattern}")
 EXCEPTIONS = {
-    "app/contracts/compiler.py": "reads Vyper's messages",
-    "app/contracts/solidity/build.py": "reads solc's messages",
-    "app/storage/database.py": "reads the messages of json",
+    "app/views/contracts/compiler.py": "reads Vyper's messages",
+    "app/views/contracts/solidity/build.py": "reads solc's messages",
+    "app/base/storage/database.py": "reads the messages of json",
     "chain/schema.py": "reads msgspec's messages",
     "chain/toml_reader.py": "reads the messages of tomllib",
-    "app/actions/language.py": "reads msgspec's messages",
-    "app/homework/gradebook.py": "reads the columns of Moodle",
-    "app/lessons/editions/answers.py": "the first edition of the course takes its answers from pages",
+    "app/run/actions/language.py": "reads msgspec's messages",
+    "app/course/homework/gradebook.py": "reads the columns of Moodle",
+    "app/course/editions/answers.py": "the first edition of the course takes its answers from pages",
     "chain/simulation/history.py": "the digest covers a refusal's rule and message as one text",
 }
 

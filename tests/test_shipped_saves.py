@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from app.storage.saves import Saves
+from app.base.storage.saves import Saves
 from chain.replay import Replay, iter_verification
 
 SAVES = Path(__file__).parents[1] / "saves"

@@ -10,11 +10,11 @@ from urllib.parse import urlsplit
 import msgspec
 from playwright.async_api import Page, Route
 
-from app.formatting import to_sentence
-from app.lessons.exploring import Gesture, find_route
-from app.lessons.lesson import Values
+from app.base.formatting import to_sentence
+from app.base.storage.saves import Saves
+from app.course.exploring import Gesture, find_route
+from app.course.lesson import Values
 from app.run.advice import explain_mistake
-from app.storage.saves import Saves
 from app.web.files import STATIC, build_colours
 from app.web.scene import build_geography
 from app.web.web_lesson import WebLesson
@@ -68,7 +68,7 @@ class Bridge:
 
     async def open(self, target: str) -> None:
         """``target`` is what follows ``#lesson=`` in a link. Dice show the same in every run of a test."""
-        with patch("app.homework.assignment.roll_seed", lambda lesson: lesson.seed):
+        with patch("app.course.homework.assignment.roll_seed", lambda lesson: lesson.seed):
             self.lesson = WebLesson(target, self.saves)
         await self.page.route("**/*", self._serve)
         await self.page.expose_function("answer", lambda *call: msgspec.json.encode([*self._answer(*call)]).decode())

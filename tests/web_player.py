@@ -8,8 +8,8 @@ from typing import Protocol
 
 from playwright.async_api import Locator, Page
 
-from app.lessons.exploring import Gesture
-from app.lessons.lesson import Lesson, Values
+from app.course.exploring import Gesture
+from app.course.lesson import Lesson, Values
 
 UPRIGHT = {"viewport": {"width": 390, "height": 664}, "is_mobile": True, "has_touch": True}
 SIDEWAYS = {"width": 844, "height": 390}

@@ -4,13 +4,13 @@ import json
 
 from playwright.async_api import Page
 
-from app.lessons.exploring import Gesture
-from app.lessons.lesson import Values
+from app.course.exploring import Gesture
+from app.course.lesson import Values
 from tests.test_browser_storage import run_python
 
 PREAMBLE = """
 import json
-from app.lessons.exploring import find_route
+from app.course.exploring import find_route
 from app.tab.main import visit
 lesson = visit.page.run
 """

@@ -14,14 +14,15 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Final
 
-from app.contracts import arranged
-from app.contracts.compiler import CompileFailed, compile_vyper
+from app.run.contracts import arranged
+from app.views.contracts import compiler_worker
+from app.views.contracts.compiler import CompileFailed, compile_vyper
 from chain.contracts.artifact import Artifact, read_artifact
 from chain.contracts.library import load_artifact
 
 LIBRARY: Final = Path(__file__).resolve().parents[1] / "chain" / "contracts" / "library"
 ARRANGED: Final = Path(arranged.__file__).parent
-WORKER: Final = ARRANGED.with_name("compiler_worker.py")
+WORKER: Final = Path(compiler_worker.__file__)
 COMPILE_ALL: Final = """
 import json, runpy, sys
 compile_source = runpy.run_path(sys.argv[1])["compile_source"]

@@ -16,18 +16,18 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
+from app.course.catalogue import find_lessons, iter_lessons
+from app.course.gestures import build_moment
+from app.course.lesson import Lesson
+from app.course.own_dice import fill_json, roll_dice
+from app.course.solving import copy_run, iter_solution, play_entries
+from app.course.subjects import import_subject, list_subjects, read_subject
+from app.course.subjects.subject import BaseSubject
+from app.course.validation import FIGURE_KEYS
 from app.figures.model import Figure
-from app.figures.screens.layout import paint_figure
-from app.lessons.catalogue import find_lessons, iter_lessons
-from app.lessons.figures import import_subject, list_subjects, read_subject
-from app.lessons.figures.subject import BaseSubject
-from app.lessons.gestures import build_moment
-from app.lessons.lesson import Lesson
-from app.lessons.own_dice import fill_json, roll_dice
-from app.lessons.solving import copy_run, iter_solution, play_entries
-from app.lessons.validation import FIGURE_KEYS
-from app.widgets.canvas import Canvas
-from app.widgets.pens import PEN_RULES
+from app.terminal.figures.layout import paint_figure
+from app.terminal.widgets.canvas import Canvas
+from app.terminal.widgets.pens import PEN_RULES
 
 PAGE: Final = Path(__file__).resolve().parents[1] / "docs" / "figures.md"
 HEAD: Final = """# Figures
@@ -175,7 +175,7 @@ def build_page() -> str:
     parts = [HEAD]
     for kind, names in list_subjects().items():
         subjects = {name: import_subject({"is": kind, "of": name}) for name in names}
-        parts += [f"## {kind.capitalize()}", to_markdown(sys.modules[f"app.lessons.figures.{kind}"].__doc__)]
+        parts += [f"## {kind.capitalize()}", to_markdown(sys.modules[f"app.course.subjects.{kind}"].__doc__)]
         for name, subject in subjects.items():
             parts += iter_entry(kind, name, subject)
     return "\n\n".join(parts) + "\n"

@@ -7,5 +7,5 @@ from typing import Final
 ROOT: Final = Path(__file__).resolve().parents[1]
 
 if __name__ == "__main__":
-    copyfile(ROOT / "app" / "lessons" / "glossary.md", ROOT / "docs" / "glossary.md")
+    copyfile(ROOT / "app" / "course" / "glossary.md", ROOT / "docs" / "glossary.md")
     print("docs/glossary.md")

@@ -3,7 +3,7 @@
 from pathlib import Path
 from typing import Final
 
-from app.commands import COMMANDS, EVERYWHERE, RUN, CommandSpec, format_key, get_key
+from app.base.commands import COMMANDS, EVERYWHERE, RUN, CommandSpec, format_key, get_key
 
 TARGET: Final = Path(__file__).resolve().parents[1] / "docs" / "keys.md"
 TITLES: Final = {EVERYWHERE: "Everywhere", RUN: "On every screen around the run"}

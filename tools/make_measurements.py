@@ -6,7 +6,7 @@ from itertools import groupby
 from pathlib import Path
 from typing import Final
 
-from app.lessons.measurements import Measurement, list_measurements
+from app.course.measurements import Measurement, list_measurements
 
 PAGE: Final = Path(__file__).resolve().parents[1] / "docs" / "measurements.md"
 HEAD: Final = """# Measurements

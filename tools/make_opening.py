@@ -25,12 +25,12 @@ from typing import Final, NamedTuple
 from screenshots import fund_wallet
 from textual.pilot import Pilot
 
-from app.app import ChainroomApp
-from app.follow.journey import Stage
-from app.follow.screens.follow import FollowPage, follow_transaction
-from app.timeline.screens.protocol_comparison import CoursesPicture
-from app.tour.tour import Step
-from app.widgets.internals import render_screen
+from app.terminal.application import ChainroomApp
+from app.terminal.timeline.follow import FollowPage, follow_transaction
+from app.terminal.timeline.protocol_comparison import CoursesPicture
+from app.terminal.widgets.internals import render_screen
+from app.timeline.follow.journey import Stage
+from app.timeline.tour import Step
 from chain.ledger.actions import Transfer
 from chain.units import COIN, SECOND, TimeUs
 

@@ -1,11 +1,11 @@
-"""Generate docs/rules.md from app/shell/rules.toml: ``python tools/make_rules.py``."""
+"""Generate docs/rules.md from app/terminal/shell/rules.toml: ``python tools/make_rules.py``."""
 
 import textwrap
 from pathlib import Path
 from typing import Final
 
-from app.protocols.presentation import find_presentation
-from app.shell.rules import read_rules
+from app.run.protocols.presentation import find_presentation
+from app.terminal.shell.rules import read_rules
 
 TARGET: Final = Path(__file__).resolve().parents[1] / "docs" / "rules.md"
 

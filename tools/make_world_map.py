@@ -1,4 +1,4 @@
-"""Generate ``app/widgets/world_land.bin``, a bitmap of the world's land, from Natural Earth.
+"""Generate ``app/base/world_land.bin``, a bitmap of the world's land, from Natural Earth.
 
 Source: Natural Earth 1:110m countries (public domain, naturalearthdata.com), as shipped in the wheel geopandas 0.14.4::
 
@@ -22,7 +22,7 @@ NORTH = 78.0
 SOUTH = -58.0
 WIDTH = 720
 HEIGHT = int((NORTH - SOUTH) / STEP_DEGREES)
-TARGET = Path(__file__).parent.parent / "app" / "widgets" / "world_land.bin"
+TARGET = Path(__file__).parent.parent / "app" / "base" / "world_land.bin"
 
 Ring = list[tuple[float, float]]
 

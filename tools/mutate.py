@@ -56,10 +56,10 @@ INSPECTOR_RULES = (
 )
 SUBJECTS = {
     "ledger": Subject(("chain/ledger/*.py",), ("tests/ledger",)),
-    "warnings": Subject(("app/wallet/signing_warnings.py",), ("tests/app/wallet/test_warning_rules.py",)),
-    "claims": Subject(("app/lessons/claims.py", "app/lessons/checking.py"), ("tests/app/lessons/test_claim_rules.py",)),
+    "warnings": Subject(("app/run/signing_warnings.py",), ("tests/app/wallet/test_warning_rules.py",)),
+    "claims": Subject(("app/course/claims.py", "app/course/checking.py"), ("tests/app/lessons/test_claim_rules.py",)),
     "grading": Subject(
-        ("app/homework/grading.py", "app/homework/submissions.py", "app/lessons/points.py"),
+        ("app/course/homework/grading.py", "app/course/homework/submissions.py", "app/course/points.py"),
         (
             "tests/app/homework/test_grading_limits.py",
             "tests/app/homework/test_submissions.py",
@@ -67,10 +67,10 @@ SUBJECTS = {
         ),
     ),
     "inspector": Subject(
-        tuple(f"app/inspector/{name}.py" for name in INSPECTOR_RULES),
+        tuple(f"app/views/explorer/inspector/{name}.py" for name in INSPECTOR_RULES),
         tuple(f"tests/app/inspector/test_{name}.py" for name in ("*limits", "networks_and_rules", "ethereum", "forms")),
     ),
-    "locks": Subject(("app/inspector/script_paths.py",), ("tests/app/inspector/test_script_paths.py",)),
+    "locks": Subject(("app/views/explorer/inspector/script_paths.py",), ("tests/app/inspector/test_script_paths.py",)),
 }
 NEAR_MISSES = re.compile(
     r"core/(ReplaceComparisonOperator_(Lt_LtE|LtE_Lt|Gt_GtE|GtE_Gt|Eq_NotEq|NotEq_Eq|Is_IsNot|IsNot_Is)"

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import msgspec
 
-from app.lab.attacks import NETWORK_ATTACKS
+from app.base.storage.saves import Saves
+from app.run.attacks import NETWORK_ATTACKS
 from app.run.faults import parse_fault
-from app.storage.saves import Saves
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction
 from chain.replay import Bookmark, record

@@ -155,8 +155,8 @@ def find_moment(shot: Shot) -> int:
 
 async def take(shot: Shot) -> str:
     """Return the screenshot as SVG."""
-    from app.analytics.screens.analytics import AnalyticsView
-    from app.app import ChainroomApp
+    from app.terminal.application import ChainroomApp
+    from app.terminal.views.analytics.analytics import AnalyticsView
     from chain.units import TimeUs
 
     class StillApp(ChainroomApp):
@@ -189,9 +189,9 @@ async def take(shot: Shot) -> str:
 
 def fund_wallet(app: Any, moment_us: int) -> None:
     """Create a wallet with a test phrase, and let the faucet pay it, most recently just before the screenshot."""
-    from app.storage.encryption import CHEAPEST
-    from app.storage.keystore import Keystore
-    from app.storage.paths import get_wallet_file
+    from app.base.storage.encryption import CHEAPEST
+    from app.base.storage.keystore import Keystore
+    from app.base.storage.paths import get_wallet_file
     from chain.simulation.commands import RequestCoins
     from chain.units import COIN, SECOND, TimeUs
     from chain.wallet.secret import Secret

@@ -7,19 +7,19 @@ from typing import Any, NamedTuple
 import click
 from msgspec import to_builtins
 
-from app.analytics.market_tables import build_backtest_table, build_frontier_table, describe_portfolio
-from app.analytics.readings import Readings
-from app.analytics.verdict import NetworkVerdict, build_verdict, describe_weakest, get_mark
+from app.base.formatting import format_value
+from app.base.models import Cell, Table
+from app.base.storage.import_export import read_text
 from app.cli.base import json_option, print_json, print_table, print_text, protocol_option, saves_option
 from app.cli.completion import offer
 from app.cli.root import cli
 from app.cli.run import reopen
 from app.cli.sources import is_scenario, read_scenario, run_to
 from app.cli.wallet import open_keystore
-from app.formatting import format_value
 from app.run.csv_export import build_csv, make_harmless
-from app.storage.import_export import read_text
-from app.widgets.models import Cell, Table
+from app.views.analytics.market_tables import build_backtest_table, build_frontier_table, describe_portfolio
+from app.views.analytics.readings import Readings
+from app.views.analytics.verdict import NetworkVerdict, build_verdict, describe_weakest, get_mark
 from chain.analytics.allocation import Allocation
 from chain.analytics.analysis import Metric, find_metrics
 from chain.analytics.diagnosis import Diagnosis

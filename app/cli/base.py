@@ -20,12 +20,12 @@ from unicodedata import combining, east_asian_width
 
 import click
 
+from app.base.storage.atomic import STANDARD_STREAM
 from app.cli.failures import describe_outside_failure
-from app.storage.atomic import STANDARD_STREAM
 from chain.errors import ChainroomError
 
 if TYPE_CHECKING:
-    from app.storage.saves import Saves
+    from app.base.storage.saves import Saves
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -232,8 +232,8 @@ def get_state() -> GlobalOptions:
 
 def open_saves(state: GlobalOptions | None = None) -> "Saves":
     """Open the folder of saved runs. Notices go to standard error."""
-    from app.storage.paths import get_saves, get_shipped_saves
-    from app.storage.saves import Saves
+    from app.base.storage.paths import get_saves, get_shipped_saves
+    from app.base.storage.saves import Saves
 
     return Saves(get_saves((state or get_state()).saves), get_shipped_saves(), note)
 

@@ -8,14 +8,14 @@ from typing import Any, Final
 
 import click
 
+from app.base.formatting import plural
+from app.base.storage.installation import name_command
+from app.base.storage.protocol_files import is_protocol_path, load_protocol
+from app.base.storage.texts import find_path
 from app.cli.base import note, print_json, print_table, print_text, show_progress
 from app.cli.submitted_protocols import check_folder
-from app.formatting import plural
-from app.lab.chaos import run_batch
-from app.lab.watchdog import stop_endless_calls
-from app.storage.installation import name_command
-from app.storage.protocol_files import is_protocol_path, load_protocol
-from app.storage.texts import find_path
+from app.views.lab.chaos import run_batch
+from app.views.lab.watchdog import stop_endless_calls
 from chain.consensus.protocol_file import find_file_name
 from chain.consensus.registry import PROTOCOLS
 from chain.lab.compare import check_protocols

@@ -6,12 +6,12 @@ from typing import Any
 
 import click
 
+from app.base.storage.atomic import write_new
+from app.base.storage.installation import name_command
+from app.base.storage.paths import get_shipped_manual
 from app.cli.base import json_option, print_result, print_text, seed_option, work_through
 from app.cli.root import cli
 from app.cli.sources import read_scenario
-from app.storage.atomic import write_new
-from app.storage.installation import name_command
-from app.storage.paths import get_shipped_manual
 from chain.errors import InvalidInput
 from chain.lab.all_checks import CHECKS
 from chain.lab.checks import Check, CheckContext, compute_row

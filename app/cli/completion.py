@@ -13,7 +13,7 @@ from typing import Any
 import click
 from click.shell_completion import CompletionItem
 
-from app.storage import paths
+from app.base.storage import paths
 
 
 def _list_folders(ctx: click.Context, kind: str) -> list[Path]:

@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
+from app.base.storage.installation import name_command
 from app.cli.base import ascii_option, get_state
 from app.cli.dev import PORT
 from app.cli.root import cli
-from app.storage.installation import name_command
 
 if TYPE_CHECKING:
-    from app.contracts.captured_call import CapturedCall
+    from app.views.contracts.captured_call import CapturedCall
 
 TIMEOUT_S: Final = 70
 """A little more than the node allows itself."""
@@ -47,8 +47,8 @@ def fetch_call(port: int, key: str | None) -> "CapturedCall":
     """Ask the node for a transaction; without a hash, for its last one or failure. Raises ClickException."""
     import msgspec
 
-    from app.contracts.captured_call import CapturedCall
-    from app.widgets.text import clean
+    from app.base.text import clean
+    from app.views.contracts.captured_call import CapturedCall
 
     request = {"jsonrpc": "2.0", "id": 1, "method": "chainroom_debug", "params": [key]}
     body = _post(port, msgspec.json.encode(request))
@@ -78,7 +78,7 @@ def debug(key: str | None, port: int) -> None:
     captured = fetch_call(port, key)
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         raise click.ClickException("This command needs a terminal.")
-    from app.debug_app import DebugApp
+    from app.terminal.debug_app import DebugApp
 
     app = DebugApp(captured, captured.open_debugger(), ascii_glyphs=get_state().ascii)
     app.run()

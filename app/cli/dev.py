@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import click
 
+from app.base.storage.paths import get_home
 from app.cli.base import (
     note,
     open_saves,
@@ -21,7 +22,6 @@ from app.cli.base import (
 )
 from app.cli.completion import offer
 from app.cli.root import cli, version_option
-from app.storage.paths import get_home
 
 if TYPE_CHECKING:
     from socket import socket
@@ -187,9 +187,9 @@ def _print_banner(service: "Service", flags: DevFlags, url: str) -> None:
 
 def _build_console(port: int) -> "Console":
     """Return a console that knows the project in the current folder."""
-    from app.contracts.project import BuiltProject
+    from app.base.storage.installation import name_command
     from app.server.rpc.console import Console
-    from app.storage.installation import name_command
+    from app.views.contracts.project import BuiltProject
 
     options = [] if port == PORT else ["--port", str(port)]
     return Console(print_text, BuiltProject(Path.cwd()), name_command("debug", "last", *options))
@@ -334,8 +334,8 @@ def dev(
 
 def _print_farewell(service: "Service", flags: DevFlags, problem: str) -> None:
     """Print how to continue. Raises ClickException if a problem has kept the run from being saved."""
-    from app.storage.installation import name_command
-    from app.storage.paths import get_saves
+    from app.base.storage.installation import name_command
+    from app.base.storage.paths import get_saves
 
     directory = service.host.saves.directory
     words = ["dev", "last"] if directory == get_saves(None) else ["dev", "last", "--saves", str(directory.absolute())]

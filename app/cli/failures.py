@@ -8,7 +8,7 @@ import errno
 import sys
 from typing import Final
 
-from app.shell.crash_report import OUT_OF_MEMORY
+from app.base.crash_report import OUT_OF_MEMORY
 
 _ADVICE: Final = {
     errno.ENOSPC: "Free some disk space and try again.",

@@ -6,21 +6,21 @@ from typing import Final
 
 import click
 
+from app.base.text import clean
 from app.cli.base import json_option, print_result
 from app.cli.root import cli
-from app.inspector.blocks import RealBlock
-from app.inspector.checks import CheckOutcome, list_failed
-from app.inspector.esplora import SUGGESTED_SERVER, Esplora, is_query
-from app.inspector.ethereum import RealEthereumTransaction
-from app.inspector.ethereum_review import build_review
-from app.inspector.examples import EXAMPLES, GENESIS, build_example
-from app.inspector.forms import UnreadableData
-from app.inspector.networks import NETWORKS, Network
-from app.inspector.pages import NOUNS, REVIEW, list_facts
-from app.inspector.reading import Specimen, is_file, read_given, read_specimen
-from app.inspector.rules import Rules
-from app.inspector.transactions import RealTransaction
-from app.widgets.text import clean
+from app.views.explorer.inspector.blocks import RealBlock
+from app.views.explorer.inspector.checks import CheckOutcome, list_failed
+from app.views.explorer.inspector.esplora import SUGGESTED_SERVER, Esplora, is_query
+from app.views.explorer.inspector.ethereum import RealEthereumTransaction
+from app.views.explorer.inspector.ethereum_review import build_review
+from app.views.explorer.inspector.examples import EXAMPLES, GENESIS, build_example
+from app.views.explorer.inspector.forms import UnreadableData
+from app.views.explorer.inspector.networks import NETWORKS, Network
+from app.views.explorer.inspector.pages import NOUNS, REVIEW, list_facts
+from app.views.explorer.inspector.reading import Specimen, is_file, read_given, read_specimen
+from app.views.explorer.inspector.rules import Rules
+from app.views.explorer.inspector.transactions import RealTransaction
 
 EPILOG: Final = f"Instead of data, name an example: {', '.join((GENESIS, *EXAMPLES))}."
 

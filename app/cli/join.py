@@ -35,12 +35,12 @@ def join(address: str, code: str, name: str) -> None:
     base = address.rstrip("/") if "://" in address else f"http://{address.rstrip('/')}"
     if not base.startswith(("http://", "https://")):
         raise InvalidInput("address", address, "the address on the projector, such as 192.168.1.20:8000")
+    from app.base.storage.atomic import write_whole
+    from app.base.storage.paths import get_home
     from app.cli.wallet import open_keystore
     from app.cli.wallet.keys import create_wallet
-    from app.participant import Connection, Joined, get_device
-    from app.storage.atomic import write_whole
-    from app.storage.paths import get_home
-    from app.wallet.wallet import Wallets
+    from app.terminal.participant import Connection, Joined, get_device
+    from app.views.wallet.wallet import Wallets
 
     keystore = open_keystore()
     if not keystore.exists():

@@ -39,7 +39,7 @@ def lesson() -> None:
 @json_option
 def list_lessons(lists_units: bool, as_json: bool) -> None:
     """List the lessons of the course, then your own."""
-    from app.lessons.catalogue import find_lessons, list_headings
+    from app.course.catalogue import find_lessons, list_headings
 
     if lists_units:
         _list_groups(as_json)
@@ -69,7 +69,7 @@ def list_lessons(lists_units: bool, as_json: bool) -> None:
 
 
 def _list_groups(as_json: bool) -> None:
-    from app.lessons.sets import list_groups
+    from app.course.sets import list_groups
 
     groups = list_groups()
     fields = [{"name": name, "title": group.title, "lessons": group.lessons} for name, group in groups.items()]
@@ -89,12 +89,12 @@ def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None
     """
     from app.cli.root import open_interface
     from app.cli.waiting import wait_or_ask
-    from app.homework.assignment import Assignment, parse_student
-    from app.homework.links import read_set
-    from app.lessons.catalogue import trust_lesson
-    from app.lessons.history import read_attempts
-    from app.lessons.saving import resume_lesson
-    from app.lessons.sets import build_set, describe_set, remember_set
+    from app.course.catalogue import trust_lesson
+    from app.course.history import read_attempts
+    from app.course.homework.assignment import Assignment, parse_student
+    from app.course.homework.links import read_set
+    from app.course.saving import resume_lesson
+    from app.course.sets import build_set, describe_set, remember_set
     from app.run.sharing import is_link, write_line
 
     if len(names) == 1 and is_link(names[0]) and not os.path.isfile(names[0]):
@@ -118,7 +118,7 @@ def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None
         prepare = partial(Assignment(first, student).prepare_next_start, read_attempts(saves))
         start = wait_or_ask(prepare, partial(trust_lesson, first))
         line = write_line(start, start.now_us)
-    open_interface(line, first_page=() if chosen.is_single else ("homework.set_list:show_set", chosen, student))
+    open_interface(line, first_page=() if chosen.is_single else ("course.set_list:show_set", chosen, student))
 
 
 @lesson.command("check", short_help="Test a lesson file.")
@@ -138,7 +138,7 @@ def check_lesson(file: str, seeds: int, lists_outcomes: bool) -> None:
     Every value that a figure allows must succeed or end in a setback.
     """
     from app.cli.lesson_check import check
-    from app.lessons.catalogue import find_lesson
+    from app.course.catalogue import find_lesson
 
     check(find_lesson(file, checks_shipped=True), seeds, lists_outcomes=lists_outcomes)
 
@@ -147,11 +147,11 @@ def check_lesson(file: str, seeds: int, lists_outcomes: bool) -> None:
 @click.argument("save", shell_complete=offer("save"))
 def draft_lesson(save: str) -> None:
     """Draft a lesson from SAVE, a run with a bookmark at the start of each step."""
+    from app.base.storage.atomic import SHARED_MODE, make_directory, write_new
+    from app.base.storage.installation import name_program
     from app.cli.run import reopen
-    from app.lessons.catalogue import get_own
-    from app.lessons.draft import write_draft
-    from app.storage.atomic import SHARED_MODE, make_directory, write_new
-    from app.storage.installation import name_program
+    from app.course.catalogue import get_own
+    from app.course.draft import write_draft
 
     path = get_own() / f"{Path(save).stem}-draft.toml"
     text = write_draft(reopen(save), Path(save).stem)
@@ -187,15 +187,15 @@ def assign_lesson(
 
     A name can also be unit-NAME, exam-NAME or short-path, as "lesson list --units" shows them.
     """
-    from app.formatting import plural
-    from app.homework.assignment import choose_seed
-    from app.homework.class_list import read_class_list
-    from app.homework.gradebook import add_links
-    from app.homework.links import write_set_link
-    from app.lessons.sets import build_set
-    from app.storage.atomic import STANDARD_STREAM
-    from app.storage.installation import name_program
-    from app.storage.paths import get_site
+    from app.base.formatting import plural
+    from app.base.storage.atomic import STANDARD_STREAM
+    from app.base.storage.installation import name_program
+    from app.base.storage.paths import get_site
+    from app.course.homework.assignment import choose_seed
+    from app.course.homework.class_list import read_class_list
+    from app.course.homework.gradebook import add_links
+    from app.course.homework.links import write_set_link
+    from app.course.sets import build_set
 
     chosen = build_set(names)
     known = read_class_list(students, encoding)
@@ -241,8 +241,8 @@ def write_scorm(names: tuple[str, ...], site: str | None, target: Path | None, f
 
     It shows the browser version, resumes on any device, and reports a score. That score is not verified.
     """
-    from app.lessons.sets import build_set
-    from app.storage.paths import get_site
+    from app.base.storage.paths import get_site
+    from app.course.sets import build_set
     from app.web.scorm import build_package
 
     address = site or get_site()
@@ -256,7 +256,7 @@ def write_scorm(names: tuple[str, ...], site: str | None, target: Path | None, f
 
 
 def _write_list(target: Path, content: bytes, force: bool) -> None:
-    from app.storage.atomic import SHARED_MODE, STANDARD_STREAM, write_new, write_whole
+    from app.base.storage.atomic import SHARED_MODE, STANDARD_STREAM, write_new, write_whole
 
     is_stream = str(target) == STANDARD_STREAM
     (write_whole if force and not is_stream else write_new)(target, content, mode=SHARED_MODE)
@@ -315,12 +315,12 @@ def grade_homework(
 
     With --class, also write a copy of that list with the marks, which Moodle and Canvas can import.
     """
+    from app.base.storage.atomic import STANDARD_STREAM
+    from app.base.storage.errors import ExistingFile
     from app.cli.lesson_grade import grade_files, show_choices, show_grades
-    from app.homework.class_list import read_class_list
-    from app.homework.gradebook import add_marks
-    from app.lessons.sets import build_set
-    from app.storage.atomic import STANDARD_STREAM
-    from app.storage.errors import ExistingFile
+    from app.course.homework.class_list import read_class_list
+    from app.course.homework.gradebook import add_marks
+    from app.course.sets import build_set
 
     if students is None and (marks or column or points):
         raise click.UsageError("--marks, --column and --points need the class list: add --class FILE")

@@ -10,15 +10,15 @@ from typing import Any
 
 import click
 
+from app.base.formatting import format_clock, plural
 from app.cli.base import collect, note, print_text
 from app.cli.waiting import show_preparing
-from app.formatting import format_clock, plural
-from app.lab.batches import iter_results
-from app.lessons.checking import SeedResult, check_seed, measure_coverage
-from app.lessons.claims import ClaimVerdict, Examination, judge_claims, list_seeds
-from app.lessons.editions import get_edition
-from app.lessons.lesson import Lesson, LessonClaim, Setback, choose_rules
-from app.lessons.solving import FaultyLesson, SetbackId, Survey, Trial, survey_step, try_lesson
+from app.course.checking import SeedResult, check_seed, measure_coverage
+from app.course.claims import ClaimVerdict, Examination, judge_claims, list_seeds
+from app.course.editions import get_edition
+from app.course.lesson import Lesson, LessonClaim, Setback, choose_rules
+from app.course.solving import FaultyLesson, SetbackId, Survey, Trial, survey_step, try_lesson
+from app.views.lab.batches import iter_results
 from chain.rules_version import RULES_VERSION
 
 

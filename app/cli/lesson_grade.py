@@ -11,10 +11,11 @@ from typing import Final
 
 import click
 
+from app.base.storage.atomic import STANDARD_STREAM
 from app.cli.base import note, print_table, print_text, show_progress
-from app.homework.class_list import ClassList
-from app.homework.grading import HomeworkGrade, grade_submission
-from app.homework.report import (
+from app.course.homework.class_list import ClassList
+from app.course.homework.grading import HomeworkGrade, grade_submission
+from app.course.homework.report import (
     GRADE_COLUMNS,
     ClassReport,
     build_report,
@@ -23,11 +24,10 @@ from app.homework.report import (
     write_choices,
     write_grades,
 )
-from app.homework.submissions import Submission, find_submissions, name_files
-from app.lab.batches import iter_results
-from app.lessons.sets import LessonSet
+from app.course.homework.submissions import Submission, find_submissions, name_files
+from app.course.sets import LessonSet
 from app.run.csv_export import write_csv
-from app.storage.atomic import STANDARD_STREAM
+from app.views.lab.batches import iter_results
 from chain.work import UNLIMITED
 
 STEPS_PER_FILE: Final = 100

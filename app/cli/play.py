@@ -39,8 +39,8 @@ def watch() -> None:
     """
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         raise click.ClickException("This command needs a terminal.")
-    from app.audience import Audience
     from app.run.journal import find_journal
+    from app.terminal.audience import Audience
 
     directory = open_saves().directory
     find_journal(directory)  # reports a missing run before the screen switches

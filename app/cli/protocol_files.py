@@ -2,8 +2,8 @@
 
 from collections.abc import Iterable
 
-from app.storage.installation import name_command
-from app.storage.protocol_files import is_protocol_path, load_protocol
+from app.base.storage.installation import name_command
+from app.base.storage.protocol_files import is_protocol_path, load_protocol
 from chain.consensus.protocol_file import find_file_name
 
 KEY = "consensus.protocol"

@@ -8,8 +8,8 @@ from functools import partial
 
 import click
 
+from app.base.storage.installation import name_program
 from app.cli.base import RootGroup, ascii_option, debug_option, get_state, open_saves, saves_option
-from app.storage.installation import name_program
 
 COMMANDS = {
     "play": ("play", "Open the interface on a scenario or a saved run.", "scenario save"),
@@ -99,8 +99,8 @@ def open_interface(
         raise click.ClickException(f"The interface needs a terminal. Without one, use '{name_program()} run'.")
     gc.disable()  # until all has been imported, since nothing of it is garbage
     os.environ.setdefault("TEXTUAL_FPS", "120")  # read on import; halves the delay after a key press
-    from app.app import ChainroomApp
-    from app.storage.paths import get_saves
+    from app.base.storage.paths import get_saves
+    from app.terminal.application import ChainroomApp
 
     state = get_state()
     get_saves(state.saves)  # reports an invalid folder before the screen switches

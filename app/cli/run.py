@@ -6,6 +6,9 @@ from typing import Any
 import click
 import msgspec
 
+from app.base.formatting import format_amount, plural
+from app.base.storage.errors import ExistingFile, MissingFile
+from app.base.storage.saves import check_name
 from app.cli.base import (
     fault_option,
     force_option,
@@ -24,14 +27,11 @@ from app.cli.base import (
 from app.cli.completion import offer
 from app.cli.root import cli
 from app.cli.sources import SLICE_EVENTS, read_save, read_scenario, reporting_failure, run_to
-from app.formatting import format_amount, plural
 from app.run.checkpoints import Checkpoints
 from app.run.faults import add_faults, write_fault
 from app.run.run_cache import cache_run, skip_ahead
 from app.run.sharing import is_line
 from app.run.starting import name_chain
-from app.storage.errors import ExistingFile, MissingFile
-from app.storage.saves import check_name
 from chain.consensus.protocol_file import MissingProtocol, find_file_name
 from chain.errors import InvalidReplay
 from chain.ledger.parameters import LedgerParameters

@@ -23,15 +23,15 @@ from app.cli.root import cli
 from app.cli.secrets import PasswordSource, password_options
 
 if TYPE_CHECKING:
+    from app.base.storage.saves import SaveEntry
     from app.server.classroom.keys import ClassKeys
-    from app.storage.saves import SaveEntry
 
 FORMATS = {
-    ".png": "app.recording:draw_picture",
-    ".svg": "app.recording:draw_picture",
-    ".cast": "app.recording:build_film",
+    ".png": "app.terminal.recording:draw_picture",
+    ".svg": "app.terminal.recording:draw_picture",
+    ".cast": "app.terminal.recording:build_film",
     ".html": "app.web.handout:build_handout",
-    ".csv": "app.recording:build_table",
+    ".csv": "app.terminal.recording:build_table",
 }
 """The function that makes a file, by its suffix."""
 
@@ -87,8 +87,8 @@ def _get_row(entry: "SaveEntry") -> tuple[str, str, str, str, str]:
 @saves_option
 def show_save(save: str, as_json: bool) -> None:
     """Show the details of SAVE, a name or the path of a .json file."""
+    from app.base.storage.saves import read_entry
     from app.cli.sources import is_path, read_save
-    from app.storage.saves import read_entry
     from chain.units import TimeUs, format_time
 
     document = read_save(save)
@@ -121,13 +121,13 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
     elif (suffix := target.suffix.lower()) in FORMATS:
         from pkgutil import resolve_name
 
+        from app.base.storage.atomic import SHARED_MODE, write_new, write_whole
+        from app.base.storage.saves import LAST
         from app.cli.sources import read_save
         from app.run.csv_export import write_csv
         from app.run.session import LESSON
         from app.run.sharing import is_line
-        from app.storage.atomic import SHARED_MODE, write_new, write_whole
-        from app.storage.saves import LAST
-        from app.widgets.screenshot import build_png
+        from app.terminal.widgets.screenshot import build_png
 
         document = read_save(name)
         if not (name == LAST or is_line(name) or document["scenario"]["name"].startswith(LESSON)):
@@ -147,9 +147,9 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
 
 
 def _is_class(name: str) -> bool:
+    from app.base.storage.errors import StorageError
     from app.run.last_run import read_run
     from app.run.saved_classes import to_class_run
-    from app.storage.errors import StorageError
 
     try:
         return to_class_run(read_run(open_saves(), name)).has_people
@@ -158,20 +158,20 @@ def _is_class(name: str) -> bool:
 
 
 def _open_keys() -> "ClassKeys":
+    from app.base.storage.paths import get_home
     from app.server.authentication import Authenticator, read_secret
     from app.server.classroom.keys import ClassKeys
-    from app.storage.paths import get_home
 
     return ClassKeys(Authenticator(read_secret(get_home() / "server.key", note)), note)
 
 
 def _export_class(name: str, target: Path, password: PasswordSource, force: bool) -> Path:
     """Export a class with its keys, as it is now even if its server was killed. Return the file."""
-    from app.formatting import plural
+    from app.base.formatting import plural
+    from app.base.storage.errors import MissingFile
     from app.run.journal import find_journal
     from app.run.last_run import read_run, save_killed
     from app.server.classroom.keys import export_class
-    from app.storage.errors import MissingFile
 
     if target.suffix.lower() in FORMATS:
         raise click.UsageError(f"A {target.suffix} file can't hold keys. Use a name that ends in .json")
@@ -199,7 +199,7 @@ def import_save(source: Path, name: str | None, password: PasswordSource, force:
 
     If the file's name is not valid for a save, it gets the nearest one that is free.
     """
-    from app.storage.saves import CLASS_TABLE, open_save_file, read_save_file
+    from app.base.storage.saves import CLASS_TABLE, open_save_file, read_save_file
     from chain.replay import read
 
     document = read_save_file(source)

@@ -36,8 +36,8 @@ def list_scenarios(as_json: bool) -> None:
 @json_option
 def show_scenario(scenario: str, as_json: bool) -> None:
     """Print SCENARIO as written, or with --json all keys, including defaults."""
+    from app.base.storage.texts import read_text
     from app.cli.sources import SCENARIO_LIMIT_BYTES, find_scenario, read_scenario
-    from app.storage.texts import read_text
     from chain.scenario import to_table
 
     loaded = read_scenario(scenario)

@@ -13,11 +13,11 @@ from typing import Any, NamedTuple
 
 import click
 
+from app.base.storage import texts
+from app.base.storage.atomic import STANDARD_STREAM
+from app.base.storage.errors import MissingFile, StorageError, WeakPassword
+from app.base.storage.passwords import check_password
 from app.cli.base import note
-from app.storage import texts
-from app.storage.atomic import STANDARD_STREAM
-from app.storage.errors import MissingFile, StorageError, WeakPassword
-from app.storage.passwords import check_password
 from chain.wallet.mnemonic import NO_PASSPHRASE
 from chain.wallet.secret import Secret
 

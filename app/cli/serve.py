@@ -12,6 +12,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import click
 
+from app.base.formatting import plural
+from app.base.storage.errors import StorageError
+from app.base.storage.paths import get_home
 from app.cli.base import (
     note,
     open_saves,
@@ -24,10 +27,7 @@ from app.cli.base import (
 )
 from app.cli.completion import offer
 from app.cli.root import cli
-from app.formatting import plural
 from app.server.public_url import PublicUrl, read_public_url
-from app.storage.errors import StorageError
-from app.storage.paths import get_home
 
 if TYPE_CHECKING:
     from socket import socket
@@ -84,7 +84,7 @@ def _read_proxy(text: str) -> str:
 
 def invite(url: str, code: str) -> None:
     """Print the address and code to join, with a QR code that contains both."""
-    from app.widgets.qr_code import get_qr_rows
+    from app.terminal.widgets.qr_code import get_qr_rows
 
     light_on_dark = str.maketrans(" ▀▄█", "█▄▀ ")  # for dark terminals
     for row in get_qr_rows(f"{url}/#code={code}"):
@@ -94,7 +94,7 @@ def invite(url: str, code: str) -> None:
 
 def _begin_class(room: "Classroom", url: str) -> None:
     """Print how to join. A terminal may be on the projector, so the teacher's link goes into a file."""
-    from app.storage.atomic import write_whole
+    from app.base.storage.atomic import write_whole
 
     room.url = url
     link = f"{url}/#token={room.members.issue_teacher_token()}"

@@ -8,17 +8,17 @@ from typing import NamedTuple
 
 import click
 
+from app.base.formatting import format_clock, plural
+from app.base.storage.errors import StorageError
+from app.base.storage.saves import LAST, SaveDocument, Saves
 from app.cli.base import note
 from app.cli.protocol_files import leave_out_files
 from app.cli.sources import is_scenario, read_save, read_scenario
-from app.formatting import format_clock, plural
 from app.run.last_run import find_save, get_notes, is_requested, open_session, read_run, save_killed
 from app.run.saved_classes import ClassRun, continue_class, list_class_runs, open_class, to_class_run
 from app.run.session import Session
 from app.server.classroom.room import name_serve
 from app.server.rpc.chains import build_dev_chain, give_chain_id
-from app.storage.errors import StorageError
-from app.storage.saves import LAST, SaveDocument, Saves
 from chain.replay import read
 from chain.scenario import Scenario
 

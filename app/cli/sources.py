@@ -15,6 +15,11 @@ from pathlib import Path
 
 import click
 
+from app.base.storage.errors import MissingFile, StorageError
+from app.base.storage.file_names import has_suffix, remove_suffix
+from app.base.storage.paths import get_shipped_scenarios
+from app.base.storage.saves import SaveDocument, read_save_file
+from app.base.storage.texts import read_text
 from app.cli.base import get_state, note, open_saves, show_progress
 from app.cli.protocol_files import KEY, leave_out_files
 from app.run.checkpoints import Checkpoints
@@ -22,11 +27,6 @@ from app.run.new_run import warn_of_line, warn_of_memory
 from app.run.run_cache import cache_run
 from app.run.sharing import describe_failure, is_line, is_link, read_line
 from app.run.starting import list_scenarios
-from app.storage.errors import MissingFile, StorageError
-from app.storage.file_names import has_suffix, remove_suffix
-from app.storage.paths import get_shipped_scenarios
-from app.storage.saves import SaveDocument, read_save_file
-from app.storage.texts import read_text
 from chain.consensus.protocol_file import find_file_name
 from chain.consensus.registry import find_loaded
 from chain.errors import InvalidInput
@@ -50,7 +50,7 @@ def read_source(
         note(warning)
     if is_link(source) and not os.path.isfile(source):  # a file's name may begin with #
         from app.cli.waiting import wait_or_ask
-        from app.homework.links import prepare_link, trust_link  # slow to import
+        from app.course.homework.links import prepare_link, trust_link  # slow to import
 
         return wait_or_ask(partial(prepare_link, source, open_saves()), partial(trust_link, source))
     if is_line(source):

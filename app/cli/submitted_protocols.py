@@ -11,9 +11,9 @@ from typing import Any, Final
 
 import click
 
+from app.base.formatting import plural
+from app.base.storage.file_names import has_suffix
 from app.cli.base import note, print_result, show_progress
-from app.formatting import plural
-from app.storage.file_names import has_suffix
 from chain.errors import InvalidInput
 
 LEAST_S: Final = 120

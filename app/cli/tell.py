@@ -41,8 +41,8 @@ def narrate_run(source: str, until: str | None, seed: int | None, settings: tupl
 
     Enter alone pauses and continues, and Ctrl+C ends.
     """
+    from app.base.formatting import format_clock
     from app.cli.sources import check_is_sound, read_source, reporting_failure
-    from app.formatting import format_clock
     from app.run.starting import build_session
     from app.timeline.narrator import Narrator
     from chain.units import parse_span

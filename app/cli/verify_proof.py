@@ -8,9 +8,9 @@ from typing import Any
 
 import click
 
+from app.base.storage.texts import read_text
 from app.cli.base import json_option, print_result
 from app.cli.root import cli
-from app.storage.texts import read_text
 from chain.anchors import KIND as ANCHOR_KIND
 from chain.anchors import Verdict, verify_anchor
 from chain.errors import InvalidInput

@@ -9,7 +9,7 @@ from typing import Final, TypeVar
 import click
 
 from app.cli.base import show_progress
-from app.lessons.catalogue import SLOW_LESSON
+from app.course.catalogue import SLOW_LESSON
 from chain.errors import TooMuchWork
 from chain.snapshot import Report
 from chain.work import Job, finish

@@ -1,1 +1,1 @@
-"""The ten figures as typed data, and in ``screens`` their painters for a terminal."""
+"""The ten figures as typed data. The terminal and the page each have painters for them."""

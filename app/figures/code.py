@@ -15,7 +15,7 @@ TEXT: Final = "code-text"
 
 
 class Token(NamedTuple):
-    """A piece of source, with its pen from app/widgets/syntax.py."""
+    """A piece of source, with its pen from app/base/syntax.py."""
 
     pen: str
     text: str

@@ -5,8 +5,8 @@ from typing import Final
 
 import msgspec
 
+from app.base.formatting import count_zeros
 from app.figures.model import Figure, Part, State
-from app.formatting import count_zeros
 
 HASH_BITS: Final = 256
 DIGIT_BITS: Final = 4

@@ -12,12 +12,12 @@ from difflib import get_close_matches
 from functools import lru_cache
 from typing import Final, Literal, NamedTuple
 
-from app.formatting import FULL_CELLS, name_node
+from app.base.formatting import FULL_CELLS, name_node
+from app.base.text import clean
 from app.run.cache import per_world
 from app.run.index import get_index
 from app.run.lookalikes import shorten_apart
 from app.run.session import LESSON
-from app.widgets.text import clean
 from chain.errors import InvalidInput
 from chain.ledger.actions import Call, Create
 from chain.ledger.parameters import LedgerParameters

@@ -5,9 +5,9 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Final
 
-from app.commands import name_entry, name_key, name_keys
-from app.storage.errors import DamagedFile, NewerFile, StorageError
-from app.widgets.text import clean
+from app.base.commands import name_entry, name_key, name_keys
+from app.base.storage.errors import DamagedFile, NewerFile, StorageError
+from app.base.text import clean
 from chain.errors import ChainroomError, InvalidAddress, InvalidInput, RuleBroken
 
 ADVICE: Final[Mapping[str, str]] = MappingProxyType(

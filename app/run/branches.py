@@ -4,10 +4,10 @@ from collections.abc import Iterable, Iterator
 from itertools import count
 from typing import Any, NamedTuple
 
-from app.formatting import format_clock, format_coins
+from app.base.formatting import format_clock, format_coins
+from app.base.storage.saves import Saves, build_stem
 from app.run.command_words import describe_recorded
 from app.run.session import Session
-from app.storage.saves import Saves, build_stem
 from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.report import compute_report
 from chain.units import Address, TimeUs

@@ -21,9 +21,9 @@ import nacl
 import numpy as np
 
 import chain
-from app.storage.atomic import read_whole, write_whole
-from app.storage.errors import DamagedFile, MissingFile, StorageError
-from app.storage.paths import get_home
+from app.base.storage.atomic import read_whole, write_whole
+from app.base.storage.errors import DamagedFile, MissingFile, StorageError
+from app.base.storage.paths import get_home
 
 KEY_FILE: Final = "cache.key"
 _KEY_BYTES: Final = 32

@@ -13,15 +13,15 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from app.base.storage.atomic import explain_errors
+from app.base.storage.database import delete_database, get_lock_path
+from app.base.storage.file_names import list_files
+from app.base.storage.paths import get_saves
+from app.base.storage.saves import SUFFIX, SaveDocument, Saves, is_left
 from app.run.erasing import erase_snapshots
 from app.run.journal import SUFFIX as JOURNAL
 from app.run.journal import delete_unless_open
 from app.run.session import LESSON
-from app.storage.atomic import explain_errors
-from app.storage.database import delete_database, get_lock_path
-from app.storage.file_names import list_files
-from app.storage.paths import get_saves
-from app.storage.saves import SUFFIX, SaveDocument, Saves, is_left
 
 _OWN_FILE: Final = re.compile(r".+\.(json(\.bak|\.(damaged|unreadable)-.+|\..+\.tmp)*|journal)")
 _ID: Final = re.compile(rb'\\"id\\": ?\\"([0-9a-f]{8})\\", ?\\"opened_s')

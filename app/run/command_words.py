@@ -9,8 +9,8 @@ from typing import Final
 
 import msgspec
 
-from app.formatting import format_coins, format_hashes, format_span, join_names, plural, to_sentence
-from app.run.actions import describe_action
+from app.base.formatting import format_coins, format_hashes, format_span, join_names, plural, to_sentence
+from app.run.action_words import describe_action
 from app.run.address_holders import Holders
 from app.run.command_sentences import ENDINGS, choose_sentences
 from app.run.fault_words import NameNode, describe_fault, is_link, list_locations, name_location, name_nodes

@@ -12,9 +12,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Final
 
-from app.formatting import format_amount
-from app.storage.atomic import SHARED_MODE, STANDARD_STREAM, write_new, write_whole
-from app.widgets.text import clean
+from app.base.formatting import format_amount
+from app.base.storage.atomic import SHARED_MODE, STANDARD_STREAM, write_new, write_whole
+from app.base.text import clean
 from chain.ledger.parameters import LedgerParameters
 from chain.simulation.rows import build_rows, describe_transaction
 from chain.simulation.world import World

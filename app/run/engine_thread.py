@@ -15,7 +15,7 @@ import time
 from collections.abc import Callable
 from typing import Final, Generic, TypeVar
 
-from app.background import IS_POSSIBLE
+from app.base.background import IS_POSSIBLE
 from chain.contracts.evm.frame import set_give_way
 
 T = TypeVar("T")

@@ -5,13 +5,13 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
+from app.base.storage.atomic import explain_errors
+from app.base.storage.database import backup_of, follow_links, get_lock_path
+from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
+from app.base.storage.saves import SaveDocument, Saves, read_save_file
 from app.run.journal import delete_abandoned
 from app.run.last_run import continues, read_run
 from app.run.run_cache import keep_only
-from app.storage.atomic import explain_errors
-from app.storage.database import backup_of, follow_links, get_lock_path
-from app.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
-from app.storage.saves import SaveDocument, Saves, read_save_file
 from chain.errors import ChainroomError
 from chain.replay import RunDocument, read
 

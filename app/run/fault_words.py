@@ -5,7 +5,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Final
 
-from app.formatting import FULL_CELLS, join_names, name_node
+from app.base.formatting import FULL_CELLS, join_names, name_node
 from chain.network.placement import BRIDGE, SLUGS
 from chain.network.regions import NAMES
 from chain.simulation.commands import FaultCommand, Partition

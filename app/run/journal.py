@@ -2,7 +2,7 @@
 
 Each line is a JSON object. The first one identifies the run. Every line contains the new commands and digests, the
 current time and all bookmarks, so that together they form a saved run (chain/replay.py). Lines also contain what is on
-screen, for spectators (app/audience.py), and when they were written.
+screen, for spectators (app/terminal/audience.py), and when they were written.
 
 A crash can cut off the last line, which is then ignored. Any other damage is found by a checksum in each line, which
 continues that of the line before. The run is then restored as far as possible (journal_repair.py), and the journal is
@@ -23,11 +23,11 @@ from typing import Any, Final, NamedTuple
 
 import msgspec
 
+from app.base.storage.atomic import FILE_MODE, explain_errors, make_directory
+from app.base.storage.errors import MissingFile, NewerFile, StorageBusy, StorageError
+from app.base.storage.saves import SaveDocument
 from app.run.journal_repair import repair_run
 from app.run.session import Session
-from app.storage.atomic import FILE_MODE, explain_errors, make_directory
-from app.storage.errors import MissingFile, NewerFile, StorageBusy, StorageError
-from app.storage.saves import SaveDocument
 from chain.errors import InvalidReplay
 from chain.replay import FORMAT, FORMAT_VERSION, LINE, get_format_version, read, record
 from chain.rules_version import RULES_VERSION

@@ -16,7 +16,13 @@ from typing import Any, Final
 
 import msgspec
 
-from app.commands import name_key
+from app.base.commands import name_key
+from app.base.models import ExperimentResult
+from app.base.storage.database import set_aside
+from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
+from app.base.storage.import_export import read_path
+from app.base.storage.installation import name_command, name_program
+from app.base.storage.saves import LAST, SaveDocument, Saves, is_left, read_save_file
 from app.run.checkpoints import Checkpoints
 from app.run.class_stamp import read_stamp
 from app.run.journal import NOTES, PAUSED, Abandoned, list_pauses, take_abandoned
@@ -32,12 +38,6 @@ from app.run.starting import (
     read_own_from,
     record_session,
 )
-from app.storage.database import set_aside
-from app.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
-from app.storage.import_export import read_path
-from app.storage.installation import name_command, name_program
-from app.storage.saves import LAST, SaveDocument, Saves, is_left, read_save_file
-from app.widgets.models import ExperimentResult
 from chain.consensus.protocol_file import MissingProtocol
 from chain.errors import ChainroomError, InvalidReplay
 from chain.ledger.parameters import MAINNET

@@ -15,7 +15,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 from msgspec.structs import replace
 
-from app.formatting import format_span
+from app.base.formatting import format_span
 from app.run.sharing import find_line_scenario
 from chain.consensus.registry import MANY_VOTES, ONE_VOTE_EACH
 from chain.errors import InvalidScenario

@@ -7,7 +7,7 @@ then happens, under every protocol and every fault.
 from fractions import Fraction
 from typing import Final, NamedTuple
 
-from app.formatting import format_span
+from app.base.formatting import format_span
 from app.run import reasons
 from app.run.heads import get_node_head
 from app.run.liveness import Liveness, get_interval_us

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
-from app.formatting import format_amount
+from app.base.formatting import format_amount
 from app.run.transaction_view import State, TransactionView
 from chain.ledger.actions import Action, Batch
 from chain.ledger.parameters import LedgerParameters

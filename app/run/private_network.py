@@ -1,8 +1,8 @@
 """What a private network puts on a chain: commitments to texts for members, and anchors in a public chain."""
 
-from app.commands import name_key
-from app.formatting import name_node, shorten_hash
-from app.widgets.models import Explanation, NamedValue
+from app.base.commands import name_key
+from app.base.formatting import name_node, shorten_hash
+from app.base.models import Explanation, NamedValue
 from chain.anchors import Verdict, verify_anchor
 from chain.ledger.actions import Commit
 from chain.ledger.transaction import SignedTransaction

@@ -3,7 +3,7 @@
 from itertools import islice
 from typing import NamedTuple
 
-from app.formatting import format_coins
+from app.base.formatting import format_coins
 from app.run.cache import per_world
 from app.run.heads import get_node_head
 from app.run.reasons import NodeRefusal

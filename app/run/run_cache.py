@@ -23,13 +23,13 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from app.background import IS_POSSIBLE
+from app.base.background import IS_POSSIBLE
+from app.base.storage.atomic import explain_errors, make_directory, write_whole
+from app.base.storage.errors import DamagedFile, StorageError
+from app.base.storage.paths import get_cache
 from app.run.cache_seal import read_body, read_head, seal
 from app.run.checkpoints import Checkpoints
 from app.run.index import get_index
-from app.storage.atomic import explain_errors, make_directory, write_whole
-from app.storage.errors import DamagedFile, StorageError
-from app.storage.paths import get_cache
 from chain.consensus.protocol_file import find_file_name
 from chain.errors import ChainroomError
 from chain.replay import Replay, RunDocument

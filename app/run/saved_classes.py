@@ -11,11 +11,11 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from app.base.storage.errors import MissingFile, StorageError
+from app.base.storage.saves import LAST, SaveDocument, Saves
 from app.run.class_stamp import ClassStamp, read_stamp
 from app.run.last_run import CLASS_NODES, get_notes, open_session, read_run, save_killed
 from app.run.session import LESSON, Session
-from app.storage.errors import MissingFile, StorageError
-from app.storage.saves import LAST, SaveDocument, Saves
 from chain.errors import ChainroomError, CommandRefused, InvalidReplay, InvalidScenario, InvalidTransaction
 from chain.replay import read
 from chain.rules_version import RULES_VERSION

@@ -19,12 +19,12 @@ from typing import Protocol
 import msgspec
 from msgspec import field
 
-from app.commands import NOW_KEY, name_key
+from app.base.commands import NOW_KEY, name_key
+from app.base.models import ExperimentResult
 from app.run.checkpoints import Checkpoints
 from app.run.engine_thread import Job
 from app.run.index import get_index
 from app.run.run_cache import iter_cached
-from app.widgets.models import ExperimentResult
 from chain.errors import CommandRefused, InvalidTransaction, SimulationFailed
 from chain.ledger.block_run import runs_code
 from chain.replay import Bookmark, Replay
@@ -129,7 +129,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
     asked: Asked | None = None
     """The question to answer, in a participant's terminal."""
     send: Callable[[msgspec.Struct], None] | None = None
-    """Sends commands to the remote run that this one mirrors (app/participant.py). None for local runs."""
+    """Sends commands to the remote run that this one mirrors (app/terminal/participant.py). None for local runs."""
     own_node: int | None = None
     """The node of the participant who sends them."""
     away: str = ""

@@ -15,10 +15,10 @@ from urllib.parse import parse_qsl, unquote
 
 import msgspec
 
+from app.base.storage.installation import name_command
+from app.base.storage.paths import get_shipped_scenarios
 from app.run.run_cache import iter_cached
 from app.run.session import LESSON
-from app.storage.installation import name_command
-from app.storage.paths import get_shipped_scenarios
 from chain.consensus.protocol_file import find_file_name
 from chain.encoding import build_reader, encode
 from chain.errors import ChainroomError, InvalidInput, InvalidProtocol, InvalidReplay
@@ -76,7 +76,7 @@ class MomentLine(NamedTuple):
 
 
 def is_link(text: str) -> bool:
-    """Return whether a text looks like a link (app/homework/links.py)."""
+    """Return whether a text looks like a link (app/course/homework/links.py)."""
     return text.strip().startswith(("http://", "https://", "#"))
 
 

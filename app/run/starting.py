@@ -10,17 +10,17 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.formatting import format_clock
+from app.base.formatting import format_clock
+from app.base.models import Choice
+from app.base.storage.errors import ExistingFile
+from app.base.storage.paths import get_shipped_scenarios
+from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves, fit_name, is_left
 from app.run.branches import SUFFIX as FUTURE
 from app.run.briefs import RECORDING_BRIEFS, SCENARIO_BRIEFS
 from app.run.journal import PAUSED, list_pauses
 from app.run.run_cache import skip_ahead
 from app.run.session import LESSON, Session
 from app.run.sharing import is_line, read_line
-from app.storage.errors import ExistingFile
-from app.storage.paths import get_shipped_scenarios
-from app.storage.saves import LAST, SaveDocument, SaveEntry, Saves, fit_name, is_left
-from app.widgets.models import Choice
 from chain.ledger.parameters import MAINNET
 from chain.randomness import draw_below
 from chain.replay import Replay, RunDocument, record

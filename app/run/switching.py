@@ -16,7 +16,7 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.formatting import format_clock, format_coins, format_span, plural
+from app.base.formatting import format_clock, format_coins, format_span, plural
 from app.run.command_words import name_command
 from app.run.new_run import describe_adaptation, set_protocol, warn_of_memory
 from chain.adversary.byzantine import Byzantine

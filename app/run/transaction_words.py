@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from app.formatting import (
+from app.base.formatting import (
     FULL_CELLS,
     format_coins,
     format_per_gas,
@@ -12,12 +12,12 @@ from app.formatting import (
     shorten_hash,
     to_sentence,
 )
+from app.base.models import Explanation, Tone
+from app.base.text import clean
 from app.run import reasons
-from app.run.actions import describe_action
+from app.run.action_words import describe_action
 from app.run.address_holders import Holders
 from app.run.transaction_view import State, TransactionView, TransactionViews
-from app.widgets.models import Explanation, Tone
-from app.widgets.text import clean
 from chain.contracts.abi import Abi
 from chain.ledger.actions import Batch, Call, Create, Deposit, Exit, Transfer, Vote
 from chain.simulation.world import World

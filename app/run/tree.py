@@ -2,11 +2,11 @@
 
 from typing import Final
 
-from app.formatting import name_maker, name_node
+from app.base.formatting import name_maker, name_node
+from app.base.models import BlockState, ChainBlock, Followers
 from app.run.cache import per_world
 from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
 from app.run.index import get_index
-from app.widgets.models import BlockState, ChainBlock, Followers
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.facts import compute_heads, get_online_heads, is_ancestor, is_heaviest_followed

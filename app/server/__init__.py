@@ -1,0 +1,1 @@
+"""The HTTP API of a run, a class on it, and JSON-RPC."""

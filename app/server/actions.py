@@ -3,11 +3,11 @@
 import re
 from typing import Final
 
-from app.actions.language import MAKER, parse_actions
-from app.formatting import FULL_CELLS, name_node, to_sentence
-from app.lab.attacks import NETWORK_ATTACKS
-from app.lab.war_game import describe_winner
+from app.base.formatting import FULL_CELLS, name_node, to_sentence
+from app.run.actions.language import MAKER, parse_actions
 from app.run.address_holders import find_people
+from app.run.attacks import NETWORK_ATTACKS
+from app.run.attacks.war_game import describe_winner
 from app.run.command_words import name_command
 from app.run.faults import list_endings
 from app.server.errors import Refusal

@@ -20,6 +20,7 @@ from starlette.staticfiles import StaticFiles
 from starlette.types import ASGIApp, Receive, Scope, Send
 from uvicorn.protocols.http.auto import AutoHTTPProtocol
 
+from app.base.storage.paths import get_shipped_site, list_site_folders
 from app.server.authentication import BODY_LIMIT_BYTES, DEV_BODY_LIMIT_BYTES, HEALTH, Authenticator, Guard, allow
 from app.server.class_api import PREFIX, build_class_api
 from app.server.classroom.room import Classroom
@@ -40,7 +41,6 @@ from app.server.rpc.caller import Service
 from app.server.rpc.chains import list_accounts
 from app.server.rpc.console import Console
 from app.server.rpc.transport import answer, meet, rpc
-from app.storage.paths import get_shipped_site, list_site_folders
 from app.web.files import STATIC
 
 REQUEST_S: Final = 10

@@ -18,11 +18,11 @@ from starlette.datastructures import Headers
 from starlette.requests import HTTPConnection
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
+from app.base.storage.atomic import read_whole, write_whole
+from app.base.storage.database import Notice, hold_file, log_notice, set_aside
+from app.base.storage.errors import DamagedFile, MissingFile
 from app.server.errors import build_error, build_rpc_error
 from app.server.rate_limit import RateLimit
-from app.storage.atomic import read_whole, write_whole
-from app.storage.database import Notice, hold_file, log_notice, set_aside
-from app.storage.errors import DamagedFile, MissingFile
 
 Role = Literal["reader", "participant", "teacher"]
 ROLES: Final[tuple[Role, ...]] = get_args(Role)  # each includes the permissions of those before it

@@ -10,11 +10,11 @@ from pydantic import BaseModel, Field
 from starlette.exceptions import HTTPException
 from starlette.requests import Request
 
-from app.formatting import to_sentence
+from app.base.crash_report import OUT_OF_MEMORY
+from app.base.formatting import to_sentence
+from app.base.storage.errors import MissingFile, StorageError
 from app.run.advice import explain_mistake
 from app.run.journal import NotStored
-from app.shell.crash_report import OUT_OF_MEMORY
-from app.storage.errors import MissingFile, StorageError
 from chain.errors import ChainroomError, InvalidInput, RuleBroken, SimulationFailed
 
 

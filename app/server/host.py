@@ -13,14 +13,14 @@ from typing import Any, Final
 
 import msgspec
 
+from app.base.storage.errors import StorageError
+from app.base.storage.saves import Saves
 from app.run.index import get_index
 from app.run.journal import Journal
 from app.run.last_run import build_document, keep_run
 from app.run.run_cache import cache_run
 from app.run.session import Session
 from app.run.sharing import describe_failure
-from app.storage.errors import StorageError
-from app.storage.saves import Saves
 from chain.errors import ChainroomError, CommandRefused, InvalidTransaction
 from chain.simulation.commands import Command
 from chain.simulation.simulation import Failure

@@ -4,8 +4,8 @@ import js
 import msgspec
 from pyodide.ffi import to_js
 
-from app.storage.paths import get_saves, get_shipped_saves
-from app.storage.saves import Saves
+from app.base.storage.paths import get_saves, get_shipped_saves
+from app.base.storage.saves import Saves
 
 
 def send(name: str, value: object = None) -> None:

@@ -7,8 +7,8 @@ from typing import Any
 
 import msgspec
 
-from app.formatting import to_sentence
-from app.storage.paths import get_site
+from app.base.formatting import to_sentence
+from app.base.storage.paths import get_site
 from app.tab.bridge import send, send_file
 from app.tab.loop import PAUSE_S, TURN_S
 from app.web.desk import Choices, Desk

@@ -7,7 +7,7 @@ from textual.driver import Driver
 from textual.geometry import Size
 
 from app.tab.bridge import write
-from app.widgets.internals import XTermParser
+from app.terminal.widgets.internals import XTermParser
 
 ON = "\x1b[?1049h\x1b[?25l\x1b[?2026$p"
 OFF = "\x1b[?1049l\x1b[?25h"

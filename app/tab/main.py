@@ -16,16 +16,16 @@ from typing import TYPE_CHECKING, Any
 
 import msgspec
 
-from app.formatting import to_sentence
-from app.homework.hand_in import build_set_hand_in
-from app.homework.links import LESSON_KEY, read_set, trust_link
-from app.lessons.catalogue import SLOW_LESSON
-from app.lessons.saving import build_hand_in, save_lesson
+from app.base.formatting import to_sentence
+from app.base.storage.archives import UnreadableArchive
+from app.base.storage.paths import get_home
+from app.base.storage.persistence import PERSISTENCE
+from app.course.catalogue import SLOW_LESSON
+from app.course.homework.hand_in import build_set_hand_in
+from app.course.homework.links import LESSON_KEY, read_set, trust_link
+from app.course.saving import build_hand_in, save_lesson
 from app.run.journal import SUFFIX
 from app.run.last_run import is_own, save_killed
-from app.storage.archives import UnreadableArchive
-from app.storage.paths import get_home
-from app.storage.persistence import PERSISTENCE
 from app.tab.bridge import open_saves, send, send_file
 from app.tab.loop import TabLoop, finish_in_turns
 from app.tab.merge import Merge, import_archive, read_export
@@ -38,9 +38,9 @@ from chain.errors import ChainroomError, TooMuchWork
 from chain.wallet.secret import Secret
 
 if TYPE_CHECKING:
-    from app.app import ChainroomApp
     from app.tab.desk import DeskHost
     from app.tab.projector import TabServer
+    from app.terminal.application import ChainroomApp
 
 
 @dataclass

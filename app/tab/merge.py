@@ -12,25 +12,25 @@ from pathlib import Path, PurePosixPath
 from tempfile import TemporaryDirectory
 from typing import Final
 
-from app.commands import name_key
-from app.contracts import own_contracts
-from app.formatting import plural
+from app.base.commands import name_key
+from app.base.formatting import plural
+from app.base.storage.accounts import LABEL_LIMIT
+from app.base.storage.archives import UnreadableArchive, read_archive, unwrap
+from app.base.storage.atomic import make_directory, write_new, write_whole
+from app.base.storage.database import backup_of, change_database, get_document, put_document, read_database
+from app.base.storage.errors import StorageError
+from app.base.storage.file_names import has_suffix, remove_suffix
+from app.base.storage.keystore import Keystore
+from app.base.storage.paths import get_home, get_saves, get_settings_file, get_wallet_file
+from app.base.storage.saves import LAST, NAME_LIMIT, SUFFIX, Saves, fit_name
+from app.base.storage.settings import SETTINGS, SETTINGS_FILE, Settings
+from app.base.storage.wallet_files import FIRST_FILE, MAX_WALLETS, choose_path, get_free_path, list_wallets
+from app.run.contracts import own_contracts
 from app.run.journal import take_abandoned
 from app.run.last_run import keep_run
-from app.storage.accounts import LABEL_LIMIT
-from app.storage.archives import UnreadableArchive, read_archive, unwrap
-from app.storage.atomic import make_directory, write_new, write_whole
-from app.storage.database import backup_of, change_database, get_document, put_document, read_database
-from app.storage.errors import StorageError
-from app.storage.file_names import has_suffix, remove_suffix
-from app.storage.keystore import Keystore
-from app.storage.paths import get_home, get_saves, get_settings_file, get_wallet_file
-from app.storage.saves import LAST, NAME_LIMIT, SUFFIX, Saves, fit_name
-from app.storage.settings import SETTINGS, SETTINGS_FILE, Settings
-from app.storage.wallet_files import FIRST_FILE, MAX_WALLETS, choose_path, get_free_path, list_wallets
-from app.wallet import labels
-from app.wallet.address_book import CONTACTS_FILE, AddressBook
-from app.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
+from app.views.wallet import labels
+from app.views.wallet.address_book import CONTACTS_FILE, AddressBook
+from app.views.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
 from chain.errors import ChainroomError
 from chain.wallet.address import encode_address
 

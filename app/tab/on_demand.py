@@ -9,7 +9,7 @@ from typing import Final
 import js
 from pyodide.ffi import JsException
 
-from app.storage.archives import UnreadableArchive, read_archive
+from app.base.storage.archives import UnreadableArchive, read_archive
 from chain.errors import ChainroomError
 
 ARCHIVES: Final = {

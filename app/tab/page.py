@@ -6,8 +6,8 @@ import time
 from contextlib import suppress
 from typing import Any, Final
 
-from app.formatting import to_sentence
-from app.lessons.catalogue import SLOW_LESSON
+from app.base.formatting import to_sentence
+from app.course.catalogue import SLOW_LESSON
 from app.run.advice import explain_mistake
 from app.run.last_run import save_killed
 from app.run.session import SLICE_S, Session

@@ -9,28 +9,28 @@ import msgspec
 import segno
 from textual.widgets import Input, Static, TextArea
 
-from app.app import ChainroomApp
-from app.formatting import format_amount
-from app.homework.links import prepare_link, read_assignment
-from app.lessons.lesson import get_student
-from app.lessons.saving import resume_lesson
+from app.base.formatting import format_amount
+from app.base.storage.atomic import write_whole
+from app.base.storage.import_export import get_exports
+from app.base.storage.paths import get_home, get_site, get_wallet_file
+from app.base.storage.saves import Saves
+from app.base.storage.wallet_files import get_free_path
+from app.base.text import clean, list_keys
+from app.course.homework.links import prepare_link, read_assignment
+from app.course.lesson import get_student
+from app.course.saving import resume_lesson
 from app.run.address_holders import Holders
 from app.run.journal import SUFFIX, read_journal
 from app.run.last_run import choose_own
 from app.run.session import Session
 from app.run.sharing import is_line, is_reproduced, write_line
-from app.run_app import PAY
-from app.shell.accessibility import takes_letters
-from app.storage.atomic import write_whole
-from app.storage.import_export import get_exports
-from app.storage.paths import get_home, get_site, get_wallet_file
-from app.storage.saves import Saves
-from app.storage.wallet_files import get_free_path
 from app.tab.bridge import open_saves, send, send_file
 from app.tab.merge import POSITION_FILE
-from app.timeline.screens.bookmarks import name_open_page
-from app.wallet.screens.wallet import WalletView
-from app.widgets.text import clean, list_keys
+from app.terminal.application import ChainroomApp
+from app.terminal.run_app import PAY
+from app.terminal.shell.accessibility import takes_letters
+from app.terminal.timeline.bookmarks import name_open_page
+from app.terminal.views.wallet.wallet import WalletView
 from chain.errors import ChainroomError, TooMuchWork
 from chain.ledger.actions import Transfer
 from chain.simulation.history import SHORT_DIGEST_BYTES

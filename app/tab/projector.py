@@ -9,6 +9,8 @@ from urllib.parse import unquote
 import msgspec
 from starlette.types import Message
 
+from app.base.storage.persistence import PERSISTENCE
+from app.base.storage.saves import Saves
 from app.run.last_run import save_killed
 from app.run.saved_classes import list_class_runs, open_class
 from app.run.session import Session
@@ -17,8 +19,6 @@ from app.server.authentication import SECRET_BYTES, Authenticator
 from app.server.class_api import build_class_api
 from app.server.classroom.room import Classroom
 from app.server.host import SessionHost
-from app.storage.persistence import PERSISTENCE
-from app.storage.saves import Saves
 from app.tab.bridge import open_saves, send
 from chain.errors import InvalidReplay
 

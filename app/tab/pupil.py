@@ -9,12 +9,12 @@ import msgspec
 from pyodide.ffi import JsException, create_proxy, to_js
 from textual.widgets import Static
 
-from app.participant import RETRY_S, Connection, Joined, get_device
-from app.storage.atomic import write_whole
-from app.storage.paths import get_home, get_site
+from app.base.storage.atomic import write_whole
+from app.base.storage.paths import get_home, get_site
 from app.tab.bridge import send
-from app.wallet.screens.create import CreateWallet
-from app.wallet.screens.restore import RestoreWallet
+from app.terminal.participant import RETRY_S, Connection, Joined, get_device
+from app.terminal.wallet_dialogs.create import CreateWallet
+from app.terminal.wallet_dialogs.restore import RestoreWallet
 from chain.errors import CommandRefused
 
 LOST = "The class does not answer. Try again when it is back."
@@ -34,7 +34,7 @@ async def ask(path: str, token: str = "", **options: Any) -> tuple[int, Any]:
 
 
 class TabConnection(Connection):
-    """The browser's counterpart of ``app.participant.Connection``."""
+    """The browser's counterpart of ``app.terminal.participant.Connection``."""
 
     def __init__(self) -> None:
         self.lines: list[dict[str, Any]] = []

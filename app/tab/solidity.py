@@ -6,11 +6,11 @@ from typing import Any, Final
 
 import js
 
-from app.commands import name_key
-from app.contracts.compiler import fail
-from app.contracts.solidity.packages import SITE_FILES, SOLC, NpmPackage
-from app.contracts.solidity.pragmas import Pragma
-from app.contracts.solidity.toolchain import PINNED, Compiler, use_toolchain
+from app.base.commands import name_key
+from app.views.contracts.compiler import fail
+from app.views.contracts.solidity.packages import SITE_FILES, SOLC, NpmPackage
+from app.views.contracts.solidity.pragmas import Pragma
+from app.views.contracts.solidity.toolchain import PINNED, Compiler, use_toolchain
 
 POLL_S: Final = 0.05
 

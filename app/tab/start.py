@@ -7,7 +7,7 @@ from importlib import import_module
 from app.tab import crypto, on_demand
 
 USED_LATER = (
-    *("app.autosave", "app.contracts.exploits", "app.run.last_run", "app.timeline.timeline", "numpy.ma"),
+    *("app.terminal.autosave", "app.views.contracts.exploits", "app.run.last_run", "app.timeline.timeline", "numpy.ma"),
     *("rich._unicode_data.unicode17-0-0", "textual.drivers.headless_driver", "textual.layouts.factory"),
     *("textual.layouts.stream", "textual.pilot", "textual.scrollbar"),
 )
@@ -30,6 +30,6 @@ def import_program(has_terminal: bool) -> object:
 def import_terminal() -> None:
     """Import Textual and the program's views."""
     gc.disable()  # until the program has started
-    views = [tab.module for tab in import_module("app.main_screen").TABS]
+    views = [tab.module for tab in import_module("app.terminal.main_screen").TABS]
     for module in ("app.tab.driver", "app.tab.program", *views, *USED_LATER):
         import_module(module)

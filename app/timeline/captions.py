@@ -6,16 +6,16 @@ from collections.abc import Callable, Iterator
 from itertools import islice
 from typing import Final, NamedTuple
 
-from app.commands import name_key
-from app.formatting import format_amount, format_clock, join_names, name_maker, plural
-from app.network.map import get_newest, get_spread
-from app.protocols.events import get_log
-from app.protocols.presentation import get_making, get_presentation
+from app.base.commands import name_key
+from app.base.formatting import format_amount, format_clock, join_names, name_maker, plural
 from app.run.command_words import describe_recorded, find_transaction
 from app.run.last_run import is_own
 from app.run.lesson_marks import read_mark
+from app.run.protocols.events import get_log
+from app.run.protocols.presentation import get_making, get_presentation
 from app.run.session import Session
 from app.timeline.headlines import find_shown_story
+from app.views.network.map import get_newest, get_spread
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.parameters import TRANSFER_GAS
 from chain.network.placement import BRIDGE
@@ -80,7 +80,7 @@ def build_lines(session: Session, is_presenting: bool, is_taught: bool) -> tuple
     is_shown = is_presenting or session.replay is not None or bool(note)
     attack = None if is_shown else _describe_attack(session, _find_command(session)[0])
     if attack and not is_taught and is_own(session):
-        from app.lab.attacks import describe_attack
+        from app.run.attacks import describe_attack
 
         note = WAY_BACK if describe_attack(session.simulation.world, session.cursor_us).is_over else note
     return tuple(filter(None, (build_caption(session), note))) if is_shown or attack else ()
@@ -158,7 +158,7 @@ def _describe_attack(session: Session, commanded_us: int) -> RunCaption | None:
     stays_us = get_stay(session)
     if not world.history.commands:
         return None
-    from app.lab.attacks import describe_attack  # slow to import, and most runs have no attack
+    from app.run.attacks import describe_attack  # slow to import, and most runs have no attack
 
     attack = describe_attack(world, at_us, is_recent=True)
     if not attack.text or attack.since_us < commanded_us > at_us - stays_us:

@@ -8,10 +8,10 @@ from bisect import bisect_right
 from functools import lru_cache
 from typing import Final
 
-from app.follow.journey import measure_wave
 from app.run.session import SPEEDS, Session
 from app.run.transaction_view import TransactionViews
 from app.timeline.captions import is_caption
+from app.timeline.follow.journey import measure_wave
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import decode_transaction
 from chain.simulation.commands import CommandEntry, SubmitTransaction

@@ -1,4 +1,4 @@
-"""The story of a run, as captions, ``tell`` and the web page receive it from app/contracts/stories."""
+"""The story of a run, as captions, ``tell`` and the web page receive it from app/views/contracts/stories."""
 
 from typing import TYPE_CHECKING
 
@@ -8,7 +8,7 @@ from app.run.session import Session
 from chain.units import SECOND, TimeUs
 
 if TYPE_CHECKING:
-    from app.contracts.reader import Story
+    from app.views.contracts.reader import Story
 
 _latest = per_world(dict[TimeUs, "Story | None"])
 """The story at the moment that was last read while the clock ran."""
@@ -34,6 +34,6 @@ def find_shown_story(session: Session) -> "Story | None":
 
 
 def _read_story(session: Session) -> "Story | None":
-    from app.contracts.stories import find_story  # slow to import, and most runs have no story
+    from app.views.contracts.stories import find_story  # slow to import, and most runs have no story
 
     return find_story(session.simulation, session.cursor_us, Holders(session.simulation.world))

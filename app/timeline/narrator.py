@@ -4,8 +4,7 @@ from collections.abc import Iterator
 from itertools import takewhile
 from typing import Final
 
-from app.actions.language import Plan, parse_actions
-from app.network.map import get_newest
+from app.run.actions.language import Plan, parse_actions
 from app.run.advice import explain_mistake
 from app.run.command_words import describe_recorded, find_transaction
 from app.run.session import Session
@@ -13,6 +12,7 @@ from app.run.transaction_view import State
 from app.timeline.captions import RunCaption, choose_caption, iter_commands_back
 from app.timeline.headlines import find_shown_story
 from app.timeline.routine import describe_growth
+from app.views.network.map import get_newest
 from chain.errors import ChainroomError, CommandRefused
 from chain.units import MINUTE, SECOND, TimeUs
 

@@ -2,7 +2,7 @@
 
 from itertools import islice
 
-from app.formatting import plural
+from app.base.formatting import plural
 from app.run.heads import get_canonical
 from chain.simulation.world import World
 from chain.units import TimeUs

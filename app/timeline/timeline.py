@@ -3,16 +3,16 @@
 import re
 from typing import Final, NamedTuple
 
-from app.formatting import format_clock
-from app.protocols.events import get_log
-from app.protocols.finality import get_promise
-from app.protocols.presentation import get_presentation
+from app.base.formatting import format_clock
+from app.base.models import Bars, HeaderView, Mark, Transport, TransportView
 from app.run.cache import per_world
 from app.run.command_words import describe_recorded
 from app.run.heads import get_canonical, get_finalized
+from app.run.protocols.events import get_log
+from app.run.protocols.finality import get_promise
+from app.run.protocols.presentation import get_presentation
 from app.run.session import Session
 from app.timeline.captions import build_lines
-from app.widgets.models import Bars, HeaderView, Mark, Transport, TransportView
 from chain.simulation.commands import FAULTS
 from chain.simulation.reorgs import find_forks
 from chain.simulation.world import World

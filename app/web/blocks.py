@@ -4,11 +4,11 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Final, Literal
 
-from app.formatting import FULL_CELLS, name_maker, name_node
-from app.network.map import compute_groups
+from app.base.formatting import FULL_CELLS, name_maker, name_node
 from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
 from app.run.index import get_index
 from app.run.tree import get_rivals
+from app.views.network.map import compute_groups
 from chain.adversary.selfish_mining import SecretMiner
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.facts import is_ancestor

@@ -3,8 +3,8 @@
 from html import escape
 from typing import Final
 
+from app.base.text import clean_lines, cut
 from app.web.blocks import HEIGHTS, ClassBlockModel
-from app.widgets.text import clean_lines, cut
 
 MAX_ROWS: Final = 4
 COLUMN: Final = 60

@@ -18,20 +18,27 @@ from typing import Any, Final
 
 import msgspec
 
-from app.formatting import to_sentence
-from app.homework.class_list import ClassList, read_class_list
-from app.homework.gradebook import MarkedList, add_links, add_marks
-from app.homework.grading import HomeworkGrade, begin_grading
-from app.homework.links import write_set_link
-from app.homework.report import ClassReport, build_report, check_submissions, write_choices, write_grades, write_title
-from app.homework.submissions import Finder, Submission
-from app.lessons.catalogue import MAX_BYTES, SUFFIX, adopt_text, find_lesson, is_known, list_tasks
-from app.lessons.lesson import Lesson
-from app.lessons.sets import LessonSet, build_set, list_groups
-from app.storage.archives import is_litter
-from app.storage.errors import MissingFile
-from app.storage.file_names import remove_suffix
-from app.storage.texts import read_text
+from app.base.formatting import to_sentence
+from app.base.storage.archives import is_litter
+from app.base.storage.errors import MissingFile
+from app.base.storage.file_names import remove_suffix
+from app.base.storage.texts import read_text
+from app.course.catalogue import MAX_BYTES, SUFFIX, adopt_text, find_lesson, is_known, list_tasks
+from app.course.homework.class_list import ClassList, read_class_list
+from app.course.homework.gradebook import MarkedList, add_links, add_marks
+from app.course.homework.grading import HomeworkGrade, begin_grading
+from app.course.homework.links import write_set_link
+from app.course.homework.report import (
+    ClassReport,
+    build_report,
+    check_submissions,
+    write_choices,
+    write_grades,
+    write_title,
+)
+from app.course.homework.submissions import Finder, Submission
+from app.course.lesson import Lesson
+from app.course.sets import LessonSet, build_set, list_groups
 from app.web.scorm import build_package
 from chain.errors import ChainroomError, InvalidInput, TooMuchWork
 from chain.work import UNLIMITED, Job

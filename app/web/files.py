@@ -4,7 +4,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any, Final
 
-from app.storage.paths import get_shipped_themes
+from app.base.storage.paths import get_shipped_themes
 from chain.schema import read_toml
 
 STATIC: Final = Path(__file__).parent / "static"

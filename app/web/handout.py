@@ -5,21 +5,21 @@ from collections.abc import Iterator
 from html import escape
 from typing import Any, Final, NamedTuple
 
-from app.formatting import format_clock, plural
-from app.lessons.catalogue import find_lesson_of
-from app.lessons.lesson import Lesson, Question, format_notes, get_lesson_name
-from app.lessons.progress import Progress
-from app.lessons.wording import PHONE, fill_controls
+from app.base.formatting import format_clock, plural
+from app.base.storage.saves import SaveDocument
+from app.base.text import clean_lines
+from app.course.catalogue import find_lesson_of
+from app.course.lesson import Lesson, Question, format_notes, get_lesson_name
+from app.course.progress import Progress
+from app.course.wording import PHONE, fill_controls
 from app.run.last_run import continue_document
 from app.run.lesson_marks import read_mark, read_marks
 from app.run.session import Session
-from app.storage.saves import SaveDocument
 from app.timeline.captions import build_caption, is_caption
 from app.web.blocks import get_leading_head, list_blocks
 from app.web.chain_picture import CHAIN_STYLE, draw_chain, draw_key
 from app.web.files import read_colours
 from app.web.nodes import BRANCH_LETTERS, HEIGHT, OTHER_BRANCHES, WIDTH, build_map, group_nodes
-from app.widgets.text import clean_lines
 from chain.errors import ChainroomError
 from chain.simulation.world import World
 from chain.units import TimeUs

@@ -2,14 +2,14 @@
 
 from dataclasses import dataclass
 
-from app.lessons.catalogue import choose_next, find_own_lessons, list_exams, list_tasks, read_units
-from app.lessons.history import SavedAttempt, find_furthest, read_attempts, read_history
-from app.lessons.lesson import get_student
-from app.lessons.sets import describe_exam, list_results
+from app.base.storage.saves import LAST, Saves
+from app.course.catalogue import choose_next, find_own_lessons, list_exams, list_tasks, read_units
+from app.course.history import SavedAttempt, find_furthest, read_attempts, read_history
+from app.course.lesson import get_student
+from app.course.sets import describe_exam, list_results
 from app.run.journal import SUFFIX, read_journal
 from app.run.lesson_marks import read_marks
 from app.run.session import LESSON, Session
-from app.storage.saves import LAST, Saves
 
 
 @dataclass

@@ -9,14 +9,14 @@ from typing import Any
 
 import msgspec
 
-from app.homework.links import LESSON_KEY, read_set
-from app.homework.suspended import Entry, build_entry, read_entries, write_entries
-from app.lessons.history import SavedAttempt
-from app.lessons.points import count_points
-from app.lessons.sets import SetView, describe_set
-from app.lessons.solving import solve_step
+from app.base.storage.saves import Saves
+from app.course.history import SavedAttempt
+from app.course.homework.links import LESSON_KEY, read_set
+from app.course.homework.suspended import Entry, build_entry, read_entries, write_entries
+from app.course.points import count_points
+from app.course.sets import SetView, describe_set
+from app.course.solving import solve_step
 from app.run.lesson_marks import read_mark
-from app.storage.saves import Saves
 from app.web.page_run import Values
 from app.web.web_lesson import WebLesson
 from chain.work import Job

@@ -3,11 +3,11 @@
 from functools import cache
 from typing import Final
 
-from app.formatting import FULL_CELLS, name_maker
-from app.network.map import compute_groups
+from app.base.formatting import FULL_CELLS, name_maker
+from app.base.map_layout import get_land_dots, place_on_map
 from app.run.index import get_index
+from app.views.network.map import compute_groups
 from app.web.blocks import get_leading_head
-from app.widgets.map_layout import get_land_dots, place_on_map
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.world import World
 from chain.units import TimeUs

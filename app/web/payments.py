@@ -4,12 +4,12 @@ import re
 from dataclasses import dataclass, field
 from typing import Final
 
-from app.formatting import FULL_CELLS, format_coins, name_maker, plural
-from app.protocols.finality import get_promise
+from app.base.formatting import FULL_CELLS, format_coins, name_maker, plural
 from app.run.address_holders import Holders
 from app.run.cache import per_world
 from app.run.index import get_index
 from app.run.payment import Payment, read_payment
+from app.run.protocols.finality import get_promise
 from app.run.refusals import list_refused
 from app.run.transaction_view import State, Submission, TransactionViews
 from app.run.transaction_words import describe_reason, describe_why

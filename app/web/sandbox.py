@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 from typing import Any, Final
 
-from app.formatting import plural
+from app.base.formatting import plural
 from app.run.sharing import write_line
 from app.run.starting import build_session
 from app.web.page_run import PageRun, Values

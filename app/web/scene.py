@@ -6,7 +6,7 @@ from typing import Final, Literal
 
 import numpy as np
 
-from app.network.map import compute_groups, get_newest, get_spread
+from app.views.network.map import compute_groups, get_newest, get_spread
 from app.web.blocks import ClassBlockModel, get_block_id, get_leading_head, list_blocks
 from app.web.nodes import build_map, group_nodes
 from chain.consensus.block_tree import BlockRecord

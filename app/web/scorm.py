@@ -8,9 +8,9 @@ import zipfile
 from html import escape
 from typing import Final, NamedTuple
 
-from app.homework.links import LESSON_KEY, parse_site, write_set_target
-from app.homework.suspended import count_longest
-from app.lessons.sets import LessonSet
+from app.course.homework.links import LESSON_KEY, parse_site, write_set_target
+from app.course.homework.suspended import count_longest
+from app.course.sets import LessonSet
 from app.web.files import STATIC
 from chain.crypto.hashing import digest
 from chain.errors import InvalidInput

@@ -5,11 +5,11 @@ from functools import cached_property
 from itertools import islice
 from typing import Final
 
-from app.contracts.contracts import ContractLibrary, get_deployed
-from app.contracts.tokens import get_token
-from app.lessons.probe import Probe
+from app.course.probe import Probe
 from app.run.address_holders import Holders
 from app.run.cache import per_world
+from app.run.contracts.contracts import ContractLibrary, get_deployed
+from app.run.contracts.tokens import get_token
 from app.run.movements import AssetMovement
 from app.run.transaction_view import TransactionView, TransactionViews
 from app.run.transaction_words import describe_deed, describe_reason

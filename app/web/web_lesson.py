@@ -6,23 +6,23 @@ from typing import TYPE_CHECKING, Any, Final
 
 import msgspec
 
+from app.base.storage.saves import Saves
+from app.course import gestures
+from app.course.catalogue import find_lesson_of
+from app.course.driver import LessonRun, Stage
+from app.course.glossary import find_entries, find_terms
+from app.course.history import SavedAttempt, gather_attempt, read_attempts
+from app.course.homework.links import LESSON_KEY, read_assignment
+from app.course.points import compute_score
+from app.course.probe import Probe
+from app.course.progress import Progress
+from app.course.saving import can_replace, save_lesson
+from app.course.view import describe
+from app.course.wording import Reader
 from app.figures.model import Figure
-from app.homework.links import LESSON_KEY, read_assignment
-from app.lessons import gestures
-from app.lessons.catalogue import find_lesson_of
-from app.lessons.driver import LessonRun, Stage
-from app.lessons.glossary import find_entries, find_terms
-from app.lessons.history import SavedAttempt, gather_attempt, read_attempts
-from app.lessons.points import compute_score
-from app.lessons.probe import Probe
-from app.lessons.progress import Progress
-from app.lessons.saving import can_replace, save_lesson
-from app.lessons.view import describe
-from app.lessons.wording import Reader
 from app.run.last_run import continue_document
 from app.run.session import SPEEDS, Session
 from app.run.starting import record_session
-from app.storage.saves import Saves
 from app.timeline.captions import build_caption
 from app.timeline.headlines import find_shown_story
 from app.web.history import read_visits

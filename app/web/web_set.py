@@ -7,14 +7,14 @@ from urllib.parse import quote
 
 import msgspec
 
-from app.homework.assignment import Assignment
-from app.homework.links import LESSON_KEY, SET_KEY, read_set, write_set_target
-from app.lessons.history import SavedAttempt, read_attempts
-from app.lessons.lesson import Lesson
-from app.lessons.saving import save_lesson
-from app.lessons.sets import describe_set
+from app.base.storage.saves import Saves
+from app.course.history import SavedAttempt, read_attempts
+from app.course.homework.assignment import Assignment
+from app.course.homework.links import LESSON_KEY, SET_KEY, read_set, write_set_target
+from app.course.lesson import Lesson
+from app.course.saving import save_lesson
+from app.course.sets import describe_set
 from app.run.session import Session
-from app.storage.saves import Saves
 from app.web.history import read_visits
 
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.contracts.compiler import compile_vyper
 from app.run.starting import read_shipped_scenario
+from app.views.contracts.compiler import compile_vyper
 from chain.analytics import token_trials
 from chain.analytics.analysis import Analysis
 from chain.analytics.tokens import TokenRating, rate_tokens

@@ -18,13 +18,13 @@ from textual.pilot import Pilot
 from textual.widget import Widget
 from textual.widgets import Input
 
-from app.app import ChainroomApp
-from app.explorer.screens.chain import ChainView
-from app.mempool.screens.mempool import MempoolView
 from app.run.session import Session
-from app.shell.themes import DEFAULT_THEME, get_variable_defaults, install_themes
-from app.widgets.block_tree import BlockTreeWidget
-from app.widgets.internals import keep_numbers_on_one_line
+from app.terminal.application import ChainroomApp
+from app.terminal.shell.themes import DEFAULT_THEME, get_variable_defaults, install_themes
+from app.terminal.views.explorer.chain import ChainView
+from app.terminal.views.mempool.mempool import MempoolView
+from app.terminal.widgets.block_tree import BlockTreeWidget
+from app.terminal.widgets.internals import keep_numbers_on_one_line
 from chain.ledger.transaction import SignedTransaction, encode_transaction
 from chain.scenario import build, load_scenario
 from chain.simulation import commands
@@ -38,18 +38,18 @@ sys.path.insert(0, str(Path(__file__).parent))  # lets these tests import the mo
 from quiet_pilot import get_text, install, mount_only, wait_until  # noqa: E402
 
 LATE = (
-    "app.app.OFFER_AFTER_S",
-    "app.app.PREPARE_AFTER_S",  # tests that need these pages mount them
-    "app.contracts.compiler.TIMEOUT_S",
-    "app.contracts.solidity.toolchain.TIMEOUT_S",
-    "app.contracts.screens.debugger.FIRST_TURN_S",
-    "app.run_app.BUSY_NOTICE_S",
-    "app.switching_app.NOTICE_AFTER_S",
-    "app.switching_app.PROGRESS_EVERY_S",
-    "app.run_app.NOTE_EVERY_S",  # a program that is not quit leaves its journal to the next one
-    "app.shell.waiting.SHOW_EVERY_S",
-    "app.shell.panels.SLOW_S",
-    "app.shell.input_queue.PATIENCE_S",
+    "app.terminal.application.OFFER_AFTER_S",
+    "app.terminal.application.PREPARE_AFTER_S",  # tests that need these pages mount them
+    "app.views.contracts.compiler.TIMEOUT_S",
+    "app.views.contracts.solidity.toolchain.TIMEOUT_S",
+    "app.terminal.views.contracts.debugger.FIRST_TURN_S",
+    "app.terminal.run_app.BUSY_NOTICE_S",
+    "app.terminal.switching_app.NOTICE_AFTER_S",
+    "app.terminal.switching_app.PROGRESS_EVERY_S",
+    "app.terminal.run_app.NOTE_EVERY_S",  # a program that is not quit leaves its journal to the next one
+    "app.terminal.shell.waiting.SHOW_EVERY_S",
+    "app.terminal.shell.panels.SLOW_S",
+    "app.terminal.shell.input_queue.PATIENCE_S",
 )
 """When the program does something else because work takes long. On a busy machine all work does, so it never happens
 here, except in the tests of it."""
@@ -64,7 +64,7 @@ async def run_at_once(work: Callable[[], Any]) -> Any:
 def own_seeds() -> Iterator[None]:
     """Start every lesson on its own seed, so that its dice show the same in each run of a test."""
     with pytest.MonkeyPatch.context() as monkeypatch:
-        for module in ("app.homework.assignment", "app.lessons.screens.lesson"):
+        for module in ("app.course.homework.assignment", "app.terminal.course.lesson"):
             monkeypatch.setattr(f"{module}.roll_seed", lambda lesson: lesson.seed)
         yield
 
@@ -76,12 +76,12 @@ def quiet_pilot() -> Iterator[None]:
         install(monkeypatch)
         for name in LATE:
             monkeypatch.setattr(name, 3600)
-        monkeypatch.setattr("app.contracts.screens.desk.run_in_turns", run_at_once)
-        monkeypatch.setattr("app.app.REST_AFTER_S", 0.0)
-        monkeypatch.setattr("app.shell.input_queue.MOMENT_S", 0.0)  # tests press keys faster than people
-        monkeypatch.setattr("app.figures.screens.view.HELD_S", 0.0)
-        monkeypatch.setattr("app.figures.screens.motion.MOTION_S", 0.0)
-        monkeypatch.setattr("app.server.screens.serve.EVERYWHERE", "127.0.0.1")
+        monkeypatch.setattr("app.terminal.views.contracts.desk.run_in_turns", run_at_once)
+        monkeypatch.setattr("app.terminal.application.REST_AFTER_S", 0.0)
+        monkeypatch.setattr("app.terminal.shell.input_queue.MOMENT_S", 0.0)  # tests press keys faster than people
+        monkeypatch.setattr("app.terminal.figures.view.HELD_S", 0.0)
+        monkeypatch.setattr("app.terminal.figures.motion.MOTION_S", 0.0)
+        monkeypatch.setattr("app.terminal.serve.EVERYWHERE", "127.0.0.1")
         yield
 
 
@@ -111,7 +111,7 @@ class Stage(App[None]):
 
     def watch(self, message: Message) -> None:
         """The message hook for ``run_test``."""
-        if type(message).__module__.startswith(("app.widgets", "app.explorer.screens.merkle_tree")):
+        if type(message).__module__.startswith(("app.terminal.widgets", "app.terminal.views.explorer.merkle_tree")):
             self.seen.append(message)
 
     def get_lines(self) -> list[str]:

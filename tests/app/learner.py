@@ -11,13 +11,13 @@ import pytest
 from textual.pilot import Pilot
 from textual.widgets import Button, Input, OptionList, Static
 
+from app.course.exploring import Gesture, find_route
+from app.course.hints import iter_entries
+from app.course.lesson import Lesson, Values, build_start
 from app.figures.model import COMMIT, Drag, Type
-from app.figures.screens.view import FigureView
-from app.lessons.exploring import Gesture, find_route
-from app.lessons.hints import iter_entries
-from app.lessons.lesson import Lesson, Values, build_start
-from app.lessons.screens.attempt import Attempt, get_attempt
 from app.run.sharing import write_line
+from app.terminal.course.attempt import Attempt, get_attempt
+from app.terminal.figures.view import FigureView
 
 KEY_S = 1.0
 """Time before each key, and before each typed text."""
@@ -39,7 +39,7 @@ class Learner:
         """Time that has passed for the learner, but not for the test."""
         clock = SimpleNamespace(get_time=lambda: time.monotonic() + self.spent_s)
         monkeypatch.setattr("textual.message._time", clock)
-        monkeypatch.setattr("app.shell.input_queue.MOMENT_S", 0.5)
+        monkeypatch.setattr("app.terminal.shell.input_queue.MOMENT_S", 0.5)
 
     @property
     def attempt(self) -> Attempt:

@@ -2,9 +2,9 @@
 
 import os
 
-from app.lessons import editions
-from app.lessons.catalogue import read_lesson
-from app.lessons.forms import is_plain_payment
+from app.course import editions
+from app.course.catalogue import read_lesson
+from app.course.forms import is_plain_payment
 
 FIRST_EDITION = editions.FOLDER / "first"
 

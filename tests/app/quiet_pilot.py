@@ -22,9 +22,9 @@ from textual.message_pump import MessagePump
 from textual.pilot import Pilot
 from textual.screen import Screen
 
-from app.main_screen import MainScreen
-from app.shell.program import Program
-from app.widgets.internals import is_loop_idle
+from app.terminal.main_screen import MainScreen
+from app.terminal.shell.program import Program
+from app.terminal.widgets.internals import is_loop_idle
 
 PATIENCE_S = float(os.environ.get("CHAINROOM_PATIENCE", "180"))
 """A limit for what never comes; on a busy machine, a start can take a minute."""

@@ -2,11 +2,11 @@
 
 from quiet_pilot import wait_until
 
-from app.app import ChainroomApp
-from app.audience import Audience
 from app.run.journal import Journal
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
+from app.terminal.application import ChainroomApp
+from app.terminal.audience import Audience
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import MineBlock, StopNode
 from chain.units import SECOND, TimeUs

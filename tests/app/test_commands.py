@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from app.commands import COMMANDS, GLOBAL, get_command, list_directions, name_key
-from app.lessons.wording import fill_controls
+from app.base.commands import COMMANDS, GLOBAL, get_command, list_directions, name_key
+from app.course.wording import fill_controls
 from app.run.starting import list_scenario_choices
 
 ROOT = Path(__file__).parents[2]

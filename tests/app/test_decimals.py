@@ -6,15 +6,15 @@ import pytest
 from quiet_pilot import in_menu
 from wallet_player import play_with_coins
 
-from app import formatting
-from app.entities import Entity
-from app.explorer.pages import LISTS
-from app.explorer.proof import Proof, build_proof
-from app.formatting import read_amount, read_price
+from app.base import formatting
+from app.base.entities import Entity
+from app.base.formatting import read_amount, read_price
+from app.base.storage.paths import get_shipped_scenarios
 from app.run.csv_export import iter_blocks
 from app.run.session import Session
 from app.run.sharing import read_line, write_line
-from app.storage.paths import get_shipped_scenarios
+from app.views.explorer.pages import LISTS
+from app.views.explorer.proof import Proof, build_proof
 from chain.errors import InvalidInput
 from chain.ledger.parameters import NINE_DECIMALS
 from chain.replay import iter_verification, record

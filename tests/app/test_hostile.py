@@ -14,13 +14,13 @@ from conftest import StillApp, get_text
 from textual.pilot import Pilot
 from textual.widgets import Input
 
-from app.contracts.tokens import list_tokens
-from app.entities import Entity
-from app.explorer.pages import LISTS
-from app.explorer.screens.tampering import TamperPage
+from app.base.entities import Entity
+from app.base.models import Explanation
+from app.base.storage.paths import get_saves
 from app.run.address_holders import Holders
-from app.storage.paths import get_saves
-from app.widgets.models import Explanation
+from app.run.contracts.tokens import list_tokens
+from app.terminal.views.explorer.tampering import TamperPage
+from app.views.explorer.pages import LISTS
 from chain.contracts.abi import encode_arguments
 from chain.contracts.library import load_artifact
 from chain.ledger.actions import Action, Create, Transfer

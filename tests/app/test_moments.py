@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.formatting import Moment, parse_moment
+from app.base.formatting import Moment, parse_moment
 from chain.errors import InvalidInput
 from chain.units import DAY, HOUR, MINUTE, SECOND, TimeUs
 

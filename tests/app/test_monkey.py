@@ -13,8 +13,8 @@ from textual import events
 from textual.pilot import OutOfBounds
 from textual.widgets import Input
 
-from app.commands import COMMANDS
-from app.lab.screens import futures
+from app.base.commands import COMMANDS
+from app.terminal.timeline import futures
 
 NAMED = "up down left right home end pageup pagedown tab shift+tab enter escape space backspace f1 f2 ctrl+p ctrl+s"
 KEYS = (*"abcdefghijklmnoprstuvwxyzABCDEFGHIJKLMNOPRSTUVWXYZ0123456789[]<>,./?+-", *NAMED.split())

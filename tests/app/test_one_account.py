@@ -6,15 +6,15 @@ from typing import NamedTuple
 import pytest
 from click.testing import CliRunner
 
+from app.base.entities import Entity
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.base.storage.saves import Saves
 from app.cli.root import cli
-from app.entities import Entity
-from app.follow.screens.follow import follow_transaction
 from app.run.session import Session
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.storage.saves import Saves
+from app.terminal.timeline.follow import follow_transaction
 from app.web.payments import list_payments
 from chain.ledger.actions import Transfer
 from chain.replay import record

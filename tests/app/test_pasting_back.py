@@ -8,15 +8,15 @@ from rich.console import Console
 from rich.text import Text
 from runs import begin
 
-from app import formatting
-from app.entities import Entity
-from app.explorer.search import search
-from app.formatting import format_coins, format_count, group_address, parse_moment, read_amount, shorten_hash
+from app.base import formatting
+from app.base.entities import Entity
+from app.base.formatting import format_coins, format_count, group_address, parse_moment, read_amount, shorten_hash
+from app.base.text import wrap
 from app.run.address_holders import Holders
 from app.run.advice import explain_mistake
 from app.run.payment import format_signed
-from app.widgets.internals import keep_numbers_on_one_line
-from app.widgets.text import wrap
+from app.terminal.widgets.internals import keep_numbers_on_one_line
+from app.views.explorer.search import search
 from chain.errors import InvalidAddress, InvalidInput
 from chain.ledger.parameters import NINE_DECIMALS
 from chain.wallet.address import decode_address, encode_address, encode_ethereum_address, shorten_address

@@ -7,9 +7,9 @@ import re
 
 import pytest
 
-from app import recording
 from app.run.starting import read_shipped_scenario
-from app.widgets.screenshot import build_png
+from app.terminal import recording
+from app.terminal.widgets.screenshot import build_png
 from chain.replay import Bookmark, record
 from chain.scenario import apply_settings, build
 from chain.units import SECOND, TimeUs
@@ -43,8 +43,8 @@ def test_a_table_has_every_transaction(document) -> None:
 def test_recording_mounts_only_the_visible_page(document, still_app, monkeypatch) -> None:
     """Otherwise the page would still be loading when the program ends, which failed on busy machines."""
     mounted = []
-    monkeypatch.setattr("app.app.PREPARE_AFTER_S", 0.001)
-    monkeypatch.setattr("app.app.ChainroomApp._get_kept", lambda *given: mounted.append(given))
+    monkeypatch.setattr("app.terminal.application.PREPARE_AFTER_S", 0.001)
+    monkeypatch.setattr("app.terminal.application.ChainroomApp._get_kept", lambda *given: mounted.append(given))
     svg = recording.draw_picture(document)
     assert "<svg" in svg
     assert "@font-face" not in svg  # viewers need no internet connection

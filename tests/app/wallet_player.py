@@ -13,18 +13,18 @@ from textual.pilot import Pilot
 from textual.screen import Screen
 from textual.widgets import Input
 
-from app.app import ChainroomApp
-from app.follow.screens.follow import FollowPage
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
 from app.run.liveness import get_interval_us
 from app.run.payment import Payment
 from app.run.session import Session
-from app.shell.forms import Field
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.wallet.screens.create import CreateWallet
-from app.wallet.screens.dialogs import ReviewDialog
-from app.wallet.screens.steps import WordGrid
-from app.wallet.screens.wallet import WalletView
+from app.terminal.application import ChainroomApp
+from app.terminal.shell.forms import Field
+from app.terminal.timeline.follow import FollowPage
+from app.terminal.views.wallet.wallet import WalletView
+from app.terminal.wallet_dialogs.create import CreateWallet
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from app.terminal.wallet_dialogs.steps import WordGrid
 from chain.simulation.commands import MineBlock
 from chain.units import SECOND, TimeUs
 from chain.wallet.secret import Secret

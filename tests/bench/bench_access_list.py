@@ -9,6 +9,7 @@ import tempfile
 import time
 from pathlib import Path
 
+from app.base.storage.saves import Saves
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator, Grant
@@ -16,7 +17,6 @@ from app.server.host import SessionHost
 from app.server.rpc.caller import Caller, Service
 from app.server.rpc.chains import build_dev_chain, list_accounts
 from app.server.rpc.transport import answer
-from app.storage.saves import Saves
 from chain.scenario import build
 
 CONTRACT = "0x" + "11" * 20

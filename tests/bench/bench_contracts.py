@@ -8,9 +8,9 @@ import statistics
 import time
 
 from app.cli.sources import read_scenario
-from app.contracts.contracts import ContractLibrary
-from app.contracts.debugger import open_debugger
-from app.contracts.debugger_panels import build_gas_notes
+from app.run.contracts.contracts import ContractLibrary
+from app.run.contracts.debugger import open_debugger
+from app.views.contracts.debugger_panels import build_gas_notes
 from chain.contracts.abi import encode_arguments
 from chain.contracts.library import load_artifact
 from chain.crypto.signatures import get_public_key, is_valid_signature

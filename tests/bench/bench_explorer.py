@@ -26,16 +26,16 @@ sys.path.insert(0, str(Path(__file__).parent))
 
 from long_run import build_long_run, get_address
 
-from app.entities import Entity
-from app.explorer.address import build_address_page
-from app.explorer.block import build_block_page
-from app.explorer.model import NotThere, Page
-from app.explorer.pages import LISTS, build_page
-from app.explorer.search import build_row, search
-from app.explorer.transaction import build_transaction_page
+from app.base.entities import Entity
 from app.run.address_holders import Holders
 from app.run.index import get_index
-from app.shell.garbage_collection import THRESHOLDS
+from app.terminal.shell.garbage_collection import THRESHOLDS
+from app.views.explorer.address import build_address_page
+from app.views.explorer.block import build_block_page
+from app.views.explorer.model import NotThere, Page
+from app.views.explorer.pages import LISTS, build_page
+from app.views.explorer.search import build_row, search
+from app.views.explorer.transaction import build_transaction_page
 from chain.simulation.simulation import Simulation
 from chain.units import TimeUs
 from chain.wallet.address import encode_address
@@ -111,10 +111,10 @@ async def _time_until_idle(pilot: Any, name: str, act: Callable[[], Any]) -> Non
 async def bench_screen(simulation: Simulation) -> None:
     """Measure opening a page and scrolling a table of the interface."""
     import app.run.starting
-    from app.app import ChainroomApp
-    from app.entities import Entity
+    from app.base.entities import Entity
     from app.run.session import Session
-    from app.widgets.virtual_table import VirtualTable
+    from app.terminal.application import ChainroomApp
+    from app.terminal.widgets.virtual_table import VirtualTable
 
     app.run.starting.build_session = lambda *_: Session(simulation, is_playing=False)
     program = ChainroomApp("quiet")

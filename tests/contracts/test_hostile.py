@@ -169,9 +169,9 @@ def test_arbitrary_return_data_never_crashes_the_decoder(data: bytes) -> None:
 
 def test_names_with_markup_stay_text() -> None:
     """An event's name and values come from the contract's author, and are shown unchanged."""
-    from app.contracts.contracts import describe_log
+    from app.base.text import clean
     from app.run.address_holders import Holders
-    from app.widgets.text import clean
+    from app.run.contracts.contracts import describe_log
     from chain.crypto.keccak import compute_keccak
 
     name = "[red]x[/red]\x1b[31m\n"

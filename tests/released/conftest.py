@@ -10,9 +10,9 @@ import pytest
 from click.testing import CliRunner, Result
 from nacl.pwhash import argon2id
 
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
 from app.cli.root import cli
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
 
 PASSWORD = "Kettle-Orbit-Plinth 44"
 WORDS = "legal winner thank year wave sausage worth useful legal winner thank yellow"

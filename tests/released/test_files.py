@@ -13,19 +13,19 @@ from typing import Any
 import httpx2
 import pytest
 
-from app.app import ChainroomApp
+from app.base.storage.saves import Saves
+from app.base.storage.settings import Settings
 from app.cli.sources import read_save
-from app.contracts.own_contracts import read_own
+from app.run.contracts.own_contracts import read_own
 from app.run.last_run import open_session
 from app.server.api import build_api
 from app.server.authentication import Authenticator, read_secret
 from app.server.classroom.plans import parse_plan
 from app.server.host import SessionHost
-from app.shell.themes import load_themes
-from app.storage.saves import Saves
-from app.storage.settings import Settings
-from app.wallet.address_book import AddressBook
-from app.wallet.scheduled_payments import Schedule
+from app.terminal.application import ChainroomApp
+from app.terminal.shell.themes import load_themes
+from app.views.wallet.address_book import AddressBook
+from app.views.wallet.scheduled_payments import Schedule
 from chain.ledger.actions import Transfer
 from chain.units import COIN, SECOND
 from chain.wallet.address import decode_address, encode_address

@@ -1,6 +1,6 @@
 """Homework is graded with today's files, so all that decides a mark in a released lesson, exam or set stays as it was.
 
-Words, figures, solutions and claims are free to change. app/lessons/editions/README.md says how to change the rest.
+Words, figures, solutions and claims are free to change. app/course/editions/README.md says how to change the rest.
 """
 
 import tomllib
@@ -10,9 +10,9 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
-from app.lessons.catalogue import find_named_lesson
-from app.lessons.sets import list_groups
-from app.lessons.validation import parse_lesson
+from app.course.catalogue import find_named_lesson
+from app.course.sets import list_groups
+from app.course.validation import parse_lesson
 
 FILES = Path(__file__).parent / "files"
 RULES = {"2f5a946c": 4, "f298316f": 5, "991971ae": 6}
@@ -31,7 +31,7 @@ START = ("scenario", "seed", "dice", "settings", "before", "begin")
 FREE_IN_LESSON = {"title", "idea", "notes", "background", "words", "number", "part", "rules", "wrong", "claim"}
 FREE_IN_STEP = {"text", "task", "hints", "keys", "show", "solution", "speed", "figure", "beside", "afterwards"}
 FREE_IN_INPUT = {"label", "shows", "start"}
-ADVICE = "finished homework would get another mark: see app/lessons/editions/README.md"
+ADVICE = "finished homework would get another mark: see app/course/editions/README.md"
 
 
 def omit(value, keys):

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
+from app.base.storage.saves import Saves
 from app.run.last_run import open_session
 from app.server.authentication import Authenticator, read_secret
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from tests.app.server.class_driver import Class
 
 

@@ -27,16 +27,16 @@ from starlette.routing import Match
 import chain
 import chainroom
 from app.app import ChainroomApp
+from app.base.storage.saves import Saves
 from app.cli.root import cli
-from app.lessons.catalogue import find_names
-from app.lessons.lesson import Lesson
+from app.course.catalogue import find_names
+from app.course.lesson import Lesson
 from app.run.session import Session
 from app.server.api import build_api
 from app.server.authentication import Authenticator
 from app.server.classroom.plans import ClassPlan
 from app.server.host import SessionHost
 from app.server.rpc.transport import METHODS
-from app.storage.saves import Saves
 from chain.consensus.registry import PROTOCOLS
 from chain.scenario import Scenario, build
 

@@ -5,7 +5,7 @@ import struct
 from base64 import b64encode
 from typing import Final
 
-from app.widgets.screenshot import build_png
+from app.terminal.widgets.screenshot import build_png
 
 MARGIN: Final = 12
 LABEL: Final = 24

@@ -9,17 +9,17 @@ from typing import Any, Final
 from rich.segment import Segment
 from textual.pilot import Pilot
 
-from app.app import ChainroomApp
+from app.course.catalogue import adopt_lesson
+from app.course.exploring import find_route
+from app.course.lesson import Values, build_start
+from app.course.solving import MAX_STEP_US
 from app.figures.model import COMMIT
-from app.figures.screens.view import FigureView
-from app.lessons.catalogue import adopt_lesson
-from app.lessons.exploring import find_route
-from app.lessons.lesson import Values, build_start
-from app.lessons.screens.attempt import Attempt, get_attempt
-from app.lessons.screens.whole_screen import LessonScreen
-from app.lessons.solving import MAX_STEP_US
 from app.run.sharing import write_line
-from app.widgets.screenshot import build_png
+from app.terminal.application import ChainroomApp
+from app.terminal.course.attempt import Attempt, get_attempt
+from app.terminal.course.whole_screen import LessonScreen
+from app.terminal.figures.view import FigureView
+from app.terminal.widgets.screenshot import build_png
 
 CELL_WIDTH: Final = 9
 CELL_HEIGHT: Final = 18

@@ -11,10 +11,10 @@ from playwright.async_api import Page, async_playwright
 
 sys.path.insert(0, str(Path(__file__).parents[2]))  # the tests' player takes the lesson
 
-from app.homework.assignment import Assignment
-from app.homework.links import LESSON_KEY, write_homework_link
-from app.lessons.catalogue import adopt_lesson
-from app.storage.paths import get_home
+from app.base.storage.paths import get_home
+from app.course.catalogue import adopt_lesson
+from app.course.homework.assignment import Assignment
+from app.course.homework.links import LESSON_KEY, write_homework_link
 from tests.conftest import CHROMIUM, QUIET
 from tests.web_bridge import SITE, Bridge
 from tests.web_player import Player

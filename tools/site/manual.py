@@ -10,8 +10,8 @@ from typing import Final
 
 from markdown_it import MarkdownIt
 
-from app.lessons.catalogue import iter_lessons
-from app.lessons.lesson import fill_lesson, format_notes
+from app.course.catalogue import iter_lessons
+from app.course.lesson import fill_lesson, format_notes
 from tools.site.previews import Addresses, build_document, build_head
 
 ROOT: Final = Path(__file__).resolve().parents[2]

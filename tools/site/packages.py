@@ -14,7 +14,7 @@ from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SITE_FILES, SOLC
+from app.views.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SITE_FILES, SOLC
 from tools.site.licences import describe_packages
 
 ROOT = Path(__file__).resolve().parents[2]

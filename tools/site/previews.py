@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 
 import resvg_py
 
-from app.lessons.catalogue import find_names, read_lesson
+from app.course.catalogue import find_names, read_lesson
 from app.web.files import read_colours
 from app.web.nodes import WIDTH
 

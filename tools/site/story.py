@@ -9,17 +9,17 @@ from typing import Any, Final
 
 import msgspec
 
-from app.lessons.catalogue import Unit, iter_lessons, read_short_path, read_units
-from app.lessons.editions.answers import NUMBERS
-from app.lessons.forms import is_offered
-from app.lessons.lesson import Lesson, fill_lesson
-from app.lessons.points import describe_rule
-from app.lessons.wording import Reader
+from app.base.storage.paths import get_shipped_saves
+from app.base.storage.saves import Saves
+from app.course.catalogue import Unit, iter_lessons, read_short_path, read_units
+from app.course.editions.answers import NUMBERS
+from app.course.forms import is_offered
+from app.course.lesson import Lesson, fill_lesson
+from app.course.points import describe_rule
+from app.course.wording import Reader
 from app.run.address_holders import get_person_name
 from app.run.sharing import write_line
 from app.run.starting import read_shipped_scenario
-from app.storage.paths import get_shipped_saves
-from app.storage.saves import Saves
 from app.web.scene import build_geography, build_scene
 from chain.economy.traffic import build_signers
 from chain.scenario import apply_settings, build

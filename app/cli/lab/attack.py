@@ -9,12 +9,12 @@ from typing import Any
 
 import click
 
+from app.base.chart_export import DataPoint, DataSeries, build_csv, build_svg
+from app.base.formatting import format_clock, format_count
+from app.base.storage.atomic import write_new
 from app.cli.base import json_option, print_result, print_table, print_text, seed_option, settings_option, show_progress
 from app.cli.lab import lab
 from app.cli.lab.selfish_mining import BuildStrategy, SelfishMiningResult, SelfishMiningSetup, compute_selfish_mining
-from app.formatting import format_clock, format_count
-from app.lab.chart_export import DataPoint, DataSeries, build_csv, build_svg
-from app.storage.atomic import write_new
 from chain.errors import InvalidInput
 from chain.lab import experiments, uncle_race
 from chain.lab.attack_races import check_selfish_mining
@@ -275,7 +275,7 @@ def run_attack(
 ) -> None:
     """Start the attack NAME after one minute and print its progress. Without NAME, list all attacks."""
     from app.cli.sources import read_scenario
-    from app.lab.attacks import NETWORK_ATTACKS, describe_attack, list_attacks
+    from app.run.attacks import NETWORK_ATTACKS, describe_attack, list_attacks
     from chain.scenario import apply_settings, build
 
     if name is None:

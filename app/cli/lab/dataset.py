@@ -6,11 +6,11 @@ from pathlib import Path
 
 import click
 
+from app.base.formatting import plural
+from app.base.storage.atomic import STANDARD_STREAM, write_new
+from app.base.storage.errors import ExistingFile
 from app.cli.base import print_text, work_through
 from app.cli.lab import lab
-from app.formatting import plural
-from app.storage.atomic import STANDARD_STREAM, write_new
-from app.storage.errors import ExistingFile
 from chain.analytics.diagnosis.cases import MAX_NODES, list_balanced_seeds
 from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
 

@@ -11,6 +11,10 @@ from typing import Any
 
 import click
 
+from app.base.chart_export import DataPoint, DataSeries, build_svg
+from app.base.formatting import plural
+from app.base.storage.atomic import explain_errors, write_new
+from app.base.storage.database import get_free_name, lock_file
 from app.cli.base import (
     json_option,
     print_result,
@@ -25,14 +29,10 @@ from app.cli.completion import offer
 from app.cli.lab import lab
 from app.cli.protocol_files import resolve_protocol, resolve_value
 from app.cli.sources import is_scenario, read_save, read_scenario
-from app.formatting import plural
-from app.lab.chart_export import DataPoint, DataSeries, build_svg
-from app.lab.cluster import WorkInterrupted
-from app.lab.scoreboard import MEASURES
-from app.lab.sweep_table import read_table, write_table
-from app.lab.workers import work_on
-from app.storage.atomic import explain_errors, write_new
-from app.storage.database import get_free_name, lock_file
+from app.views.lab.cluster import WorkInterrupted
+from app.views.lab.scoreboard import MEASURES
+from app.views.lab.sweep_table import read_table, write_table
+from app.views.lab.workers import work_on
 from chain.consensus.protocol_file import find_file_name
 from chain.errors import InvalidInput
 from chain.lab.compare import Comparison

@@ -5,16 +5,16 @@ from typing import TYPE_CHECKING
 
 import click
 
+from app.base.storage.accounts import WalletAccount, write_policy
+from app.base.storage.keystore import Keystore
+from app.base.storage.paths import get_settings_file, get_wallet_file
+from app.base.storage.settings import Settings
+from app.base.storage.wallet_files import choose_path, find_wallet
 from app.cli.base import note
 from app.cli.root import cli
-from app.storage.accounts import WalletAccount, write_policy
-from app.storage.keystore import Keystore
-from app.storage.paths import get_settings_file, get_wallet_file
-from app.storage.settings import Settings
-from app.storage.wallet_files import choose_path, find_wallet
 
 if TYPE_CHECKING:
-    from app.wallet.wallet import Wallets
+    from app.views.wallet.wallet import Wallets
 
 _WALLET = "chainroom.wallet"
 LIMIT_BYTES = 4 * 1024 * 1024
@@ -77,7 +77,7 @@ def open_settings() -> Settings:
 
 def open_wallets(*, must_exist: bool = False) -> "Wallets":
     """Return the wallet with its address book and labels. With ``must_exist``, raises MissingFile, StorageError."""
-    from app.wallet.wallet import Wallets  # imports the engine
+    from app.views.wallet.wallet import Wallets  # imports the engine
 
     return Wallets(open_keystore(must_exist=must_exist), note, settings=open_settings())
 

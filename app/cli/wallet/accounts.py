@@ -5,16 +5,16 @@ from pathlib import Path
 
 import click
 
+from app.base.formatting import read_amount
+from app.base.storage.atomic import write_new
+from app.base.storage.texts import read_text
+from app.base.storage.wallet_files import check_name_is_free, find_wallet, list_wallets
 from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.wallet import LIMIT_BYTES, get_fields, open_keystore, open_settings, open_wallets, wallet
-from app.formatting import read_amount
-from app.storage.atomic import write_new
-from app.storage.texts import read_text
-from app.storage.wallet_files import check_name_is_free, find_wallet, list_wallets
-from app.wallet.label_exchange import export_labels, import_labels
-from app.wallet.labels import LIMIT_BYTES as LABELS_LIMIT_BYTES
-from app.wallet.paper_backup import describe_kind
+from app.views.wallet.label_exchange import export_labels, import_labels
+from app.views.wallet.labels import LIMIT_BYTES as LABELS_LIMIT_BYTES
+from app.views.wallet.paper_backup import describe_kind
 from chain.errors import InvalidInput
 from chain.ledger.actions import check_memo
 from chain.ledger.parameters import NINE_DECIMALS
@@ -120,7 +120,7 @@ def build_link(account: str | None, amount: str | None, label: str, memo: str, q
     link = format_link(PaymentLink(chosen.address, units, label, memo))
     print_result(as_json, {"link": link}, link)
     if qr and not as_json:
-        from app.widgets.qr_code import get_qr_rows
+        from app.terminal.widgets.qr_code import get_qr_rows
 
         click.echo("\n".join(get_qr_rows(link)))
 

@@ -8,18 +8,18 @@ from pathlib import Path
 
 import click
 
+from app.base.storage.accounts import check_label
+from app.base.storage.atomic import STANDARD_STREAM
+from app.base.storage.errors import ExistingFile
+from app.base.storage.installation import name_program
+from app.base.storage.keystore import Keystore
+from app.base.storage.passwords import check_password
+from app.base.storage.wallet_files import check_name_is_free, get_free_path
 from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, ask, passphrase_options, password_options, read_line, read_secrets
 from app.cli.wallet import get_fields, name_account, open_keystore, open_wallets, wallet
-from app.storage.accounts import check_label
-from app.storage.atomic import STANDARD_STREAM
-from app.storage.errors import ExistingFile
-from app.storage.installation import name_program
-from app.storage.keystore import Keystore
-from app.storage.passwords import check_password
-from app.storage.wallet_files import check_name_is_free, get_free_path
-from app.wallet.paper_backup import build_paper, names_passphrase
-from app.wallet.real_addresses import check_available, compute_real_addresses
+from app.views.wallet.paper_backup import build_paper, names_passphrase
+from app.views.wallet.real_addresses import check_available, compute_real_addresses
 from chain.errors import InvalidInput
 from chain.wallet.derivation import DEFAULT_PRESET, PRESETS, get_path
 from chain.wallet.mnemonic import BIP39_LANGUAGES, ENTROPY_BYTES, LANGUAGES, WORD_COUNTS, build_phrase, check_phrase

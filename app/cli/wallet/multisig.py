@@ -5,20 +5,20 @@ from pathlib import Path
 
 import click
 
+from app.base.formatting import format_coins, read_amount
+from app.base.storage.atomic import write_new
+from app.base.storage.saves import LAST
+from app.base.storage.texts import read_text
 from app.cli.base import json_option, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.wallet import LIMIT_BYTES, get_fields, name_account, open_wallets, wallet
 from app.cli.wallet.preview import print_preview
 from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
-from app.contracts.calls import describe_call
-from app.contracts.contracts import get_library
-from app.formatting import format_coins, read_amount
 from app.run.address_holders import Holders
-from app.storage.atomic import write_new
-from app.storage.saves import LAST
-from app.storage.texts import read_text
-from app.wallet.fee_estimates import NORMAL_TIP
-from app.wallet.multisig_proposals import (
+from app.run.contracts.calls import describe_call
+from app.run.contracts.contracts import get_library
+from app.run.fee_estimates import NORMAL_TIP
+from app.views.wallet.multisig_proposals import (
     MultisigProposal,
     build_proposal,
     combine,

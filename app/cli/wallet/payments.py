@@ -7,23 +7,23 @@ from pathlib import Path
 
 import click
 
+from app.base.formatting import MOMENTS, format_clock, format_coins, parse_moment, plural, read_amount
+from app.base.storage.atomic import FILE_MODE
+from app.base.storage.texts import read_text
 from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.sources import run_to
 from app.cli.wallet import LIMIT_BYTES, get_fields, open_wallets, wallet
 from app.cli.wallet.preview import print_preview
 from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
-from app.formatting import MOMENTS, format_clock, format_coins, parse_moment, plural, read_amount
 from app.run.address_holders import Holders
 from app.run.csv_export import write_csv
+from app.run.fee_estimates import NORMAL_TIP
 from app.run.payment import format_change, read_payment
 from app.run.transaction_words import describe_why, name_approval
-from app.storage.atomic import FILE_MODE
-from app.storage.texts import read_text
-from app.wallet.batch_payments import FindAddress, parse_payments
-from app.wallet.fee_estimates import NORMAL_TIP
-from app.wallet.payment_history import build_csv, describe_other, filter_payments
-from app.wallet.payments import Payments, build_action
+from app.views.wallet.batch_payments import FindAddress, parse_payments
+from app.views.wallet.payment_history import build_csv, describe_other, filter_payments
+from app.views.wallet.payments import Payments, build_action
 from chain.errors import InvalidInput
 from chain.ledger.actions import Batch, Transfer, check_memo
 from chain.ledger.parameters import LedgerParameters

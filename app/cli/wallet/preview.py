@@ -5,9 +5,9 @@ import sys
 import click
 
 from app.cli.base import note
-from app.contracts.wallet_preview import preview_in_wallet
 from app.run.transaction_words import describe_reason
-from app.wallet.payments import Draft, Payments
+from app.views.wallet.payments import Draft, Payments
+from app.views.wallet.preview import preview_in_wallet
 
 
 def print_preview(payments: Payments, draft: Draft) -> None:

@@ -8,10 +8,13 @@ from typing import Any, NamedTuple
 import click
 import msgspec
 
+from app.base.formatting import format_coins
+from app.base.storage.database import Tables
+from app.base.storage.errors import StorageBusy, StorageError
+from app.base.storage.saves import get_other_tables, open_save_file
 from app.cli.base import note, open_saves, print_result, protocol_option, saves_option
 from app.cli.run import check_is_free, reopen
 from app.cli.sources import is_path, read_save, run_to
-from app.formatting import format_coins
 from app.run.address_holders import Holders
 from app.run.last_run import extend_document
 from app.run.run_cache import cache_run
@@ -19,11 +22,8 @@ from app.run.session import Session
 from app.run.sharing import is_line
 from app.run.transaction_view import TransactionViews
 from app.run.transaction_words import describe_why
-from app.storage.database import Tables
-from app.storage.errors import StorageBusy, StorageError
-from app.storage.saves import get_other_tables, open_save_file
-from app.wallet.payments import Payments
-from app.wallet.wallet import Wallets
+from app.views.wallet.payments import Payments
+from app.views.wallet.wallet import Wallets
 from chain.errors import InvalidInput, InvalidReplay
 from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
 from chain.ledger.transaction import SignedTransaction

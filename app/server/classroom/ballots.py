@@ -10,8 +10,8 @@ from typing import Final, Literal, NamedTuple
 
 from pydantic import BaseModel
 
-from app.lessons.gestures import is_complete
-from app.lessons.lesson import Step, Values
+from app.course.gestures import is_complete
+from app.course.lesson import Step, Values
 from app.server.errors import Refusal
 
 Answer = tuple[str, ...]

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from hashlib import sha256
 from typing import Final, NamedTuple
 
-from app.formatting import FULL_CELLS, name_node
+from app.base.formatting import FULL_CELLS, name_node
 from app.run.address_holders import Holders
 from app.run.block_projection import iter_fillings
 from app.run.transaction_view import TransactionViews

@@ -6,8 +6,8 @@ from typing import Any
 import msgspec
 from pydantic import BaseModel, Field
 
-from app.lessons.gestures import commits, find_control, list_figures, use
-from app.lessons.view import ButtonView, describe_step
+from app.course.gestures import commits, find_control, list_figures, use
+from app.course.view import ButtonView, describe_step
 from app.server.classroom.room import Classroom
 from app.server.classroom.steps import GONE_ON
 from app.server.classroom.voting import ending_vote

@@ -4,8 +4,8 @@ from typing import Final, Literal
 
 from pydantic import BaseModel
 
-from app.formatting import plural
-from app.lab.war_game import compute_price, get_team
+from app.base.formatting import plural
+from app.run.attacks.war_game import compute_price, get_team
 from app.server.errors import Refusal
 from chain.ledger.actions import Action
 from chain.simulation.world import World

@@ -13,15 +13,15 @@ from typing import Final
 from nacl.exceptions import CryptoError
 from nacl.secret import SecretBox
 
+from app.base.storage import encryption
+from app.base.storage.database import FileKind, Notice, change_database, get_document, read_entries
+from app.base.storage.errors import DamagedFile, WrongPassword
+from app.base.storage.passwords import check_password
+from app.base.storage.paths import get_home
+from app.base.storage.saves import CLASS_TABLE, NAME_LIMIT, SaveDocument, Saves, check_name, open_save_file
 from app.run.last_run import read_run
 from app.run.saved_classes import find_own_network, list_class_runs, to_class_run
 from app.server.authentication import Authenticator
-from app.storage import encryption
-from app.storage.database import FileKind, Notice, change_database, get_document, read_entries
-from app.storage.errors import DamagedFile, WrongPassword
-from app.storage.passwords import check_password
-from app.storage.paths import get_home
-from app.storage.saves import CLASS_TABLE, NAME_LIMIT, SaveDocument, Saves, check_name, open_save_file
 from chain.replay import read
 from chain.simulation.commands import TakeNode
 from chain.simulation.signer import Signer

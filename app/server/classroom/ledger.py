@@ -6,7 +6,7 @@ from typing import Final
 
 from pydantic import BaseModel, Field
 
-from app.formatting import FULL_CELLS, format_coins, name_maker, plural
+from app.base.formatting import FULL_CELLS, format_coins, name_maker, plural
 from app.run.address_holders import Holders
 from app.run.transaction_view import TransactionView, TransactionViews
 from chain.node.transaction_records import TransactionRecord

@@ -4,10 +4,10 @@ from contextlib import suppress
 
 from pydantic import BaseModel, Field
 
-from app.lab.attacks import describe_attack
-from app.lessons.forms import is_offered
-from app.lessons.lesson import Step
-from app.lessons.wording import PHONE, TEACHER, fill_controls, list_commands
+from app.course.forms import is_offered
+from app.course.lesson import Step
+from app.course.wording import PHONE, TEACHER, fill_controls, list_commands
+from app.run.attacks import describe_attack
 from app.server.actions import name_action
 from app.server.classroom import pages
 from app.server.classroom.progress import ClassProgress

@@ -4,13 +4,13 @@ from contextlib import suppress
 
 from pydantic import BaseModel
 
-from app.actions.language import FORMS, describe_contract_action, parse_timed
-from app.lessons.catalogue import find_lesson_of
-from app.lessons.driver import LessonRun
-from app.lessons.forms import is_offered
-from app.lessons.lesson import Lesson, get_lesson_name
-from app.lessons.marks import find_first
-from app.lessons.wording import PHONE, list_commands
+from app.course.catalogue import find_lesson_of
+from app.course.driver import LessonRun
+from app.course.forms import is_offered
+from app.course.lesson import Lesson, get_lesson_name
+from app.course.marks import find_first
+from app.course.wording import PHONE, list_commands
+from app.run.actions.language import FORMS, describe_contract_action, parse_timed
 from app.run.session import Session
 from app.server.classroom.ballots import StepVote
 from app.server.classroom.progress import ClassProgress

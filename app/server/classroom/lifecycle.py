@@ -3,6 +3,7 @@
 import asyncio
 from contextlib import suppress
 
+from app.base.storage.saves import Saves
 from app.run.class_files import erase_files, find_class_files
 from app.run.last_run import CLASS_NODES, build_document
 from app.run.saved_classes import list_class_runs
@@ -11,7 +12,6 @@ from app.run.starting import build_session, read_shipped_scenario
 from app.server.classroom.controls import SavedClass
 from app.server.classroom.room import Classroom, name_serve
 from app.server.classroom.steps import load_own_run
-from app.storage.saves import Saves
 from chain.errors import ChainroomError, CommandRefused
 from chain.scenario import apply_settings
 

@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.formatting import plural
+from app.base.formatting import plural
 from app.run.index import get_index
 from app.run.journal import NotStored
 from app.run.session import Session

@@ -12,9 +12,9 @@ from weakref import WeakKeyDictionary
 
 import msgspec
 
+from app.course.gestures import commits, find_control, is_complete, list_figures
+from app.course.view import ButtonView
 from app.figures.model import COMMIT, Entries, Figure
-from app.lessons.gestures import commits, find_control, is_complete, list_figures
-from app.lessons.view import ButtonView
 from app.server.classroom.ballots import StepVote, read_answer
 from app.server.classroom.board import BoardModel, describe_board
 from app.server.classroom.room import Classroom

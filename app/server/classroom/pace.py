@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from app.formatting import format_span, plural
+from app.base.formatting import format_span, plural
 from app.run.given_commands import iter_commands
 from chain.adversary.byzantine import Byzantine
 from chain.adversary.selfish_mining import SecretMiner

@@ -4,10 +4,10 @@ from typing import Final
 
 from pydantic import BaseModel, Field
 
-from app.formatting import FULL_CELLS, format_coins, name_node
-from app.lab.attacks import describe_attack
-from app.lab.war_game import compute_scores, describe_winner, get_team
-from app.lessons.goals import Goal
+from app.base.formatting import FULL_CELLS, format_coins, name_node
+from app.course.goals import Goal
+from app.run.attacks import describe_attack
+from app.run.attacks.war_game import compute_scores, describe_winner, get_team
 from app.run.fault_words import describe_fault, name_nodes
 from app.run.given_commands import iter_commands
 from app.run.heads import get_canonical

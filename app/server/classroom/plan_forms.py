@@ -8,9 +8,9 @@ import re
 from contextlib import suppress
 from typing import Any, Final
 
-from app.lessons.catalogue import find_names, list_headings
+from app.base.storage.file_names import find_name
+from app.course.catalogue import find_names, list_headings
 from app.run.address_holders import fold_name
-from app.storage.file_names import find_name
 from chain.schema import read_toml
 from chain.toml_statements import Statement, list_statements
 

@@ -8,15 +8,15 @@ import msgspec
 from msgspec import Meta
 from msgspec.structs import replace
 
-from app.lessons.catalogue import find_names, read_lesson
-from app.lessons.lesson import Long, Paragraph, Text
-from app.lessons.validation import InvalidLesson
+from app.base.storage.errors import MissingFile
+from app.base.storage.file_names import name_files
+from app.base.storage.paths import get_home
+from app.base.storage.texts import read_text
+from app.course.catalogue import find_names, read_lesson
+from app.course.lesson import Long, Paragraph, Text
+from app.course.validation import InvalidLesson
 from app.server.classroom.bait import BaitName
 from app.server.classroom.plan_forms import mend_syntax, mend_values
-from app.storage.errors import MissingFile
-from app.storage.file_names import name_files
-from app.storage.paths import get_home
-from app.storage.texts import read_text
 from chain.errors import ChainroomError
 from chain.schema import suggest
 from chain.toml_reader import TomlReader

@@ -4,7 +4,7 @@ from typing import Final
 
 from pydantic import BaseModel, Field
 
-from app.formatting import plural
+from app.base.formatting import plural
 from app.server.classroom.report import list_marked, list_results
 from app.server.classroom.room import Classroom
 

@@ -10,8 +10,8 @@ from typing import Final
 
 import msgspec
 
-from app.storage.atomic import read_whole, write_whole
-from app.storage.errors import StorageError
+from app.base.storage.atomic import read_whole, write_whole
+from app.base.storage.errors import StorageError
 
 Voters = dict[int, list[int]]
 """Sorted nodes, by the number of the question."""

@@ -12,10 +12,10 @@ from pydantic import BaseModel, Field
 
 from app.run.heads import get_canonical
 from app.run.index import get_index
+from app.run.signing import sign_action
 from app.server.classroom.members import Members
 from app.server.errors import Refusal
 from app.server.host import SessionHost
-from app.wallet.signing import sign_action
 from app.web.payments import POOL_MEMO
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import ChainroomError

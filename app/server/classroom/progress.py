@@ -4,12 +4,12 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
-from app.lessons.driver import LessonRun
-from app.lessons.goals import evaluate_goal, is_personal
-from app.lessons.lesson import Lesson, Step, Values, adapt_lesson, name_controls
-from app.lessons.marks import find_first
-from app.lessons.progress import Progress
-from app.lessons.wording import Reader
+from app.course.driver import LessonRun
+from app.course.goals import evaluate_goal, is_personal
+from app.course.lesson import Lesson, Step, Values, adapt_lesson, name_controls
+from app.course.marks import find_first
+from app.course.progress import Progress
+from app.course.wording import Reader
 from app.run.lesson_marks import Mark
 from app.run.session import Session
 from chain.simulation.simulation import Simulation

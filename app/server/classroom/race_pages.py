@@ -5,7 +5,7 @@ from typing import Final
 
 from pydantic import BaseModel, Field
 
-from app.formatting import format_coins
+from app.base.formatting import format_coins
 from app.run.heads import get_canonical
 from app.run.index import get_index
 from app.server.classroom.pace import check_pace

@@ -3,8 +3,9 @@
 from html import escape
 from typing import Final, NamedTuple
 
-from app.formatting import plural
-from app.lab.war_game import describe_winner
+from app.base.formatting import plural
+from app.base.storage.errors import MissingFile
+from app.run.attacks.war_game import describe_winner
 from app.run.csv_export import build_csv, format_number, make_harmless
 from app.run.index import get_index
 from app.server.classroom.pages import find_game_end
@@ -12,7 +13,6 @@ from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
 from app.server.classroom.stage import get_plan, get_stage
 from app.server.classroom.steps import load_own_run
-from app.storage.errors import MissingFile
 from chain.simulation.world import World
 from chain.units import TimeUs
 

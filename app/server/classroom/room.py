@@ -11,9 +11,13 @@ from typing import Any, Final, TypeVar, cast
 
 from pydantic import BaseModel
 
-from app.formatting import format_clock
-from app.lab.attacks import describe_attack, get_beginning
-from app.lessons.lesson import get_student
+from app.base.formatting import format_clock
+from app.base.storage.errors import MissingFile
+from app.base.storage.installation import name_command
+from app.base.storage.paths import get_saves
+from app.base.storage.saves import Saves
+from app.course.lesson import get_student
+from app.run.attacks import describe_attack, get_beginning
 from app.run.given_commands import iter_commands
 from app.run.last_run import CLASS_NODES, continue_document
 from app.run.saved_classes import find_notes, grow
@@ -30,10 +34,6 @@ from app.server.classroom.pools import PoolNotes
 from app.server.classroom.progress import ClassProgress
 from app.server.classroom.questions import ClassQuestion, ClassQuestions
 from app.server.host import SessionHost
-from app.storage.errors import MissingFile
-from app.storage.installation import name_command
-from app.storage.paths import get_saves
-from app.storage.saves import Saves
 from chain.errors import ChainroomError, CommandRefused
 from chain.replay import Bookmark
 from chain.simulation.commands import Command, MineBlock, TakeNode, TurnByzantine

@@ -5,10 +5,10 @@ from typing import Any, Final, Literal
 import msgspec
 from pydantic import BaseModel, Field
 
-from app.lab.attacks import describe_attack
-from app.lab.attacks.purchase import Purchase, find_purchase
-from app.lab.attacks.race import build_race_figure, measure_race
-from app.lab.war_game import compute_scores, describe_winner, get_team, is_off
+from app.run.attacks import describe_attack
+from app.run.attacks.purchase import Purchase, find_purchase
+from app.run.attacks.race import build_race_figure, measure_race
+from app.run.attacks.war_game import compute_scores, describe_winner, get_team, is_off
 from app.run.given_commands import iter_commands
 from app.server.classroom.ledger import LedgerBoxModel, describe_ledger
 from app.server.classroom.pages import find_game_end

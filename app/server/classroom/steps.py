@@ -7,11 +7,12 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from app.lessons.catalogue import find_listed_lesson
-from app.lessons.forms import StepFormModel, build_form, is_offered, is_plain_payment
-from app.lessons.lesson import Lesson, Question, Step, build_start, fill_lesson, get_lesson_name
-from app.lessons.view import describe_step
-from app.lessons.wording import Reader
+from app.base.storage.errors import MissingFile
+from app.course.catalogue import find_listed_lesson
+from app.course.forms import StepFormModel, build_form, is_offered, is_plain_payment
+from app.course.lesson import Lesson, Question, Step, build_start, fill_lesson, get_lesson_name
+from app.course.view import describe_step
+from app.course.wording import Reader
 from app.run.last_run import continue_document
 from app.run.saved_classes import find_own_network, list_class_runs
 from app.run.session import Session
@@ -20,7 +21,6 @@ from app.server.classroom.progress import ClassProgress
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom
 from app.server.errors import Refusal
-from app.storage.errors import MissingFile
 from app.web.page_run import Values
 from chain.errors import CommandRefused
 

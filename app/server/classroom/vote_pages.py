@@ -10,8 +10,8 @@ from typing import Final
 
 from pydantic import BaseModel, Field
 
+from app.course.lesson import StepInput, Values
 from app.figures.model import Control, Drag, Pick
-from app.lessons.lesson import StepInput, Values
 from app.server.classroom.ballots import Answer, Rule, name_answer, read_answer, to_entries
 from app.server.classroom.room import Classroom
 from app.server.classroom.voting import Decision, find_decision, list_blank_controls

@@ -5,10 +5,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import Final, NamedTuple
 
+from app.course.driver import LessonRun
+from app.course.gestures import is_complete, list_figures
+from app.course.lesson import Step, Values
 from app.figures.model import Control, Drag
-from app.lessons.driver import LessonRun
-from app.lessons.gestures import is_complete, list_figures
-from app.lessons.lesson import Step, Values
 from app.server.classroom.ballots import Answer, ClassChoice, StepVote, read_answer, to_entries
 from app.server.classroom.progress import ClassProgress
 from app.server.classroom.room import Classroom

@@ -9,10 +9,10 @@ from weakref import WeakKeyDictionary
 from fastapi import Depends, FastAPI, Query
 from pydantic import BaseModel, Field
 
-from app.analytics.readings import Readings
-from app.analytics.verdict import build_verdict
 from app.server.host import SessionHost
 from app.server.routes.base import Run, build_router
+from app.views.analytics.readings import Readings
+from app.views.analytics.verdict import build_verdict
 from chain.analytics.allocation import Allocation
 from chain.analytics.analysis import find_metrics
 from chain.analytics.diagnosis import Diagnosis

@@ -4,7 +4,7 @@ from typing import Annotated
 
 from fastapi import Body
 
-from app.lessons.lesson import MAX_LETTERS
+from app.course.lesson import MAX_LETTERS
 from app.server.authentication import is_teacher
 from app.server.classroom.bait import Bait, BaitName
 from app.server.errors import Refusal

@@ -10,9 +10,9 @@ from fastapi import Body, Depends, HTTPException
 from pydantic import BaseModel, Field
 from starlette.requests import HTTPConnection
 
-from app.formatting import format_coins
-from app.lab.war_game import describe_scores
-from app.lessons.forms import StepFormModel
+from app.base.formatting import format_coins
+from app.course.forms import StepFormModel
+from app.run.attacks.war_game import describe_scores
 from app.run.heads import get_canonical, get_node_head
 from app.run.index import get_index
 from app.server.authentication import Grant, allow, find_grant

@@ -9,9 +9,10 @@ from fastapi import Body, Path
 from pydantic import Base64Bytes, BaseModel, Field
 from starlette.requests import HTTPConnection
 
-from app.formatting import format_coins
-from app.homework.class_list import find_students
-from app.homework.list_table import parse_table
+from app.base.formatting import format_coins
+from app.base.storage.errors import StorageError
+from app.course.homework.class_list import find_students
+from app.course.homework.list_table import parse_table
 from app.run.address_holders import Holders
 from app.server.authentication import is_teacher
 from app.server.classroom.controls import MAX_CLASS_NAME, Naming, SavedClass, tidy_class_name
@@ -21,7 +22,6 @@ from app.server.classroom.room import Classroom
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
 from app.server.routes.classroom import Own, Room, Short, draw_code, get_url
-from app.storage.errors import StorageError
 from app.web.payments import is_payout
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import decode_transaction

@@ -5,7 +5,7 @@ from typing import Annotated
 from fastapi import Body, Depends, HTTPException, Path, Query
 from pydantic import BaseModel, Field
 
-from app.explorer.status import Status, get_block_status
+from app.base.models import BlockState
 from app.run.heads import get_canonical
 from app.run.index import get_block, get_index, get_parties, get_submitted
 from app.run.payment import FAUCET_AMOUNT
@@ -14,7 +14,7 @@ from app.run.transaction_words import describe_reason, describe_why
 from app.server.authentication import allow
 from app.server.host import SessionHost
 from app.server.routes.base import AddressText, Hex, ListPage, NodeNumber, Part, Run, Units, build_router, fill
-from app.widgets.models import BlockState
+from app.views.explorer.status import Status, get_block_status
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.transaction import encode_transaction
 from chain.simulation.commands import RequestCoins, SubmitTransaction

@@ -5,11 +5,11 @@ from typing import Annotated
 from fastapi import Body, Depends, HTTPException, Path, Request
 from pydantic import BaseModel, Field
 
-from app.formatting import name_node
-from app.protocols.presentation import describe_role
+from app.base.formatting import name_node
 from app.run.address_holders import find_people
 from app.run.faults import parse_fault, write_fault
 from app.run.heads import get_canonical, get_node_head
+from app.run.protocols.presentation import describe_role
 from app.server.actions import perform_action
 from app.server.authentication import Grant, Role, find_grant, is_teacher
 from app.server.host import SessionHost

@@ -9,14 +9,16 @@ from fastapi.responses import HTMLResponse, JSONResponse
 from msgspec.structs import replace
 from pydantic import BaseModel, Field
 
-from app.actions.language import build_contract_action, parse_timed
-from app.formatting import format_coins, plural, read_amount
-from app.lab.war_game import PRICES, compute_price, compute_scores, get_team, is_off
-from app.lessons.forms import StepFormModel, build_form, is_plain_payment
+from app.base.formatting import format_coins, plural, read_amount
+from app.base.storage.paths import get_shipped_site
+from app.course.forms import StepFormModel, build_form, is_plain_payment
+from app.run.actions.language import build_contract_action, parse_timed
 from app.run.address_holders import Holders, find_people
+from app.run.attacks.war_game import PRICES, compute_price, compute_scores, get_team, is_off
 from app.run.command_words import describe_command
 from app.run.faults import parse_fault, write_fault
 from app.run.heads import get_node_head
+from app.run.signing import sign_action
 from app.server.classroom import pages
 from app.server.classroom.board import BoardModel
 from app.server.classroom.lesson_words import describe_own_lesson, list_lines
@@ -42,8 +44,6 @@ from app.server.routes.classroom import (
     find_leader,
     is_projector,
 )
-from app.storage.paths import get_shipped_site
-from app.wallet.signing import sign_action
 from app.web.blocks import ClassBlockModel, list_blocks
 from app.web.files import build_page
 from app.web.payments import PaymentModel, list_payments

@@ -5,19 +5,19 @@ from typing import Annotated
 from fastapi import Body
 from pydantic import BaseModel, Field
 
-from app.actions.language import build_contract_action
-from app.contracts.preview import build_preview
-from app.formatting import read_amount
+from app.base.formatting import read_amount
+from app.run.actions.language import build_contract_action
 from app.run.address_holders import Holders
+from app.run.contracts.preview import build_preview
+from app.run.fee_estimates import compute_fees
 from app.run.outlook import compute_outlook
+from app.run.signing_warnings import WarningKind
 from app.run.transaction_words import describe_reason
 from app.server.classroom.steps import GONE_ON
 from app.server.errors import Refusal
 from app.server.routes.base import build_router
 from app.server.routes.classroom import Own, Room
 from app.server.routes.participants import find_recipient
-from app.wallet.fee_estimates import compute_fees
-from app.wallet.signing_warnings import WarningKind
 from chain.ledger.actions import Action, Transfer
 from chain.units import NodeId
 

@@ -10,7 +10,7 @@ from fastapi import Body, Path, Response
 from fastapi.responses import HTMLResponse, PlainTextResponse
 from pydantic import BaseModel, Field
 
-from app.lab.war_game import compute_scores
+from app.run.attacks.war_game import compute_scores
 from app.server.authentication import is_teacher
 from app.server.classroom.next import press_next
 from app.server.classroom.plans import MAX_PLAN_BYTES, check_plan, find_plans, read_plan_text

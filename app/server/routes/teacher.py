@@ -7,10 +7,10 @@ from fastapi import Body, HTTPException, Path
 from pydantic import BaseModel, Field
 from starlette.requests import HTTPConnection
 
-from app.lessons.catalogue import find_names, iter_lessons
-from app.lessons.forms import StepFormModel
-from app.protocols.presentation import get_hash_rate
+from app.course.catalogue import find_names, iter_lessons
+from app.course.forms import StepFormModel
 from app.run.heads import get_canonical
+from app.run.protocols.presentation import get_hash_rate
 from app.run.session import SPEEDS
 from app.server.actions import list_menu, name_action
 from app.server.authentication import Authenticator, is_teacher

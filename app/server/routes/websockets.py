@@ -1,4 +1,4 @@
-"""WebSockets: events for programs, and the whole run for the terminals of a class (app/participant.py).
+"""WebSockets: events for programs, and the whole run for the terminals of a class (app/terminal/participant.py).
 
 A terminal replays the run from its journal and sends commands for its own node.
 """

@@ -5,8 +5,8 @@ from contextlib import suppress
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
-from app.contracts.failure_causes import find_cause
-from app.contracts.project import BuiltProject
+from app.run.contracts.failure_causes import find_cause
+from app.views.contracts.project import BuiltProject
 from chain.contracts.abi import SELECTOR_BYTES, Abi, Function, Parameter
 from chain.contracts.abi_types import AbiType, Array, Tuple, decode_value
 from chain.contracts.artifact import Artifact

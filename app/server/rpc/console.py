@@ -9,8 +9,6 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any, Final, TypeVar
 
-from app.contracts.console_log import read_log
-from app.contracts.project import BuiltProject
 from app.run.engine_thread import run_in_turns
 from app.server.monitor import log
 from app.server.rpc.call_summary import ExecutedCall, is_probe, summarise
@@ -19,6 +17,8 @@ from app.server.rpc.chain_reader import ChainReader
 from app.server.rpc.debugging import Debuggable, RecentCalls, has_steps, open_transaction
 from app.server.rpc.traces.rerun import rerun_call
 from app.server.rpc.values import RpcError
+from app.views.contracts.console_log import read_log
+from app.views.contracts.project import BuiltProject
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.contracts.evm.calls import listeners

@@ -6,12 +6,12 @@ from typing import Final, NamedTuple
 from msgspec import Raw
 from msgspec.json import encode
 
-from app.contracts.project import BuiltProject
 from app.server.rpc.call_summary import ExecutedCall, summarise
 from app.server.rpc.caller import Caller
 from app.server.rpc.chain_reader import ChainReader
 from app.server.rpc.traces.rerun import Rerun, rerun_transaction
 from app.server.rpc.values import NOT_FOUND, Methods, RpcError
+from app.views.contracts.project import BuiltProject
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.artifact import Artifact
 from chain.contracts.evm.host import Account, Host, MemoryHost
@@ -89,7 +89,7 @@ class _CopyingHost(MemoryHost):
 
 
 def _capture(debuggable: Debuggable, project: BuiltProject | None) -> Raw:
-    from app.contracts.captured_call import CapturedCall  # slow import
+    from app.views.contracts.captured_call import CapturedCall  # slow import
 
     rerun = debuggable.rerun
     host = _CopyingHost(rerun.host)

@@ -6,14 +6,14 @@ from typing import Any, Final
 
 from msgspec.structs import replace
 
+from app.run.fee_estimates import compute_fees
 from app.run.session import HEAVY_GAS
+from app.run.signing import sign
 from app.server.rpc.caller import Caller
 from app.server.rpc.calls import NEXT, build_message, estimate, find_type, identify, open_call
 from app.server.rpc.chain_reader import ChainReader
 from app.server.rpc.reading import find_receipt, get_nonce
 from app.server.rpc.values import INVALID_PARAMETERS, Methods, RpcError, Table, read_bytes
-from app.wallet.fee_estimates import compute_fees
-from app.wallet.signing import sign
 from chain.contracts.abi_types import encode_value, parse_type
 from chain.contracts.ethereum_transaction import is_envelope, sign_ethereum
 from chain.contracts.evm.transaction import execute_message

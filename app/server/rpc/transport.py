@@ -14,6 +14,7 @@ from fastapi import APIRouter, Request, Response, WebSocket, WebSocketDisconnect
 from starlette.exceptions import HTTPException
 from starlette.requests import HTTPConnection
 
+from app.base.crash_report import OUT_OF_MEMORY
 from app.server.authentication import ROLES, Grant, Role, read_grant
 from app.server.errors import build_rpc_error
 from app.server.monitor import log
@@ -28,7 +29,6 @@ from app.server.rpc.reading import READING
 from app.server.rpc.sending import SENDING
 from app.server.rpc.traces.methods import TRACING
 from app.server.rpc.values import RpcError
-from app.shell.crash_report import OUT_OF_MEMORY
 from chain.errors import ChainroomError, InvalidInput, RuleBroken
 
 MAX_REQUESTS: Final = 1000

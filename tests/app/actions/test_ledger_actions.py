@@ -2,9 +2,9 @@
 
 import pytest
 
-from app.actions.language import parse_actions
-from app.lessons.catalogue import find_lesson
-from app.lessons.lesson import build_start
+from app.course.catalogue import find_lesson
+from app.course.lesson import build_start
+from app.run.actions.language import parse_actions
 from chain.errors import InvalidInput
 
 pytestmark = pytest.mark.usefixtures("first_edition")

@@ -5,12 +5,12 @@ from pathlib import Path
 import pytest
 from learner import begin_lesson
 
-from app.actions.signing_requests import draw_requests
-from app.lessons.catalogue import find_lesson
-from app.lessons.conditions import evaluate
-from app.lessons.lesson import build_start
-from app.lessons.probe import Probe
-from app.storage.saves import Saves
+from app.base.storage.saves import Saves
+from app.course.catalogue import find_lesson
+from app.course.conditions import evaluate
+from app.course.lesson import build_start
+from app.course.probe import Probe
+from app.run.actions.signing_requests import draw_requests
 from app.web.web_lesson import WebLesson
 
 

@@ -8,16 +8,16 @@ from typing import Any
 import pytest
 from textual.pilot import Pilot
 
-from app.analytics.history import SAMPLES
-from app.analytics.readings import Readings
-from app.analytics.screens.widgets import GradeTiles, InclusionStrip
-from app.analytics.tables import build_choices
-from app.analytics.verdict import build_verdict
-from app.formatting import format_value
+from app.base.formatting import format_value
+from app.base.storage.accounts import WalletAccount
+from app.base.storage.import_export import get_exports
 from app.run.starting import read_shipped_scenario
-from app.storage.accounts import WalletAccount
-from app.storage.import_export import get_exports
-from app.widgets.virtual_table import VirtualTable
+from app.terminal.views.analytics.widgets import GradeTiles, InclusionStrip
+from app.terminal.widgets.virtual_table import VirtualTable
+from app.views.analytics.history import SAMPLES
+from app.views.analytics.readings import Readings
+from app.views.analytics.tables import build_choices
+from app.views.analytics.verdict import build_verdict
 from chain.analytics.analysis import Analysis
 from chain.economy.application import Application
 from chain.scenario import apply_settings, build
@@ -93,7 +93,9 @@ async def test_shows_signals_and_a_portfolio(start_still: Start, monkeypatch: py
             await app.wait_until(lambda: "You have no account yet" in app.get_text())
             with monkeypatch.context() as patch:
                 for holder, words in ((account, "shares of pool"), (stranger, "appears on the chain")):
-                    patch.setattr("app.analytics.screens.portfolio.need_account", lambda _, holder=holder: holder)
+                    patch.setattr(
+                        "app.terminal.views.analytics.portfolio.need_account", lambda _, holder=holder: holder
+                    )
                     app.screen.renew()
                     await app.wait_until(lambda words=words: words in app.get_text())
                     assert holder.label in app.get_text()

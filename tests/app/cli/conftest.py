@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
 from app.cli.root import cli
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
 
 Chainroom = Callable[..., Result]
 CheckFailure = Callable[..., None]

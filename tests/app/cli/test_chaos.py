@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from click.testing import Result
 
-from app.lab.chaos import switch_protocol
 from app.run.sharing import read_line
+from app.views.lab.chaos import switch_protocol
 from chain.consensus.raft_rules import RaftRules
 from chain.lab.chaos.plans import draw_plan
 from chain.lab.chaos.trials import run_trial

@@ -10,7 +10,7 @@ import pytest
 from click.testing import Result
 
 from app.cli.lab import experiments
-from app.lab.workers import work_on
+from app.views.lab.workers import work_on
 from chain.lab.sweep import Row, Trial
 
 Chainroom = Callable[..., Result]

@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from app.homework.links import read_set
-from app.lessons.catalogue import COURSE, find_lesson_of
-from app.lessons.lesson import build_start, get_save_name
-from app.storage.saves import Saves, check_name
+from app.base.storage.saves import Saves, check_name
+from app.course.catalogue import COURSE, find_lesson_of
+from app.course.homework.links import read_set
+from app.course.lesson import build_start, get_save_name
 from tests.app.cli.conftest import Chainroom, CheckFailure
 
 NAMES = {

@@ -322,7 +322,7 @@ def test_resolves_the_source_to_play_or_reports_why_not(
         def run(self) -> None:
             """Ignore the progress."""
 
-    monkeypatch.setattr("app.app.ChainroomApp", Interface)
+    monkeypatch.setattr("app.terminal.application.ChainroomApp", Interface)
     terminal = SimpleNamespace(isatty=lambda: True)
     monkeypatch.setattr("app.cli.root.sys", SimpleNamespace(stdin=terminal, stdout=terminal))
     for arguments in ([], ["play", "quiet", "--seed", "9", "--ascii"], ["play", "one"], ["play", saved], ["--ascii"]):

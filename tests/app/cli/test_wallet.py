@@ -11,9 +11,9 @@ import pytest
 from click.testing import Result
 from quiet_pilot import PATIENCE_S
 
-from app.actions.accounts import LOOK_ALIKES
-from app.storage.keystore import Keystore
-from app.storage.paths import get_wallet_file
+from app.base.storage.keystore import Keystore
+from app.base.storage.paths import get_wallet_file
+from app.run.actions.accounts import LOOK_ALIKES
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
 from chain.wallet.derivation import derive_key

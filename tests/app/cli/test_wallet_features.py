@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from click.testing import Result
 
-from app.wallet.multisig_proposals import build_proposal, format_proposal
+from app.views.wallet.multisig_proposals import build_proposal, format_proposal
 from chain.contracts.abi_types import encode_value, parse_type
 from chain.ledger.actions import Call, Transfer
 from chain.ledger.multisig import build_policy

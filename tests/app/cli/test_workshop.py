@@ -85,7 +85,7 @@ def test_finds_a_protocol_that_cannot_be_replayed(check) -> None:
 def test_names_the_line_of_an_endless_loop_also_in_a_background_job(check, monkeypatch, request) -> None:
     handler = signal.signal(signal.SIGINT, signal.SIG_IGN)
     request.addfinalizer(lambda: signal.signal(signal.SIGINT, handler))
-    monkeypatch.setattr("app.lab.watchdog.PATIENCE_S", 2)
+    monkeypatch.setattr("app.views.lab.watchdog.PATIENCE_S", 2)
     result = check(solve(is_leader="any(False for _ in range(10**9)) or 1 / 0"))
     assert result.exit_code == 1
     assert re.search(r"mine.py, line 18.*endless loop", result.stderr)

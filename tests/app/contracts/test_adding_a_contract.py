@@ -12,9 +12,9 @@ from shutil import copytree
 
 import pytest
 
-from app.contracts.compiler import compile_vyper, is_compiler_installed
-from app.contracts.stories import build_story
 from app.run.address_holders import Holders
+from app.views.contracts.compiler import compile_vyper, is_compiler_installed
+from app.views.contracts.stories import build_story
 from chain.economy.application import Application
 from chain.economy.applications import APPLICATIONS
 from chain.scenario import build, convert_scenario
@@ -30,7 +30,7 @@ TABLE = {
 }
 PLAY = """
 import json, sys
-from app.contracts.stories import build_story
+from app.views.contracts.stories import build_story
 from app.run.address_holders import Holders
 from chain.scenario import build, convert_scenario
 from chain.units import MINUTE, TimeUs

@@ -5,12 +5,12 @@ Each story describes the run at the cursor, agrees with the contracts, and fits 
 
 import pytest
 
-from app.contracts.picture import WIDTH
-from app.contracts.stories import build_story, find_module, find_story
-from app.contracts.stories.supply_chain import BOX, ROWS, compute_layout
+from app.base.models import Tone
 from app.run.address_holders import Holders
 from app.run.starting import read_shipped_scenario
-from app.widgets.models import Tone
+from app.views.contracts.picture import WIDTH
+from app.views.contracts.stories import build_story, find_module, find_story
+from app.views.contracts.stories.supply_chain import BOX, ROWS, compute_layout
 from chain.contracts.provenance import replay_batches
 from chain.economy.applications import APPLICATIONS
 from chain.scenario import build, convert_scenario

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from app.contracts.arranged import iter_arrangements, list_names, read_arrangement
-from app.contracts.compiler import is_compiler_installed
-from app.contracts.contracts import ContractLibrary
+from app.run.contracts.arranged import iter_arrangements, list_names, read_arrangement
+from app.run.contracts.contracts import ContractLibrary
+from app.views.contracts.compiler import is_compiler_installed
 from chain.errors import InvalidInput
 
 TOOL = Path(__file__).parents[3] / "tools" / "compile_contracts.py"

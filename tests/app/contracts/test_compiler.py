@@ -7,8 +7,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from app.contracts.compiler import MAX_SOURCE_BYTES, CompileFailed, compile_vyper, is_compiler_installed
-from app.contracts.compiler_worker import limit_resources
+from app.views.contracts.compiler import MAX_SOURCE_BYTES, CompileFailed, compile_vyper, is_compiler_installed
+from app.views.contracts.compiler_worker import limit_resources
 from chain.contracts.artifact import read_artifact
 from chain.errors import InvalidInput
 
@@ -57,7 +57,7 @@ def test_imports_built_in_vyper_interfaces() -> None:
 
 @needs_vyper
 def test_aborts_a_compilation_that_times_out(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("app.contracts.compiler.TIMEOUT_S", 1)
+    monkeypatch.setattr("app.views.contracts.compiler.TIMEOUT_S", 1)
     with pytest.raises(CompileFailed, match=r"more than 1 seconds|ended from outside"):
         compile_vyper("a: uint256\n" * 5000)
 
@@ -122,6 +122,6 @@ def test_explains_a_compiler_that_the_system_stopped(
 ) -> None:
     worker = tmp_path / "worker.py"
     worker.write_text(script, encoding="utf-8")
-    monkeypatch.setattr("app.contracts.compiler._WORKER", worker)
+    monkeypatch.setattr("app.views.contracts.compiler._WORKER", worker)
     with pytest.raises(CompileFailed, match=message):
         compile_vyper("x: uint256")

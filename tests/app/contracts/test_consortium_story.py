@@ -3,13 +3,13 @@
 from collections.abc import Callable
 from typing import Any
 
-from app.contracts.reader import Story
-from app.contracts.stories import find_story
 from app.figures.blocks import BlocksFigure
 from app.figures.flows import FlowsFigure
-from app.lab.attacks.double_spend import MAJORITY, build_double_spend
 from app.run.address_holders import Holders
+from app.run.attacks.double_spend import MAJORITY, build_double_spend
 from app.run.starting import read_shipped_scenario
+from app.views.contracts.reader import Story
+from app.views.contracts.stories import find_story
 from chain.scenario import apply_settings, build
 from chain.simulation.anchoring import get_anchoring
 from chain.simulation.simulation import Simulation

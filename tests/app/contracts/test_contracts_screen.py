@@ -7,28 +7,28 @@ from functools import cache
 import pytest
 from textual.widgets import Button, Input, TextArea
 
-from app.contracts import contracts as present
-from app.contracts.calls import build_call
-from app.contracts.compiler import is_compiler_installed
-from app.contracts.contracts import ContractLibrary
-from app.contracts.failures import LARGE_BLOCKS
-from app.contracts.own_contracts import read_own
-from app.contracts.screens.contracts import ContractsView
-from app.contracts.screens.debugger import DebuggerScreen
-from app.contracts.screens.editor import ContractEditor
-from app.contracts.screens.form import ContractForm
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.run.contracts import contracts as present
+from app.run.contracts.calls import build_call
+from app.run.contracts.contracts import ContractLibrary
+from app.run.contracts.failures import LARGE_BLOCKS
+from app.run.contracts.own_contracts import read_own
 from app.run.heads import get_canonical
 from app.run.payment import FAUCET_AMOUNT
 from app.run.sharing import read_line, write_line
 from app.run.starting import DEFAULT_SCENARIO
-from app.shell.dialogs import ChoiceDialog
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.wallet.screens.dialogs import ReviewDialog
-from app.wallet.screens.holders import get_holders
-from app.widgets.source_view import SourceView
-from app.widgets.transport_bar import TransportBar
-from app.widgets.virtual_table import VirtualTable
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.views.contracts.contracts import ContractsView
+from app.terminal.views.contracts.debugger import DebuggerScreen
+from app.terminal.views.contracts.editor import ContractEditor
+from app.terminal.views.contracts.form import ContractForm
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.widgets.source_view import SourceView
+from app.terminal.widgets.transport_bar import TransportBar
+from app.terminal.widgets.virtual_table import VirtualTable
+from app.views.contracts.compiler import is_compiler_installed
 from chain.contracts.library import load_artifact
 from chain.simulation.commands import RequestCoins
 from chain.wallet.secret import Secret
@@ -305,7 +305,9 @@ async def test_a_contract_is_written_deployed_and_shared(start_still, monkeypatc
         assert view.get_deployed().interactions
 
         moment = read_line(write_line(app.run_shown.simulation, app.run_shown.now_us))
-        monkeypatch.setattr("app.contracts.contracts.get_library", cache(ContractLibrary))  # belongs to another person
+        monkeypatch.setattr(
+            "app.run.contracts.contracts.get_library", cache(ContractLibrary)
+        )  # belongs to another person
         moment.simulation.run_until(moment.at_us)
         world = moment.simulation.world
         library = present.get_library()

@@ -2,7 +2,8 @@
 
 import pytest
 
-from app.contracts.contracts import (
+from app.run.address_holders import Holders
+from app.run.contracts.contracts import (
     ContractLibrary,
     build_call_table,
     build_contract_fields,
@@ -12,19 +13,18 @@ from app.contracts.contracts import (
     get_interactions,
     list_deployed,
 )
-from app.contracts.debugger import open_debugger
-from app.contracts.debugger_panels import (
+from app.run.contracts.debugger import open_debugger
+from app.run.contracts.storage import build_storage_table
+from app.run.heads import get_canonical
+from app.run.index import get_index
+from app.views.contracts.debugger_panels import (
     build_gas_notes,
     build_marked,
     build_step_fields,
     build_tables,
     describe_change,
 )
-from app.contracts.opcodes import explain_opcode
-from app.contracts.storage import build_storage_table
-from app.run.address_holders import Holders
-from app.run.heads import get_canonical
-from app.run.index import get_index
+from app.views.contracts.opcodes import explain_opcode
 from chain.contracts.evm.opcodes import get_opcode_name
 from chain.contracts.storage_places import StorageValue
 from chain.contracts.tracer import StorageChange

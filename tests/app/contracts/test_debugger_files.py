@@ -5,12 +5,12 @@ from functools import cache
 
 import pytest
 
-from app.contracts.contracts import ContractLibrary
-from app.contracts.screens.debugger import DebuggerScreen
-from app.entities import Entity
-from app.explorer.screens.entity import EntityPage
-from app.shell.keys_in_force import list_available
-from app.widgets.source_view import SourceView
+from app.base.entities import Entity
+from app.run.contracts.contracts import ContractLibrary
+from app.terminal.shell.keys_in_force import list_available
+from app.terminal.views.contracts.debugger import DebuggerScreen
+from app.terminal.views.explorer.entity import EntityPage
+from app.terminal.widgets.source_view import SourceView
 from chain.contracts.artifact import read_artifacts
 from chain.contracts.source_steps import SourceSteps
 from chain.ledger.actions import Call, Create, Transfer
@@ -61,7 +61,11 @@ def bank_run():
 @pytest.fixture(autouse=True)
 def empty_library(monkeypatch):
     get_library = cache(ContractLibrary)
-    for module in ("app.contracts.contracts", "app.contracts.screens.debugger", "app.explorer.transaction"):
+    for module in (
+        "app.run.contracts.contracts",
+        "app.terminal.views.contracts.debugger",
+        "app.views.explorer.transaction",
+    ):
         monkeypatch.setattr(f"{module}.get_library", get_library)
 
 

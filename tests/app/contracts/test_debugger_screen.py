@@ -4,11 +4,11 @@ import threading
 
 import pytest
 
-from app.contracts.contracts import get_library
-from app.contracts.screens import debugger as screens
-from app.contracts.screens.debugger import DebuggerScreen
+from app.run.contracts.contracts import get_library
 from app.run.session import Session
-from app.widgets.field_list import FieldList
+from app.terminal.views.contracts import debugger as screens
+from app.terminal.views.contracts.debugger import DebuggerScreen
+from app.terminal.widgets.field_list import FieldList
 from chain.ledger.actions import Create
 from chain.scenario import build, load_scenario
 from chain.units import SECOND, NodeId, TimeUs

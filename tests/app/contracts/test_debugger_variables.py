@@ -5,13 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from app.contracts.calls import build_create, trace_unsent
-from app.contracts.console_log import list_logs, read_log
-from app.contracts.contracts import ContractLibrary
-from app.contracts.debugger_variables import build_variable_table
 from app.run.address_holders import Holders
+from app.run.contracts.calls import build_create, trace_unsent
+from app.run.contracts.contracts import ContractLibrary
+from app.run.signing import open_state
 from app.run.starting import build_session
-from app.wallet.signing import open_state
+from app.views.contracts.console_log import list_logs, read_log
+from app.views.contracts.debugger_variables import build_variable_table
 from chain.contracts.artifact import read_artifact
 from chain.contracts.evm.host import MemoryHost
 from chain.contracts.evm.message import Message

@@ -6,22 +6,22 @@ from pathlib import Path
 from textual import events
 from textual.widgets import Button, Input, OptionList
 
+from app.base.entities import Entity
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.base.storage.paths import get_wallet_file
 from app.cli.sources import read_scenario
-from app.contracts.calls import build_call, describe_call
-from app.contracts.contracts import ContractLibrary, list_deployed
-from app.contracts.screens.contracts import ContractsView
-from app.contracts.screens.debugger import DebuggerScreen
-from app.contracts.screens.desk import ContractDesk
-from app.contracts.screens.editor import ArtifactDialog
-from app.entities import Entity
-from app.explorer.screens.entity import EntityPage
 from app.run.address_holders import Holders
-from app.shell.dialogs import ChoiceDialog
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.storage.paths import get_wallet_file
-from app.wallet.screens.dialogs import ReviewDialog
-from app.widgets.virtual_table import VirtualTable
+from app.run.contracts.calls import build_call, describe_call
+from app.run.contracts.contracts import ContractLibrary, list_deployed
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.views.contracts.contracts import ContractsView
+from app.terminal.views.contracts.debugger import DebuggerScreen
+from app.terminal.views.contracts.desk import ContractDesk
+from app.terminal.views.contracts.editor import ArtifactDialog
+from app.terminal.views.explorer.entity import EntityPage
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from app.terminal.widgets.virtual_table import VirtualTable
 from chain.scenario import build
 from chain.simulation.commands import RequestCoins
 from chain.units import COIN, SECOND, TimeUs

@@ -7,12 +7,12 @@ import pytest
 from textual import events
 from textual.widgets import Input, OptionList
 
-from app.contracts import contracts
-from app.contracts.screens.editor import ArtifactDialog, ContractEditor
-from app.contracts.screens.source_area import EXAMPLES, SourceArea
 from app.run.address_holders import Holders
+from app.run.contracts import contracts
 from app.run.sharing import read_line, write_line
-from app.shell.dialogs import ChoiceDialog
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.views.contracts.editor import ArtifactDialog, ContractEditor
+from app.terminal.views.contracts.source_area import EXAMPLES, SourceArea
 from chain.contracts.library import load_artifact
 from chain.units import COIN
 from tests.app.contracts.built_projects import SOURCE, build_with_foundry
@@ -51,7 +51,7 @@ async def choose_contract(app, pilot, proposed):
 
 
 async def test_starts_with_solidity_without_vyper_and_says_how_to_get_a_compiler(start_still, monkeypatch, tmp_path):
-    monkeypatch.setattr("app.contracts.screens.editor.is_compiler_installed", lambda: False)
+    monkeypatch.setattr("app.terminal.views.contracts.editor.is_compiler_installed", lambda: False)
     monkeypatch.setenv("PATH", str(tmp_path))
     async with start_still(size=(80, 24), seconds=0) as (app, pilot):
         area = await open_editor(app, pilot, "n")

@@ -2,9 +2,9 @@
 
 import pytest
 
-from app.contracts.stories import build_story, find_story
 from app.run.address_holders import Holders
 from app.run.starting import read_shipped_scenario
+from app.views.contracts.stories import build_story, find_story
 from chain.scenario import build, convert_scenario
 from chain.theory.amm import compute_impermanent_loss
 from chain.units import MINUTE, SECOND, TimeUs

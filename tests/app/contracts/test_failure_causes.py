@@ -8,11 +8,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from app.contracts.contracts import ContractLibrary
-from app.contracts.debugger_panels import describe_outcome
-from app.contracts.failures import explain_failure
-from app.contracts.solidity.toolchain import PINNED, get_toolchain
+from app.run.contracts.contracts import ContractLibrary
+from app.run.contracts.failures import explain_failure
 from app.server.rpc.call_summary import ExecutedCall, summarise
+from app.views.contracts.debugger_panels import describe_outcome
+from app.views.contracts.solidity.toolchain import PINNED, get_toolchain
 from chain.contracts.artifact import find_artifact, read_build
 from chain.contracts.evm.host import Account, Context, MemoryHost
 from chain.contracts.evm.message import Message

@@ -4,13 +4,13 @@ from pathlib import Path
 
 import pytest
 
-from app.contracts.calls import build_create
-from app.contracts.contracts import ContractLibrary
-from app.contracts.debugger_panels import describe_outcome
-from app.contracts.failures import LARGE_BLOCK_GAS, LARGE_BLOCKS, describe_failure, explain_failure, explain_refusal
-from app.formatting import format_count
+from app.base.formatting import format_count
 from app.run.address_holders import Holders
+from app.run.contracts.calls import build_create
+from app.run.contracts.contracts import ContractLibrary
+from app.run.contracts.failures import LARGE_BLOCK_GAS, LARGE_BLOCKS, describe_failure, explain_failure, explain_refusal
 from app.run.starting import read_shipped_scenario
+from app.views.contracts.debugger_panels import describe_outcome
 from chain.contracts.abi import Abi, encode_arguments
 from chain.contracts.artifact import Artifact, read_artifact
 from chain.contracts.evm import Account, Context, MemoryHost, Message, execute_message

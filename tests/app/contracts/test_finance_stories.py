@@ -2,9 +2,9 @@
 
 import pytest
 
-from app.contracts.reader import ContractReader
-from app.contracts.stories import build_story
 from app.run.address_holders import Holders
+from app.views.contracts.reader import ContractReader
+from app.views.contracts.stories import build_story
 from chain.economy.application import PlannedCall
 from chain.scenario import build, convert_scenario
 from chain.units import MINUTE, SECOND, NodeId, TimeUs

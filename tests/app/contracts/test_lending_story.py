@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.contracts.stories import build_story
 from app.run.address_holders import Holders
+from app.views.contracts.stories import build_story
 from chain.scenario import build, convert_scenario
 from chain.units import MINUTE, SECOND, TimeUs
 

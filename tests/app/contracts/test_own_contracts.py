@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from app.contracts.contracts import ContractLibrary
-from app.contracts.own_contracts import FILE, read_own, write_own
+from app.run.contracts.contracts import ContractLibrary
+from app.run.contracts.own_contracts import FILE, read_own, write_own
 from chain.contracts.artifact import read_artifact
 from chain.contracts.library import load_artifact
 

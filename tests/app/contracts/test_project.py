@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from app.contracts import build_files, project
-from app.contracts.project import BuiltProject
+from app.views.contracts import build_files, project
+from app.views.contracts.project import BuiltProject
 from chain.contracts.artifact import read_artifact
 from chain.contracts.storage_layout import read_layout
 from tests.app.contracts.built_projects import (

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 from textual import events
 
-from app.contracts.ether import WORKSHOP
-from app.contracts.screens.debugger import DebuggerScreen
 from app.run.starting import DEFAULT_SCENARIO
+from app.terminal.views.contracts.debugger import DebuggerScreen
+from app.views.contracts.ether import WORKSHOP
 from chain.contracts.artifact import read_artifact
 from chain.simulation.commands import PublishContract
 from tests.app.contracts.test_desk import Person

@@ -3,8 +3,8 @@
 from collections.abc import Callable
 from typing import Any
 
-from app.contracts.screens.contracts import ContractsView
-from app.network.screens.network import NetworkView
+from app.terminal.views.contracts.contracts import ContractsView
+from app.terminal.views.network.network import NetworkView
 
 VIEWS = ("contracts",)
 Start = Callable[..., Any]

@@ -5,13 +5,13 @@ from typing import get_args
 
 import pytest
 
-from app.contracts.tokens import Token, get_token, list_tokens
-from app.entities import Entity
-from app.explorer import search as finder
-from app.explorer.address import build_address_page
-from app.explorer.model import Page
-from app.explorer.transaction import build_transaction_page
+from app.base.entities import Entity
 from app.run.address_holders import Holder, HolderKind, Holders
+from app.run.contracts.tokens import Token, get_token, list_tokens
+from app.views.explorer import search as finder
+from app.views.explorer.address import build_address_page
+from app.views.explorer.model import Page
+from app.views.explorer.transaction import build_transaction_page
 from chain.contracts.abi import encode_arguments
 from chain.contracts.library import load_artifact
 from chain.ledger.actions import Create

@@ -4,7 +4,7 @@ from decimal import Decimal
 
 import pytest
 
-from app.contracts.values import MAX_TEXT, format_value, get_placeholder, parse_value
+from app.run.contracts.values import MAX_TEXT, format_value, get_placeholder, parse_value
 from chain.contracts.abi_types import encode_value, parse_type
 from chain.errors import InvalidInput
 from chain.ledger.parameters import NINE_DECIMALS

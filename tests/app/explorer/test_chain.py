@@ -8,15 +8,15 @@ from typing import Any
 
 import pytest
 
-from app.entities import Entity
-from app.explorer.block import build_block_fields, build_block_page
-from app.explorer.status import get_block_status
-from app.formatting import count_zeros
+from app.base.entities import Entity
+from app.base.formatting import count_zeros
 from app.run.address_holders import Holders
 from app.run.faults import parse_fault
 from app.run.index import get_block, get_including_block, get_index
 from app.run.starting import read_shipped_scenario
 from app.run.tree import build_tree
+from app.views.explorer.block import build_block_fields, build_block_page
+from app.views.explorer.status import get_block_status
 from chain.consensus.block_tree import BlockRecord
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import Partition

@@ -2,18 +2,18 @@
 
 import pytest
 
-from app.contracts.screens.debugger import build_debugger_screen
-from app.entities import Entity
-from app.explorer.address import build_address_page
-from app.explorer.block import build_block_page
-from app.explorer.proof import build_proof
-from app.explorer.raw import build_parts
-from app.explorer.search import search
-from app.explorer.tampering import build_fields, get_value, open_copy
-from app.explorer.transaction import build_transaction_page
+from app.base.entities import Entity
 from app.run.address_holders import Holders
 from app.run.starting import read_shipped_scenario
 from app.server.rpc.chains import build_dev_chain, list_accounts
+from app.terminal.views.contracts.debugger import build_debugger_screen
+from app.views.explorer.address import build_address_page
+from app.views.explorer.block import build_block_page
+from app.views.explorer.proof import build_proof
+from app.views.explorer.raw import build_parts
+from app.views.explorer.search import search
+from app.views.explorer.tampering import build_fields, get_value, open_copy
+from app.views.explorer.transaction import build_transaction_page
 from chain.contracts.abi import encode_arguments
 from chain.contracts.addresses import compute_create_address
 from chain.contracts.ethereum_transaction import EthereumEnvelope, sign_ethereum

@@ -6,14 +6,14 @@ from typing import Any
 
 import pytest
 
-from app.entities import Entity
-from app.explorer import search as finder
-from app.explorer.address import build_address_page
-from app.explorer.block import build_block_page
-from app.explorer.model import NotThere, Page
-from app.explorer.transaction import build_transaction_page
+from app.base.entities import Entity
 from app.run.address_holders import Holders
 from app.run.index import get_index
+from app.views.explorer import search as finder
+from app.views.explorer.address import build_address_page
+from app.views.explorer.block import build_block_page
+from app.views.explorer.model import NotThere, Page
+from app.views.explorer.transaction import build_transaction_page
 from chain.ledger.transaction import encode_transaction
 from chain.scenario import build, load_scenario
 from chain.units import Address

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 from textual.pilot import Pilot
 
-from app.explorer.transaction_safety import build_safety_curve, list_steps
-from app.lab.screens import futures
+from app.terminal.timeline import futures
+from app.views.explorer.transaction_safety import build_safety_curve, list_steps
 from chain.consensus.base import Finality
 from chain.consensus.registry import PROTOCOLS
 from chain.scenario import apply_settings, build, load_scenario

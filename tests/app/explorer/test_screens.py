@@ -8,19 +8,19 @@ from quiet_pilot import get_text, paint
 from textual.pilot import Pilot
 from textual.widgets import Input
 
-from app.app import ChainroomApp
-from app.entities import Entity
-from app.explorer.screens.chain import ChainView
-from app.explorer.screens.entity import EntityPage
-from app.explorer.screens.merkle_tree import MerkleTree
-from app.explorer.screens.search import SearchScreen
-from app.mempool.screens.mempool import MempoolView
+from app.base.entities import Entity
 from app.run.index import get_index
-from app.widgets.block_tree import BlockTreeWidget
-from app.widgets.explanation import ExplanationModal
-from app.widgets.field_list import FieldList
-from app.widgets.timeline import Timeline
-from app.widgets.virtual_table import VirtualTable
+from app.terminal.application import ChainroomApp
+from app.terminal.views.explorer.chain import ChainView
+from app.terminal.views.explorer.entity import EntityPage
+from app.terminal.views.explorer.merkle_tree import MerkleTree
+from app.terminal.views.explorer.search import SearchScreen
+from app.terminal.views.mempool.mempool import MempoolView
+from app.terminal.widgets.block_tree import BlockTreeWidget
+from app.terminal.widgets.explanation import ExplanationModal
+from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.timeline import Timeline
+from app.terminal.widgets.virtual_table import VirtualTable
 
 Opened = Callable[..., Any]
 pytestmark = pytest.mark.asyncio(loop_scope="module")

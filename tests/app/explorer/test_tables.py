@@ -5,19 +5,19 @@ from typing import Any
 
 import pytest
 
-from app.entities import Entity
-from app.explorer.address import build_address_page
-from app.explorer.block import build_block_page
-from app.explorer.events import build_event_page
-from app.explorer.light_client import check_seal
-from app.explorer.model import Page
-from app.explorer.pages import LISTS, build_page
-from app.explorer.raw import build_parts, build_raw_table, explain_part
-from app.explorer.state_changes import build_changes_table, get_changes
-from app.explorer.tampering import build_cost, build_stored_table, open_copy
-from app.formatting import format_coins
+from app.base.entities import Entity
+from app.base.formatting import format_coins
 from app.run.address_holders import Holders
 from app.run.heads import get_canonical
+from app.views.explorer.address import build_address_page
+from app.views.explorer.block import build_block_page
+from app.views.explorer.events import build_event_page
+from app.views.explorer.light_client import check_seal
+from app.views.explorer.model import Page
+from app.views.explorer.pages import LISTS, build_page
+from app.views.explorer.raw import build_parts, build_raw_table, explain_part
+from app.views.explorer.state_changes import build_changes_table, get_changes
+from app.views.explorer.tampering import build_cost, build_stored_table, open_copy
 from chain.crypto.signatures import get_public_key
 from chain.encoding import encode
 from chain.ledger.actions import Batch, Call, Commit, Create, Deposit, Transfer, Vote

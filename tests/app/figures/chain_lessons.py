@@ -1,8 +1,8 @@
 """Steps of the course, played second by second, for the tests of blocks and networks."""
 
-from app.lessons.catalogue import find_lesson
-from app.lessons.gestures import commit
-from app.lessons.solving import copy_run, iter_solution
+from app.course.catalogue import find_lesson
+from app.course.gestures import commit
+from app.course.solving import copy_run, iter_solution
 from tests.app.figures.number_lessons import get_figure
 
 

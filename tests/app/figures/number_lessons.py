@@ -2,12 +2,12 @@
 
 from pathlib import Path
 
-from app.figures.screens.sheet import Sheet
-from app.lessons.gestures import list_figures
-from app.lessons.solving import iter_solution
-from app.lessons.validation import parse_lesson
-from app.widgets.canvas import Canvas
-from app.widgets.glyphs import to_ascii
+from app.base.glyphs import to_ascii
+from app.course.gestures import list_figures
+from app.course.solving import iter_solution
+from app.course.validation import parse_lesson
+from app.terminal.figures.sheet import Sheet
+from app.terminal.widgets.canvas import Canvas
 
 SIZES = [(1, 1), (3, 2), (12, 5), (40, 9), (118, 28), (300, 80), (78, 16)]
 HEAD = """

@@ -2,10 +2,10 @@
 
 import pytest
 
-from app.figures.screens import blocks
-from app.lab.attacks.race import MAX_COLUMNS, Race, build_race_figure
-from app.lessons.gestures import build_moment, touch
-from app.lessons.payment_goal import find_payment
+from app.course.gestures import build_moment, touch
+from app.course.payment_goal import find_payment
+from app.run.attacks.race import MAX_COLUMNS, Race, build_race_figure
+from app.terminal.figures import blocks
 from chain.errors import InvalidInput
 from tests.app.figures.chain_lessons import iter_figures, open_step
 from tests.app.figures.number_lessons import begin, draw, get_figure, read

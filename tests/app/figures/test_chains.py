@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.figures.screens import blocks
-from app.lessons.gestures import build_moment
+from app.course.gestures import build_moment
+from app.terminal.figures import blocks
 from chain.errors import InvalidInput
 from tests.app.figures.chain_lessons import iter_figures
 from tests.app.figures.number_lessons import begin, draw, get_figure, read

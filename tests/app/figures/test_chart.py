@@ -1,7 +1,7 @@
 import pytest
 
-from app.figures.screens import chart
-from app.lessons.gestures import touch
+from app.course.gestures import touch
+from app.terminal.figures import chart
 from chain.errors import InvalidInput
 from chain.theory.double_spend import compute_double_spend
 from tests.app.figures.number_lessons import begin, draw, get_figure, read

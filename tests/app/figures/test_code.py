@@ -5,15 +5,15 @@ from functools import cache
 import pytest
 from msgspec.structs import replace
 
+from app.base.glyphs import to_ascii
+from app.course.catalogue import find_lesson
+from app.course.gestures import build_moment, list_figures, touch
+from app.course.solving import copy_run, iter_solution, play_entries
+from app.course.subjects import read_subject
 from app.figures.code import MOVE, RUN
 from app.figures.flows import AMOUNT
-from app.figures.screens.layout import paint_figure
-from app.lessons.catalogue import find_lesson
-from app.lessons.figures import read_subject
-from app.lessons.gestures import build_moment, list_figures, touch
-from app.lessons.solving import copy_run, iter_solution, play_entries
-from app.widgets.canvas import Canvas
-from app.widgets.glyphs import to_ascii
+from app.terminal.figures.layout import paint_figure
+from app.terminal.widgets.canvas import Canvas
 from chain.contracts.library import load_artifact
 from chain.errors import InvalidInput
 

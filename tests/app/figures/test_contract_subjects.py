@@ -2,10 +2,10 @@
 
 import pytest
 
-from app.figures.screens import tally, tree
-from app.lessons.conditions import evaluate
-from app.lessons.gestures import build_moment, touch
-from app.lessons.solving import play_entries
+from app.course.conditions import evaluate
+from app.course.gestures import build_moment, touch
+from app.course.solving import play_entries
+from app.terminal.figures import tally, tree
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure
 

@@ -2,10 +2,10 @@
 
 import pytest
 
-from app.actions.credentials import ADULT, build_card
-from app.lessons.figures.tree.credential import abbreviate
-from app.lessons.gestures import build_moment, commit, touch
-from app.lessons.measurements.credentials import find_registration, measure_card_verdict
+from app.course.gestures import build_moment, commit, touch
+from app.course.measurements.credentials import find_registration, measure_card_verdict
+from app.course.subjects.tree.credential import abbreviate
+from app.run.actions.credentials import ADULT, build_card
 from chain.contracts.selective_disclosure import build_presentation
 from chain.errors import InvalidInput
 from chain.wallet.secret import Secret

@@ -6,15 +6,15 @@ from pathlib import Path
 import msgspec
 import pytest
 
+from app.base.glyphs import to_ascii
+from app.course.catalogue import find_lesson, read_lesson
+from app.course.gestures import build_moment, list_figures, touch
+from app.course.solving import copy_run, iter_solution, play_entries
+from app.course.subjects import read_subject
 from app.figures.flows import AMOUNT, GUTTER, Flow, Holder, Slot, route_flows
-from app.figures.screens.flows import count_rows, paint
-from app.figures.screens.sheet import Sheet
-from app.lessons.catalogue import find_lesson, read_lesson
-from app.lessons.figures import read_subject
-from app.lessons.gestures import build_moment, list_figures, touch
-from app.lessons.solving import copy_run, iter_solution, play_entries
-from app.widgets.canvas import Canvas
-from app.widgets.glyphs import to_ascii
+from app.terminal.figures.flows import count_rows, paint
+from app.terminal.figures.sheet import Sheet
+from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
 
 LESSON = read_lesson(Path(__file__).with_name("flows.toml"))

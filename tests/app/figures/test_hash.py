@@ -2,10 +2,10 @@ from hashlib import sha256
 
 import pytest
 
+from app.course.gestures import touch
 from app.figures.hash import FLIPPED, MET, MISSED, NEXT, PREVIOUS, TARGET
 from app.figures.model import COMMIT
-from app.figures.screens import hash as painter
-from app.lessons.gestures import touch
+from app.terminal.figures import hash as painter
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
 

@@ -3,11 +3,11 @@
 import pytest
 from btclib.block.genesis import genesis_block
 
-from app.figures.screens.layout import import_painter
-from app.inspector.networks import compute_target
-from app.lessons.conditions import evaluate
-from app.lessons.gestures import build_moment, commit, touch
-from app.lessons.measurements.headers import HEADLINE, forge_block, read_header
+from app.course.conditions import evaluate
+from app.course.gestures import build_moment, commit, touch
+from app.course.measurements.headers import HEADLINE, forge_block, read_header
+from app.terminal.figures.layout import import_painter
+from app.views.explorer.inspector.networks import compute_target
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from app.figures.screens import blocks
-from app.lessons.gestures import build_moment
-from app.lessons.solving import play_entries
+from app.course.gestures import build_moment
+from app.course.solving import play_entries
+from app.terminal.figures import blocks
 from tests.app.figures.chain_lessons import open_step
 from tests.app.figures.number_lessons import draw, get_figure, read
 

@@ -4,14 +4,14 @@ from functools import cache
 
 import pytest
 
-from app.figures.screens import chart, queue
-from app.lessons.catalogue import COURSE
-from app.lessons.conditions import evaluate, format_value
-from app.lessons.gestures import build_moment
-from app.lessons.own_dice import roll_dice
-from app.lessons.solving import Stages, play_entries
-from app.lessons.validation import parse_lesson
+from app.course.catalogue import COURSE
+from app.course.conditions import evaluate, format_value
+from app.course.gestures import build_moment
+from app.course.own_dice import roll_dice
+from app.course.solving import Stages, play_entries
+from app.course.validation import parse_lesson
 from app.run.sharing import read_line, write_line
+from app.terminal.figures import chart, queue
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import draw, get_figure
 

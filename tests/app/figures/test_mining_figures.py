@@ -1,9 +1,9 @@
 import pytest
 
-from app.figures.screens import chart, tally
-from app.lessons.conditions import evaluate
-from app.lessons.gestures import build_moment, commit, touch
-from app.lessons.solving import play_entries
+from app.course.conditions import evaluate
+from app.course.gestures import build_moment, commit, touch
+from app.course.solving import play_entries
+from app.terminal.figures import chart, tally
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
 

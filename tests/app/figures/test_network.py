@@ -3,11 +3,11 @@
 import pytest
 from msgspec.structs import replace
 
-from app.figures.screens import network
-from app.lessons.catalogue import find_lesson
-from app.lessons.gestures import build_moment, touch
-from app.lessons.solving import solve
+from app.course.catalogue import find_lesson
+from app.course.gestures import build_moment, touch
+from app.course.solving import solve
 from app.run.heads import get_node_head
+from app.terminal.figures import network
 from chain.errors import InvalidInput
 from tests.app.figures.chain_lessons import iter_figures, open_step
 from tests.app.figures.number_lessons import begin, draw, get_figure, read

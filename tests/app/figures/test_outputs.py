@@ -2,16 +2,16 @@
 
 import pytest
 
+from app.course.catalogue import find_lesson
+from app.course.gestures import build_moment, list_figures, touch
+from app.course.measurements.outputs import DUST, Payment, pay_at_rate
+from app.course.solving import copy_run, iter_solution
+from app.course.subjects import read_subject
 from app.figures.flows import AMOUNT
-from app.figures.screens.flows import paint
-from app.figures.screens.sheet import Sheet
-from app.inspector import workbench
-from app.lessons.catalogue import find_lesson
-from app.lessons.figures import read_subject
-from app.lessons.gestures import build_moment, list_figures, touch
-from app.lessons.measurements.outputs import DUST, Payment, pay_at_rate
-from app.lessons.solving import copy_run, iter_solution
-from app.widgets.canvas import Canvas
+from app.terminal.figures.flows import paint
+from app.terminal.figures.sheet import Sheet
+from app.terminal.widgets.canvas import Canvas
+from app.views.explorer.inspector import workbench
 from chain.errors import InvalidInput
 
 

@@ -4,9 +4,9 @@ from itertools import combinations
 
 import pytest
 
-from app.figures.screens import blocks
-from app.lessons.gestures import build_moment, commit, touch
-from app.lessons.measurements import rewriting
+from app.course.gestures import build_moment, commit, touch
+from app.course.measurements import rewriting
+from app.terminal.figures import blocks
 from chain.errors import InvalidInput
 from tests.app.figures.chain_lessons import open_step
 from tests.app.figures.number_lessons import draw, get_figure, read

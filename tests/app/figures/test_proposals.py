@@ -4,8 +4,8 @@ from itertools import combinations
 
 import pytest
 
-from app.lessons import proposals
-from app.lessons.gestures import build_moment, commit, touch
+from app.course import proposals
+from app.course.gestures import build_moment, commit, touch
 from chain.errors import InvalidInput
 from chain.rules_version import RULES_VERSION
 from tests.app.figures.chain_lessons import open_step

@@ -1,9 +1,9 @@
 import pytest
 
-from app.figures.screens import queue
-from app.lessons.catalogue import find_lesson
-from app.lessons.gestures import commit, touch
-from app.lessons.solving import copy_run, iter_solution, play_entries
+from app.course.catalogue import find_lesson
+from app.course.gestures import commit, touch
+from app.course.solving import copy_run, iter_solution, play_entries
+from app.terminal.figures import queue
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
 

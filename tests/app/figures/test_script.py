@@ -6,13 +6,13 @@ from functools import cache
 
 import pytest
 
+from app.course.catalogue import find_lesson
+from app.course.gestures import build_moment, commit, list_figures, touch
+from app.course.solving import Stages
+from app.course.subjects import read_subject
 from app.figures.code import RUN, TEXT
-from app.figures.screens.layout import paint_figure
-from app.lessons.catalogue import find_lesson
-from app.lessons.figures import read_subject
-from app.lessons.gestures import build_moment, commit, list_figures, touch
-from app.lessons.solving import Stages
-from app.widgets.canvas import Canvas
+from app.terminal.figures.layout import paint_figure
+from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
 
 LESSON = find_lesson("script")
@@ -76,5 +76,5 @@ def test_refuses_a_step_without_the_input():
 
 def test_listing_the_lessons_does_not_load_btclib():
     """A browser would download it on every first visit."""
-    listing = "import sys, app.lessons.catalogue as c; list(c.iter_lessons()); sys.exit('btclib' in sys.modules)"
+    listing = "import sys, app.course.catalogue as c; list(c.iter_lessons()); sys.exit('btclib' in sys.modules)"
     assert subprocess.run([sys.executable, "-c", listing], check=False).returncode == 0

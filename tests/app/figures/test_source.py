@@ -4,13 +4,13 @@ from functools import cache
 
 import pytest
 
+from app.course.catalogue import find_lesson
+from app.course.gestures import build_moment, list_figures, touch
+from app.course.solving import Stages, play_entries
+from app.course.subjects import read_subject
 from app.figures.code import MOVE
-from app.figures.screens.layout import paint_figure
-from app.lessons.catalogue import find_lesson
-from app.lessons.figures import read_subject
-from app.lessons.gestures import build_moment, list_figures, touch
-from app.lessons.solving import Stages, play_entries
-from app.widgets.canvas import Canvas
+from app.terminal.figures.layout import paint_figure
+from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
 
 

@@ -2,10 +2,10 @@
 
 import pytest
 
-from app.lessons.catalogue import find_lesson
-from app.lessons.conditions import evaluate
-from app.lessons.gestures import build_moment, commit, touch
-from app.lessons.solving import Stages, play_entries
+from app.course.catalogue import find_lesson
+from app.course.conditions import evaluate
+from app.course.gestures import build_moment, commit, touch
+from app.course.solving import Stages, play_entries
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, get_figure
 

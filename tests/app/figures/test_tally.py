@@ -1,11 +1,11 @@
 import pytest
 
+from app.course.catalogue import find_lesson
+from app.course.conditions import evaluate
+from app.course.gestures import build_moment, touch
+from app.course.solving import iter_solution, iter_surveys, play_entries
 from app.figures.model import COMMIT
-from app.figures.screens import tally
-from app.lessons.catalogue import find_lesson
-from app.lessons.conditions import evaluate
-from app.lessons.gestures import build_moment, touch
-from app.lessons.solving import iter_solution, iter_surveys, play_entries
+from app.terminal.figures import tally
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
 

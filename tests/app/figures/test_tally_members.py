@@ -1,9 +1,9 @@
 import pytest
 
+from app.course.gestures import touch
+from app.course.solving import play_entries
 from app.figures.model import COMMIT
-from app.figures.screens import tally
-from app.lessons.gestures import touch
-from app.lessons.solving import play_entries
+from app.terminal.figures import tally
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
 

@@ -1,12 +1,12 @@
 import pytest
 from mnemonic import Mnemonic
 
-from app.actions.backups import draw_backup
-from app.figures.screens import tree as painter
-from app.lessons.catalogue import find_lesson
-from app.lessons.gestures import commit, touch
-from app.lessons.solving import iter_solution
-from app.playgrounds.figures import list_playground_figures
+from app.course.catalogue import find_lesson
+from app.course.gestures import commit, touch
+from app.course.playgrounds.figures import list_playground_figures
+from app.course.solving import iter_solution
+from app.run.actions.backups import draw_backup
+from app.terminal.figures import tree as painter
 from chain.crypto.merkle import compute_root
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read

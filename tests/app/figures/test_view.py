@@ -10,10 +10,10 @@ from textual import events
 from textual.geometry import Region
 
 from app.figures.model import COMMIT, Drag, Figure, Pick, Type
-from app.figures.screens import layout, motion, view
-from app.figures.screens.cursor import find_neighbour
-from app.figures.screens.layout import Button
-from app.figures.screens.view import FigureView
+from app.terminal.figures import layout, motion, view
+from app.terminal.figures.cursor import find_neighbour
+from app.terminal.figures.layout import Button
+from app.terminal.figures.view import FigureView
 
 
 class Desk(Figure, frozen=True, kw_only=True, tag="desk"):

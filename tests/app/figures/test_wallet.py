@@ -6,18 +6,18 @@ from functools import cache
 import pytest
 from msgspec.structs import replace
 
-from app.actions.signing_requests import draw_requests
-from app.figures.screens.sheet import Sheet
-from app.figures.screens.wallet import paint
+from app.base.glyphs import to_ascii
+from app.course.catalogue import find_lesson
+from app.course.gestures import build_moment, is_complete, list_figures, touch
+from app.course.lesson import fill_lesson
+from app.course.solving import copy_run, iter_solution, play_entries
+from app.course.subjects import read_subject
+from app.course.wording import Reader
 from app.figures.wallet import AMOUNT
-from app.lessons.catalogue import find_lesson
-from app.lessons.figures import read_subject
-from app.lessons.gestures import build_moment, is_complete, list_figures, touch
-from app.lessons.lesson import fill_lesson
-from app.lessons.solving import copy_run, iter_solution, play_entries
-from app.lessons.wording import Reader
-from app.widgets.canvas import Canvas
-from app.widgets.glyphs import to_ascii
+from app.run.actions.signing_requests import draw_requests
+from app.terminal.figures.sheet import Sheet
+from app.terminal.figures.wallet import paint
+from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
 
 

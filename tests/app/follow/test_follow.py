@@ -6,9 +6,9 @@ import pytest
 from conftest import Start, Story
 from wallet_player import play_with_coins
 
-from app.follow.journey import Stage
-from app.follow.screens.follow import FollowPage, follow_transaction
 from app.run.session import Session
+from app.terminal.timeline.follow import FollowPage, follow_transaction
+from app.timeline.follow.journey import Stage
 from chain.simulation.commands import CutNode, MineBlock, TakeNode
 from chain.units import Address
 from chain.wallet.address import encode_address

@@ -4,16 +4,16 @@ from collections import Counter
 
 import pytest
 
-from app.follow.captions import Captioner
-from app.follow.journey import Stage, build_journey, estimate_final_us
-from app.follow.pacing import Pacer
-from app.follow.pictures import build_conveyor
-from app.follow.wording import get_wording
-from app.mempool.mempool import get_mempool
 from app.run.address_holders import Holders
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.run.transaction_view import find_submission
+from app.timeline.follow.captions import Captioner
+from app.timeline.follow.journey import Stage, build_journey, estimate_final_us
+from app.timeline.follow.pacing import Pacer
+from app.timeline.follow.pictures import build_conveyor
+from app.timeline.follow.wording import get_wording
+from app.views.mempool.mempool import get_mempool
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import RequestCoins
 from chain.units import COIN, SECOND, Address, Hash, TimeUs

@@ -10,14 +10,14 @@ from zipfile import ZIP_DEFLATED, ZipFile
 
 from click.testing import CliRunner, Result
 
+from app.base.storage.saves import SaveDocument, Saves
 from app.cli.root import cli
-from app.homework.assignment import Assignment, choose_seed
-from app.lessons.catalogue import find_lesson
-from app.lessons.lesson import Question, Values, compute_begin, fill_lesson, perform, roll_lesson
-from app.lessons.solving import Stages, play_entries
+from app.course.catalogue import find_lesson
+from app.course.homework.assignment import Assignment, choose_seed
+from app.course.lesson import Question, Values, compute_begin, fill_lesson, perform, roll_lesson
+from app.course.solving import Stages, play_entries
 from app.run.lesson_marks import Mark
 from app.run.starting import record_session
-from app.storage.saves import SaveDocument, Saves
 from chain.replay import record
 from chain.units import SECOND, TimeUs
 

@@ -6,10 +6,10 @@ from pathlib import Path
 
 import pytest
 
-from app.homework import grading, submissions
-from app.homework.grading import grade
-from app.lessons.conditions import fill_constants
-from app.lessons.progress import Progress
+from app.course.conditions import fill_constants
+from app.course.homework import grading, submissions
+from app.course.homework.grading import grade
+from app.course.progress import Progress
 from tests.app.homework.homework_files import do_homework, pack, play_homework, read_results, run_grade
 
 

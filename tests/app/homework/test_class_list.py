@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
+from app.base.storage.errors import StorageError
 from app.cli.root import cli
-from app.homework.class_list import read_class_list
-from app.storage.errors import StorageError
+from app.course.homework.class_list import read_class_list
 from chain.errors import InvalidInput
 
 LISTS = {

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from app.homework import submissions
+from app.course.homework import submissions
 from tests.app.homework.homework_files import do_homework, pack, read_results, run_grade
 
 ANA = "Ana Ruiz"
@@ -105,7 +105,7 @@ def test_ids_distinguish_namesakes() -> None:
 
 
 def test_says_why_the_only_zip_file_cannot_be_graded(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("app.storage.archives.MAX_FILES", 1)
+    monkeypatch.setattr("app.base.storage.archives.MAX_FILES", 1)
     result = run_grade({"1.json": b"", "2.json": b""}, "")
     assert result.exit_code == 1
     assert "all.zip is unreadable: it contains too many files" in result.output

@@ -7,14 +7,14 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
+from app.base.storage.saves import Saves, read_save_file
 from app.cli.root import cli
-from app.homework.assignment import choose_seed
-from app.homework.grading import grade
-from app.lessons.catalogue import read_lesson
-from app.lessons.lesson import build_start, perform
-from app.lessons.progress import Progress
-from app.lessons.solving import solve
-from app.storage.saves import Saves, read_save_file
+from app.course.catalogue import read_lesson
+from app.course.homework.assignment import choose_seed
+from app.course.homework.grading import grade
+from app.course.lesson import build_start, perform
+from app.course.progress import Progress
+from app.course.solving import solve
 from chain.replay import record
 from chain.units import SECOND, TimeUs
 from tests.app.lesson_files import FIRST_EDITION

@@ -4,15 +4,15 @@ from pathlib import Path
 
 import pytest
 
-from app.homework import grading
-from app.homework.assignment import choose_seed
-from app.homework.grading import TOO_MUCH, grade, grade_submission
-from app.homework.submissions import Submission
-from app.lessons.catalogue import adopt_text
-from app.lessons.conditions import evaluate
-from app.lessons.lesson import build_start, perform
-from app.lessons.probe import Probe
-from app.lessons.progress import Progress
+from app.course.catalogue import adopt_text
+from app.course.conditions import evaluate
+from app.course.homework import grading
+from app.course.homework.assignment import choose_seed
+from app.course.homework.grading import TOO_MUCH, grade, grade_submission
+from app.course.homework.submissions import Submission
+from app.course.lesson import build_start, perform
+from app.course.probe import Probe
+from app.course.progress import Progress
 from app.run.lesson_marks import Mark
 from chain.consensus.block_tree import BlockTree
 from chain.replay import record

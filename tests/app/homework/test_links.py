@@ -6,12 +6,12 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
+from app.base.storage.errors import MissingFile
+from app.base.storage.saves import Saves
 from app.cli.root import cli
-from app.homework.links import prepare_link
-from app.lessons.lesson import get_student
+from app.course.homework.links import prepare_link
+from app.course.lesson import get_student
 from app.run.sharing import read_line
-from app.storage.errors import MissingFile
-from app.storage.saves import Saves
 from chain.work import finish
 from tests.web_lessons import LESSON
 

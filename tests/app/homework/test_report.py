@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from app.lessons.catalogue import find_lesson, list_exams
+from app.course.catalogue import find_lesson, list_exams
 from tests.app.homework.homework_files import pack, play_homework, run_grade
 
 CLASS = "Name\nAna\nBen\nCem\n"

@@ -8,7 +8,7 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.lessons.catalogue import find_lesson, list_exams
+from app.course.catalogue import find_lesson, list_exams
 from tests.app.learner import Learner, begin_lesson
 
 

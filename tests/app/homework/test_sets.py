@@ -7,14 +7,14 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner
 
+from app.base.storage.saves import Saves
 from app.cli.root import cli
-from app.homework.hand_in import build_set_hand_in
-from app.homework.links import prepare_link, read_assignment, read_set
-from app.lessons.catalogue import find_lesson, list_exams, read_short_path
-from app.lessons.points import compute_percent
-from app.lessons.sets import build_set, find_set, remember_set
-from app.lessons.solving import play_entries
-from app.storage.saves import Saves
+from app.course.catalogue import find_lesson, list_exams, read_short_path
+from app.course.homework.hand_in import build_set_hand_in
+from app.course.homework.links import prepare_link, read_assignment, read_set
+from app.course.points import compute_percent
+from app.course.sets import build_set, find_set, remember_set
+from app.course.solving import play_entries
 from app.web.history import is_overtaken, read_visits
 from app.web.web_lesson import WebLesson
 from app.web.web_set import describe_list, retake_exam
@@ -153,7 +153,7 @@ def test_a_fresh_attempt_does_not_hide_a_miss(saves: Saves, tmp_path: Path, step
 
 def test_a_lesson_that_is_done_again_continues_the_new_attempt(saves: Saves, monkeypatch) -> None:
     seeds = iter([1, 2])
-    monkeypatch.setattr("app.homework.assignment.roll_seed", lambda _: next(seeds))
+    monkeypatch.setattr("app.course.homework.assignment.roll_seed", lambda _: next(seeds))
     page = begin("merkle", saves)
     finish(page)
     assert page.describe()["next"] == "gossip"
@@ -164,7 +164,7 @@ def test_a_lesson_that_is_done_again_continues_the_new_attempt(saves: Saves, mon
 
 def test_an_exam_has_one_result_and_can_be_taken_again(saves: Saves, monkeypatch) -> None:
     seeds = iter([1, 2])
-    monkeypatch.setattr("app.homework.assignment.roll_seed", lambda _: next(seeds))
+    monkeypatch.setattr("app.course.homework.assignment.roll_seed", lambda _: next(seeds))
     first, *others = list_exams()["exam-keys"].task_names
     answer(WebLesson(first, saves), is_right=False)
     reopened = WebLesson(first, saves).describe()

@@ -9,13 +9,13 @@ from click.testing import CliRunner, Result
 
 from app.cli import waiting
 from app.cli.root import cli
-from app.homework import assignment
-from app.homework.assignment import Assignment
-from app.homework.links import read_assignment, write_set_link
-from app.lessons import conditions
-from app.lessons.catalogue import SLOW_LESSON, UNTRUSTED, adopt_text, get_own
-from app.lessons.progress import Progress
-from app.lessons.sets import build_set
+from app.course import conditions
+from app.course.catalogue import SLOW_LESSON, UNTRUSTED, adopt_text, get_own
+from app.course.homework import assignment
+from app.course.homework.assignment import Assignment
+from app.course.homework.links import read_assignment, write_set_link
+from app.course.progress import Progress
+from app.course.sets import build_set
 from chain.errors import TooMuchWork
 from chain.replay import record
 from chain.work import limit_work

@@ -2,9 +2,9 @@
 
 import pytest
 
-from app.homework.assignment import Assignment
-from app.lessons.catalogue import adopt_text
-from app.lessons.lesson import get_saved_student, get_student
+from app.course.catalogue import adopt_text
+from app.course.homework.assignment import Assignment
+from app.course.lesson import get_saved_student, get_student
 from app.run.sharing import read_line, write_line
 from chain.replay import Replay, record
 from tests.app.homework.homework_files import read_results, run_grade, write_save

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from app.homework import submissions
-from app.homework.submissions import NO_SAVE, Submission, find_submissions, name_files
-from app.storage.database import HEADER_TABLE
-from app.storage.saves import SAVE
+from app.base.storage.database import HEADER_TABLE
+from app.base.storage.saves import SAVE
+from app.course.homework import submissions
+from app.course.homework.submissions import NO_SAVE, Submission, find_submissions, name_files
 from tests.app.homework.homework_files import pack
 
 HEAD = f'"{HEADER_TABLE}": {{"kind": "{SAVE.name}"'.encode()

@@ -10,11 +10,11 @@ from click.testing import CliRunner
 
 from app.cli import lesson_grade
 from app.cli.root import cli
-from app.homework import grading
-from app.homework.assignment import Assignment
-from app.homework.grading import TOO_MUCH
-from app.lessons.catalogue import adopt_text, get_own
-from app.lessons.lesson import perform
+from app.course.catalogue import adopt_text, get_own
+from app.course.homework import grading
+from app.course.homework.assignment import Assignment
+from app.course.homework.grading import TOO_MUCH
+from app.course.lesson import perform
 from app.web.desk import Choices, Desk
 from chain.replay import record
 from chain.units import SECOND
@@ -81,7 +81,7 @@ def test_the_gradebook_keeps_its_cell_until_a_larger_budget_judges_the_run():
 
 def test_a_set_with_such_a_run_has_no_total(monkeypatch):
     files = {"a.json": play("Ana", LONG_S), "b.json": play_homework("Ana", "forks")}
-    monkeypatch.setattr("app.lessons.progress.ANSWER_WORK", 0)
+    monkeypatch.setattr("app.course.progress.ANSWER_WORK", 0)
     run_grade(files, "Name\nAna\n", "--set", "start,forks")
     assert read_marks() == [("forks", "done", "100"), ("start", "not judged", ""), ("start,forks", "not judged", "")]
     assert not Path("class-marks.csv").exists()

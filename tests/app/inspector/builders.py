@@ -10,7 +10,7 @@ from btclib.tx import OutPoint, Tx, TxIn, TxOut
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.inspector.merkle import build_tree
+from app.views.explorer.inspector.merkle import build_tree
 
 REGTEST_BITS = "207fffff"
 ANYONE = b"\x51"

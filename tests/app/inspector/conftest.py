@@ -56,9 +56,9 @@ class _Handler(BaseHTTPRequestHandler):
 def esplora(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[StandIn]:
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
     monkeypatch.setenv("no_proxy", "127.0.0.1")
-    monkeypatch.setattr("app.inspector.esplora.PAUSE_S", 0.0)
+    monkeypatch.setattr("app.views.explorer.inspector.esplora.PAUSE_S", 0.0)
     with StandIn() as server:
-        monkeypatch.setattr("app.inspector.screens.fetching.Fetching.server", server.url)
+        monkeypatch.setattr("app.terminal.views.explorer.inspector.fetching.Fetching.server", server.url)
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
         server.shutdown()

@@ -4,8 +4,8 @@ import pytest
 from btclib.script import sig_hash
 from btclib.script.engine.script import OPERATIONS
 
-from app.inspector.adversary import find_own_spend, find_theft
-from app.inspector.assembler import Assembler, build_spending, sign_ecdsa
+from app.views.explorer.inspector.adversary import find_own_spend, find_theft
+from app.views.explorer.inspector.assembler import Assembler, build_spending, sign_ecdsa
 
 OWNERS = "sig(Ana) sig(Ben)"
 WAIT = "1000 CHECKLOCKTIMEVERIFY DROP"

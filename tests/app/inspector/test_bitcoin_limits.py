@@ -13,14 +13,14 @@ from btclib.script.engine import ALL_FLAGS, ScriptFlag
 from btclib.script.witness import Witness
 from btclib.tx import TxOut
 
-from app.inspector import blocks, transactions
-from app.inspector.assembler import build_spending
-from app.inspector.forms import UnreadableData
-from app.inspector.merkle import build_tree
-from app.inspector.networks import ASSUMED, compute_target
-from app.inspector.reading import flip_bit, parse_block, read_file, read_given, read_specimen
-from app.inspector.rules import SOFT_FORKS, Rules
-from app.inspector.time_locks import describe_lock_time
+from app.views.explorer.inspector import blocks, transactions
+from app.views.explorer.inspector.assembler import build_spending
+from app.views.explorer.inspector.forms import UnreadableData
+from app.views.explorer.inspector.merkle import build_tree
+from app.views.explorer.inspector.networks import ASSUMED, compute_target
+from app.views.explorer.inspector.reading import flip_bit, parse_block, read_file, read_given, read_specimen
+from app.views.explorer.inspector.rules import SOFT_FORKS, Rules
+from app.views.explorer.inspector.time_locks import describe_lock_time
 from chain.errors import ChainroomError
 from tests.app.inspector.builders import Verdict, mine, pay, write
 

@@ -3,8 +3,8 @@
 import pytest
 from btclib.block.genesis import genesis_block
 
-from app.inspector.esplora import MAX_SOURCES
-from app.inspector.examples import build_example
+from app.views.explorer.inspector.esplora import MAX_SOURCES
+from app.views.explorer.inspector.examples import build_example
 from tests.app.inspector.builders import Verdict, mine, pay
 
 

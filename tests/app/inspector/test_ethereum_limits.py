@@ -2,10 +2,10 @@
 
 import pytest
 
-from app.contracts.tokens import encode_call
-from app.inspector.ethereum import read_ethereum
-from app.inspector.ethereum_review import build_review
-from app.inspector.reading import flip_bit
+from app.run.contracts.tokens import encode_call
+from app.views.explorer.inspector.ethereum import read_ethereum
+from app.views.explorer.inspector.ethereum_review import build_review
+from app.views.explorer.inspector.reading import flip_bit
 from chain.contracts.rlp import decode_rlp, encode_rlp
 from chain.crypto import secp256k1
 from chain.crypto.keccak import compute_keccak

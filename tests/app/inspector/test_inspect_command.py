@@ -9,11 +9,11 @@ from btclib.tx import OutPoint, Tx, TxIn, TxOut
 from click.testing import CliRunner, Result
 
 from app.cli.root import cli
-from app.inspector.examples import EXAMPLES, build_example
-from app.inspector.forms import UnreadableData
-from app.inspector.layout import list_parts
-from app.inspector.pages import RealItem
-from app.inspector.reading import flip_bit, read_specimen
+from app.views.explorer.inspector.examples import EXAMPLES, build_example
+from app.views.explorer.inspector.forms import UnreadableData
+from app.views.explorer.inspector.layout import list_parts
+from app.views.explorer.inspector.pages import RealItem
+from app.views.explorer.inspector.reading import flip_bit, read_specimen
 from chain.contracts.ethereum_transaction import EthereumEnvelope, sign_ethereum
 from chain.contracts.rlp import decode_rlp, encode_rlp
 from chain.crypto.secp256k1 import compute_address

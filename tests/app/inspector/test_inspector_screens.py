@@ -2,8 +2,8 @@
 
 from textual import events
 
-from app.inspector.examples import build_example
 from app.run.starting import read_shipped_scenario
+from app.views.explorer.inspector.examples import build_example
 from chain.scenario import apply_settings, build
 
 VIEWS = ("network",)

@@ -3,10 +3,10 @@
 import pytest
 from btclib.exceptions import ScriptErrorCode
 
-from app.inspector.assembler import Assembler, run_pasted
-from app.inspector.examples import PAY_TO_KEY_HASH
-from app.inspector.mistakes import read_errors
-from app.inspector.narration import describe_verdict
+from app.views.explorer.inspector.assembler import Assembler, run_pasted
+from app.views.explorer.inspector.examples import PAY_TO_KEY_HASH
+from app.views.explorer.inspector.mistakes import read_errors
+from app.views.explorer.inspector.narration import describe_verdict
 from chain.errors import InvalidInput
 
 MULTISIG = "2 key(Ana) key(Ben) key(Chen) 3 CHECKMULTISIG"

@@ -6,11 +6,11 @@ from btclib.block.proof_of_work import bits_from_target
 from btclib.script.script import serialize
 from btclib.script.witness import Witness
 
-from app.inspector.assembler import Assembler, build_spending
-from app.inspector.examples import build_example
-from app.inspector.networks import NETWORKS
-from app.inspector.pages import RealItem
-from app.inspector.reading import flip_bit, read_specimen
+from app.views.explorer.inspector.assembler import Assembler, build_spending
+from app.views.explorer.inspector.examples import build_example
+from app.views.explorer.inspector.networks import NETWORKS
+from app.views.explorer.inspector.pages import RealItem
+from app.views.explorer.inspector.reading import flip_bit, read_specimen
 from tests.app.inspector.builders import Verdict, mine, pay, write
 
 

@@ -6,9 +6,9 @@ import pytest
 from btclib.script.engine import ALL_FLAGS
 from btclib.script.engine.script import OPERATIONS
 
-from app.inspector.assembler import Assembler, build_spending
-from app.inspector.script_paths import FUNCTIONS, SHUFFLES, iter_paths
-from app.inspector.stepper import disassemble, trace_input
+from app.views.explorer.inspector.assembler import Assembler, build_spending
+from app.views.explorer.inspector.script_paths import FUNCTIONS, SHUFFLES, iter_paths
+from app.views.explorer.inspector.stepper import disassemble, trace_input
 
 
 class Thief:

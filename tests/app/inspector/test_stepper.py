@@ -3,10 +3,10 @@
 import pytest
 from btclib.script.script import OP_CODE_NAME_FROM_INT
 
-from app.inspector.assembler import run_own
-from app.inspector.examples import build_example
-from app.inspector.narration import explain_instruction
-from app.inspector.stepper import ScriptWord
+from app.views.explorer.inspector.assembler import run_own
+from app.views.explorer.inspector.examples import build_example
+from app.views.explorer.inspector.narration import explain_instruction
+from app.views.explorer.inspector.stepper import ScriptWord
 from chain.errors import InvalidInput
 
 

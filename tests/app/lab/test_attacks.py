@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from app.lab.attacks import NETWORK_ATTACKS, describe_attack, list_attacks
-from app.lab.attacks.base import Attack
+from app.run.attacks import NETWORK_ATTACKS, describe_attack, list_attacks
+from app.run.attacks.base import Attack
 from app.run.faults import parse_fault
 from app.run.starting import read_shipped_scenario
 from chain.replay import iter_verification, record

@@ -12,9 +12,9 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.lab import batches, workers
-from app.lab.batches import iter_results
-from app.lab.cluster import WorkInterrupted
+from app.views.lab import batches, workers
+from app.views.lab.batches import iter_results
+from app.views.lab.cluster import WorkInterrupted
 from chain.errors import ChainroomError
 from chain.work import limit_work
 
@@ -106,7 +106,7 @@ SLOW_WORKERS = """
 import os, signal, time
 if __name__ == "__main__":
     from app.__main__ import main
-    from app.lab import batches
+    from app.views.lab import batches
     batches.WORTH_WORKERS_S = 0
     batches.count_cores = lambda: 2
     signal.signal(signal.SIGINT, signal.default_int_handler)  # a background job would ignore it

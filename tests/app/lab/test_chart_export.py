@@ -2,7 +2,7 @@
 
 import re
 
-from app.lab.chart_export import DataPoint, DataSeries, build_svg
+from app.base.chart_export import DataPoint, DataSeries, build_svg
 
 
 def test_a_chart_has_labels_and_round_ticks() -> None:

@@ -18,8 +18,8 @@ from quiet_pilot import PATIENCE_S
 import chain
 from app.cli.lab import experiments
 from app.cli.root import cli
-from app.lab import cluster
-from app.lab.workers import work_on
+from app.views.lab import cluster
+from app.views.lab.workers import work_on
 
 distributed = pytest.importorskip("distributed")
 pytestmark = pytest.mark.filterwarnings("ignore")

@@ -8,10 +8,10 @@ import pytest
 from quiet_pilot import in_menu
 from textual.pilot import Pilot
 
-from app.lab.experiments import measure_attack
-from app.lab.screens import futures
-from app.lab.screens.lab import read_sketches
 from app.run.last_run import build_document, continue_document
+from app.terminal.timeline import futures
+from app.terminal.views.lab.lab import read_sketches
+from app.views.lab.experiments import measure_attack
 from chain.simulation.faults import find_faults
 
 VIEWS = ("network", "lab")

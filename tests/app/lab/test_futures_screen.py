@@ -10,8 +10,8 @@ from quiet_pilot import in_menu
 from textual.pilot import Pilot
 from textual.widgets import Input
 
-from app.lab.screens import futures
-from app.shell.dialogs import TextDialog
+from app.terminal.shell.dialogs import TextDialog
+from app.terminal.timeline import futures
 from chain.lab.futures import Future
 
 VIEWS = ("network", "lab")
@@ -64,9 +64,9 @@ async def test_the_lab_explains_an_experiment_that_ran_out_of_memory(start_still
     def fail(*_: object) -> None:
         raise MemoryError
 
-    monkeypatch.setattr("app.lab.workers.IS_POSSIBLE", False)  # the work stays in this process
-    monkeypatch.setattr("app.lab.screens.futures.run_future", fail)
-    monkeypatch.setattr("app.lab.screens.lab.run_slice", fail)
+    monkeypatch.setattr("app.views.lab.workers.IS_POSSIBLE", False)  # the work stays in this process
+    monkeypatch.setattr("app.terminal.timeline.futures.run_future", fail)
+    monkeypatch.setattr("app.terminal.views.lab.lab.run_slice", fail)
     async with start_still(views=("network", "lab")) as (app, pilot):
         await pilot.press("H")
         await app.wait_until(lambda: any("not enough memory for one of the runs" in text for text in app.notices))

@@ -8,10 +8,10 @@ from typing import Any
 import pytest
 from textual.pilot import Pilot
 
-from app.lab import scoreboard as present
-from app.lab.screens.lab import FIRST_CHOICE, LabView, read_span
-from app.protocols.presentation import rank_protocols
-from app.storage.import_export import get_exports
+from app.base.storage.import_export import get_exports
+from app.run.protocols.presentation import rank_protocols
+from app.terminal.views.lab.lab import FIRST_CHOICE, LabView, read_span
+from app.views.lab import scoreboard as present
 from chain.errors import InvalidInput
 from chain.units import HOUR
 

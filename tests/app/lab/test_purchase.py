@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 from msgspec.structs import replace
 
-from app.lab.attacks import describe_attack, double_spend, eclipse, selfish_mining
-from app.lab.attacks.base import Attack
+from app.run.attacks import describe_attack, double_spend, eclipse, selfish_mining
+from app.run.attacks.base import Attack
 from app.run.starting import read_shipped_scenario
 from chain.rules_version import RULES_VERSION
 from chain.scenario import apply_settings, build

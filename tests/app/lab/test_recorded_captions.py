@@ -5,12 +5,12 @@ from typing import NamedTuple
 
 import pytest
 
-from app.contracts.reader import ContractReader
-from app.contracts.stories import list_applications
-from app.lessons.conditions import evaluate
-from app.lessons.probe import Probe
+from app.base.storage.saves import Saves
+from app.course.conditions import evaluate
+from app.course.probe import Probe
 from app.run.address_holders import Holders
-from app.storage.saves import Saves
+from app.views.contracts.reader import ContractReader
+from app.views.contracts.stories import list_applications
 from chain.economy.applications.lending import FACTOR, THRESHOLD
 from chain.replay import Replay
 from chain.simulation.anchoring import get_anchoring

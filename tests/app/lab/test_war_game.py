@@ -3,7 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
-from app.lab.war_game import compute_scores, describe_scores, is_off
+from app.run.attacks.war_game import compute_scores, describe_scores, is_off
 from app.run.faults import parse_fault
 from app.run.starting import read_shipped_scenario
 from chain.scenario import build

@@ -10,8 +10,8 @@ import pytest
 from quiet_pilot import PATIENCE_S
 
 from app.cli.sources import read_scenario
-from app.lab import cluster as clusters
-from app.lab.workers import work_on
+from app.views.lab import cluster as clusters
+from app.views.lab.workers import work_on
 from chain.errors import ChainroomError, InvalidInput, InvalidScenario
 from chain.lab.sweep import Trial, build_trials, run_trial
 from chain.units import SECOND, TimeUs

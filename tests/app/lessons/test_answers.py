@@ -7,18 +7,18 @@ from typing import Any
 import msgspec
 import pytest
 
-from app.explorer.tampering import describe_verdict, open_copy
-from app.homework.assignment import choose_seed
-from app.homework.grading import grade
-from app.lessons.catalogue import read_lesson
-from app.lessons.editions.answers import is_right
-from app.lessons.goals import evaluate_goal
-from app.lessons.lesson import build_start
-from app.lessons.payment_goal import find_payment
-from app.lessons.solving import solve
-from app.playgrounds.playground import hash_text
+from app.base.storage.saves import Saves
+from app.course.catalogue import read_lesson
+from app.course.editions.answers import is_right
+from app.course.goals import evaluate_goal
+from app.course.homework.assignment import choose_seed
+from app.course.homework.grading import grade
+from app.course.lesson import build_start
+from app.course.payment_goal import find_payment
+from app.course.playgrounds.playground import hash_text
+from app.course.solving import solve
 from app.run.sharing import write_line
-from app.storage.saves import Saves
+from app.views.explorer.tampering import describe_verdict, open_copy
 from chain.replay import Bookmark, record
 from chain.simulation.tampering import StoredCopy
 from chain.units import MINUTE, TimeUs

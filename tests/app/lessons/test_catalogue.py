@@ -7,12 +7,12 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
+from app.base.storage.saves import Saves
 from app.cli.root import cli
-from app.homework.assignment import choose_seed
-from app.lessons.catalogue import adopt_lesson
-from app.lessons.lesson import build_start, perform, roll_seed
+from app.course.catalogue import adopt_lesson
+from app.course.homework.assignment import choose_seed
+from app.course.lesson import build_start, perform, roll_seed
 from app.run.sharing import read_line
-from app.storage.saves import Saves
 from chain.replay import record
 from chain.units import MINUTE, TimeUs
 from tests.app.lesson_files import FIRST_EDITION
@@ -55,7 +55,7 @@ async def test_a_file_opens_with_its_own_texts(
 
 
 def test_dice_are_random_except_in_homework(start: Callable[..., str], monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("app.homework.assignment.roll_seed", roll_seed)
+    monkeypatch.setattr("app.course.homework.assignment.roll_seed", roll_seed)
     assert read_line(start("keys")).simulation.seed != read_line(start("keys")).simulation.seed
     assert start("keys", "--student", "Ana") == start("keys", "--student", "Ana")
     assert read_line(start("keys", "--seed", "0")).simulation.seed == 0

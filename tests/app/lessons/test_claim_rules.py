@@ -3,10 +3,10 @@
 import pytest
 from msgspec.structs import replace
 
-from app.lessons.catalogue import adopt_text
-from app.lessons.checking import check_seed, measure_coverage
-from app.lessons.claims import ClaimVerdict, Examination, Refutation, judge_claims, list_seeds
-from app.lessons.lesson import LessonClaim
+from app.course.catalogue import adopt_text
+from app.course.checking import check_seed, measure_coverage
+from app.course.claims import ClaimVerdict, Examination, Refutation, judge_claims, list_seeds
+from app.course.lesson import LessonClaim
 from chain.errors import InvalidInput
 
 HEAD = """

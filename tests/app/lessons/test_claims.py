@@ -9,12 +9,12 @@ import pytest
 from click.testing import CliRunner, Result
 
 from app.cli.root import cli
-from app.lessons.catalogue import iter_lessons
-from app.lessons.checking import check_seed
-from app.lessons.claims import SEEDS, Examination, judge_claims, list_seeds
-from app.lessons.lesson import Lesson
-from app.lessons.measurements import list_measurements
-from app.lessons.solving import Stages, try_lesson
+from app.course.catalogue import iter_lessons
+from app.course.checking import check_seed
+from app.course.claims import SEEDS, Examination, judge_claims, list_seeds
+from app.course.lesson import Lesson
+from app.course.measurements import list_measurements
+from app.course.solving import Stages, try_lesson
 from tests.app.lesson_files import FIRST_EDITION
 
 FULL_SEEDS = 100

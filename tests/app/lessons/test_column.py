@@ -11,15 +11,15 @@ from quiet_pilot import in_menu
 from textual.pilot import Pilot
 from textual.widgets._toast import Toast
 
-from app.lessons.catalogue import find_lesson, read_lesson
-from app.lessons.lesson import build_start
-from app.lessons.screens import attempt, column
-from app.lessons.screens.attempt import get_attempt
-from app.lessons.screens.lesson import open_lesson
-from app.lessons.solving import solve
+from app.base.storage.import_export import get_exports
+from app.course.catalogue import find_lesson, read_lesson
+from app.course.lesson import build_start
+from app.course.solving import solve
 from app.run.last_run import continue_document
 from app.run.sharing import write_line
-from app.storage.import_export import get_exports
+from app.terminal.course import attempt, column
+from app.terminal.course.attempt import get_attempt
+from app.terminal.course.lesson import open_lesson
 from chain.simulation.simulation import Simulation
 from tests.app.lesson_files import FIRST_EDITION
 

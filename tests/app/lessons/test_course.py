@@ -5,13 +5,13 @@ from collections import Counter
 
 import pytest
 
-from app.lessons.catalogue import COURSE, iter_lessons, read_units
-from app.lessons.checking import measure_coverage
-from app.lessons.glossary import find_entries
-from app.lessons.lesson import Lesson, fill_lesson
-from app.lessons.screens.course_map import CourseMap
-from app.lessons.validation import InvalidLesson, parse_lesson
-from app.widgets.models import Choice
+from app.base.models import Choice
+from app.course.catalogue import COURSE, iter_lessons, read_units
+from app.course.checking import measure_coverage
+from app.course.glossary import find_entries
+from app.course.lesson import Lesson, fill_lesson
+from app.course.validation import InvalidLesson, parse_lesson
+from app.terminal.course.course_map import CourseMap
 
 LESSONS = {lesson.name: lesson for lesson in iter_lessons() if lesson.part}
 TERMS = (

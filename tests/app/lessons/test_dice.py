@@ -4,9 +4,9 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.lessons.catalogue import read_lesson
-from app.lessons.lesson import roll_lesson
-from app.lessons.solving import solve
+from app.course.catalogue import read_lesson
+from app.course.lesson import roll_lesson
+from app.course.solving import solve
 
 LESSON = """
 title = "Crashes"

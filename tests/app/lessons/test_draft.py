@@ -4,10 +4,10 @@ import pytest
 from click.testing import CliRunner
 from learner import begin_lesson
 
+from app.base.storage.saves import Saves
 from app.cli.root import cli
-from app.lessons.catalogue import find_lesson
-from app.lessons.solving import solve
-from app.storage.saves import Saves
+from app.course.catalogue import find_lesson
+from app.course.solving import solve
 from chain.replay import Bookmark, record
 
 pytestmark = pytest.mark.usefixtures("first_edition")

@@ -5,16 +5,16 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from app.homework.assignment import Assignment
-from app.homework.grading import grade
-from app.lessons.catalogue import find_lesson, find_lesson_of, get_own
-from app.lessons.driver import TAKEN_BACK, LessonRun
-from app.lessons.progress import Progress
-from app.lessons.view import describe
+from app.base.storage.saves import Saves
+from app.course.catalogue import find_lesson, find_lesson_of, get_own
+from app.course.driver import TAKEN_BACK, LessonRun
+from app.course.homework.assignment import Assignment
+from app.course.homework.grading import grade
+from app.course.progress import Progress
+from app.course.view import describe
 from app.run.last_run import continue_document
 from app.run.lesson_marks import read_mark
 from app.run.session import Session
-from app.storage.saves import Saves
 from chain.errors import CommandRefused, InvalidInput
 from chain.replay import Bookmark, record
 from chain.units import SECOND

@@ -4,11 +4,11 @@ from pathlib import Path
 
 import pytest
 
-from app.lessons.catalogue import COURSE, read_lesson
-from app.lessons.editions import get_edition
-from app.lessons.editions.goals import FIRST_EDITION_GOALS
-from app.lessons.lesson import build_start, choose_rules, roll_lesson
-from app.lessons.validation import parse_lesson
+from app.course.catalogue import COURSE, read_lesson
+from app.course.editions import get_edition
+from app.course.editions.goals import FIRST_EDITION_GOALS
+from app.course.lesson import build_start, choose_rules, roll_lesson
+from app.course.validation import parse_lesson
 from app.run.sharing import write_line
 from chain.errors import ChainroomError
 from chain.rules_version import RULES_VERSION

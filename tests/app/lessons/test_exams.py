@@ -4,13 +4,13 @@ import os
 
 import pytest
 
-from app.lessons.catalogue import find_lesson, find_lesson_of, list_exams, list_tasks, read_units
-from app.lessons.gestures import commit, list_figures
-from app.lessons.hints import count_hints
-from app.lessons.lesson import build_start, fill_lesson
-from app.lessons.points import compute_percent
-from app.lessons.solving import Stages, play_entries, try_lesson
-from app.lessons.view import describe
+from app.course.catalogue import find_lesson, find_lesson_of, list_exams, list_tasks, read_units
+from app.course.gestures import commit, list_figures
+from app.course.hints import count_hints
+from app.course.lesson import build_start, fill_lesson
+from app.course.points import compute_percent
+from app.course.solving import Stages, play_entries, try_lesson
+from app.course.view import describe
 
 SEEDS = range(100 if os.environ.get("CHAINROOM_FULL") else 3)
 # A task that several exams share is played once.

@@ -7,9 +7,9 @@ import pytest
 from learner import begin_lesson
 from wallet_player import keep_account, play
 
-from app.explorer.screens.entity import EntityPage
-from app.explorer.screens.tampering import TamperPage
-from app.lessons.catalogue import find_lesson
+from app.course.catalogue import find_lesson
+from app.terminal.views.explorer.entity import EntityPage
+from app.terminal.views.explorer.tampering import TamperPage
 
 
 @pytest.mark.quick  # the walk through the interface that the README's command includes

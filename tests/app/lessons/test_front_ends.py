@@ -6,13 +6,13 @@ import pytest
 from click.testing import CliRunner
 from learner import begin_lesson
 
+from app.base.storage.saves import Saves
 from app.cli.root import cli
-from app.lessons.catalogue import find_lesson, get_own
+from app.course.catalogue import find_lesson, get_own
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from app.web.web_lesson import WebLesson
 from chain.scenario import build
 from chain.units import SECOND

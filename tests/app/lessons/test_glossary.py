@@ -6,13 +6,13 @@ from typing import Any
 import pytest
 from textual.widgets import Static
 
-from app.lessons.glossary import PAGE, VARIANTS, find_entries, find_terms, read_glossary
-from app.lessons.screens.glossary import GlossaryScreen
+from app.course.glossary import PAGE, VARIANTS, find_entries, find_terms, read_glossary
+from app.terminal.course.glossary import GlossaryScreen
 
 
 def test_the_manual_has_the_same_glossary() -> None:
     page = Path(__file__).parents[3] / "docs" / "glossary.md"
-    assert page.read_text("utf-8") == PAGE.read_text("utf-8"), "copy app/lessons/glossary.md to docs/glossary.md"
+    assert page.read_text("utf-8") == PAGE.read_text("utf-8"), "copy app/course/glossary.md to docs/glossary.md"
 
 
 def test_entries_are_plain_sentences() -> None:

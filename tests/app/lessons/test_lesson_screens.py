@@ -5,10 +5,10 @@ from pathlib import Path
 import pytest
 from learner import begin_lesson
 
-from app.homework.assignment import choose_seed
-from app.homework.grading import grade
-from app.lessons.catalogue import adopt_lesson, find_lesson, read_units
-from app.lessons.lesson import Lesson
+from app.course.catalogue import adopt_lesson, find_lesson, read_units
+from app.course.homework.assignment import choose_seed
+from app.course.homework.grading import grade
+from app.course.lesson import Lesson
 
 RIGHT = "Press E. Type “5”. Press Enter. Choose “For good”."
 

@@ -5,8 +5,7 @@ from collections import Counter
 import pytest
 from msgspec.structs import replace
 
-from app.homework.links import read_assignment
-from app.lessons.catalogue import (
+from app.course.catalogue import (
     COURSE,
     choose_next,
     find_lesson,
@@ -17,9 +16,10 @@ from app.lessons.catalogue import (
     read_short_path,
     read_units,
 )
-from app.lessons.lesson import build_start, perform
-from app.lessons.progress import Progress
-from app.lessons.solving import Stages, try_lesson
+from app.course.homework.links import read_assignment
+from app.course.lesson import build_start, perform
+from app.course.progress import Progress
+from app.course.solving import Stages, try_lesson
 from app.run.last_run import CLASS_NODES
 from chain.units import SECOND, TimeUs
 from tests.app.lesson_files import FIRST_EDITION

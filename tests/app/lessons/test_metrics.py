@@ -6,9 +6,9 @@ from math import nan
 
 import pytest
 
-from app.lessons.conditions import evaluate
-from app.lessons.lesson import perform
-from app.lessons.probe import Probe
+from app.course.conditions import evaluate
+from app.course.lesson import perform
+from app.course.probe import Probe
 from app.run.starting import read_shipped_scenario
 from chain.analytics.analysis import Analysis
 from chain.errors import InvalidInput

@@ -10,11 +10,11 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.lessons.catalogue import iter_lessons
-from app.lessons.lesson import fill_lesson
-from app.lessons.points import compute_percent, count_miss
-from app.lessons.solving import MAX_PLAYED, iter_surveys, solve
-from app.lessons.wording import Reader
+from app.course.catalogue import iter_lessons
+from app.course.lesson import fill_lesson
+from app.course.points import compute_percent, count_miss
+from app.course.solving import MAX_PLAYED, iter_surveys, solve
+from app.course.wording import Reader
 
 LESSONS = {lesson.name: lesson for lesson in iter_lessons() if any(step.figure for step in lesson.step)}
 LIMIT = MAX_PLAYED if os.environ.get("CHAINROOM_FULL") else 6

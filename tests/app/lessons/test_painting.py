@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
-from app.lessons.catalogue import read_lesson
-from app.lessons.lesson import build_start
-from app.lessons.screens.attempt import get_attempt
+from app.course.catalogue import read_lesson
+from app.course.lesson import build_start
 from app.run.sharing import write_line
+from app.terminal.course.attempt import get_attempt
 from chain.simulation.commands import MineBlock
 from chain.units import SECOND
 from tests.app.lesson_files import FIRST_EDITION

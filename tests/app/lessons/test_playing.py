@@ -3,8 +3,8 @@
 import pytest
 from learner import begin_lesson
 
-from app.lessons.catalogue import find_lesson, iter_lessons
-from app.lessons.lesson import Lesson
+from app.course.catalogue import find_lesson, iter_lessons
+from app.course.lesson import Lesson
 from tests.app.lesson_files import choose_sample, list_second_edition
 
 ON_FIGURES = [lesson for lesson in iter_lessons() if any(step.figure for step in lesson.step)]

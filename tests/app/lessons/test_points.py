@@ -5,14 +5,14 @@ from contextlib import suppress
 import pytest
 from learner import begin_lesson
 
-from app.homework.assignment import Assignment, choose_seed
-from app.lessons.catalogue import adopt_text, find_lesson
-from app.lessons.first_choices import count_first_choices, list_first_choices
-from app.lessons.points import compute_percent, compute_score, describe_rule
-from app.lessons.saving import save_lesson
-from app.lessons.view import describe
+from app.base.storage.saves import Saves
+from app.course.catalogue import adopt_text, find_lesson
+from app.course.first_choices import count_first_choices, list_first_choices
+from app.course.homework.assignment import Assignment, choose_seed
+from app.course.points import compute_percent, compute_score, describe_rule
+from app.course.saving import save_lesson
+from app.course.view import describe
 from app.run.session import Session
-from app.storage.saves import Saves
 from app.web.web_lesson import WebLesson
 from chain.errors import CommandRefused
 from tests.app.lessons.test_driver import OUTAGE, REFUSED, RIGHT, begin, drive, finish, install, play, reopen

@@ -3,8 +3,8 @@
 import pytest
 from msgspec.structs import replace
 
-from app.lessons.catalogue import find_lesson
-from app.lessons.lesson import build_start
+from app.course.catalogue import find_lesson
+from app.course.lesson import build_start
 from app.run.sharing import write_line
 from app.run.starting import build_session
 from chain.units import MINUTE

@@ -4,10 +4,10 @@ from itertools import product
 
 import pytest
 
-from app.lessons.catalogue import find_lesson
-from app.lessons.conditions import evaluate
-from app.lessons.lesson import build_start, fill_lesson
-from app.lessons.probe import Probe
+from app.course.catalogue import find_lesson
+from app.course.conditions import evaluate
+from app.course.lesson import build_start, fill_lesson
+from app.course.probe import Probe
 from chain.crypto.merkle import build_proof
 
 

@@ -3,9 +3,9 @@
 import pytest
 from msgspec.structs import replace
 
-from app.lessons.catalogue import adopt_text
-from app.lessons.points import compute_percent, compute_score, count_points, describe_price, describe_rule
-from app.lessons.solving import Stages
+from app.course.catalogue import adopt_text
+from app.course.points import compute_percent, compute_score, count_points, describe_price, describe_rule
+from app.course.solving import Stages
 from app.run.lesson_marks import Mark
 from tests.app.lessons.test_driver import OUTAGE
 

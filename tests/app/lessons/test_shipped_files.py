@@ -7,8 +7,8 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.lessons import catalogue, editions
-from app.lessons.catalogue import COURSE, Heading, get_own, iter_lessons, list_headings, read_lesson
+from app.course import catalogue, editions
+from app.course.catalogue import COURSE, Heading, get_own, iter_lessons, list_headings, read_lesson
 
 SHIPPED = sorted([*COURSE.glob("*.toml"), *editions.FOLDER.glob("*/*.toml")])
 SOUND = """

@@ -7,7 +7,7 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.lessons.validation import InvalidLesson, parse_lesson
+from app.course.validation import InvalidLesson, parse_lesson
 from tests.app.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")

@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from app.actions.accounts import read_lesson_account
-from app.actions.language import find_address
-from app.actions.roles import list_planned_contracts, list_roles
-from app.lessons.catalogue import read_lesson
-from app.lessons.conditions import evaluate
-from app.lessons.lesson import perform
-from app.lessons.probe import Probe
-from app.lessons.solving import solve
+from app.course.catalogue import read_lesson
+from app.course.conditions import evaluate
+from app.course.lesson import perform
+from app.course.probe import Probe
+from app.course.solving import solve
+from app.run.actions.accounts import read_lesson_account
+from app.run.actions.language import find_address
+from app.run.actions.roles import list_planned_contracts, list_roles
 from app.run.starting import read_shipped_scenario
 from chain.errors import InvalidInput
 from chain.scenario import apply_settings, build

@@ -8,17 +8,17 @@ import pytest
 from quiet_pilot import wait_until
 from textual.pilot import Pilot
 
-from app.app import ChainroomApp
-from app.lessons.lesson import get_lesson_name
-from app.lessons.screens.welcome import FIRST_LESSON, FirstRunScreen
-from app.lessons.screens.whole_screen import LessonScreen
-from app.shell.forms import Form
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.timeline.screens.new_run import NewRunScreen
-from app.wallet.screens.create import CreateWallet
-from app.wallet.screens.send import SendForm
-from app.widgets.network_map import NetworkMap
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.course.lesson import get_lesson_name
+from app.terminal.application import ChainroomApp
+from app.terminal.course.welcome import FIRST_LESSON, FirstRunScreen
+from app.terminal.course.whole_screen import LessonScreen
+from app.terminal.shell.forms import Form
+from app.terminal.timeline.new_run import NewRunScreen
+from app.terminal.wallet_dialogs.create import CreateWallet
+from app.terminal.wallet_dialogs.send import SendForm
+from app.terminal.widgets.network_map import NetworkMap
 from chain.wallet.secret import Secret
 
 PHRASE = Secret("abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon about")

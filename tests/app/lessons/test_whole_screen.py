@@ -6,16 +6,16 @@ import pytest
 from learner import begin_lesson
 from quiet_pilot import get_text, wait_until
 
-from app.audience import Audience
+from app.course import editions
+from app.course.catalogue import COURSE, adopt_lesson, adopt_text, find_lesson
+from app.course.exploring import find_route
+from app.course.homework.assignment import choose_seed
+from app.course.lesson import build_start
 from app.figures.model import COMMIT
-from app.homework.assignment import choose_seed
-from app.lessons import editions
-from app.lessons.catalogue import COURSE, adopt_lesson, adopt_text, find_lesson
-from app.lessons.exploring import find_route
-from app.lessons.lesson import build_start
-from app.lessons.screens.attempt import get_attempt
 from app.run.sharing import write_line
 from app.run.starting import LIVE, Source
+from app.terminal.audience import Audience
+from app.terminal.course.attempt import get_attempt
 from chain.errors import InvalidInput
 
 
@@ -175,7 +175,7 @@ async def test_a_figure_that_does_not_fit_its_step_is_reported(fees, still_app, 
     def refuse(*_):
         raise InvalidInput("node", "n99", "n00 to n11")
 
-    monkeypatch.setattr("app.lessons.view.list_figures", refuse)
+    monkeypatch.setattr("app.course.view.list_figures", refuse)
     async with begin_lesson(still_app, monkeypatch, fees) as learner:
         await learner.press("enter", "right")
         assert "can't be drawn" in learner.read_screen()

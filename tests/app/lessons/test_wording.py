@@ -5,10 +5,10 @@ from collections.abc import Callable
 
 import pytest
 
-from app.lessons.catalogue import COURSE, iter_lessons, read_lesson
-from app.lessons.lesson import fill_lesson
-from app.lessons.wording import PHONE, Reader, fill_controls
-from app.widgets.text import list_keys
+from app.base.text import list_keys
+from app.course.catalogue import COURSE, iter_lessons, read_lesson
+from app.course.lesson import fill_lesson
+from app.course.wording import PHONE, Reader, fill_controls
 
 
 @pytest.mark.parametrize(

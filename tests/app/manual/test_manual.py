@@ -8,8 +8,8 @@ from fnmatch import fnmatch
 from pathlib import Path
 from typing import Any
 
-from app.manual.pages import FIRST, FOR_DEVELOPERS, read_pages
-from app.manual.screens.manual import ManualContents, ManualReader
+from app.terminal.views.manual.manual import ManualContents, ManualReader
+from app.views.manual.pages import FIRST, FOR_DEVELOPERS, read_pages
 
 ROOT = Path(__file__).parents[3]
 VIEWS = ("network",)

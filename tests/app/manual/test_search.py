@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.manual.pages import read_pages
-from app.manual.search import search
+from app.views.manual.pages import read_pages
+from app.views.manual.search import search
 
 FIRST_HITS = {
     "revoke": "wallet",

@@ -5,12 +5,12 @@ from typing import Any
 
 import pytest
 
-from app.mempool.fee_statistics import build_fee_history, build_histogram, quote
-from app.mempool.mempool import Mempool, build_fields, find_oldest, get_arrival_us, get_mempool
-from app.mempool.next_blocks import build_block_bars, build_waiting_table, get_band, project_blocks
-from app.mempool.nodes import compare_nodes
 from app.run.address_holders import Holders
 from app.run.index import get_index
+from app.views.mempool.fee_statistics import build_fee_history, build_histogram, quote
+from app.views.mempool.mempool import Mempool, build_fields, find_oldest, get_arrival_us, get_mempool
+from app.views.mempool.next_blocks import build_block_bars, build_waiting_table, get_band, project_blocks
+from app.views.mempool.nodes import compare_nodes
 from chain.crypto.signatures import get_public_key
 from chain.ledger.actions import Transfer
 from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters

@@ -4,24 +4,24 @@ from pathlib import Path
 
 import pytest
 
-from app.entities import Entity
-from app.explorer.pages import explain_entity, get_copy_text
-from app.formatting import format_clock
-from app.network.map import (
+from app.base.entities import Entity
+from app.base.formatting import format_clock
+from app.base.storage.paths import get_shipped_saves
+from app.base.storage.saves import Saves
+from app.run.address_holders import Holders
+from app.run.protocols.fork_choice import explain_state
+from app.run.session import Session
+from app.run.tree import build_tree
+from app.timeline.timeline import build_header, build_transport, get_timeline
+from app.views.explorer.pages import explain_entity, get_copy_text
+from app.views.network.map import (
     NetworkPresenter,
     compute_groups,
     compute_mining,
     describe_mining,
     iter_flights,
 )
-from app.network.node import build_events, build_fields, build_mempool_table, build_peers, get_lag_us
-from app.protocols.fork_choice import explain_state
-from app.run.address_holders import Holders
-from app.run.session import Session
-from app.run.tree import build_tree
-from app.storage.paths import get_shipped_saves
-from app.storage.saves import Saves
-from app.timeline.timeline import build_header, build_transport, get_timeline
+from app.views.network.node import build_events, build_fields, build_mempool_table, build_peers, get_lag_us
 from chain.replay import Replay
 from chain.scenario import apply_settings, build, load_scenario
 from chain.simulation import commands as c

@@ -4,17 +4,17 @@ from typing import Any
 
 from textual.widgets import Button
 
-from app.entities import Entity
-from app.main_screen import MainScreen
-from app.network.node import build_peers
-from app.network.screens.network import NetworkView
-from app.network.screens.node import NodePage
+from app.base.entities import Entity
 from app.run.faults import parse_fault
 from app.run.starting import read_shipped_scenario
-from app.widgets.block_strip import BlockStrip
-from app.widgets.network_map import NetworkMap
-from app.widgets.node_panel import NodePanel
-from app.widgets.virtual_table import VirtualTable
+from app.terminal.main_screen import MainScreen
+from app.terminal.views.network.network import NetworkView
+from app.terminal.views.network.node import NodePage
+from app.terminal.widgets.block_strip import BlockStrip
+from app.terminal.widgets.network_map import NetworkMap
+from app.terminal.widgets.node_panel import NodePanel
+from app.terminal.widgets.virtual_table import VirtualTable
+from app.views.network.node import build_peers
 from chain.scenario import build
 from chain.simulation.commands import CutNode, SetLag, StopNode
 from chain.units import SECOND, NodeId, TimeUs

@@ -9,20 +9,20 @@ from typing import Any
 from quiet_pilot import in_menu
 from textual.widgets import Button, Input
 
-from app.entities import Entity
-from app.explorer.model import NotThere, Page
-from app.explorer.pages import build_page
-from app.network import permissions as present
-from app.network.node import build_fields
-from app.network.screens.permissions import AccessPage
+from app.base.entities import Entity
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
 from app.run.address_holders import Holders
 from app.run.private_network import describe_commitment, explain_anchor
-from app.shell.forms import Dialog
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.widgets.explanation import ExplanationModal
-from app.widgets.virtual_table import VirtualTable
-from app.widgets.vote_grid import VoteGrid
+from app.terminal.shell.forms import Dialog
+from app.terminal.views.network.permissions import AccessPage
+from app.terminal.widgets.explanation import ExplanationModal
+from app.terminal.widgets.virtual_table import VirtualTable
+from app.terminal.widgets.vote_grid import VoteGrid
+from app.views.explorer.model import NotThere, Page
+from app.views.explorer.pages import build_page
+from app.views.network import permissions as present
+from app.views.network.node import build_fields
 from chain.access import Right
 from chain.anchors import verify_anchor
 from chain.ledger.actions import Commit

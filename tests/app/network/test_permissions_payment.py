@@ -7,10 +7,10 @@ import pytest
 from quiet_pilot import in_menu
 from wallet_player import PASSWORD, PHRASE, play
 
-from app.network.screens.permissions import AccessPage
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.widgets.explanation import ExplanationModal
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.terminal.views.network.permissions import AccessPage
+from app.terminal.widgets.explanation import ExplanationModal
 from chain.access import Right
 from chain.wallet.secret import Secret
 

@@ -1,7 +1,7 @@
 """The cases of the lesson on diagnosis."""
 
-from app.playgrounds.mysteries import CAUSES, build_mystery, draw_cause, read_cause
-from app.playgrounds.playground import PLAYGROUNDS
+from app.course.playgrounds.mysteries import CAUSES, build_mystery, draw_cause, read_cause
+from app.course.playgrounds.playground import PLAYGROUNDS
 from chain.rules_version import RULES_VERSION
 
 [PLAYGROUND] = (playground for playground in PLAYGROUNDS if playground.key == "case")

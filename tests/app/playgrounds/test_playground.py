@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.formatting import count_zeros
-from app.playgrounds.playground import PLAYGROUNDS, Playground, act, count_flipped, hash_text, hunt
+from app.base.formatting import count_zeros
+from app.course.playgrounds.playground import PLAYGROUNDS, Playground, act, count_flipped, hash_text, hunt
 from chain.crypto.merkle import compute_root
 
 BY_KEY = {playground.key: playground for playground in PLAYGROUNDS}

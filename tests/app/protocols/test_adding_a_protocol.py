@@ -5,16 +5,16 @@ from typing import Any
 
 import pytest
 
+from app.base.entities import Entity
 from app.cli.run import add_faults
-from app.entities import Entity
-from app.explorer.pages import LISTS
-from app.lab.screens.lab import LabView
 from app.run.last_run import save_killed
 from app.run.starting import read_shipped_scenario
-from app.timeline.screens.switching import replay_under
-from app.widgets.explanation import ExplanationModal
-from app.widgets.field_list import FieldList
-from app.widgets.virtual_table import VirtualTable
+from app.terminal.timeline.switching import replay_under
+from app.terminal.views.lab.lab import LabView
+from app.terminal.widgets.explanation import ExplanationModal
+from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.virtual_table import VirtualTable
+from app.views.explorer.pages import LISTS
 from chain.consensus.file_loading import register
 from chain.consensus.protocol_file import ProtocolFile
 from chain.errors import InvalidProtocol

@@ -8,21 +8,21 @@ import pytest
 from textual.widgets import Button, Input
 from wallet_player import PASSWORD, PHRASE, Player, play
 
-from app.explorer.screens.entity import EntityPage
-from app.network.consensus import build_board
-from app.network.screens.consensus import ConsensusPage
-from app.network.screens.permissions import AccessPage
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
-from app.shell.dialogs import NameDialog
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.timeline.screens.new_run import NewRunScreen
-from app.wallet.screens.dialogs import ReviewDialog
-from app.widgets.explanation import ExplanationModal
-from app.widgets.field_list import FieldList
-from app.widgets.virtual_table import VirtualTable
-from app.widgets.vote_grid import VoteGrid
+from app.terminal.shell.dialogs import NameDialog
+from app.terminal.timeline.new_run import NewRunScreen
+from app.terminal.views.explorer.entity import EntityPage
+from app.terminal.views.network.consensus import ConsensusPage
+from app.terminal.views.network.permissions import AccessPage
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from app.terminal.widgets.explanation import ExplanationModal
+from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.virtual_table import VirtualTable
+from app.terminal.widgets.vote_grid import VoteGrid
+from app.views.network.consensus import build_board
 from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.commands import Partition
 from chain.units import COIN, MINUTE, SECOND, TimeUs

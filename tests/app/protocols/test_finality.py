@@ -4,21 +4,21 @@ from functools import cache
 
 import pytest
 
-from app.explorer.block import build_block_fields, build_block_page
-from app.explorer.status import get_block_status
-from app.network.consensus import build_board, list_changes, parse_hash_rate
-from app.network.map import compute_mining, describe_mining
-from app.network.node import build_fields
-from app.protocols.events import get_log
-from app.protocols.finality import get_promise
-from app.protocols.fork_choice import explain_state
-from app.protocols.presentation import get_presentation
 from app.run.address_holders import Holders
 from app.run.heads import get_canonical, get_finalized
+from app.run.protocols.events import get_log
+from app.run.protocols.finality import get_promise
+from app.run.protocols.fork_choice import explain_state
+from app.run.protocols.presentation import get_presentation
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.timeline.captions import build_caption
 from app.timeline.timeline import get_final, get_timeline
+from app.views.explorer.block import build_block_fields, build_block_page
+from app.views.explorer.status import get_block_status
+from app.views.network.consensus import build_board, list_changes, parse_hash_rate
+from app.views.network.map import compute_mining, describe_mining
+from app.views.network.node import build_fields
 from chain.consensus.base import Finality
 from chain.errors import InvalidInput
 from chain.scenario import apply_settings, build

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from app.protocols.presentation import find_presentation
+from app.run.protocols.presentation import find_presentation
 from chain.consensus.registry import PROTOCOLS
 
 APP = Path(__file__).parents[3] / "app"

@@ -2,11 +2,11 @@
 
 import pytest
 
-from app.network.consensus import build_board
-from app.protocols.events import get_log
+from app.run.protocols.events import get_log
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.timeline.captions import build_caption
+from app.views.network.consensus import build_board
 from chain.scenario import apply_settings, build
 from chain.simulation import commands as c
 from chain.simulation.facts import find_undone

@@ -6,11 +6,11 @@ import pytest
 from quiet_pilot import in_menu
 from wallet_player import PASSWORD, PHRASE, play
 
-from app.network.screens.permissions import AccessPage
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.errors import StorageError
+from app.base.storage.keystore import Keystore
 from app.run.advice import ADVICE, explain_mistake, get_advice
-from app.storage.encryption import CHEAPEST
-from app.storage.errors import StorageError
-from app.storage.keystore import Keystore
+from app.terminal.views.network.permissions import AccessPage
 from chain.access import Right
 from chain.errors import ChainroomError, InvalidAddress, InvalidInput, InvalidTransaction
 from chain.wallet.mnemonic import WrongChecksum

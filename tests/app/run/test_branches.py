@@ -4,7 +4,7 @@ from quiet_pilot import in_menu
 from textual.widgets import TextArea
 
 from app.run.branches import compare, find_parting
-from app.widgets.network_map import NetworkMap
+from app.terminal.widgets.network_map import NetworkMap
 from chain.simulation.commands import StopNode
 from chain.units import SECOND
 

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from app.base.storage.database import get_lock_path
+from app.base.storage.paths import get_saves
+from app.base.storage.saves import Saves
 from app.run.class_files import erase_files, find_class_files
 from app.run.session import LESSON
-from app.storage.database import get_lock_path
-from app.storage.paths import get_saves
-from app.storage.saves import Saves
 
 OURS = "0000aaaa"
 THEIRS = "0000bbbb"

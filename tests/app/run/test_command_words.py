@@ -5,8 +5,8 @@ from typing import get_args
 import pytest
 from msgspec.structs import replace
 
-from app.actions.language import parse_actions
-from app.network.node import build_events
+from app.base.storage.saves import Saves
+from app.run.actions.language import parse_actions
 from app.run.command_words import describe_command, name_command
 from app.run.fault_words import describe_fault, name_nodes
 from app.run.faults import parse_fault
@@ -15,9 +15,9 @@ from app.run.session import LESSON, Session
 from app.run.sharing import write_line
 from app.run.starting import build_session, read_shipped_scenario, save_session
 from app.run.transaction_words import YOU
-from app.storage.saves import Saves
 from app.timeline.captions import build_caption
 from app.timeline.timeline import get_timeline
+from app.views.network.node import build_events
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction
 from chain.replay import record

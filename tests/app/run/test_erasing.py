@@ -3,6 +3,8 @@
 import pytest
 from click.testing import CliRunner
 
+from app.base.storage.paths import get_cache, get_home, get_saves
+from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.run import run_cache
 from app.run.journal import Journal
@@ -10,8 +12,6 @@ from app.run.last_run import keep_run
 from app.run.run_cache import cache_run
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
-from app.storage.paths import get_cache, get_home, get_saves
-from app.storage.saves import Saves
 from chain.replay import record
 from chain.scenario import build
 from chain.simulation.commands import MineBlock, TakeNode

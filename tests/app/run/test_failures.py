@@ -14,16 +14,16 @@ import pytest
 from click.testing import CliRunner
 from quiet_pilot import in_menu
 
+from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.run.last_run import build_document, continue_run, keep_run
 from app.run.session import Session
 from app.run.sharing import read_line, write_line
 from app.run.starting import build_session
-from app.run_app import RunApp
 from app.server.api import HEALTH, build_api
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
-from app.storage.saves import Saves
+from app.terminal.run_app import RunApp
 from chain.consensus.base import Effect, LocalView, SetTimer
 from chain.consensus.proof_of_work import Miner
 from chain.contracts.evm.frame import give_way

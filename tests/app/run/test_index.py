@@ -5,9 +5,9 @@ from typing import Any
 
 import pytest
 
-from app.explorer.lists import rank_accounts
 from app.run.heads import get_canonical
 from app.run.index import PrefixIndex, find_stale_blocks, get_index
+from app.views.explorer.lists import rank_accounts
 from chain.crypto.hashing import digest
 from chain.ledger.state import State
 from chain.scenario import build, load_scenario

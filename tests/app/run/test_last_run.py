@@ -5,14 +5,14 @@ from pathlib import Path
 
 import pytest
 
+from app.base.storage.database import LIMIT_BYTES
+from app.base.storage.errors import DamagedFile
+from app.base.storage.paths import get_shipped_scenarios
+from app.base.storage.saves import BEFORE, LAST, Saves
 from app.run import last_run
 from app.run.last_run import build_document, continue_run, keep_run, open_session, update_save
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
-from app.storage.database import LIMIT_BYTES
-from app.storage.errors import DamagedFile
-from app.storage.paths import get_shipped_scenarios
-from app.storage.saves import BEFORE, LAST, Saves
 from chain.errors import InvalidReplay
 from chain.replay import Replay
 from chain.scenario import build, load_scenario

@@ -5,14 +5,14 @@ from conftest import Opened
 from quiet_pilot import in_menu
 from textual import events
 
+from app.base.text import wrap
 from app.run.sharing import PREFIX, find_line, read_line
-from app.shell.dialogs import ChoiceDialog
-from app.shell.forms import Dialog
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.shell.forms import Dialog
+from app.terminal.timeline.bookmarks import find_moments, find_next_moment
+from app.terminal.widgets.plain_input import PlainArea
+from app.terminal.widgets.transport_bar import TransportBar
 from app.timeline.captions import build_caption
-from app.timeline.screens.bookmarks import find_moments, find_next_moment
-from app.widgets.plain_input import PlainArea
-from app.widgets.text import wrap
-from app.widgets.transport_bar import TransportBar
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -5,10 +5,10 @@ from typing import Any
 import pytest
 from textual.widgets import Select
 
-from app.main_screen import MainScreen
 from app.run.new_run import build_scenario, list_parameters, read_helps, read_seed, set_protocol
 from app.run.starting import read_shipped_scenario
-from app.timeline.screens.new_run import NewRunScreen
+from app.terminal.main_screen import MainScreen
+from app.terminal.timeline.new_run import NewRunScreen
 from chain.consensus.registry import PROTOCOLS
 from chain.consensus.tendermint import TendermintParameters
 from chain.errors import InvalidScenario

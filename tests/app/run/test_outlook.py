@@ -8,10 +8,10 @@ import pytest
 
 from app.run import reasons
 from app.run.faults import parse_fault
+from app.run.fee_estimates import compute_fees
 from app.run.healing import heal
 from app.run.outlook import Outlook, compute_outlook
 from app.run.session import Session
-from app.wallet.fee_estimates import compute_fees
 from chain.consensus.registry import PROTOCOLS
 from chain.errors import CommandRefused
 from chain.ledger.parameters import TRANSFER_GAS

@@ -9,6 +9,8 @@ from types import SimpleNamespace
 import pytest
 from click.testing import CliRunner
 
+from app.base.storage.paths import get_cache, get_home, get_saves
+from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.run import cache_seal, run_cache
 from app.run.checkpoints import Checkpoints
@@ -17,8 +19,6 @@ from app.run.last_run import continue_document
 from app.run.run_cache import cache_run, take_snapshot
 from app.run.sharing import write_line
 from app.run.starting import build_session, read_shipped_scenario
-from app.storage.paths import get_cache, get_home, get_saves
-from app.storage.saves import Saves
 from chain.errors import InvalidReplay, ReplayDiverged
 from chain.replay import record
 from chain.scenario import build

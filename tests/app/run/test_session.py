@@ -9,7 +9,7 @@ import pytest
 from app.run.checkpoints import Checkpoints
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
-from app.shell.panels import Pace
+from app.terminal.shell.panels import Pace
 from chain.errors import CommandRefused
 from chain.replay import Replay, iter_verification, record
 from chain.scenario import apply_settings, build, load_scenario
@@ -181,8 +181,8 @@ async def test_a_slow_page_leaves_time_for_the_run(monkeypatch: pytest.MonkeyPat
     now_s = 0.0
     updates = []
     for clock in ("perf_counter", "process_time"):
-        monkeypatch.setattr(f"app.shell.panels.time.{clock}", lambda: now_s)
-    monkeypatch.setattr("app.shell.panels.SLOW_S", 0.2)
+        monkeypatch.setattr(f"app.terminal.shell.panels.time.{clock}", lambda: now_s)
+    monkeypatch.setattr("app.terminal.shell.panels.SLOW_S", 0.2)
     pace = Pace(frames=10)
     for _ in range(200):
         session.tick(1 / 60)

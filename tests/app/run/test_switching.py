@@ -11,15 +11,15 @@ from msgspec.structs import replace
 from quiet_pilot import in_menu
 from wallet_player import PASSWORD, PHRASE
 
-from app.protocols.finality import is_never_final
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
 from app.run.new_run import set_protocol
 from app.run.payment_comparison import follow_payments
+from app.run.protocols.finality import is_never_final
+from app.run.signing import sign, sign_action
 from app.run.starting import read_shipped_scenario
 from app.run.switching import ProtocolSwitch, get_patience_us
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.timeline.screens.switching import replay_under
-from app.wallet.signing import sign, sign_action
+from app.terminal.timeline.switching import replay_under
 from chain.consensus.registry import PROTOCOLS
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import SignedTransaction, encode_transaction

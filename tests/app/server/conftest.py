@@ -8,11 +8,11 @@ import pytest
 import pytest_asyncio
 from runs import begin
 
+from app.base.storage.saves import Saves
 from app.run.session import Session
 from app.server.api import build_api
 from app.server.authentication import Authenticator, Role
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from tests.app.server.nginx import Proxy, run_nginx
 
 Ask = Callable[..., httpx2.AsyncClient]
@@ -22,7 +22,7 @@ Ask = Callable[..., httpx2.AsyncClient]
 def patient_server() -> Iterator[None]:
     """On a busy machine, requests, clients and contract calls are slow. Only the tests of it hang up on them."""
     with pytest.MonkeyPatch.context() as monkeypatch:
-        monkeypatch.setattr("app.participant.FIRST_LINE_S", 3600)
+        monkeypatch.setattr("app.terminal.participant.FIRST_LINE_S", 3600)
         monkeypatch.setattr("app.server.api.REQUEST_S", 3600)
         monkeypatch.setattr("app.server.routes.websockets.PATIENCE_S", 3600)
         monkeypatch.setattr("app.server.rpc.caller.PATIENCE_S", 3600)

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import NamedTuple
 
-from app.storage.paths import get_shipped_manual
+from app.base.storage.paths import get_shipped_manual
 from tests.conftest import find_program
 
 TRUSTING = {"ignore_https_errors": True}

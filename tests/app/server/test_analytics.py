@@ -16,11 +16,11 @@ from quiet_pilot import PATIENCE_S
 from runs import begin
 from websockets.asyncio.client import connect
 
+from app.base.storage.saves import Saves
 from app.run.session import Session
 from app.server.api import Server, build_api
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from chain.analytics.analysis import Analysis
 from chain.analytics.market import build_candles
 from chain.analytics.portfolio import read_portfolio

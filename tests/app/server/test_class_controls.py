@@ -5,10 +5,10 @@ from collections.abc import AsyncIterator
 import pytest
 import pytest_asyncio
 
+from app.base.storage.saves import Saves
 from app.server.actions import name_action
 from app.server.authentication import Authenticator
 from app.server.classroom.members import NAMES_PER_DEVICE
-from app.storage.saves import Saves
 from tests.class_client import SmallClass, open_class
 
 

@@ -6,9 +6,9 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import expect
 
+from app.course.catalogue import COURSE, get_own, iter_lessons
+from app.course.exploring import find_route
 from app.figures.model import COMMIT
-from app.lessons.catalogue import COURSE, get_own, iter_lessons
-from app.lessons.exploring import find_route
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.host import SessionHost

@@ -6,8 +6,8 @@ from hashlib import sha256
 import pytest
 import pytest_asyncio
 
+from app.base.storage.saves import Saves
 from app.server.authentication import Authenticator
-from app.storage.saves import Saves
 from chain.simulation.commands import SetHashRate
 from tests.app.server.test_class_mining import NAMES, race
 from tests.class_client import SmallClass, open_class

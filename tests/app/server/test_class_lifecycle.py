@@ -9,11 +9,11 @@ from types import SimpleNamespace
 
 import pytest
 
+from app.base.storage.errors import StorageError
+from app.base.storage.paths import get_home
 from app.run.class_files import erase_files
 from app.run.saved_classes import list_class_runs
 from app.server.classroom.keys import FILE_NAME, ClassKeys
-from app.storage.errors import StorageError
-from app.storage.paths import get_home
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
 from tests.app.server.test_class_controls import refuse_join

@@ -7,9 +7,9 @@ from hashlib import sha256
 import pytest
 import pytest_asyncio
 
+from app.base.storage.saves import Saves
 from app.server.authentication import Authenticator
 from app.server.classroom.race import HASHES_PER_TAP, MIN_ODDS, ROUND_S, TAPS_PER_S
-from app.storage.saves import Saves
 from chain.simulation.commands import MineBlock
 from chain.units import COIN
 from tests.class_client import SmallClass, open_class

@@ -4,14 +4,14 @@ import os
 
 import pytest
 
-from app.actions.language import find_address
-from app.lessons.catalogue import find_lessons
+from app.base.storage.saves import Saves
+from app.course.catalogue import find_lessons
+from app.run.actions.language import find_address
 from app.run.address_holders import FIRST_NAMES
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from chain.scenario import build
 from tests.app.server.class_driver import Class
 

@@ -11,14 +11,14 @@ from pathlib import Path
 import pytest
 import pytest_asyncio
 
-from app.lessons.catalogue import iter_lessons, read_lesson
-from app.lessons.lesson import Lesson
+from app.base.storage.saves import Saves
+from app.course.catalogue import iter_lessons, read_lesson
+from app.course.lesson import Lesson
 from app.run.faults import list_endings
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from chain.scenario import build
 from chain.units import SECOND
 from tests.app.lesson_files import FIRST_EDITION

@@ -6,12 +6,12 @@ from contextlib import asynccontextmanager
 import httpx2
 import pytest
 
+from app.base.storage.saves import Saves
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.api import build_api
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import MineBlock, StopNode, TurnByzantine
 from chain.units import MINUTE, SECOND, TimeUs

@@ -7,9 +7,9 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from app.lessons.catalogue import COURSE
+from app.base.storage.paths import get_home
+from app.course.catalogue import COURSE
 from app.server.classroom.plans import ClassPlan, PlanPart, parse_plan
-from app.storage.paths import get_home
 
 QUESTION = 'ask = "Why?"\nanswers = ["So", "No"]'
 

@@ -7,15 +7,15 @@ import pytest
 import pytest_asyncio
 from msgspec.structs import replace
 
-from app.actions.language import parse_timed
-from app.lessons.catalogue import find_lesson, iter_lessons, read_lesson
-from app.lessons.lesson import Lesson, compute_begin
+from app.base.storage.saves import Saves
+from app.course.catalogue import find_lesson, iter_lessons, read_lesson
+from app.course.lesson import Lesson, compute_begin
+from app.run.actions.language import parse_timed
 from app.run.last_run import CLASS_NODES
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import MineBlock
 from chain.units import MINUTE, SECOND

@@ -9,8 +9,8 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import expect
 
-from app.lessons.catalogue import iter_lessons
-from app.lessons.exploring import find_route
+from app.course.catalogue import iter_lessons
+from app.course.exploring import find_route
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.classroom import own_board

@@ -11,9 +11,9 @@ import pytest
 import pytest_asyncio
 from msgspec.structs import replace
 
-from app.lab.attacks import NETWORK_ATTACKS, describe_attack
-from app.lab.war_game import describe_scores
-from app.network.map import compute_groups
+from app.base.storage.saves import Saves
+from app.run.attacks import NETWORK_ATTACKS, describe_attack
+from app.run.attacks.war_game import describe_scores
 from app.run.faults import parse_fault
 from app.run.saved_classes import open_class
 from app.run.starting import read_shipped_scenario
@@ -23,7 +23,7 @@ from app.server.classroom.room import Classroom
 from app.server.host import SessionHost
 from app.server.join_codes import WRONG_A_MINUTE
 from app.server.routes import participants as routes
-from app.storage.saves import Saves
+from app.views.network.map import compute_groups
 from app.web.nodes import group_nodes
 from chain.errors import InvalidInput
 from chain.ledger.actions import Batch, Transfer

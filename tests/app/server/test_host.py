@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from app.base.storage.saves import Saves
 from app.run.last_run import is_requested, keep_run, open_session, save_killed
 from app.run.saved_classes import open_class
 from app.run.starting import read_shipped_scenario
@@ -14,7 +15,6 @@ from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom
 from app.server.classroom.steps import start_lesson
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from chain.errors import CommandRefused, InvalidTransaction
 from chain.ledger.transaction import encode_transaction
 from chain.replay import record

@@ -9,7 +9,7 @@ from urllib.parse import urljoin
 
 from playwright.async_api import Page, Route, expect
 
-from app.actions.accounts import LOOK_ALIKES
+from app.run.actions.accounts import LOOK_ALIKES
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
 from tests.app.lesson_files import FIRST_EDITION

@@ -6,11 +6,11 @@ played, and their simulated time is divided by the class's speed. Other parts la
 
 import pytest
 
+from app.base.storage.saves import Saves
 from app.server.authentication import Authenticator
 from app.server.classroom.plans import SHIPPED_PLANS, PlanPart, parse_plan
 from app.server.classroom.pools import RECENT_FINDS
 from app.server.classroom.race import ROUND_S
-from app.storage.saves import Saves
 from chain.units import MINUTE, SECOND
 from tests.app.server.class_driver import Class
 from tests.app.server.test_class_namesakes import open_room

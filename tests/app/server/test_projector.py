@@ -5,7 +5,7 @@ from pathlib import Path
 import msgspec
 from playwright.async_api import Route, expect
 
-from app.lab.attacks.race import Race, build_race_figure
+from app.run.attacks.race import Race, build_race_figure
 from tests.app.server.stage_pages import PROJECTOR, connect, expect_legible, open_projector, press_next
 
 HURRY = "window.setTimeout = ((wait) => (act, ms) => wait(act, ms / 5))(window.setTimeout)"

@@ -12,11 +12,11 @@ import segno
 from playwright.async_api import expect
 from websockets.asyncio.client import connect as open_socket
 
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
 from app.server.api import build_api
 from app.server.join_codes import WRONG_A_MINUTE, WRONG_A_MINUTE_BY_PROXY
 from app.server.public_url import read_public_url
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
 from chain.errors import InvalidInput
 from chain.wallet.secret import Secret
 from tests.app.server.nginx import TRUSTING, Proxy

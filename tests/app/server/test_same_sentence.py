@@ -4,8 +4,8 @@ import re
 
 from quiet_pilot import in_menu
 
-from app.actions.language import parse_actions
-from app.lessons.catalogue import get_own
+from app.course.catalogue import get_own
+from app.run.actions.language import parse_actions
 from app.run.starting import build_session
 from app.timeline.narrator import Narrator
 from app.web.web_lesson import WebLesson

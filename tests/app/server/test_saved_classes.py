@@ -14,13 +14,13 @@ from typing import Any
 import httpx2
 import pytest
 
+from app.base.storage.saves import Saves
 from app.run.journal import read_journal
 from app.run.saved_classes import open_class
 from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator, read_secret
 from app.server.classroom.room import Classroom
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from chain.rules_version import RULES_VERSION
 from chain.scenario import apply_settings
 

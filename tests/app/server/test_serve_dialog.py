@@ -8,22 +8,22 @@ import pytest
 from conftest import get_text
 from quiet_pilot import in_menu, wait_until
 
-from app.app import ChainroomApp
-from app.shell.forms import Dialog
-from app.storage.paths import get_shipped_saves
-from app.storage.saves import Saves
+from app.base.storage.paths import get_shipped_saves
+from app.base.storage.saves import Saves
+from app.terminal.application import ChainroomApp
+from app.terminal.shell.forms import Dialog
 from tests.app.server.test_class_lifecycle import find_traces
 
 
 async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
-    monkeypatch.setattr("app.server.screens.serve.find_addresses", tuple)
+    monkeypatch.setattr("app.terminal.serve.find_addresses", tuple)
     program = ChainroomApp("classroom", saves=lambda: Saves(tmp_path, get_shipped_saves()))
     async with program.run_test(size=(100, 40)) as pilot:
         await wait_until(lambda: program.session)
         with socket.create_server(("127.0.0.1", 0)) as free:
             port = free.getsockname()[1]
-        monkeypatch.setattr("app.server.screens.serve.PORT", port)
+        monkeypatch.setattr("app.terminal.serve.PORT", port)
         await pilot.press(*in_menu("Let others join"))
         await wait_until(lambda: isinstance(program.screen, Dialog))
         _, _, url, _, _, _, code = program.screen.form.lead.rstrip(".").split()

@@ -15,10 +15,8 @@ import pytest
 import pytest_asyncio
 from quiet_pilot import PATIENCE_S, wait_until
 
-from app.audience import POLL_INTERVAL_S
-from app.lessons.screens.attempt import get_attempt
-from app.lessons.screens.column import build_column
-from app.participant import Connection, Joined
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
 from app.server.api import Server, build_api
 from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom
@@ -27,9 +25,11 @@ from app.server.host import SessionHost
 from app.server.rate_limit import BURST
 from app.server.routes import websockets
 from app.server.routes.participants import pay
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.wallet.screens.dialogs import ReviewDialog
+from app.terminal.audience import POLL_INTERVAL_S
+from app.terminal.course.attempt import get_attempt
+from app.terminal.course.column import build_column
+from app.terminal.participant import Connection, Joined
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from chain.simulation.commands import MineBlock, PlayWarGame, RequestCoins, Stop
 from chain.units import COIN, MINUTE, Address, TimeUs
 from chain.wallet.secret import Secret

@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-import app.app
-import app.commands
-import app.network.screens
-from app.explorer.screens.entity import EntityPage
+import app.base.commands
+import app.terminal.application
+import app.terminal.views.network
+from app.terminal.views.explorer.entity import EntityPage
 
 PAGE = Path(__file__).parents[3] / "docs" / "adding-a-screen.md"
 VIEWS = ("network",)
@@ -22,10 +22,10 @@ async def test_the_screen_opens_from_the_palette(
 ) -> None:
     screen, command = re.findall(r"^```python\n(.*?)^```", PAGE.read_text(encoding="utf-8"), re.MULTILINE | re.DOTALL)
     (tmp_path / "proposers.py").write_text(screen, encoding="utf-8")
-    monkeypatch.setattr(app.network.screens, "__path__", [*app.network.screens.__path__, str(tmp_path)])
-    monkeypatch.delitem(sys.modules, "app.network.screens.proposers", raising=False)
-    commands = (*app.commands.COMMANDS, eval(command, vars(app.commands)))  # noqa: S307  # the page's own
-    for module in (app.app, app.commands):
+    monkeypatch.setattr(app.terminal.views.network, "__path__", [*app.terminal.views.network.__path__, str(tmp_path)])
+    monkeypatch.delitem(sys.modules, "app.terminal.views.network.proposers", raising=False)
+    commands = (*app.base.commands.COMMANDS, eval(command, vars(app.base.commands)))  # noqa: S307  # the page's own
+    for module in (app.terminal.application, app.base.commands):
         monkeypatch.setattr(module, "COMMANDS", commands)
     async with start_still(size, 120) as (program, pilot):
         await pilot.press("ctrl+p", *"who has made")

@@ -12,13 +12,13 @@ from quiet_pilot import PATIENCE_S, in_menu
 from textual import events
 from textual.widgets import Input
 
-from app.app import ChainroomApp
+from app.base.storage.saves import LAST, Saves
 from app.run import last_run
 from app.run.journal import Journal
 from app.run.session import Session
 from app.run.starting import Source, build_choices, parse_choice, read_shipped_scenario
-from app.shell.forms import Dialog
-from app.storage.saves import LAST, Saves
+from app.terminal.application import ChainroomApp
+from app.terminal.shell.forms import Dialog
 from chain.replay import record
 from chain.scenario import build
 
@@ -115,7 +115,7 @@ async def test_one_key_leads_back_from_a_recording_of_the_same_network(
             return open_source(source, *rest)
 
         monkeypatch.setattr(last_run, "open_source", open_slowly)
-        monkeypatch.setattr("app.switching_app.NOTICE_AFTER_S", 0.01)
+        monkeypatch.setattr("app.terminal.switching_app.NOTICE_AFTER_S", 0.01)
         await pilot.press("O", "O")
         await app.wait_until(lambda: app.run_shown.replay is None)
         assert [bookmark.name for bookmark in app.run_shown.bookmarks] == ["early", "mine"]
@@ -129,7 +129,7 @@ async def test_typing_into_the_search_while_a_run_opens_runs_no_command(
     open_source = last_run.open_source
     is_ready = threading.Event()
     monkeypatch.setattr(last_run, "open_source", lambda *given: (is_ready.wait(60), open_source(*given))[1])
-    monkeypatch.setattr("app.shell.input_queue.PATIENCE_S", 0.05)
+    monkeypatch.setattr("app.terminal.shell.input_queue.PATIENCE_S", 0.05)
     async with start_still() as (app, pilot):
         app.open_run(parse_choice("scenario/quiet"))
         await pilot.press("v")
@@ -169,8 +169,8 @@ async def test_another_run_can_be_opened_at_any_moment(
         return keep(saves, document, **how)
 
     monkeypatch.setattr(Journal, "write", write_late)
-    monkeypatch.setattr("app.autosave.keep_run", keep_late)
-    monkeypatch.setattr("app.run_app.NOTE_EVERY_S", 0.05)
+    monkeypatch.setattr("app.terminal.autosave.keep_run", keep_late)
+    monkeypatch.setattr("app.terminal.run_app.NOTE_EVERY_S", 0.05)
     saves = Saves(tmp_path / "saves")
     seen = []
     app = still_app("quiet", 7)
@@ -231,7 +231,7 @@ async def test_a_new_run_can_begin_while_a_long_one_is_resumed(
     document = last_run.build_document(long)
     assert document is not None
     assert last_run.keep_run(saves, document) == ""
-    monkeypatch.setattr("app.app.OFFER_AFTER_S", 0.0)
+    monkeypatch.setattr("app.terminal.application.OFFER_AFTER_S", 0.0)
     monkeypatch.setattr(last_run.Replay, "advance", lambda *_: time.sleep(0.01))  # never ends
     has_pressed_twice = threading.Event()
     keep_last = last_run.keep_last

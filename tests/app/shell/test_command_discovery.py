@@ -5,11 +5,11 @@ from typing import Any
 from quiet_pilot import in_menu
 from textual.widgets import Button
 
-from app.explorer.screens.chain import ChainView
-from app.lab.attacks import NETWORK_ATTACKS
-from app.palette import Commands
-from app.widgets.field_list import FieldList
-from app.widgets.key_hints import KeyHints
+from app.run.attacks import NETWORK_ATTACKS
+from app.terminal.palette import Commands
+from app.terminal.views.explorer.chain import ChainView
+from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.key_hints import KeyHints
 from chain.simulation.reorgs import find_forks
 
 

@@ -21,14 +21,14 @@ from textual.command import CommandPalette
 from textual.widgets import Input, TextArea
 from wallet_player import PASSWORD, Player, play_with_coins
 
-from app.app import ChainroomApp
-from app.commands import COMMANDS, EVERYWHERE, RUN, iter_commands
-from app.entities import Entity
-from app.lab.screens import futures
-from app.network.screens.permissions import AccessPage
-from app.shell.forms import SecretInput
-from app.wallet.screens.dialogs import ReviewDialog
-from app.wallet.screens.menu import MENU
+from app.base.commands import COMMANDS, EVERYWHERE, RUN, iter_commands
+from app.base.entities import Entity
+from app.terminal.application import ChainroomApp
+from app.terminal.shell.forms import SecretInput
+from app.terminal.timeline import futures
+from app.terminal.views.network.permissions import AccessPage
+from app.terminal.views.wallet.menu import MENU
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import decode_transaction
 from chain.simulation.commands import SubmitTransaction

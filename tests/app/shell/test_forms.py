@@ -14,28 +14,27 @@ from textual import events
 from textual.widgets import Button, Input, OptionList, TextArea
 
 import app
-from app.contracts.screens.editor import ArtifactDialog
-from app.lab.screens.strikes import StrikeDialog
-from app.lessons.catalogue import iter_lessons, list_headings, read_units
-from app.lessons.marks import Independence
-from app.lessons.screens.course_map import CourseMap, UnitDialog
-from app.lessons.screens.questions import GuessDialog, SummaryDialog
-from app.lessons.screens.welcome import FirstRunScreen
-from app.lessons.view import ResultView, SummaryView
-from app.manual.screens.manual import ManualContents
-from app.network.screens.faults import FaultDialog
-from app.shell.dialogs import ChoiceDialog, NameDialog, TextDialog, build_save_dialog
-from app.shell.forms import Dialog, FormButton
-from app.storage.accounts import WalletAccount
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.timeline.screens.new_run import NewRunScreen
-from app.timeline.screens.saved_runs import OpenDialog
-from app.wallet.multisig_proposals import build_proposal
-from app.wallet.payments import Draft, Payments
-from app.wallet.screens.accounts import ReceiveDialog
-from app.wallet.screens.create import CreateWallet
-from app.wallet.screens.dialogs import (
+from app.base.models import Choice
+from app.base.storage.accounts import WalletAccount
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.course.catalogue import iter_lessons, list_headings, read_units
+from app.course.marks import Independence
+from app.course.view import ResultView, SummaryView
+from app.terminal.course.course_map import CourseMap, UnitDialog
+from app.terminal.course.questions import GuessDialog, SummaryDialog
+from app.terminal.course.welcome import FirstRunScreen
+from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog, build_save_dialog
+from app.terminal.shell.forms import Dialog, FormButton
+from app.terminal.timeline.new_run import NewRunScreen
+from app.terminal.timeline.saved_runs import OpenDialog
+from app.terminal.views.contracts.editor import ArtifactDialog
+from app.terminal.views.manual.manual import ManualContents
+from app.terminal.views.network.faults import FaultDialog
+from app.terminal.views.network.strikes import StrikeDialog
+from app.terminal.views.wallet.accounts import ReceiveDialog
+from app.terminal.wallet_dialogs.create import CreateWallet
+from app.terminal.wallet_dialogs.dialogs import (
     AccountDialog,
     ContactDialog,
     Recipient,
@@ -43,11 +42,12 @@ from app.wallet.screens.dialogs import (
     ReviewDialog,
     UnlockDialog,
 )
-from app.wallet.screens.manage import PartingDialog, RevealDialog
-from app.wallet.screens.pay import ProposalDialog
-from app.wallet.screens.restore import RestoreWallet
-from app.wallet.wallet import Wallets
-from app.widgets.models import Choice
+from app.terminal.wallet_dialogs.manage import PartingDialog, RevealDialog
+from app.terminal.wallet_dialogs.pay import ProposalDialog
+from app.terminal.wallet_dialogs.restore import RestoreWallet
+from app.views.wallet.multisig_proposals import build_proposal
+from app.views.wallet.payments import Draft, Payments
+from app.views.wallet.wallet import Wallets
 from chain.ledger.actions import Transfer
 from chain.ledger.multisig import build_policy
 from chain.ledger.parameters import NINE_DECIMALS
@@ -131,7 +131,7 @@ def find_kinds(kind: type = Dialog) -> Iterator[type]:
 
 async def test_every_dialog_class_is_covered(story_app: Opened, wallets: Wallets) -> None:
     for module in pkgutil.walk_packages(app.__path__, "app."):
-        if "screens" in module.name:
+        if module.name.startswith("app.terminal."):
             importlib.import_module(module.name)
     async with story_app() as (program, _):
         tried = {type(build(World(program, wallets))) for build in DIALOGS.values()}

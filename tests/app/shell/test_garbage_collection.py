@@ -5,7 +5,7 @@ import sys
 
 SCRIPT = """
 import gc
-from app.shell.garbage_collection import ENOUGH, THRESHOLDS, set_aside_history
+from app.terminal.shell.garbage_collection import ENOUGH, THRESHOLDS, set_aside_history
 
 class Line:
     alive = 0

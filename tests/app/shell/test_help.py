@@ -10,8 +10,8 @@ import pytest
 from textual.dom import DOMNode
 
 import app
-from app.shell.help import HelpScreen, _get_rows, _get_sentence
-from app.widgets.explanation import ExplanationModal
+from app.terminal.shell.help import HelpScreen, _get_rows, _get_sentence
+from app.terminal.widgets.explanation import ExplanationModal
 
 CODE = re.compile(r"[()\[\]{}`_=]|[a-z][A-Z]|\b(None|True|False)\b|\b[Rr]eturns\b|\b[Pp]osts\b")
 
@@ -28,9 +28,9 @@ def _iter_parts(base: type[DOMNode] = DOMNode) -> Iterator[DOMNode]:
 
 
 def test_the_help_contains_no_code_identifiers(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("app.shell.help._is_offered", lambda *_: True)  # these widgets belong to no program
+    monkeypatch.setattr("app.terminal.shell.help._is_offered", lambda *_: True)  # these widgets belong to no program
     for module in pkgutil.walk_packages(app.__path__, "app."):
-        if ".screens." in module.name or ".widgets." in module.name or ".shell." in module.name:
+        if module.name.startswith("app.terminal."):
             importlib.import_module(module.name)
     parts = list(_iter_parts())
     assert len(parts) > 40

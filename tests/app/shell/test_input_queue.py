@@ -13,14 +13,14 @@ from textual import events
 from textual.widgets import Input
 from wallet_player import play_with_coins
 
-from app.app import ChainroomApp
-from app.network.screens.faults import FaultDialog
-from app.network.screens.node import NodePage
-from app.shell import input_queue
-from app.shell.dialogs import ChoiceDialog, NameDialog
-from app.shell.forms import Dialog, Field, Form
-from app.shell.menu import MenuScreen
-from app.wallet.screens.dialogs import ReviewDialog
+from app.terminal.application import ChainroomApp
+from app.terminal.shell import input_queue
+from app.terminal.shell.dialogs import ChoiceDialog, NameDialog
+from app.terminal.shell.forms import Dialog, Field, Form
+from app.terminal.shell.menu import MenuScreen
+from app.terminal.views.network.faults import FaultDialog
+from app.terminal.views.network.node import NodePage
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from chain.simulation.commands import RequestCoins, Stop, SubmitTransaction, Traffic
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -48,12 +48,14 @@ async def program(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Cha
     """The classroom at 1000×. The key 3 was pressed before the program could handle it."""
     with pytest.MonkeyPatch.context() as monkeypatch:
         monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path_factory.mktemp("home")))
-        monkeypatch.setattr("app.app.REST_AFTER_S", 2.0)  # otherwise it may have started before the key
+        monkeypatch.setattr(
+            "app.terminal.application.REST_AFTER_S", 2.0
+        )  # otherwise it may have started before the key
         program = ChainroomApp("classroom", 7)
         async with program.run_test(size=(80, 24)):
             assert program.input_queue.is_starting
             await burst(program, "3")
-            monkeypatch.setattr("app.app.REST_AFTER_S", 0.0)
+            monkeypatch.setattr("app.terminal.application.REST_AFTER_S", 0.0)
             view = program.home.get_view()
             assert view is not None
             assert view.id == "wallet"
@@ -98,7 +100,7 @@ async def test_an_address_typed_outside_a_field_does_not_quit(
 
 async def test_a_word_typed_during_startup_does_not_quit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
-    monkeypatch.setattr("app.app.REST_AFTER_S", 2.0)  # otherwise it may have started before the word
+    monkeypatch.setattr("app.terminal.application.REST_AFTER_S", 2.0)  # otherwise it may have started before the word
     program = ChainroomApp("classroom", 7)
     async with program.run_test(size=(80, 24)):
         assert program.input_queue.is_starting

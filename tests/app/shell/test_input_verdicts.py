@@ -3,7 +3,7 @@
 import pytest
 from textual.geometry import Offset
 
-from app.shell.input_queue import InputState, Press, PressVerdict, judge_press
+from app.terminal.shell.input_queue import InputState, Press, PressVerdict, judge_press
 
 CLICK = Offset(3, 4)
 UNREAD = InputState(previous="s", is_early=True, has_new_target=True)

@@ -2,11 +2,11 @@
 
 from typing import Any
 
-from app.contracts.screens.source_area import SourceArea
-from app.lessons.catalogue import iter_lessons
-from app.lessons.screens.questions import GuessDialog
-from app.shell.dialogs import ChoiceDialog
-from app.widgets.models import Choice
+from app.base.models import Choice
+from app.course.catalogue import iter_lessons
+from app.terminal.course.questions import GuessDialog
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.views.contracts.source_area import SourceArea
 
 
 async def test_the_selected_line_is_shown_in_full_and_searchable(start_still: Any) -> None:

@@ -3,14 +3,14 @@
 import pytest
 from textual.widgets import OptionList
 
-from app.contracts.briefs import CONTRACT_BRIEFS
-from app.contracts.contracts import get_library
-from app.protocols.presentation import rank_protocols
+from app.base.storage.paths import get_shipped_saves
 from app.run.briefs import RECORDING_BRIEFS, SCENARIO_BRIEFS
+from app.run.contracts.contracts import get_library
 from app.run.new_run import set_protocol
+from app.run.protocols.presentation import rank_protocols
 from app.run.starting import list_scenarios, read_shipped_scenario
-from app.shell.dialogs import ChoiceDialog
-from app.storage.paths import get_shipped_saves
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.views.contracts.briefs import CONTRACT_BRIEFS
 from chain.scenario import build
 
 LISTS = "run.switch go.attack do.fault run.open go.lesson go.real contracts.search app.theme app.manual"

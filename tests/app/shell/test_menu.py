@@ -9,14 +9,14 @@ from textual import events
 from textual.widgets import Input, OptionList
 from wallet_player import play_with_coins
 
-from app import commands
-from app.commands import COMMANDS, GLOBAL, CommandSpec
-from app.entities import Entity
-from app.menu import build_menu
-from app.network.screens.node import NodePage
-from app.shell.forms import Dialog, Form, FormButton
-from app.shell.menu import MenuScreen, find_entries, iter_entries
-from app.widgets.network_map import NetworkMap
+from app.base import commands
+from app.base.commands import COMMANDS, GLOBAL, CommandSpec
+from app.base.entities import Entity
+from app.terminal.menu import build_menu
+from app.terminal.shell.forms import Dialog, Form, FormButton
+from app.terminal.shell.menu import MenuScreen, find_entries, iter_entries
+from app.terminal.views.network.node import NodePage
+from app.terminal.widgets.network_map import NetworkMap
 from chain.simulation.commands import StopNode
 
 VIEWS = ("network", "wallet")
@@ -49,7 +49,7 @@ async def test_reaches_every_command_and_new_ones_join(start_still: Any, monkeyp
             assert find_entries(build_menu(app), title)[0].title == title, "texts say to type it"
         assert list_entries(app)["Previous mark"] == "left_curly_bracket"
         new = CommandSpec("novel.command", "", "Something new", "It has no group.", "heal", scope=commands.RUN)
-        for module in ("app.commands", "app.shell.keys_in_force"):
+        for module in ("app.base.commands", "app.terminal.shell.keys_in_force"):
             monkeypatch.setattr(f"{module}.COMMANDS", (*COMMANDS, new))
         assert "Something new" in list_entries(app)
 
@@ -174,7 +174,7 @@ async def test_arrows_reach_the_buttons_of_a_dialog_and_its_advice_works(start_s
 
 async def test_a_dropped_enter_says_so(start_still: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     async with start_still((80, 24)) as (app, pilot):
-        monkeypatch.setattr("app.shell.input_queue.MOMENT_S", 3600.0)
+        monkeypatch.setattr("app.terminal.shell.input_queue.MOMENT_S", 3600.0)
         await app.push_screen(Dialog(Form("A question", "Really?", button="Yes")))
         await pilot.pause()
         await pilot.press("enter")

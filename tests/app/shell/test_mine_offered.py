@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from app.shell.help import HelpScreen, build_sections
-from app.widgets.key_hints import KeyHints
+from app.terminal.shell.help import HelpScreen, build_sections
+from app.terminal.widgets.key_hints import KeyHints
 
 VIEWS = ("network",)
 

@@ -14,9 +14,9 @@ from rich.segment import Segment
 from rich.style import Style
 from textual.strip import Strip
 
-from app.run_app import RunApp
-from app.shell.output import Changes
-from app.widgets.internals import SYNC_END, SYNC_START, ChopsUpdate
+from app.terminal.run_app import RunApp
+from app.terminal.shell.output import Changes
+from app.terminal.widgets.internals import SYNC_END, SYNC_START, ChopsUpdate
 
 WIDTH = 60
 STYLES = (Style(color="#ff0000", bgcolor="#000000"), Style(color="#00ff00", bgcolor="#000000", bold=True))
@@ -68,7 +68,7 @@ async def test_without_animations_the_screen_changes_less_often(
         app.run_shown.is_playing = True
         with monkeypatch.context() as patch:
             patch.setattr(app, "show", lambda **how: shown.append(how))
-            patch.setattr("app.run_app.time", SimpleNamespace(perf_counter=lambda: next(ticks) / 60))
+            patch.setattr("app.terminal.run_app.time", SimpleNamespace(perf_counter=lambda: next(ticks) / 60))
             for _ in range(60):
                 RunApp._tick(app)
     assert len(shown) == frames

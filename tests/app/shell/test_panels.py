@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.shell.panels import build_tabs
+from app.terminal.shell.panels import build_tabs
 
 TITLES = ("Fields", "History", "When was it safe?", "State changes 9", "Events 1", "Nodes 2/2", "Raw 174 B")
 

@@ -3,7 +3,7 @@
 import runpy
 from pathlib import Path
 
-from app.shell.rules import describe_rule
+from app.terminal.shell.rules import describe_rule
 from chain.consensus.registry import PROTOCOLS
 
 

@@ -12,27 +12,27 @@ from quiet_pilot import PATIENCE_S, in_menu, paint
 from textual import events
 from textual.widgets import Button, ContentSwitcher, Input, OptionList, Static
 
-from app import main_screen
-from app.app import ChainroomApp
-from app.commands import COMMANDS, EVERYWHERE, HINTED, RUN, get_command
-from app.contracts.screens.contracts import ContractsView
-from app.entities import Entity
-from app.formatting import format_clock
-from app.main_screen import TABS, MainScreen
-from app.network.screens.network import NetworkView
-from app.network.screens.node import NodePage
+from app.base.commands import COMMANDS, EVERYWHERE, HINTED, RUN, get_command
+from app.base.entities import Entity
+from app.base.formatting import format_clock
+from app.base.storage.settings import Settings
 from app.run.index import get_index
-from app.shell.bindings import get_bindings
-from app.shell.dialogs import ChoiceDialog, NameDialog
-from app.shell.help import HelpScreen, build_sections
-from app.shell.program import find_page
-from app.shell.run_screen import RunScreen
-from app.storage.settings import Settings
-from app.widgets.explanation import ExplanationModal
-from app.widgets.field_list import FieldList
-from app.widgets.header import HeaderBar
-from app.widgets.node_panel import NodePanel
-from app.widgets.transport_bar import TransportBar
+from app.terminal import main_screen
+from app.terminal.application import ChainroomApp
+from app.terminal.main_screen import TABS, MainScreen
+from app.terminal.shell.bindings import get_bindings
+from app.terminal.shell.dialogs import ChoiceDialog, NameDialog
+from app.terminal.shell.help import HelpScreen, build_sections
+from app.terminal.shell.program import find_page
+from app.terminal.shell.run_screen import RunScreen
+from app.terminal.views.contracts.contracts import ContractsView
+from app.terminal.views.network.network import NetworkView
+from app.terminal.views.network.node import NodePage
+from app.terminal.widgets.explanation import ExplanationModal
+from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.header import HeaderBar
+from app.terminal.widgets.node_panel import NodePanel
+from app.terminal.widgets.transport_bar import TransportBar
 from chain.replay import Replay
 from chain.simulation.commands import CutNode, MineBlock, StopNode
 from chain.simulation.simulation import Simulation

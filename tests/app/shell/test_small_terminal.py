@@ -7,11 +7,11 @@ import pytest
 from textual.events import Resize
 from textual.widgets import Button, Static
 
-from app.lessons.catalogue import find_lesson
-from app.lessons.screens.lesson import open_lesson
-from app.shell.panels import Panels
-from app.wallet.screens.send import SendForm
-from app.widgets.header import TabBar
+from app.course.catalogue import find_lesson
+from app.terminal.course.lesson import open_lesson
+from app.terminal.shell.panels import Panels
+from app.terminal.wallet_dialogs.send import SendForm
+from app.terminal.widgets.header import TabBar
 
 PAGES = [
     "1", "1 enter", "2", "2 t", "2 enter", "3", "4", "5", "5 enter", "5 F", "5 n", "6", "7", "c", "N", "p",

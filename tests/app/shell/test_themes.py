@@ -7,7 +7,7 @@ from textual.color import Color
 from textual.theme import Theme
 from textual.widgets import Static
 
-from app.shell.themes import (
+from app.terminal.shell.themes import (
     DEFAULT_THEME,
     LARGEST_FILE_BYTES,
     OWN_VARIABLES,

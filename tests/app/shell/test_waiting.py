@@ -8,16 +8,16 @@ import pytest
 from msgspec.structs import replace
 from textual import events
 
-from app import autosave
-from app.lessons.catalogue import find_lesson
-from app.lessons.screens.lesson import open_lesson
+from app.base.storage.paths import get_cache
+from app.base.storage.saves import LAST
+from app.course.catalogue import find_lesson
 from app.run import last_run, run_cache
 from app.run.sharing import write_line
 from app.run.starting import LIVE, Source
-from app.run_app import RunApp
-from app.shell.waiting import Wait
-from app.storage.paths import get_cache
-from app.storage.saves import LAST
+from app.terminal import autosave
+from app.terminal.course.lesson import open_lesson
+from app.terminal.run_app import RunApp
+from app.terminal.shell.waiting import Wait
 from chain.replay import record
 from chain.simulation.commands import MineBlock
 from chain.units import SECOND
@@ -28,7 +28,7 @@ VIEWS = ("network",)
 @pytest.fixture(autouse=True)
 def compute_slowly(monkeypatch):
     monkeypatch.setattr("app.run.session.CATCH_UP_S", 0)
-    monkeypatch.setattr("app.shell.waiting.SHOW_EVERY_S", 0.05)
+    monkeypatch.setattr("app.terminal.shell.waiting.SHOW_EVERY_S", 0.05)
 
 
 @pytest.fixture

@@ -9,10 +9,10 @@ import os
 import pytest
 from quiet_pilot import paint
 
-from app.commands import COMMANDS, GLOBAL
-from app.lab.screens import futures
-from app.shell.keys_in_force import list_available
-from app.widgets.canvas import Canvas, CanvasWidget
+from app.base.commands import COMMANDS, GLOBAL
+from app.terminal.shell.keys_in_force import list_available
+from app.terminal.timeline import futures
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SMALLEST_USABLE = (60, 18)

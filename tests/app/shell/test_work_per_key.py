@@ -6,10 +6,10 @@ from unittest.mock import Mock
 
 import pytest
 
-from app.contracts.factories import FactoryWatch
+from app.run.contracts.factories import FactoryWatch
 from app.run.new_run import set_protocol
 from app.run.starting import read_shipped_scenario
-from app.shell.next_slice import NextSlice
+from app.terminal.shell.next_slice import NextSlice
 from chain.contracts.library import iter_names, load_artifact, read_source
 from chain.scenario import apply_settings, build
 from chain.simulation.reorgs import ReorgFinder, find_reorgs
@@ -21,7 +21,7 @@ async def test_contracts_skip_blocks_of_payments_and_the_portfolio_counts_down(
 ) -> None:
     examine = Mock(return_value={})
     monkeypatch.setattr(FactoryWatch, "find_created", examine)
-    monkeypatch.setattr("app.analytics.screens.portfolio.SLICE_S", 0)
+    monkeypatch.setattr("app.terminal.views.analytics.portfolio.SLICE_S", 0)
     monkeypatch.setattr(NextSlice, "ask", Mock())
     app = still_app(scenario="sandbox", seed=7)
     async with app.run_test(size=(80, 24)) as pilot:

@@ -7,8 +7,8 @@ from zipfile import ZIP_BZIP2, ZIP_DEFLATED, ZipFile, ZipInfo
 
 import pytest
 
-from app.storage import archives
-from app.storage.archives import Allowance, UnreadableArchive, read_archive, unwrap
+from app.base.storage import archives
+from app.base.storage.archives import Allowance, UnreadableArchive, read_archive, unwrap
 
 DIRECTORY = b"PK\1\2"
 

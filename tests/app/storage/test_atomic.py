@@ -9,8 +9,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from app.storage.atomic import make_directory, read_whole, remove_leftovers, write_new, write_whole
-from app.storage.errors import ExistingFile, MissingFile, StorageError
+from app.base.storage.atomic import make_directory, read_whole, remove_leftovers, write_new, write_whole
+from app.base.storage.errors import ExistingFile, MissingFile, StorageError
 
 needs_modes = pytest.mark.skipif(sys.platform == "win32", reason="no modes of files")
 
@@ -162,7 +162,7 @@ def test_a_rename_that_windows_refuses_is_tried_again(tmp_path: Path, monkeypatc
         replace(source, target)
 
     monkeypatch.setattr(os, "replace", refuse)
-    monkeypatch.setattr("app.storage.atomic._WAITS_S", (0, 0))
+    monkeypatch.setattr("app.base.storage.atomic._WAITS_S", (0, 0))
     write_whole(tmp_path / "file", b"new")
     assert (tmp_path / "file").read_bytes() == b"new"
 

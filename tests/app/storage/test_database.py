@@ -18,7 +18,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from quiet_pilot import PATIENCE_S
 
-from app.storage.database import (
+from app.base.storage.database import (
     FileKind,
     backup_of,
     change_database,
@@ -30,7 +30,7 @@ from app.storage.database import (
     set_aside,
     write_tables,
 )
-from app.storage.errors import DamagedFile, NewerFile, StorageBusy, StorageError
+from app.base.storage.errors import DamagedFile, NewerFile, StorageBusy, StorageError
 
 THINGS = FileKind("things", format=2)
 CHECKED = FileKind("things", format=2, is_checked=True)
@@ -304,7 +304,7 @@ def test_full_disk_loses_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 KILL_AT_EVERY_CALL = """
 import os, signal, sys
 from pathlib import Path
-from app.storage.database import FileKind, change_database, read_database
+from app.base.storage.database import FileKind, change_database, read_database
 
 path, kind = Path(sys.argv[1]), FileKind("things", format=2)
 calls = ("open", "write", "fsync", "link", "replace", "unlink")
@@ -365,7 +365,7 @@ def test_a_kill_at_any_system_call_leaves_the_old_or_the_new_version(tmp_path: P
 WRITE_FOREVER = """
 import sys
 from pathlib import Path
-from app.storage.database import FileKind, change_database
+from app.base.storage.database import FileKind, change_database
 number = 0
 while True:
     with change_database(Path(sys.argv[1]), FileKind("things", format=2)) as database:
@@ -401,7 +401,7 @@ def test_two_writers_at_once_lose_nothing(tmp_path: Path) -> None:
     program = """
         import sys
         from pathlib import Path
-        from app.storage.database import FileKind, change_database
+        from app.base.storage.database import FileKind, change_database
         for number in range(40):
             with change_database(Path(sys.argv[1]), FileKind("things", format=2), timeout_s=60) as database:
                 database.table("numbers").insert({"number": int(sys.argv[2]) + number})

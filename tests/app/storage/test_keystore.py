@@ -16,11 +16,11 @@ from pathlib import Path
 import pytest
 from quiet_pilot import PATIENCE_S
 
-from app.storage import encryption
-from app.storage.accounts import WalletAccount, check_label
-from app.storage.database import Tables, backup_of, delete_database, write_tables
-from app.storage.encryption import CHEAPEST, Cost
-from app.storage.errors import (
+from app.base.storage import encryption
+from app.base.storage.accounts import WalletAccount, check_label
+from app.base.storage.database import Tables, backup_of, delete_database, write_tables
+from app.base.storage.encryption import CHEAPEST, Cost
+from app.base.storage.errors import (
     DamagedFile,
     ExistingFile,
     MissingFile,
@@ -29,7 +29,7 @@ from app.storage.errors import (
     WeakPassword,
     WrongPassword,
 )
-from app.storage.keystore import WALLET, Keystore
+from app.base.storage.keystore import WALLET, Keystore
 from chain.errors import InvalidAddress, InvalidInput, InvalidMnemonic
 from chain.wallet.address import encode_address
 from chain.wallet.derivation import derive_key
@@ -408,10 +408,10 @@ def test_each_encryption_has_its_own_salt_and_records_its_cost() -> None:
 KILL_WHILE_THE_PASSWORD_CHANGES = """
 import os, signal, sys
 from pathlib import Path
-from app.storage.database import backup_of
-from app.storage.errors import WrongPassword
-from app.storage.keystore import Keystore
-from app.storage.encryption import CHEAPEST
+from app.base.storage.database import backup_of
+from app.base.storage.errors import WrongPassword
+from app.base.storage.keystore import Keystore
+from app.base.storage.encryption import CHEAPEST
 from chain.wallet.secret import Secret
 
 path, phrase = Path(sys.argv[1]), Secret("abandon " * 11 + "about")

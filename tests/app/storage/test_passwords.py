@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.storage.errors import WeakPassword
-from app.storage.passwords import check_password, encode_password
+from app.base.storage.errors import WeakPassword
+from app.base.storage.passwords import check_password, encode_password
 from chain.wallet.secret import Secret
 
 COMMON = [

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from app.storage import paths
+from app.base.storage import paths
 
 
 @pytest.fixture(autouse=True)

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from app.storage.database import FileKind, write_tables
-from app.storage.errors import DamagedFile, ExistingFile, MissingFile, NewerFile, StorageError
-from app.storage.saves import IMPORT_LIMIT_BYTES, SAVE, Saves, check_name, fit_name, read_save_file
+from app.base.storage.database import FileKind, write_tables
+from app.base.storage.errors import DamagedFile, ExistingFile, MissingFile, NewerFile, StorageError
+from app.base.storage.saves import IMPORT_LIMIT_BYTES, SAVE, Saves, check_name, fit_name, read_save_file
 from chain.errors import InvalidInput
 
 RUN = {
@@ -199,7 +199,7 @@ def test_never_writes_a_save_that_it_cannot_read(saves: Saves, monkeypatch: pyte
     saves.write("large", large)
     assert saves.get_entry("large").problem is None
     assert saves.read("large") == large
-    monkeypatch.setattr("app.storage.database.LIMIT_BYTES", 1000)
+    monkeypatch.setattr("app.base.storage.database.LIMIT_BYTES", 1000)
     saves.write("small", {"text": "x"})
     with pytest.raises(StorageError, match=r"too large: .* a shorter run"):
         saves.write("small", {"text": "x" * 1000}, overwrite=True)

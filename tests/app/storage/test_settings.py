@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from app.storage.database import FileKind, write_tables
-from app.storage.errors import NewerFile
-from app.storage.settings import SETTINGS, SETTINGS_FILE, Settings, check_setting
+from app.base.storage.database import FileKind, write_tables
+from app.base.storage.errors import NewerFile
+from app.base.storage.settings import SETTINGS, SETTINGS_FILE, Settings, check_setting
 from chain.errors import InvalidInput
 
 

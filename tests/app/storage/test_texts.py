@@ -8,8 +8,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from app.storage.errors import MissingFile, StorageError
-from app.storage.texts import decode_text, find_path, read_line, read_text
+from app.base.storage.errors import MissingFile, StorageError
+from app.base.storage.texts import decode_text, find_path, read_line, read_text
 
 TEXT = "Zoë pays 2,5\n日本 \u200cنام\n"
 

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.storage.settings import Settings
-from app.storage.wallet_files import check_name_is_free, choose_path, find_wallet, get_free_path, list_wallets
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.base.storage.settings import Settings
+from app.base.storage.wallet_files import check_name_is_free, choose_path, find_wallet, get_free_path, list_wallets
 from chain.errors import InvalidInput
 from chain.wallet.secret import Secret
 

@@ -6,7 +6,7 @@ from contextlib import closing
 import pytest
 from real_terminal import Terminal
 
-from app.lessons.catalogue import find_lesson
+from app.course.catalogue import find_lesson
 from tests.app.terminal.test_main_path import ENTER, RIGHT, Typist
 
 pytestmark = [pytest.mark.e2e, pytest.mark.skipif(sys.platform == "win32", reason="no pseudo-terminals")]

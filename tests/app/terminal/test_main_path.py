@@ -17,9 +17,9 @@ from pathlib import Path
 import pytest
 from real_terminal import Terminal, read_words
 
-from app.protocols.presentation import find_presentation, rank_protocols
-from app.shell.input_queue import MOMENT_S
-from app.timeline.screens.protocol_comparison import name_protocol
+from app.run.protocols.presentation import find_presentation, rank_protocols
+from app.terminal.shell.input_queue import MOMENT_S
+from app.terminal.timeline.protocol_comparison import name_protocol
 from chain.consensus.registry import PROTOCOLS
 
 pytestmark = [pytest.mark.e2e, pytest.mark.skipif(sys.platform == "win32", reason="no pseudo-terminals")]

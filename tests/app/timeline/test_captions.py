@@ -5,13 +5,13 @@ from itertools import pairwise
 
 import pytest
 
-from app.explorer.status import get_block_status
-from app.lab.attacks import NETWORK_ATTACKS
+from app.run.attacks import NETWORK_ATTACKS
 from app.run.faults import parse_fault
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.timeline.captions import build_caption, build_lines
 from app.timeline.headlines import find_shown_story
+from app.views.explorer.status import get_block_status
 from chain.scenario import apply_settings, build
 from chain.simulation import commands as c
 from chain.simulation.facts import get_online_heads

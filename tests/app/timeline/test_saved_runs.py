@@ -6,12 +6,12 @@ from typing import Any
 
 from textual.widgets import Input
 
-from app.lessons.catalogue import get_own
-from app.lessons.screens.lesson import show_course
-from app.palette import Commands
+from app.base.storage.paths import get_cache
+from app.course.catalogue import get_own
 from app.run.starting import STARTING_POINTS, build_choices
-from app.storage.paths import get_cache
-from app.timeline.screens.saved_runs import OpenDialog
+from app.terminal.course.lesson import show_course
+from app.terminal.palette import Commands
+from app.terminal.timeline.saved_runs import OpenDialog
 
 VIEWS = ("network",)
 

@@ -3,13 +3,13 @@
 import pytest
 from wallet_player import PASSWORD, PHRASE, play
 
-from app.follow.screens.follow import FollowPage
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.storage.settings import Settings
-from app.tour.tour import Scene, Step
-from app.wallet.screens.create import CreateWallet
-from app.wallet.screens.dialogs import ReviewDialog
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.base.storage.settings import Settings
+from app.terminal.timeline.follow import FollowPage
+from app.terminal.wallet_dialogs.create import CreateWallet
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from app.timeline.tour import Scene, Step
 from chain.simulation.fault_base import find_active
 from chain.wallet.secret import Secret
 
@@ -76,7 +76,7 @@ async def test_the_tour_goes_on_after_a_restart_and_leaves_no_cut_behind(begun):
 async def test_a_double_press_takes_one_offer(begun, monkeypatch):
     async with play(begun, SIZE, VIEWS) as player:
         await player.see("Get coins  ↵")
-        monkeypatch.setattr("app.shell.input_queue.MOMENT_S", 3600)
+        monkeypatch.setattr("app.terminal.shell.input_queue.MOMENT_S", 3600)
         await player.press("enter")
         await wait_for_offer(player, "Pay someone")
         await player.press("enter")
@@ -104,7 +104,7 @@ async def skip_to_the_race(player, monkeypatch):
         return Scene(Step.RACE, "Included.", "Race") if session.is_live else Scene(Step.UNDONE, "Undone.", "Go on")
 
     await player.advance(5)
-    monkeypatch.setattr("app.tour.screens.guide.find_scene", find_scene)
+    monkeypatch.setattr("app.terminal.timeline.guide.find_scene", find_scene)
     await wait_for_offer(player, "Race")
 
 

@@ -5,10 +5,10 @@ import os
 import pytest
 
 from app.run.healing import heal
+from app.run.signing import sign_action
 from app.run.starting import build_session
 from app.run.transaction_view import TransactionViews
-from app.tour.tour import Step, choose_cut, find_scene
-from app.wallet.signing import sign_action
+from app.timeline.tour import Step, choose_cut, find_scene
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction
 from chain.simulation import commands as c

@@ -11,10 +11,10 @@ from textual import events
 from textual.widgets import Input
 from wallet_player import PASSWORD, Player, play
 
-from app.shell.forms import Field
-from app.wallet.screens.create import CreateWallet
-from app.wallet.screens.steps import WordGrid
-from app.wallet.wallet import Wallets
+from app.terminal.shell.forms import Field
+from app.terminal.wallet_dialogs.create import CreateWallet
+from app.terminal.wallet_dialogs.steps import WordGrid
+from app.views.wallet.wallet import Wallets
 
 
 @pytest.fixture(autouse=True)
@@ -132,7 +132,7 @@ async def test_input_during_key_derivation_is_harmless(home: Path, monkeypatch: 
         return create(self, *args, **options)
 
     monkeypatch.setattr(Wallets, "create", create_slowly)
-    monkeypatch.setattr("app.shell.input_queue.PATIENCE_S", 0.1)
+    monkeypatch.setattr("app.terminal.shell.input_queue.PATIENCE_S", 0.1)
     async with play(home) as player:
         dialog = await ask_password(player)
         for _ in range(2):

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.wallet.labels import LABEL_LIMIT, LabelBook, format_labels, parse_labels
+from app.views.wallet.labels import LABEL_LIMIT, LabelBook, format_labels, parse_labels
 from chain.errors import InvalidInput
 from tests.app.wallet.published_labels import PUBLISHED_LABELS
 from tests.shared_vectors import find_vectors

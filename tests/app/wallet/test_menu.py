@@ -13,22 +13,22 @@ from textual import events
 from textual.widgets import Button, Input, TextArea
 from wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
 
-from app.app import ChainroomApp
-from app.shell import input_queue
-from app.shell.dialogs import ChoiceDialog, TextDialog
-from app.shell.forms import Dialog
-from app.shell.menu import MenuScreen
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.wallet.scheduled_payments import Scheduled
-from app.wallet.screens.accounts import ReceiveDialog
-from app.wallet.screens.create import CreateWallet
-from app.wallet.screens.dialogs import ReviewDialog, UnlockDialog
-from app.wallet.screens.manage import RevealDialog
-from app.wallet.screens.menu import MENU
-from app.wallet.screens.pay import ProposalDialog
-from app.wallet.screens.restore import RestoreWallet
-from app.wallet.screens.steps import WordGrid
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.terminal.application import ChainroomApp
+from app.terminal.shell import input_queue
+from app.terminal.shell.dialogs import ChoiceDialog, TextDialog
+from app.terminal.shell.forms import Dialog
+from app.terminal.shell.menu import MenuScreen
+from app.terminal.views.wallet.accounts import ReceiveDialog
+from app.terminal.views.wallet.menu import MENU
+from app.terminal.wallet_dialogs.create import CreateWallet
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog, UnlockDialog
+from app.terminal.wallet_dialogs.manage import RevealDialog
+from app.terminal.wallet_dialogs.pay import ProposalDialog
+from app.terminal.wallet_dialogs.restore import RestoreWallet
+from app.terminal.wallet_dialogs.steps import WordGrid
+from app.views.wallet.scheduled_payments import Scheduled
 from chain.ledger.actions import Transfer
 from chain.units import COIN, SECOND
 from chain.wallet.address import decode_address
@@ -39,7 +39,7 @@ SMALL, LARGE = (SIZES, SIZES) if os.environ.get("CHAINROOM_FULL") else (SIZES[:1
 """Each story runs in one of the sizes, or in both with CHAINROOM_FULL=1."""
 HOSTILE = "[/x][bold red]\x1b[31m\x07\u202egnp.exe\u202c\ud800\U000e0041 " + "[/]\u2066x" * 40
 ITEMS = [item.key for item in MENU if item.key]
-LOCK = "app.page('wallet.manage:lock')"
+LOCK = "app.page('wallet_dialogs.manage:lock')"
 BAKERY = decode_address("cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l")
 OTHER_PASSWORD = "orange bicycle 52"
 OTHER_PHRASE = "zoo zoo zoo zoo zoo zoo zoo zoo zoo zoo zoo wrong"

@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.wallet.multisig_proposals import (
+from app.views.wallet.multisig_proposals import (
     MultisigProposal,
     build_proposal,
     combine,

@@ -6,7 +6,7 @@ from wallet_player import play
 from app.run.faults import parse_fault
 from app.run.healing import can_heal
 from app.run.starting import read_shipped_scenario
-from app.wallet.screens.dialogs import ReviewDialog
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from chain.scenario import apply_settings
 
 HALT = parse_fault("stop n01 n02 n03 n04 n05 n06")

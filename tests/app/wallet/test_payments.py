@@ -4,19 +4,19 @@ from pathlib import Path
 
 import pytest
 
-from app.contracts.wallet_preview import preview_in_wallet
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.errors import WalletLocked
+from app.base.storage.keystore import Keystore
+from app.base.storage.paths import get_shipped_scenarios
 from app.run.address_holders import Holders
+from app.run.fee_estimates import FeeChoice
 from app.run.liveness import get_interval_us
 from app.run.session import Session
 from app.run.transaction_words import YOU, describe_deed
-from app.storage.encryption import CHEAPEST
-from app.storage.errors import WalletLocked
-from app.storage.keystore import Keystore
-from app.storage.paths import get_shipped_scenarios
-from app.wallet.balances import AccountView
-from app.wallet.fee_estimates import FeeChoice
-from app.wallet.payments import NotSent, Payments, build_action
-from app.wallet.wallet import Wallets
+from app.views.wallet.balances import AccountView
+from app.views.wallet.payments import NotSent, Payments, build_action
+from app.views.wallet.preview import preview_in_wallet
+from app.views.wallet.wallet import Wallets
 from chain.contracts.abi_types import encode_value, parse_type
 from chain.contracts.addresses import compute_create_address
 from chain.errors import ChainroomError, CommandRefused, InvalidInput, InvalidTransaction

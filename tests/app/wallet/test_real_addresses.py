@@ -5,10 +5,10 @@ from pathlib import Path
 import pytest
 from wallet_player import PASSWORD, play_with_coins
 
-from app.shell.dialogs import TextDialog
-from app.wallet import real_addresses
-from app.wallet.real_addresses import compute_real_addresses
-from app.wallet.screens.manage import show_addresses
+from app.terminal.shell.dialogs import TextDialog
+from app.terminal.wallet_dialogs.manage import show_addresses
+from app.views.wallet import real_addresses
+from app.views.wallet.real_addresses import compute_real_addresses
 from chain.wallet.mnemonic import NO_PASSPHRASE, check_phrase
 
 
@@ -50,7 +50,7 @@ async def test_the_page_shows_addresses_and_no_secret(tmp_path: Path, monkeypatc
     pytest.importorskip("bip_utils")
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
     async with play_with_coins(tmp_path) as player:
-        player.app.action_page("wallet.manage:show_addresses")
+        player.app.action_page("wallet_dialogs.manage:show_addresses")
         await player.see("its keys stay hidden")
         await player.type(PASSWORD)
         await player.press("enter")

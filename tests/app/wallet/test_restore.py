@@ -7,7 +7,7 @@ from textual import events
 from textual.widgets import Input
 from wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
 
-from app.wallet.screens.restore import PhraseFields, RestoreWallet
+from app.terminal.wallet_dialogs.restore import PhraseFields, RestoreWallet
 from chain.wallet.mnemonic import check_phrase
 
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from app.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
+from app.views.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
 from chain.errors import InvalidInput
 from chain.ledger.actions import Transfer
 from chain.units import COIN, MINUTE, Address

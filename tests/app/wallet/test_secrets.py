@@ -12,10 +12,10 @@ import pytest
 from textual.widgets import Input
 from wallet_player import PASSWORD, make_wallet, play
 
+from app.base.crash_report import describe_crash
 from app.run.last_run import build_document
-from app.shell.crash_report import describe_crash
-from app.shell.forms import Dialog
-from app.wallet.screens.manage import RevealDialog
+from app.terminal.shell.forms import Dialog
+from app.terminal.wallet_dialogs.manage import RevealDialog
 from chain.simulation.report import compute_report
 from chain.wallet.derivation import derive_key
 from chain.wallet.mnemonic import check_phrase, to_seed
@@ -65,7 +65,7 @@ async def test_a_wallet_s_lifecycle_leaks_no_secret(home: Path, caplog: pytest.L
         await player.sign()
         await player.until(lambda: len(player.payments) == 2, "paid")
 
-        player.app.action_page("wallet.manage:change_password")
+        player.app.action_page("wallet_dialogs.manage:change_password")
         dialog = await player.expect(Dialog)
         for field, text in zip(dialog.query(Input), (PASSWORD, OTHER, OTHER), strict=True):
             field.value = text

@@ -7,20 +7,20 @@ import pytest
 from runs import begin
 from wallet_player import Player, play_with_coins
 
-from app.actions.accounts import LOOK_ALIKES
-from app.contracts.approvals import build_revocation, list_approvals
-from app.contracts.calls import build_call, build_create
-from app.contracts.tokens import list_tokens
-from app.contracts.wallet_preview import preview_in_wallet
+from app.run.actions.accounts import LOOK_ALIKES
 from app.run.address_holders import Holders
+from app.run.contracts.approvals import build_revocation, list_approvals
+from app.run.contracts.calls import build_call, build_create
+from app.run.contracts.tokens import list_tokens
+from app.run.effects import Effects, Permission
 from app.run.lookalikes import find_distinct_parts
+from app.run.signing_warnings import Acquaintances, find_warnings
 from app.run.token_approvals import Approval
-from app.shell.dialogs import ChoiceDialog
-from app.wallet.effects import Effects, Permission
-from app.wallet.screens.dialogs import ReviewDialog
-from app.wallet.screens.menu import MENU
-from app.wallet.screens.pay import review_and_send
-from app.wallet.signing_warnings import Acquaintances, find_warnings
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.views.wallet.menu import MENU
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from app.terminal.wallet_dialogs.pay import review_and_send
+from app.views.wallet.preview import preview_in_wallet
 from chain.contracts.library import load_artifact
 from chain.ledger.actions import Action, Transfer
 from chain.simulation.signer import Signer

@@ -9,22 +9,22 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from app.base.storage.accounts import check_label
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.errors import StorageError
+from app.base.storage.keystore import Keystore
+from app.base.storage.paths import get_shipped_scenarios
 from app.run.address_holders import Holders
 from app.run.csv_export import make_harmless
 from app.run.payment import Payment
-from app.storage.accounts import check_label
-from app.storage.encryption import CHEAPEST
-from app.storage.errors import StorageError
-from app.storage.keystore import Keystore
-from app.storage.paths import get_shipped_scenarios
-from app.wallet.address_book import MAX_CONTACTS, AddressBook
-from app.wallet.balances import compute_account
-from app.wallet.batch_payments import parse_payments
-from app.wallet.label_exchange import export_labels, import_labels, make_label
-from app.wallet.paper_backup import build_paper
-from app.wallet.payment_history import build_csv, filter_payments
-from app.wallet.payments import build_action
-from app.wallet.wallet import Wallets
+from app.views.wallet.address_book import MAX_CONTACTS, AddressBook
+from app.views.wallet.balances import compute_account
+from app.views.wallet.batch_payments import parse_payments
+from app.views.wallet.label_exchange import export_labels, import_labels, make_label
+from app.views.wallet.paper_backup import build_paper
+from app.views.wallet.payment_history import build_csv, filter_payments
+from app.views.wallet.payments import build_action
+from app.views.wallet.wallet import Wallets
 from chain.errors import InvalidInput
 from chain.ledger.actions import Batch, Transfer
 from chain.ledger.parameters import NINE_DECIMALS

@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from app.storage.encryption import CHEAPEST
-from app.storage.errors import StorageError, WalletLocked, WeakPassword, WrongPassword
-from app.storage.keystore import Keystore
-from app.storage.settings import Settings
-from app.wallet.wallet import Wallets, build_new_phrase, choose_word_positions
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.errors import StorageError, WalletLocked, WeakPassword, WrongPassword
+from app.base.storage.keystore import Keystore
+from app.base.storage.settings import Settings
+from app.views.wallet.wallet import Wallets, build_new_phrase, choose_word_positions
 from chain.errors import InvalidAddress, InvalidInput
 from chain.units import NodeId
 from chain.wallet.mnemonic import check_phrase

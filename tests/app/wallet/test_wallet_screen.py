@@ -8,29 +8,29 @@ import pytest
 from textual.widgets import Input, Static
 from wallet_player import PASSWORD, PHRASE, make_wallet, play, play_with_coins
 
-from app.contracts.calls import build_call, build_create
-from app.explorer.screens.entity import EntityPage
-from app.explorer.screens.tampering import TamperPage
-from app.formatting import format_coins
-from app.lab.attacks import describe_attack
-from app.lessons.screens.welcome import FirstRunScreen
+from app.base.formatting import format_coins
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.run.attacks import describe_attack
+from app.run.contracts.calls import build_call, build_create
 from app.run.starting import read_shipped_scenario
 from app.server.rpc.chains import build_dev_chain, list_accounts
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.wallet.payment_history import build_csv
-from app.wallet.screens.accounts import ReceiveDialog
-from app.wallet.screens.dialogs import (
+from app.terminal.course.welcome import FirstRunScreen
+from app.terminal.views.explorer.entity import EntityPage
+from app.terminal.views.explorer.tampering import TamperPage
+from app.terminal.views.wallet.accounts import ReceiveDialog
+from app.terminal.wallet_dialogs.dialogs import (
     AccountDialog,
     ContactDialog,
     RecipientDialog,
     ReviewDialog,
     UnlockDialog,
 )
-from app.wallet.screens.holders import get_holders
-from app.wallet.screens.send import SendForm
-from app.widgets.explanation import ExplanationModal
-from app.widgets.field_list import FieldList
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.send import SendForm
+from app.terminal.widgets.explanation import ExplanationModal
+from app.terminal.widgets.field_list import FieldList
+from app.views.wallet.payment_history import build_csv
 from chain.contracts.library import load_artifact
 from chain.ledger.actions import Transfer
 from chain.replay import iter_verification, record

@@ -3,10 +3,10 @@
 import pytest
 from runs import begin
 
-from app.actions.accounts import LOOK_ALIKES
+from app.run.actions.accounts import LOOK_ALIKES
 from app.run.address_holders import Holders
-from app.wallet.effects import Effects, Flow, Permission
-from app.wallet.signing_warnings import Acquaintances, find_acquaintances, find_party, find_warnings, is_approval
+from app.run.effects import Effects, Flow, Permission
+from app.run.signing_warnings import Acquaintances, find_acquaintances, find_party, find_warnings, is_approval
 from chain.ledger.actions import Batch, Call, Create, Transfer
 from chain.ledger.transaction import encode_transaction
 from chain.simulation.commands import MineBlock, RequestCoins, SubmitTransaction

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from app.homework.assignment import Assignment
-from app.lessons.catalogue import adopt_text, get_own, read_units
+from app.course.catalogue import adopt_text, get_own, read_units
+from app.course.homework.assignment import Assignment
 from app.web.desk import Choices, Desk
 from chain.replay import record
 from tests.app.homework.homework_files import pack, play_homework, run_grade, write_save

@@ -6,8 +6,8 @@ from pathlib import Path
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.lessons.catalogue import find_lesson
-from app.lessons.solving import solve
+from app.course.catalogue import find_lesson
+from app.course.solving import solve
 from app.run.starting import read_shipped_scenario
 from app.web.handout import build_handout
 from chain.replay import Bookmark, record

@@ -6,13 +6,13 @@ from pathlib import Path
 
 import pytest
 
-from app.homework.assignment import choose_seed
-from app.homework.suspended import UnreadableProgress, count_longest
-from app.lessons.catalogue import find_lesson
-from app.lessons.points import count_points
-from app.lessons.sets import build_set
-from app.lessons.view import describe
-from app.storage.saves import Saves
+from app.base.storage.saves import Saves
+from app.course.catalogue import find_lesson
+from app.course.homework.assignment import choose_seed
+from app.course.homework.suspended import UnreadableProgress, count_longest
+from app.course.points import count_points
+from app.course.sets import build_set
+from app.course.view import describe
 from app.web.hosted import HostedLesson, HostedSet, Suspended
 from chain.errors import CommandRefused
 from tests.app.web.test_web_lesson import wait

@@ -8,8 +8,8 @@ import pytest
 from click.testing import CliRunner, Result
 
 from app.cli.root import cli
-from app.homework.suspended import count_longest
-from app.lessons.sets import build_set
+from app.course.homework.suspended import count_longest
+from app.course.sets import build_set
 from tests.web_lessons import LESSON
 
 SITE = "https://example.org/chainroom"

@@ -6,13 +6,13 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from app.homework.grading import grade
-from app.lessons.catalogue import get_own
-from app.lessons.forms import is_offered, is_plain_payment
-from app.lessons.progress import PRESS
-from app.lessons.saving import build_hand_in
-from app.storage.errors import MissingFile
-from app.storage.saves import Saves
+from app.base.storage.errors import MissingFile
+from app.base.storage.saves import Saves
+from app.course.catalogue import get_own
+from app.course.forms import is_offered, is_plain_payment
+from app.course.homework.grading import grade
+from app.course.progress import PRESS
+from app.course.saving import build_hand_in
 from app.web.history import read_visits
 from app.web.web_lesson import WebLesson
 from chain.errors import ChainroomError

@@ -2,9 +2,9 @@
 
 import pytest
 
-from app.widgets.header import HeaderBar, TabBar
-from app.widgets.models import HeaderView, Mark, TransportView
-from app.widgets.transport_bar import TransportBar
+from app.base.models import HeaderView, Mark, TransportView
+from app.terminal.widgets.header import HeaderBar, TabBar
+from app.terminal.widgets.transport_bar import TransportBar
 
 VIEW = TransportView("playing", 0.5, 60, None, (Mark("fork", 0.2), Mark("bookmark", 0.6), Mark("attack", 0.8)))
 HEADER = HeaderView("chainroom", ("Proof of Work", "public", "24 nodes"), "PoW", 812, "806", "day 0  02:14:37.250")

@@ -2,10 +2,10 @@
 
 import pytest
 
-from app.widgets.block_picker import compute_lanes
-from app.widgets.block_strip import BlockStrip
-from app.widgets.block_tree import BlockTreeWidget
-from app.widgets.models import BlockState, ChainBlock
+from app.base.models import BlockState, ChainBlock
+from app.terminal.widgets.block_picker import compute_lanes
+from app.terminal.widgets.block_strip import BlockStrip
+from app.terminal.widgets.block_tree import BlockTreeWidget
 
 
 def make_chain(low: int = 800, high: int = 812, rival: BlockState = "stale") -> tuple[ChainBlock, ...]:

@@ -4,8 +4,8 @@ from itertools import pairwise
 
 from rich.style import Style
 
-from app.widgets.braille import BrailleCanvas, get_line_dots
-from app.widgets.canvas import Canvas, build_absorbing_runs, build_strip
+from app.terminal.widgets.braille import BrailleCanvas, get_line_dots
+from app.terminal.widgets.canvas import Canvas, build_absorbing_runs, build_strip
 
 STYLES = [Style(), Style(bold=True), Style(italic=True), Style(reverse=True)]
 

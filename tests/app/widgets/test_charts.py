@@ -4,11 +4,11 @@ import math
 
 import pytest
 
-from app.widgets.canvas import Canvas
-from app.widgets.charts import Histogram, LineChart, StackedBands
-from app.widgets.models import Bar, Series
-from app.widgets.pens import PEN
-from app.widgets.ticks import get_ticks
+from app.base.models import Bar, Series
+from app.base.ticks import get_ticks
+from app.terminal.widgets.canvas import Canvas
+from app.terminal.widgets.charts import Histogram, LineChart, StackedBands
+from app.terminal.widgets.pens import PEN
 
 CURVE = Series("expected", tuple((x / 10, 1 - math.exp(-x / 10)) for x in range(50)))
 

@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from app.contracts.picture import WIDTH, Picture, draw_bar, draw_bar_with_mark
-from app.contracts.screens.story import Drawing
+from app.terminal.views.contracts.story import Drawing
+from app.views.contracts.picture import WIDTH, Picture, draw_bar, draw_bar_with_mark
 
 
 def build_lines(count: int = 30) -> tuple[Any, ...]:

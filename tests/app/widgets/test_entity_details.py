@@ -6,14 +6,14 @@ import pytest
 import segno
 from textual.color import Color
 
-from app.explorer.screens.merkle_tree import MerkleTree
-from app.widgets.explanation import ExplanationModal
-from app.widgets.field_list import FieldList
-from app.widgets.header import TabBar
-from app.widgets.models import Explanation, NamedValue
-from app.widgets.network_map import NetworkMap
-from app.widgets.pens import PEN
-from app.widgets.qr_code import QrCode, get_qr_rows
+from app.base.models import Explanation, NamedValue
+from app.terminal.views.explorer.merkle_tree import MerkleTree
+from app.terminal.widgets.explanation import ExplanationModal
+from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.header import TabBar
+from app.terminal.widgets.network_map import NetworkMap
+from app.terminal.widgets.pens import PEN
+from app.terminal.widgets.qr_code import QrCode, get_qr_rows
 
 FIELDS = (
     NamedValue("hash", "hash", "00000a4be29f3a71", zeros=5),

@@ -10,17 +10,17 @@ from textual.geometry import Offset
 from textual.widget import Widget
 from textual.widgets import OptionList
 
-from app.entities import Entity
-from app.explorer.screens.proof import ProofPage
-from app.explorer.screens.tampering import TamperPage
-from app.network.screens.consensus import ConsensusPage
-from app.network.screens.permissions import AccessPage
-from app.storage.encryption import CHEAPEST
-from app.timeline.screens.saved_runs import ask_open
-from app.wallet.screens.dialogs import Recipient, RecipientDialog
-from app.wallet.wallet import build_new_phrase
-from app.widgets.canvas import PaintedWidget
-from app.widgets.transport_bar import TransportBar
+from app.base.entities import Entity
+from app.base.storage.encryption import CHEAPEST
+from app.terminal.timeline.saved_runs import ask_open
+from app.terminal.views.explorer.proof import ProofPage
+from app.terminal.views.explorer.tampering import TamperPage
+from app.terminal.views.network.consensus import ConsensusPage
+from app.terminal.views.network.permissions import AccessPage
+from app.terminal.wallet_dialogs.dialogs import Recipient, RecipientDialog
+from app.terminal.widgets.canvas import PaintedWidget
+from app.terminal.widgets.transport_bar import TransportBar
+from app.views.wallet.wallet import build_new_phrase
 from chain.wallet.secret import Secret
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

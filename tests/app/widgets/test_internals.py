@@ -20,10 +20,10 @@ from textual.screen import Screen
 from textual.widget import Widget
 from textual.widgets import Button, Checkbox, Input, OptionList, RadioButton, Static
 
-from app.widgets import internals
+from app.terminal.widgets import internals
 
 INTERNALS = Path(internals.__file__)
-PACKAGE = INTERNALS.parents[1]
+PACKAGE = INTERNALS.parents[2]
 LIBRARIES = ("textual", "rich")
 STANDARD_NAMES = {"_replace", "_asdict", "_fields", "_make", "_exit"}
 """Public despite the underscore: those of named tuples, and ``os._exit``."""
@@ -82,7 +82,7 @@ def interface_modules() -> dict[str, ast.AST]:
     trees: dict[str, ast.AST] = {}
     for path in PACKAGE.rglob("*.py"):
         source = path.read_text(encoding="utf-8")
-        is_screen = "screens" in path.parts
+        is_screen = path.is_relative_to(PACKAGE / "terminal")
         if path != INTERNALS and (is_screen or "textual" in source or "rich." in source):
             name = ".".join(path.relative_to(PACKAGE.parent).with_suffix("").parts)
             trees[name] = ast.parse(source)

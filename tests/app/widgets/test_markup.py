@@ -17,15 +17,15 @@ from textual.app import ComposeResult
 from textual.widgets import Button, Input, Label, OptionList, Select, Tabs, TextArea
 from wallet_player import PASSWORD, PHRASE, Player, play
 
-from app.commands import COMMANDS, EVERYWHERE, RUN, CommandSpec
-from app.contracts.tokens import list_tokens
-from app.entities import Entity
-from app.explorer.screens.lists import LISTS
-from app.lessons import editions
-from app.shell.program import Program
-from app.storage.encryption import CHEAPEST
-from app.storage.keystore import Keystore
-from app.storage.paths import get_themes
+from app.base.commands import COMMANDS, EVERYWHERE, RUN, CommandSpec
+from app.base.entities import Entity
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.base.storage.paths import get_themes
+from app.course import editions
+from app.run.contracts.tokens import list_tokens
+from app.terminal.shell.program import Program
+from app.terminal.views.explorer.lists import LISTS
 from chain.consensus.registry import PROTOCOLS
 from chain.contracts.abi import encode_arguments
 from chain.contracts.library import load_artifact

@@ -3,11 +3,11 @@
 import pytest
 from textual.geometry import Size
 
-from app.widgets import map_layout
-from app.widgets.map_picture import MAX_LINKS, MapPicture
-from app.widgets.models import BlockSpread, HeadGroup, MapFlight, MapLink, MapNode, MapView, Pulse
-from app.widgets.network_map import NetworkMap
-from app.widgets.pens import PEN
+from app.base import map_layout
+from app.base.models import BlockSpread, HeadGroup, MapFlight, MapLink, MapNode, MapView, Pulse
+from app.terminal.widgets.map_picture import MAX_LINKS, MapPicture
+from app.terminal.widgets.network_map import NetworkMap
+from app.terminal.widgets.pens import PEN
 
 PLACES = [("Frankfurt", 50.1, 8.7), ("Virginia", 38.9, -77.4), ("Tokyo", 35.7, 139.7), ("Sydney", -33.9, 151.2)]
 

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 from textual import events
 
-from app.wallet.screens.send import RecipientInput
-from app.widgets.plain_input import PlainArea, PlainInput
+from app.terminal.wallet_dialogs.send import RecipientInput
+from app.terminal.widgets.plain_input import PlainArea, PlainInput
 
 
 @pytest.mark.parametrize("kind", [PlainInput, RecipientInput])

@@ -1,8 +1,8 @@
 """The source view: line numbers, notes, the marked line, horizontal scrolling, and several sources."""
 
-from app.widgets.models import Marked
-from app.widgets.source_view import SourceView
-from app.widgets.syntax import find_texts, tokenize
+from app.base.models import Marked
+from app.base.syntax import find_texts, tokenize
+from app.terminal.widgets.source_view import SourceView
 
 LONG = "assert " + "a" * 60 + " == z"
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.widgets.syntax import blank_comments, detect_language, find_texts, tokenize
+from app.base.syntax import blank_comments, detect_language, find_texts, tokenize
 from chain.contracts.library import iter_names, load_artifact
 
 

@@ -6,9 +6,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 from rich.cells import cell_len
 
-from app.widgets import glyphs
-from app.widgets.glyphs import format_short, get_bar, get_sparkline
-from app.widgets.text import clean, cut, fit, set_in
+from app.base import glyphs
+from app.base.glyphs import format_short, get_bar, get_sparkline
+from app.base.text import clean, cut, fit, set_in
 
 
 def test_removes_control_and_bidirectional_characters() -> None:

@@ -1,7 +1,7 @@
 """The virtual table: with a hundred thousand rows, it builds only the visible ones."""
 
-from app.widgets.models import Cell, Column
-from app.widgets.virtual_table import VirtualTable
+from app.base.models import Cell, Column
+from app.terminal.widgets.virtual_table import VirtualTable
 
 COLUMNS = [Column("time", 6, "right"), Column("what", 10, is_flexible=True), Column("state", 8)]
 

@@ -2,8 +2,8 @@
 
 from typing import Any
 
-from app.widgets.models import Grid, GridCell, GridRow
-from app.widgets.vote_grid import VoteGrid
+from app.base.models import Grid, GridCell, GridRow
+from app.terminal.widgets.vote_grid import VoteGrid
 
 
 def build_grid(rows: int = 4, columns: int = 3) -> Grid:

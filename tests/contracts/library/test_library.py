@@ -19,7 +19,7 @@ from chain.errors import InvalidInput
 
 ROOT = Path(__file__).parents[3]
 LIBRARY = ROOT / "chain" / "contracts" / "library"
-WORKER = ROOT / "app" / "contracts" / "compiler_worker.py"
+WORKER = ROOT / "app" / "views" / "contracts" / "compiler_worker.py"
 TOOL = ROOT / "tools" / "compile_contracts.py"
 FULL = bool(os.environ.get("CHAINROOM_FULL"))
 PYTHON = os.environ.get("CHAINROOM_VYPER", sys.executable)

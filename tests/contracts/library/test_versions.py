@@ -5,9 +5,9 @@ from importlib.resources import files
 
 import pytest
 
-from app.actions.language import build_contract_action
-from app.contracts.contracts import ContractLibrary, list_deployed
+from app.run.actions.language import build_contract_action
 from app.run.address_holders import Holders
+from app.run.contracts.contracts import ContractLibrary, list_deployed
 from app.run.starting import read_shipped_scenario
 from chain.contracts.library import iter_names, load_artifact
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION

@@ -2,7 +2,7 @@
 
 import re
 
-from app.storage.paths import get_shipped_manual
+from app.base.storage.paths import get_shipped_manual
 
 SOLUTION = {
     "is_leader": "node == epoch % node_count",

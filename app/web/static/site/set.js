@@ -1,4 +1,4 @@
-// The list of a set or an exam, with the progress and the hand-in. It draws what app/lessons/sets.py describes.
+// The list of a set or an exam, with the progress and the hand-in. It draws what app/course/sets.py describes.
 import { classes, h } from "../components/dom.js";
 import { call } from "./engine.js";
 import { HandIn, Student } from "./lesson-frame.js";

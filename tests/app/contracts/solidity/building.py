@@ -2,10 +2,10 @@
 
 from pathlib import Path
 
-from app.contracts.solidity.build import SolidityBuild, choose_compiler, compile_solidity
-from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4
-from app.contracts.solidity.sources import SourceOrigin, SourceSet
-from app.contracts.solidity.toolchain import get_toolchain
+from app.views.contracts.solidity.build import SolidityBuild, choose_compiler, compile_solidity
+from app.views.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4
+from app.views.contracts.solidity.sources import SourceOrigin, SourceSet
+from app.views.contracts.solidity.toolchain import get_toolchain
 from chain.ledger.parameters import LedgerParameters
 
 

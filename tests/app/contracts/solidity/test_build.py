@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
-from app.contracts.compiler import CompileFailed
-from app.contracts.deployment_size import find_misfit
-from app.contracts.solidity.build import check_size
-from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SOLC
-from app.storage.paths import get_shipped_manual
+from app.base.storage.paths import get_shipped_manual
+from app.run.contracts.deployment_size import find_misfit
+from app.views.contracts.compiler import CompileFailed
+from app.views.contracts.solidity.build import check_size
+from app.views.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SOLC
 from tests.app.contracts.solidity.building import build
 
 pytestmark = [pytest.mark.e2e, pytest.mark.usefixtures("solidity")]

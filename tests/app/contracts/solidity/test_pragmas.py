@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.contracts.solidity.pragmas import Pragma, list_pragmas
+from app.views.contracts.solidity.pragmas import Pragma, list_pragmas
 
 
 @pytest.mark.parametrize(

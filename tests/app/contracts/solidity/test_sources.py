@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from app.contracts.compiler import CompileFailed
-from app.contracts.solidity.project import SolidityProject
-from app.contracts.solidity.sources import LeavesProject, NeedsPackage, SourceOrigin, SourceSet
+from app.views.contracts.compiler import CompileFailed
+from app.views.contracts.solidity.project import SolidityProject
+from app.views.contracts.solidity.sources import LeavesProject, NeedsPackage, SourceOrigin, SourceSet
 
 OWNABLE = "@openzeppelin/contracts/access/Ownable.sol"
 

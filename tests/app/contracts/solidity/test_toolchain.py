@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from app.contracts.compiler import CompileFailed
-from app.contracts.solidity.build import choose_compiler, compile_solidity
-from app.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SOLC
-from app.contracts.solidity.sources import SourceOrigin, SourceSet
-from app.contracts.solidity.toolchain import NO_COMPILER, PINNED, SystemToolchain
+from app.views.contracts.compiler import CompileFailed
+from app.views.contracts.solidity.build import choose_compiler, compile_solidity
+from app.views.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, SOLC
+from app.views.contracts.solidity.sources import SourceOrigin, SourceSet
+from app.views.contracts.solidity.toolchain import NO_COMPILER, PINNED, SystemToolchain
 from chain.ledger.parameters import LedgerParameters
 from tests.web_host import serve_folder
 
@@ -82,7 +82,7 @@ async def test_reports_a_broken_compiler(solc: Path, script: str, message: str) 
 
 async def test_ends_a_compiler_that_takes_too_long(solc: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     install(solc, VERSIONED + "import signal; signal.pause()")
-    monkeypatch.setattr("app.contracts.solidity.toolchain.TIMEOUT_S", 0.1)
+    monkeypatch.setattr("app.views.contracts.solidity.toolchain.TIMEOUT_S", 0.1)
     with pytest.raises(CompileFailed, match="took more than"):
         await compile_anything()
 

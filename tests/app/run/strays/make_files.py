@@ -7,13 +7,13 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from app.lessons.homework import choose_seed
-
 from app.lessons.catalogue import find_lesson
+from app.lessons.homework import choose_seed
 from app.lessons.lesson import build_start
+from app.storage.saves import Saves
+
 from app.run.journal import Journal
 from app.run.session import Session
-from app.storage.saves import Saves
 from chain.errors import CommandRefused
 from chain.replay import record
 from chain.scenario import apply_settings, build, load_scenario

@@ -15,12 +15,12 @@ from typing import Any
 import pytest
 from runs import begin
 
+from app.base.storage.saves import Saves
 from app.run.session import Session
 from app.server.authentication import Authenticator, Grant, Role
 from app.server.host import SessionHost
 from app.server.rpc.caller import Caller, Service
 from app.server.rpc.transport import answer
-from app.storage.saves import Saves
 from chain.units import SECOND, TimeUs
 
 Call = Callable[..., Awaitable[Any]]

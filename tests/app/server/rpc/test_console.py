@@ -8,15 +8,15 @@ from typing import Any
 import msgspec
 import pytest
 
-from app.contracts.captured_call import CapturedCall
-from app.contracts.project import BuiltProject
+from app.base.storage.saves import Saves
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.host import SessionHost
 from app.server.rpc.caller import Caller, Service
 from app.server.rpc.chains import CREATE2, build_dev_chain, list_accounts
 from app.server.rpc.console import Console
-from app.storage.saves import Saves
+from app.views.contracts.captured_call import CapturedCall
+from app.views.contracts.project import BuiltProject
 from chain.scenario import build
 from tests.app.contracts.built_projects import CREATION, REVERT_LINE, build_with_foundry, encode_call, write
 from tests.app.server.rpc.conftest import meet

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from app.base.storage.saves import Saves
 from app.run.address_holders import Holders
 from app.run.session import Session
 from app.run.starting import build_session, read_shipped_scenario
@@ -16,7 +17,6 @@ from app.server.host import SessionHost
 from app.server.rpc.caller import Caller, Service
 from app.server.rpc.chains import build_dev_chain, give_chain_id, list_accounts
 from app.server.rpc.console import Console
-from app.storage.saves import Saves
 from chain.contracts.library import load_artifact
 from chain.crypto.keccak import compute_keccak
 from chain.errors import ChainroomError

@@ -4,10 +4,10 @@ from collections.abc import Awaitable, Callable
 from pathlib import Path
 from typing import Any
 
+from app.base.storage.saves import Saves
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
 from app.server.host import SessionHost
-from app.storage.saves import Saves
 from chain.crypto.keccak import compute_keccak
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import Partition

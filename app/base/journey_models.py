@@ -1,0 +1,68 @@
+"""View models of the widgets that show the journey of a transaction."""
+
+from typing import Literal, NamedTuple
+
+from app.base.models import BlockState, Tone
+
+
+class Heading(NamedTuple):
+    """What a transaction does."""
+
+    sender: str = ""
+    target: str = ""
+    amount: str = ""
+    memo: str = ""
+    digest: str = ""
+
+
+class RailStop(NamedTuple):
+    """A stage on the rail."""
+
+    name: str
+    state: Literal["done", "current", "ahead", "failed", "final"]
+    time: str = ""
+
+
+class Gauge(NamedTuple):
+    """A value that changes during a stage."""
+
+    label: str
+    value: str
+    fraction: float | None = None
+    """If set, a bar shows it."""
+
+
+class Caption(NamedTuple):
+    """What is happening."""
+
+    title: str = ""
+    tone: Tone = "text"
+    news: str = ""
+    """What has happened to this transaction."""
+    lesson: str = ""
+    """The rule behind it, of which as many sentences are shown as fit."""
+    gauges: tuple[Gauge, ...] = ()
+
+
+class Crate(NamedTuple):
+    """A block or a mempool, with a dot for each transaction."""
+
+    title: str
+    note: str
+    state: BlockState
+    transactions: int = 0
+    marked: int | None = None
+    """Position of the followed transaction."""
+    block: bytes | None = None
+    height: int = 0
+    is_involved: bool = False
+    """Whether it includes the transaction, or confirms it."""
+
+
+class Conveyor(NamedTuple):
+    """A mempool and the blocks that it feeds."""
+
+    mempool: Crate
+    blocks: tuple[Crate, ...]
+    next: Crate | None = None
+    """The outline of the block that is awaited."""

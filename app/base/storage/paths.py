@@ -1,0 +1,129 @@
+"""File locations.
+
+==============  =====================================================================================
+user files      the platform's user data directory, or ``CHAINROOM_HOME``
+cache           the platform's user cache directory, or ``cache`` in ``CHAINROOM_HOME``
+user saves      ``--saves DIR``, else ``CHAINROOM_SAVES``, else ``saves`` in the directory above
+packaged files  ``themes/``, ``saves/`` and ``docs/`` beside ``app`` and ``chain``; ``chain/scenarios``
+==============  =====================================================================================
+
+Packaged directories are next to ``app`` both in a checkout and in an installed wheel.
+"""
+
+import os
+from contextlib import suppress
+from pathlib import Path
+
+from app.base.storage.errors import StorageError
+
+_ROOT = Path(__file__).resolve().parents[3]
+
+
+def expand_home(path: str | Path) -> Path:
+    """Expand ``~``. Unlike ``Path.expanduser``, this leaves paths of unknown users unchanged instead of failing."""
+    return Path(os.path.expanduser(path))
+
+
+def get_home() -> Path:
+    """Return the directory of all user files. It need not exist."""
+    if chosen := os.environ.get("CHAINROOM_HOME"):
+        return expand_home(chosen).absolute()
+    from platformdirs import user_data_path
+
+    return user_data_path("chainroom", appauthor=False)
+
+
+def get_cache() -> Path:
+    """Return the directory of files that can be deleted at any time. It need not exist."""
+    if os.environ.get("CHAINROOM_HOME"):
+        return get_home() / "cache"
+    from platformdirs import user_cache_path
+
+    return user_cache_path("chainroom", appauthor=False)
+
+
+def get_saves(option: Path | None = None) -> Path:
+    """Return the directory of the user's saved runs. ``option`` is the value of ``--saves``. Raises StorageError."""
+    chosen = option or os.environ.get("CHAINROOM_SAVES")
+    path = expand_home(chosen).absolute() if chosen else get_home() / "saves"
+    for ancestor in (path, *path.parents):
+        if ancestor.is_file():
+            advice = "saved runs need a folder (--saves, CHAINROOM_SAVES or CHAINROOM_HOME)"
+            raise StorageError(f"is a file; {advice}", ancestor)
+    return path
+
+
+def get_wallet_file() -> Path:
+    """Return the wallet file."""
+    return get_home() / "wallet.json"
+
+
+def get_settings_file() -> Path:
+    """Return the settings file."""
+    return get_home() / "settings.json"
+
+
+def get_themes() -> Path:
+    """Return the directory of the user's themes."""
+    return get_home() / "themes"
+
+
+def get_shipped_saves() -> Path:
+    """Return the directory of packaged runs."""
+    return _ROOT / "saves"
+
+
+def get_shipped_site() -> Path:
+    """Return the directory of the browser version, which exists if tools/build_site.py has built it.
+
+    A site that was built after the installation is in the folder from which chainroom was installed.
+    """
+    return list_site_folders()[0]
+
+
+def list_site_folders() -> list[Path]:
+    """Return the site, and then where to find the Solidity compiler, which a wheel leaves out of it."""
+    packaged = _ROOT / "try"
+    source = _find_source()
+    if source is None or not os.path.isfile(source / "try" / "index.html"):
+        return [packaged]
+    return [packaged, source / "try"] if packaged.is_dir() else [source / "try"]
+
+
+def _find_source() -> Path | None:
+    """Return the local folder from which chainroom was installed, as installers record it (PEP 610)."""
+    import json
+    from urllib.parse import urlsplit
+    from urllib.request import url2pathname
+
+    for record in _ROOT.glob("chainroom-*.dist-info/direct_url.json"):
+        with suppress(OSError, ValueError, KeyError):
+            url = urlsplit(json.loads(record.read_bytes())["url"])
+            if url.scheme == "file":
+                return Path(url2pathname(url.path))
+    return None
+
+
+def get_site() -> str:
+    """Return the URL of the browser version for shared links, from ``CHAINROOM_SITE``. Empty if unset."""
+    return os.environ.get("CHAINROOM_SITE", "").partition("#")[0].strip()
+
+
+def get_shipped_themes() -> Path:
+    """Return the directory of packaged themes."""
+    return _ROOT / "themes"
+
+
+def get_shipped_manual() -> Path:
+    """Return the directory of the manual."""
+    return _ROOT / "docs"
+
+
+def get_shipped_lessons() -> Path:
+    """Return the directory of the course."""
+    return _ROOT / "app" / "course" / "lessons"
+
+
+def get_shipped_scenarios() -> Path:
+    """Return the directory of packaged scenarios."""
+    return _ROOT / "chain" / "scenarios"

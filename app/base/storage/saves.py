@@ -1,0 +1,454 @@
+"""Saved runs, one file per run.
+
+``chain.replay`` defines the content (scenario, seed, commands, digests), which is an opaque JSON object here. Names are
+restricted so that none can refer to another directory. Packaged runs are read-only, and a user's run with the same name
+takes precedence. Saves contain signed transactions and public addresses but no keys or phrases, so they are not
+encrypted.
+
+A file that was copied into the folder may have any name. It is listed under the nearest valid one, and is renamed to
+that only when the program changes it.
+
+A file records when it was saved, because copying a folder changes the files' times. Tables of later releases are kept.
+"""
+
+import json
+import os
+import re
+import time
+import unicodedata
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from contextlib import AbstractContextManager
+from datetime import UTC, datetime
+from itertools import chain, count
+from pathlib import Path
+from typing import Any, NamedTuple
+from urllib.parse import unquote
+
+from tinydb import TinyDB
+
+from app.base.storage.atomic import (
+    BROKEN_LINK,
+    SHARED_MODE,
+    STANDARD_STREAM,
+    explain_errors,
+    read_whole,
+    write_new,
+    write_whole,
+)
+from app.base.storage.database import (
+    LIMIT_BYTES,
+    LOCK_TIMEOUT_S,
+    FileKind,
+    Notice,
+    Tables,
+    backup_of,
+    change_database,
+    delete_database,
+    get_document,
+    hold_file,
+    lock_file,
+    log_notice,
+    open_tables,
+    parse_tables,
+    put_document,
+    read_database,
+    write_tables,
+)
+from app.base.storage.errors import DamagedFile, ExistingFile, MissingFile, StorageError
+from app.base.storage.file_names import choose_free, find_name, list_files, remove_suffix
+from app.base.storage.installation import name_program
+from chain.errors import InvalidInput
+
+SaveDocument = dict[str, Any]
+"""A run as a JSON object, defined by ``chain.replay``."""
+
+_TABLE = "run"
+SAVE = FileKind("save", format=1, bare=("chainroom-run", _TABLE))
+SUFFIX = ".json"
+NAME_LIMIT = 64
+LAST = "last"
+"""Name of the most recently open run."""
+BEFORE = "before"
+"""Alias for the latest replaced run."""
+IMPORT_LIMIT_BYTES = LIMIT_BYTES
+CLASS_TABLE = "class"
+"""Table of an exported class that holds its encrypted keys. It is never copied into a save."""
+_CLASS_LETTERS = 20  # of the name of a class, in those of its saves
+_TIME_TABLE = "saved"
+_LATEST_S = 2**34  # a time that every system can convert
+_LEFT_AT = re.compile(r" (\d{4}-\d\d-\d\d \d\d\.\d\d( \d+)?$|\d\d? [A-Z][a-z]{2}( \d\d\.\d\d( \d+)?)?, )")
+"""The time in the names of replaced runs, at which they were left."""
+_KINDS = {"submit-transaction": "payment", "request-coins": "faucet request"}
+_KINDS |= dict.fromkeys(("double-spend", "turn-byzantine", "reorg"), "attack")
+"""What commands are called in the names of runs. Others are changes."""
+_RESERVED = {"con", "prn", "aux", "nul", *(f"{port}{number}" for port in ("com", "lpt") for number in range(10))}
+_TAKEN = "a save of this name exists already; it was not overwritten"
+_ALLOWED = f"1 to {NAME_LIMIT} letters, digits, spaces, '-', '_', ',' or '.', beginning with a letter or digit"
+
+
+class SaveEntry(NamedTuple):
+    """Summary of a saved run."""
+
+    name: str
+    path: Path
+    is_shipped: bool
+    size_bytes: int
+    changed_at: datetime
+    """When it was saved. For files that do not record this, their modification time."""
+    summary: Mapping[str, str | int]
+    """Short top-level values of the document, such as ``seed`` and ``rules_version``; empty if it is damaged."""
+    error: StorageError | None
+    """Why the file cannot be read, if so."""
+
+    @property
+    def problem(self) -> str | None:
+        """The message of ``error``, which names the file."""
+        return None if self.error is None else str(self.error)
+
+
+def check_name(name: str) -> str:
+    """Return the normalized name of a save. Raises InvalidInput if it is not a safe file name."""
+    name = unicodedata.normalize("NFC", name).removesuffix(SUFFIX)
+    is_plain = all(letter.isalnum() or letter in " -_.," for letter in name)
+    is_short = len(name) <= NAME_LIMIT and len(name.encode("utf-8", "replace")) <= 3 * NAME_LIMIT
+    if not (name and is_plain and is_short and name[0].isalnum() and name[-1] not in " .,"):
+        raise InvalidInput("name of a save", name, _ALLOWED)
+    if name.partition(".")[0].lower() in _RESERVED:
+        raise InvalidInput("name of a save", name, "any name that is not reserved by an operating system")
+    return name
+
+
+def fit_name(text: str) -> str:
+    """Return the valid name of a save that is nearest to any text: ``Ana's run (1)`` becomes ``Anas run 1``."""
+    if _is_name(text):
+        return text
+    letters = unicodedata.normalize("NFC", unquote(text))
+    letters = "".join(letter for letter in letters if letter not in "'’" and unicodedata.category(letter)[0] != "M")
+    words = re.findall(r"[\w,.-]+", letters.replace(SUFFIX, " json"))
+    name = " ".join(words).lstrip(" -_.,") or "run"
+    if name.partition(".")[0].lower().rstrip(" ,") in _RESERVED:
+        name = f"run {name}"
+    name = name[:NAME_LIMIT].encode()[: 3 * NAME_LIMIT - 8].decode(errors="ignore")  # with room for a number
+    return unicodedata.normalize("NFC", name).rstrip(" .,")
+
+
+def is_left(name: str) -> bool:
+    """Return whether a save has the name of a replaced run."""
+    return _LEFT_AT.search(name) is not None
+
+
+def build_stem(scenario: object) -> str:
+    """Return a scenario's name in a form that save names can begin with."""
+    plain = "".join(letter if letter.isalnum() or letter in "-_" else "-" for letter in str(scenario))
+    return plain.strip("-_")[: NAME_LIMIT - 24] or "run"
+
+
+def read_save_file(path: Path, limit_bytes: int = IMPORT_LIMIT_BYTES) -> SaveDocument:
+    """Read a run from any file. Raises MissingFile, DamagedFile, NewerFile, StorageError."""
+    return _get_run(open_save_file(path, limit_bytes), path)
+
+
+def encode_save(document: SaveDocument, other_tables: Tables | None = None) -> bytes:
+    """Return the content of a run's file."""
+    return write_tables({_TABLE: {"1": document}} | (other_tables or {}), SAVE)
+
+
+def open_save_file(path: Path, limit_bytes: int = IMPORT_LIMIT_BYTES) -> TinyDB:
+    """Read all tables of a save. Raises MissingFile, DamagedFile, NewerFile, StorageError."""
+    return open_tables(parse_tables(read_whole(path, limit_bytes), SAVE, str(path)))
+
+
+def get_other_tables(database: TinyDB) -> Tables:
+    """Return the tables of a save that this release doesn't know. Copies of the save keep them."""
+    tables = database.storage.read() or {}
+    return {name: table for name, table in tables.items() if name not in (_TABLE, _TIME_TABLE, CLASS_TABLE)}
+
+
+def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveEntry:
+    """Return the summary of a file, even if it is damaged. ``name`` is by default that of the file."""
+    summary = {}
+    failure = None
+    size_bytes = 0
+    changed_s = 0.0
+    try:
+        with explain_errors(path, "cannot be read: %s"):
+            status = path.stat() if os.path.exists(path) else path.lstat()
+            size_bytes = status.st_size
+            changed_s = status.st_mtime
+        database = open_save_file(path)
+        summary = _get_summary(_get_run(database, path))
+        saved_s = (get_document(database, _TIME_TABLE) or {}).get("at_s")
+        if isinstance(saved_s, int | float) and 0 <= saved_s < _LATEST_S:
+            changed_s = saved_s
+    except StorageError as error:
+        failure = error
+    changed_at = datetime.fromtimestamp(changed_s, UTC)
+    return SaveEntry(
+        name=name or remove_suffix(path.name, SUFFIX),
+        path=path,
+        is_shipped=is_shipped,
+        size_bytes=size_bytes,
+        changed_at=changed_at,
+        summary=summary,
+        error=failure,
+    )
+
+
+class _SaveFile(NamedTuple):
+    """Where a save is."""
+
+    name: str
+    path: Path
+    is_shipped: bool = False
+
+
+class Saves:
+    """The user's saved runs and the packaged ones."""
+
+    def __init__(self, directory: Path, shipped: Path | None = None, on_notice: Notice = log_notice) -> None:
+        self.directory = directory
+        self.shipped = shipped
+        self.on_notice = on_notice
+
+    def get_entries(self) -> list[SaveEntry]:
+        """Return all saves by name, the user's first, including damaged ones."""
+        entries = {entry.name: entry for entry in self._get_entries_in(self.shipped, is_shipped=True)}
+        entries |= {entry.name: entry for entry in self._get_entries_in(self.directory, is_shipped=False)}
+        return sorted(entries.values(), key=_get_position)
+
+    def get_own_entries(self) -> list[SaveEntry]:
+        """Return the user's part of ``get_entries``, without reading the shipped saves."""
+        return sorted(self._get_entries_in(self.directory, is_shipped=False), key=_get_position)
+
+    def get_entry(self, name: str) -> SaveEntry:
+        """Return the summary of a save. Raises MissingFile, InvalidInput."""
+        found = self._find(name)
+        return read_entry(found.path, found.name, is_shipped=found.is_shipped)
+
+    def is_own(self, name: str) -> bool:
+        """Return whether the user has a save of this name, as opposed to a packaged one."""
+        return os.path.lexists(self._get_path(name)) or name in _name_saves(self.directory)
+
+    def read(self, name: str) -> SaveDocument:
+        """Return a saved run.
+
+        Raises MissingFile, DamagedFile, NewerFile, StorageError, InvalidInput.
+        """
+        path = self._find(name).path
+        if path.is_symlink() and not os.path.exists(path):
+            raise MissingFile(BROKEN_LINK, path)
+        return _get_run(read_database(path, SAVE, self.on_notice), path)
+
+    def lock(self, name: str, timeout_s: float = LOCK_TIMEOUT_S) -> AbstractContextManager[None]:
+        """Keep others from changing a save between reading and writing it. Raises StorageError, InvalidInput."""
+        return hold_file(self._get_path(check_name(name)), timeout_s)
+
+    def read_other_tables(self, name: str) -> Tables:
+        """Return the tables of a save that this release doesn't know. Raises the same errors as ``read``."""
+        path = self._find(name).path
+        return get_other_tables(read_database(path, SAVE, self.on_notice))
+
+    def write(
+        self,
+        name: str,
+        document: SaveDocument,
+        *,
+        overwrite: bool = False,
+        saved_s: float | None = None,
+        other_tables: Tables | None = None,
+    ) -> Path:
+        """Save a run and return its file. An overwritten run is kept as the backup.
+
+        ``saved_s`` is the time to record, by default the present one if the run has changed.
+
+        Raises ExistingFile, StorageError, InvalidInput.
+        """
+        name = check_name(name)
+        path = self._get_path(name)
+        taken = ExistingFile(_TAKEN, path)
+        if not overwrite and self.is_own(name):
+            raise taken
+        if not os.path.lexists(path) and (copied := _name_saves(self.directory).get(name)):
+            _move(copied, path)
+        with change_database(path, SAVE, on_notice=self.on_notice) as database:
+            if not overwrite and database.tables():  # created by another process while we waited for the lock
+                raise taken
+            if saved_s is not None or not _is_same(get_document(database, _TABLE), document):
+                put_document(database, _TIME_TABLE, {"at_s": time.time() if saved_s is None else saved_s})
+            put_document(database, _TABLE, document)
+            database.storage.write((database.storage.read() or {}) | (other_tables or {}))
+        return path
+
+    def rename(self, name: str, new_name: str) -> None:
+        """Give one of the user's saves another name. Raises MissingFile, ExistingFile, StorageError, InvalidInput."""
+        found = self._find(name)
+        if found.path.is_symlink() and not found.is_shipped:  # it stays a link, and its target is not touched
+            new_name = check_name(new_name)
+            if self.is_own(new_name):
+                raise ExistingFile(_TAKEN, self._get_path(new_name))
+            _move(found.path, self._get_path(new_name))
+            return
+        with self.lock(found.name):
+            self.write(new_name, self.read(name), other_tables=self.read_other_tables(name))
+            self._delete(found)
+
+    def propose_name(self, document: SaveDocument, left_s: float, class_name: str = "") -> str:
+        """Return an unused name for a run that was left at a given time: ``classroom 22 Dec, 3 payments, 1 attack``."""
+        left = datetime.fromtimestamp(left_s).astimezone()
+        summary = _get_summary(document)
+        stem = build_stem(f"{class_name[:_CLASS_LETTERS]} {summary.get('scenario', '')}")
+        done = summary.get("done", "only watched")
+        day = f"{left.day} {left:%b}"
+        days = chain((day, f"{day} {left:%H.%M}"), (f"{day} {left:%H.%M} {number}" for number in count(2)))
+        names = (f"{stem} {day}, {done}"[:NAME_LIMIT].rstrip(" ,") for day in days)
+        return next(name for name in names if not self.is_own(name))
+
+    def export(self, name: str, target: Path, *, overwrite: bool = False, more: Tables | None = None) -> Path:
+        """Write a copy of a run to ``target``, a file or directory, with ``more`` tables. Return the file.
+
+        Raises MissingFile, DamagedFile, ExistingFile, StorageError, InvalidInput.
+        """
+        path = self._find(name).path
+        database = open_save_file(path)
+        data = encode_save(_get_run(database, path), get_other_tables(database) | (more or {}))
+        if target.is_dir():
+            target = target / path.name
+        if overwrite and str(target) != STANDARD_STREAM:
+            with lock_file(target):
+                write_whole(target, data, mode=SHARED_MODE)
+        else:
+            write_new(target, data, mode=SHARED_MODE)
+        return target
+
+    def choose_name(self, source: Path) -> str:
+        """Return the name for a file that is imported. One that had to be changed is never that of another save."""
+        name = fit_name(remove_suffix(source.name, SUFFIX))
+        if name == unicodedata.normalize("NFC", source.name).removesuffix(SUFFIX):
+            return name
+        return choose_free(name, [LAST, BEFORE, *_name_saves(self.directory)], NAME_LIMIT)
+
+    def import_file(self, source: Path, name: str | None = None, *, overwrite: bool = False) -> str:
+        """Import a run from a file. Return its name, by default that of ``choose_name``.
+
+        Raises MissingFile, DamagedFile, NewerFile, ExistingFile, StorageError, InvalidInput, with no changes made.
+        """
+        database = open_save_file(source)
+        document = _get_run(database, source)
+        name = self.choose_name(source) if name is None else check_name(name)
+        self.write(name, document, overwrite=overwrite, other_tables=get_other_tables(database))
+        return name
+
+    def delete(self, name: str) -> Path:
+        """Delete one of the user's saves and its backup. Raises MissingFile, StorageError, InvalidInput.
+
+        This is for a run that lives on under another name. app/run/erasing.py deletes a run with its copies.
+        """
+        found = self._find(name)
+        self._delete(found)
+        return found.path
+
+    def _delete(self, found: _SaveFile) -> None:
+        if found.is_shipped:
+            raise StorageError("this run is part of chainroom and cannot be deleted", found.path)
+        delete_database(found.path, self.on_notice)
+
+    def _get_path(self, name: str) -> Path:
+        return self.directory / f"{name}{SUFFIX}"
+
+    def _find(self, typed: str) -> _SaveFile:
+        """Return the save with a name, or with a file of that name."""
+        if typed != BEFORE and _is_name(typed) and os.path.lexists(self._get_path(typed)):  # spares listing the folder
+            return _SaveFile(typed, self._get_path(typed))
+        own = _name_saves(self.directory)
+        name = find_name(own, typed, SUFFIX) or check_name(typed)
+        if name == BEFORE:  # earlier releases kept only one replaced run, under this name
+            left = (other for other in own if other == BEFORE or is_left(other))
+            name = max(left, key=lambda other: read_entry(own[other]).changed_at, default=name)
+        path = own.get(name, self._get_path(name))
+        if os.path.lexists(path) or backup_of(path).exists():
+            return _SaveFile(name, path)
+        if self.shipped is not None and (self.shipped / path.name).exists():
+            return _SaveFile(name, self.shipped / path.name, is_shipped=True)
+        raise MissingFile(
+            f"{name}: there is no save of this name in {self.directory}; '{name_program()} saves list' lists them"
+        )
+
+    def _get_entries_in(self, directory: Path | None, *, is_shipped: bool) -> Iterator[SaveEntry]:
+        if directory is not None:
+            for name, path in _name_saves(directory).items():
+                yield read_entry(path, name, is_shipped=is_shipped)
+
+
+def _name_saves(directory: Path) -> dict[str, Path]:
+    """Return the files in a folder by the names of their saves. Raises StorageError."""
+    paths = list_files(directory, SUFFIX)
+    files = {path.stem: path for path in paths if path.suffix == SUFFIX and _is_name(path.stem)}
+    for path in sorted({*paths} - {*files.values()}):
+        name = fit_name(remove_suffix(path.name, SUFFIX))
+        files[choose_free(name, [LAST, BEFORE, *files], NAME_LIMIT)] = path
+    return files
+
+
+def _move(path: Path, target: Path) -> None:
+    with explain_errors(path, "cannot be renamed: %s", is_writing=True):
+        path.rename(target)
+
+
+def _get_position(entry: SaveEntry) -> tuple[bool, str, str]:
+    return entry.is_shipped, entry.name.lower(), entry.name
+
+
+def _is_name(text: str) -> bool:
+    try:
+        return check_name(text) == text
+    except InvalidInput:
+        return False
+
+
+def _is_same(saved: SaveDocument | None, document: SaveDocument) -> bool:
+    """Return whether two runs are written alike. Tuples are read back as lists, so ``==`` can't tell."""
+    return (
+        saved is not None
+        and saved.get("digest") == document.get("digest")
+        and json.dumps(saved) == json.dumps(document)
+    )
+
+
+def _get_run(database: TinyDB, path: Path) -> SaveDocument:
+    document = get_document(database, _TABLE)
+    if document is None:
+        raise DamagedFile("contains no run", path)
+    return document
+
+
+def _get_summary(document: SaveDocument) -> dict[str, str | int]:
+    scenario = document.get("scenario")
+    named = document
+    if isinstance(scenario, dict):
+        named = document | {"scenario": scenario.get("name"), "description": scenario.get("description")}
+        named["done"] = _describe_activity(document)
+        consensus = scenario.get("consensus")
+        named["protocol"] = consensus.get("protocol") if isinstance(consensus, dict) else None
+    return {
+        key: value
+        for key, value in named.items()
+        if (isinstance(value, str) and len(value) <= 240) or isinstance(value, int)
+    }
+
+
+def _describe_activity(document: SaveDocument) -> str | None:
+    """Return what was done in a run: ``3 payments, 1 attack``. None if nothing was, or the run is damaged."""
+    try:
+        counts = Counter(_KINDS.get(entry["command"]["command"], "change") for entry in document["commands"])
+        counts["bookmark"] = len(document["bookmarks"])
+    except (KeyError, TypeError):
+        return None
+    parts = []
+    kinds = [kind for kind in ("payment", "attack", "change", "bookmark") if counts[kind]]
+    for kind in kinds or ["faucet request"]:  # only worth a mention if nothing else was done
+        if counts[kind] == 1:
+            parts.append(f"1 {kind}")
+        elif counts[kind] > 1:
+            parts.append(f"{counts[kind]} {kind}s")
+    return ", ".join(parts) or None

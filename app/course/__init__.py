@@ -1,0 +1,1 @@
+"""The course: its lessons, the driver that plays them, and homework."""

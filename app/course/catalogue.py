@@ -1,0 +1,378 @@
+"""Finding and reading lessons: those of the course, the user's own, and files that are opened by their path.
+
+A run names its lesson (``lesson-forks``), so that it can be continued and graded, with the edition of the course that
+it belongs to. A file that was opened by its path is copied into the data directory, and the run names that copy
+(``lesson-mine@1f3a9c07``). So is a file that came in a link. Its work is limited until the user trusts it.
+"""
+
+import os
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import suppress
+from functools import cache
+from hashlib import sha256
+from pathlib import Path
+from typing import Final, TypeVar
+
+import msgspec
+from msgspec.structs import replace
+
+from app.base.storage.atomic import SHARED_MODE, make_directory, write_new
+from app.base.storage.database import Notice
+from app.base.storage.errors import MissingFile, StorageError
+from app.base.storage.file_names import find_name, has_suffix, name_files, remove_suffix
+from app.base.storage.paths import get_home, get_shipped_lessons
+from app.base.storage.saves import fit_name
+from app.base.storage.texts import read_text
+from app.course import editions
+from app.course.lesson import Lesson, parse_scenario_name
+from app.course.validation import InvalidLesson, parse_lesson
+from chain.errors import ChainroomError
+from chain.rules_version import RULES_VERSION
+from chain.simulation.simulation import Simulation
+from chain.toml_reader import TomlReader
+
+COURSE: Final = get_shipped_lessons()
+UNITS: Final = COURSE.with_name("units")
+SUFFIX: Final = ".toml"
+MAX_BYTES: Final = 64 * 1024
+UNNUMBERED: Final = 1000
+UNTRUSTED: Final = "untrusted"
+"""An empty file beside the copy of a lesson that came in a link."""
+SLOW_LESSON: Final = "This lesson came in a link, and needs a lot of computing."
+
+
+class Heading(msgspec.Struct, frozen=True):
+    """The fields of a lesson that lists show and search."""
+
+    name: str
+    title: str
+    idea: str
+    kind: str = "lesson"
+    words: str = ""
+    number: int | None = None
+    part: str = ""
+
+
+Listed = TypeVar("Listed", Lesson, Heading)
+
+
+class Task(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A task of an exam: one step of a lesson, played alone from that lesson's start."""
+
+    lesson: str
+    step: int
+    """From 1."""
+    text: str | None = None
+    task: str | None = None
+    says: str | None = None
+    """These three replace the step's words where those rely on the rest of its lesson."""
+
+
+class Unit(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A part of the course, which ends with an exam."""
+
+    title: str
+    question: str
+    objectives: tuple[str, ...]
+    reading: tuple[str, ...]
+    lessons: tuple[str, ...]
+    """Their names, in order."""
+    exam: tuple[Task, ...] = ()
+    key: str = ""
+    """The name of its file, without the number."""
+
+    @property
+    def exam_name(self) -> str:
+        """What links and commands call its exam."""
+        return f"exam-{self.key}"
+
+    @property
+    def exam_title(self) -> str:
+        """What people call its exam."""
+        return f"Exam: {self.title}"
+
+    @property
+    def task_names(self) -> tuple[str, ...]:
+        """The names under which the tasks of its exam are found as lessons."""
+        return tuple(f"{self.exam_name}-{number}" for number in range(1, len(self.exam) + 1))
+
+
+@cache
+def read_units() -> tuple[Unit, ...]:
+    """Return the units in the order of the course."""
+    return tuple(_read_unit(path) for path in sorted(UNITS.glob("[0-9]*.toml")))
+
+
+@cache
+def read_short_path() -> Unit:
+    """Return the few lessons that the course offers first. Each also belongs to one of the units."""
+    return _read_unit(UNITS / "short-path.toml")
+
+
+def _read_unit(path: Path) -> Unit:
+    return replace(msgspec.toml.decode(path.read_bytes(), type=Unit), key=path.stem.lstrip("0123456789-"))
+
+
+def list_exams() -> dict[str, Unit]:
+    """Return the units by the names of their exams."""
+    return {unit.exam_name: unit for unit in read_units() if unit.exam}
+
+
+def list_tasks() -> dict[str, Unit]:
+    """Return the units by the names of their exams' tasks."""
+    return {name: unit for unit in read_units() for name in unit.task_names}
+
+
+def choose_next(names: Sequence[str], finished: Collection[str], present: str = "") -> str:
+    """Return the next open lesson or exam: of the short path, until it is finished or has been left."""
+    short_path = [name for name in read_short_path().lessons if name in names]
+    visited = {*finished, present} - {""}
+    route = short_path if visited < set(short_path) else [*_add_exams(names)]
+    start = route.index(present) + 1 if present in route else 0
+    return next((name for name in route[start:] + route[:start] if name not in visited), route[start % len(route)])
+
+
+def _add_exams(names: Sequence[str]) -> Iterator[str]:
+    exams = {unit.lessons[-1]: name for name, unit in list_exams().items()}
+    for name in names:
+        yield name
+        if name in exams:
+            yield exams[name]
+
+
+def get_own() -> Path:
+    """Return the folder of the user's own lessons."""
+    return get_home() / "lessons"
+
+
+def find_own_lessons() -> dict[str, Path]:
+    """Return the files of the user's own lessons by name."""
+    return name_files(get_own(), SUFFIX)
+
+
+def find_lessons(rules_version: int = RULES_VERSION) -> dict[str, Path]:
+    """Return the files of all lessons by name. The user's own replace shipped ones of the same name."""
+    kept = editions.get_edition(rules_version).folder
+    shipped = editions.FOLDER / kept if kept else COURSE
+    return {path.stem: path for path in sorted(shipped.glob(f"*{SUFFIX}"))} | find_own_lessons()
+
+
+def find_names() -> dict[str, Path]:
+    """Return the file that each name opens. A lesson that has left the course stays as it was last released."""
+    files: dict[str, Path] = {}
+    for edition in editions.read_editions():
+        files |= find_lessons(edition.rules)
+    return files
+
+
+def list_headings(on_problem: Notice = lambda _: None) -> list[Heading]:
+    """Return the headings of the valid lessons in course order. ``on_problem`` is told of each other file."""
+    return _read_in_order(_read_heading, on_problem)
+
+
+def iter_lessons(on_problem: Notice = lambda _: None) -> Iterator[Lesson]:
+    """Yield the valid lessons in course order. ``on_problem`` is told of each other file."""
+    yield from _read_in_order(read_lesson, on_problem)
+
+
+def _read_in_order(read: Callable[[Path], Listed], on_problem: Notice) -> list[Listed]:
+    lessons = []
+    for path in find_lessons().values():
+        try:
+            lessons.append(read(path))
+        except ChainroomError as error:
+            reason = error.describe() if isinstance(error, StorageError) else str(error)
+            on_problem(f"A lesson can't be read. {reason.splitlines()[0]}")  # "lesson check" has all mistakes
+    return sorted(lessons, key=_get_position)
+
+
+def _get_position(lesson: Lesson | Heading) -> tuple[bool, int, str]:
+    return not lesson.part, UNNUMBERED if lesson.number is None else lesson.number, lesson.name
+
+
+def _is_shipped(path: Path) -> bool:
+    return path.parent == COURSE or path.parent.parent == editions.FOLDER
+
+
+def _read_heading(path: Path) -> Heading:
+    """Of a shipped lesson, parse only the keys above its first table."""
+    if not _is_shipped(path):
+        return msgspec.convert(read_lesson(path), Heading, from_attributes=True)
+    with TomlReader(InvalidLesson, read_text(path, MAX_BYTES).partition("\n[")[0], path.name) as reader:
+        heading = reader.convert(reader.parse() | {"name": path.stem}, Heading)
+    return _number(heading)
+
+
+def read_lesson(path: Path, *, checks_shipped: bool = False) -> Lesson:
+    """Read and check a file. Raises MissingFile, StorageError, InvalidLesson.
+
+    Checking takes far longer than reading, so shipped lessons are left to the tests and to ``lesson check``.
+    """
+    is_trusted = _is_shipped(path) and not checks_shipped
+    lesson = parse_lesson(read_text(path, MAX_BYTES), path, is_trusted=is_trusted)
+    return _number(replace(lesson, name=_name_lesson(path)))
+
+
+def _name_lesson(path: Path) -> str:
+    """Return what the lesson in a file is called."""
+    if path.suffix == SUFFIX and path.name.isprintable():
+        return path.stem
+    listed = (name for name, own in find_own_lessons().items() if own == path)
+    return next(listed, remove_suffix(path.name, SUFFIX))
+
+
+def _number(lesson: Listed) -> Listed:
+    """Add a lesson's position in the course, if it has one."""
+    course = [(name, unit.title) for unit in read_units() for name in unit.lessons]
+    for number, (name, title) in enumerate(course):
+        if name == lesson.name:
+            return replace(lesson, number=number, part=title)
+    return lesson
+
+
+def _read_task(name: str) -> Lesson:
+    """Return a task of an exam as a lesson with one step, and without hints or questions."""
+    unit = list_tasks()[name]
+    index = unit.task_names.index(name)
+    task = unit.exam[index]
+    source = read_lesson(COURSE / f"{task.lesson}.toml")
+    step = source.step[task.step - 1]
+    step = replace(
+        step,
+        text=step.text if task.text is None else task.text,
+        task=task.task or step.task,
+        goal=step.goal | {"says": task.says or step.goal["says"]},
+        hints=(),
+        practice=False,
+    )
+    return Lesson(
+        title=f"Exam task {index + 1} of {len(unit.exam)}",
+        idea=unit.question,
+        step=(step,),
+        kind="exam",
+        rules=source.rules,
+        scenario=source.scenario,
+        seed=source.seed,
+        random_seed=True,
+        dice=source.dice,
+        settings=source.settings,
+        before=source.before,
+        begin=source.begin,
+        wrong=tuple(replace(wrong, step=1) for wrong in source.wrong if wrong.step == task.step),
+        name=name,
+        exam=unit.exam_name,
+    )
+
+
+def is_known(name: str) -> bool:
+    """Return whether a name, without being a path, opens a lesson or a task of an exam."""
+    return name in find_names() or name in list_tasks()
+
+
+def find_lesson(name: str, *, checks_shipped: bool = False) -> Lesson:
+    """Return a lesson by its name or path. Raises MissingFile and the errors of ``read_lesson``."""
+    if _is_path(name):
+        return read_lesson(Path(name), checks_shipped=checks_shipped)
+    return find_listed_lesson(name, checks_shipped=checks_shipped)
+
+
+def find_listed_lesson(name: str, *, checks_shipped: bool = False) -> Lesson:
+    """Return a lesson by a name that is never taken for a path. Raises the errors of ``find_lesson``."""
+    if name in list_tasks():
+        return _read_task(name)
+    files = find_names()
+    listed = find_name(files, name, SUFFIX)
+    if listed is None:
+        raise MissingFile(f"{name}: there is no lesson with this name. Choose one of {', '.join(find_lessons())}")
+    return read_lesson(files[listed], checks_shipped=checks_shipped)
+
+
+def _is_path(name: str) -> bool:
+    """Return whether an argument is a path. The names of lessons take precedence."""
+    return (has_suffix(name, SUFFIX) or os.path.isfile(name)) and not is_known(name)
+
+
+def adopt_lesson(name: str) -> Lesson:
+    """Return a lesson that is about to be started. If ``name`` is a path, keep a copy for the runs of that lesson."""
+    if not _is_path(name):
+        return find_lesson(name)
+    lesson = adopt_text(_name_lesson(Path(name)), read_text(Path(name), MAX_BYTES))
+    trust_lesson(lesson)
+    return lesson
+
+
+def adopt_text(name: str, text: str, *, is_from_link: bool = False) -> Lesson:
+    """Check the text of a lesson, and keep a copy for its runs. Raises InvalidLesson, StorageError."""
+    data = text.encode()
+    fingerprint = sha256(data).hexdigest()[:8]
+    lesson = parse_lesson(text, Path(f"{name}{SUFFIX}"))
+    copy = _get_folder(fingerprint) / f"{fit_name(name)}{SUFFIX}"  # the name may be from another system
+    if not copy.exists():
+        is_new = not copy.parent.exists()
+        make_directory(copy.parent)
+        if is_from_link and is_new:
+            write_new(copy.with_name(UNTRUSTED), b"", mode=SHARED_MODE)
+        write_new(copy, data, mode=SHARED_MODE)
+    return _number(replace(lesson, name=name, fingerprint=fingerprint))
+
+
+def _find_copy(name: str, fingerprint: str) -> Path | None:
+    """Return a copy of ``adopt_text``. Earlier releases stored it under the lesson's own name."""
+    copies = name_files(_get_folder(fingerprint), SUFFIX)
+    return copies.get(name) or copies.get(fit_name(name))
+
+
+def _get_folder(fingerprint: str) -> Path:
+    return get_own() / "opened" / fingerprint
+
+
+def explain_limit(lesson: Lesson) -> str:
+    """Return what to say if a lesson needs much work and nobody can be asked; empty if its work is not limited."""
+    sign = _get_folder(lesson.fingerprint) / UNTRUSTED
+    if not (lesson.fingerprint and sign.exists()):
+        return ""
+    return f"{SLOW_LESSON} To go on anyway, delete the file {sign}, and open the lesson again."
+
+
+def trust_lesson(lesson: Lesson) -> None:
+    """Let a lesson from a link compute as much as it needs, from now on."""
+    with suppress(OSError):  # the user is then asked again
+        (_get_folder(lesson.fingerprint) / UNTRUSTED).unlink()
+
+
+def find_own_file(lesson: Lesson) -> Path | None:
+    """Return the file of a lesson that other computers don't have; None for one of the course."""
+    return _find_copy(lesson.name, lesson.fingerprint) if lesson.fingerprint else find_own_lessons().get(lesson.name)
+
+
+def read_own_text(lesson: Lesson) -> str:
+    """Return the text of a lesson that other computers don't have; empty for one of the course."""
+    path = find_own_file(lesson)
+    return read_text(path, MAX_BYTES) if path else ""
+
+
+def find_lesson_of(simulation: Simulation) -> Lesson:
+    """Return the lesson that a run belongs to. Raises the errors of ``find_named_lesson``."""
+    return find_named_lesson(simulation.scenario.name, simulation.rules_version)
+
+
+def find_named_lesson(scenario_name: str, rules_version: int) -> Lesson:
+    """Return the lesson that a scenario is named after. Raises MissingFile and the errors of ``read_lesson``.
+
+    Runs come from other people, so the name in a run is never used as a path.
+    """
+    return find_known_lesson(*parse_scenario_name(scenario_name), rules_version)
+
+
+def find_known_lesson(name: str, fingerprint: str, rules_version: int = RULES_VERSION) -> Lesson:
+    """Return a lesson by its name, or its copy if it has a fingerprint. Raises the errors of ``find_named_lesson``."""
+    if name in list_tasks() and not fingerprint:
+        return _read_task(name)
+    if fingerprint:
+        path = _find_copy(name, fingerprint) or find_own_lessons().get(name)
+    else:
+        path = find_lessons(rules_version).get(name)
+    if path is not None:
+        return _number(replace(read_lesson(path), name=name, fingerprint=fingerprint))
+    advice = f"Add its file at the teacher's desk, or in a terminal to {get_own()}"
+    raise MissingFile(f"the lesson '{name}' is not on this computer. {advice}")

@@ -1,0 +1,127 @@
+"""The figures of the step that a learner is at, and what a gesture on them does."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+
+from msgspec.structs import replace
+
+from app.course.driver import LessonRun
+from app.course.lesson import Step, Values
+from app.course.probe import Probe
+from app.course.subjects import read_subject
+from app.course.subjects.subject import Moment, Phase
+from app.figures.model import Control, Entries, Figure, Pick
+from chain.errors import CommandRefused, InvalidInput
+
+
+def list_figures(run: LessonRun, entries: Entries | None = None) -> list[Figure]:
+    """Return the step's figure, and the small one beside it if it has one; with ``entries``, as those would make it."""
+    moment = build_moment(run, entries)
+    step = moment.step
+    tables = [step.afterwards] if step.afterwards and not moment.is_open else [step.figure, step.beside]
+    figures = [read_subject(table).build(moment) for table in tables if table]
+    return figures if moment.is_open and not run.is_missed else [_drop_inputs(figure, step) for figure in figures]
+
+
+def build_moment(run: LessonRun, entries: Entries | None = None) -> Moment:
+    """Return what the figures are computed from."""
+    progress = run.progress
+    index = run.seen
+    step = run.lesson.step[index]
+    ends = [progress.begin_us, *(mark.time_us for mark in progress.reached), run.session.now_us]
+    probe = Probe(run.world, ends[index], ends[index + 1], progress.begin_us, too_much=progress.too_much)
+    present = progress.build_starts(run.world, index) | _find_committed(run) | run.entries
+    entries = present if entries is None else entries
+    phase = _find_phase(run)
+    return Moment(
+        step=step,
+        phase="trying" if phase == "refused" and entries != present else phase,  # any gesture ends a refusal
+        entries=entries,
+        probe=probe._replace(fields=_read_values(step, entries)),
+        simulation=run.session.simulation,
+        is_challenge=run.lesson.kind != "lesson",
+        memo=run.memo,
+    )
+
+
+def _find_phase(run: LessonRun) -> Phase:
+    progress = run.progress
+    if run.seen < len(progress.reached):
+        return "done"
+    if progress.setback:
+        return "failed"
+    if progress.attempt is not None:
+        return "running"
+    return "refused" if progress.objection else "trying"
+
+
+def _find_committed(run: LessonRun) -> Values:
+    """Return the entries of an attempt, which may have been begun before a restart or in another front end."""
+    marks = (mark for mark in run.marks if mark.step == run.seen + 1 and mark.kind in ("try", "step"))
+    return next((mark.fields for mark in marks if mark.fields), {})
+
+
+def _read_values(step: Step, entries: Entries) -> Values:
+    """Return what the entries stand for, as far as they are complete."""
+    values = dict(entries)
+    for field in step.input:
+        with suppress(InvalidInput):
+            values[field.key] = field.read(entries.get(field.key, ""))
+    return values
+
+
+def _drop_inputs(figure: Figure, step: Step) -> Figure:
+    """Return a figure whose entries are committed. The controls for looking around stay."""
+    keys = {field.key for field in step.input}
+    controls = (control for control in figure.controls if not (control.keys & keys or commits(control)))
+    return replace(figure, controls=tuple(controls))
+
+
+def commits(control: Control) -> bool:
+    """Return whether using a control also presses the step's button."""
+    return isinstance(control, Pick) and control.commits
+
+
+def find_control(figures: Sequence[Figure], control_id: str) -> Control | None:
+    """Return a control of some figures."""
+    return next(filter(None, (figure.find_control(control_id) for figure in figures)), None)
+
+
+def touch(run: LessonRun, control_id: str, value: str = "") -> None:
+    """Use a control. One that has gone, as for the second of a double tap, does nothing.
+
+    Raises InvalidInput for a value that it doesn't take, and the errors of ``LessonRun.commit`` if it commits.
+    """
+    if run.stage not in ("step", "reached"):
+        return
+    control = find_control(list_figures(run), control_id)
+    if control is not None:
+        use(run, control, value)
+
+
+def use(run: LessonRun, control: Control, value: str = "") -> None:
+    """Use a control of the present figures. Raises the errors of ``touch``."""
+    run.entries |= control.apply(value)
+    if not run.is_missed:
+        run.progress.objection = ""
+    if commits(control):
+        commit(run)
+
+
+def commit(run: LessonRun) -> None:
+    """Press the step's button. A wrong answer is no error here: the figure shows it, with the objection."""
+    try:
+        run.commit()
+    except CommandRefused:
+        if not run.progress.objection:
+            raise
+
+
+def is_complete(step: Step, entries: Entries) -> bool:
+    """Return whether some entries fill all inputs of a step."""
+    try:
+        step.parse_entries(entries)
+    except InvalidInput:
+        return False
+    # An empty entry would pass for a choice that stands for no action.
+    return all(entries.get(field.key) for field in step.input if field.choices and field.least)

@@ -1,0 +1,157 @@
+"""Which lessons a learner has finished or begun, read from the saved runs.
+
+Tabs, imports and going back leave several saves of one attempt. The furthest of them counts, with the misses and the
+help that any of them records.
+"""
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+import msgspec
+
+from app.base.storage.saves import SaveDocument, Saves
+from app.course.catalogue import list_tasks
+from app.course.lesson import Lesson, get_saved_student, get_scenario_name
+from app.course.marks import Independence, compute_independence, find_first
+from app.run.lesson_marks import Mark, read_mark, read_marks
+from app.run.session import LESSON
+from chain.errors import ChainroomError
+from chain.replay import Bookmark
+
+HELP: Final = ("retry", "hint", "shown")
+PRECEDENCE: Final = ("wrong", "shown", "right", "open")
+"""Of the verdicts that several saves have on the first answer to a step."""
+
+
+class SavedAttempt(NamedTuple):
+    """A save of a lesson."""
+
+    lesson: str
+    """With its fingerprint, if it has one."""
+    student: str
+    seed: int
+    save: str
+    marks: list[Mark]
+
+    @property
+    def steps(self) -> int:
+        """How many are complete."""
+        return max((mark.step for mark in self.marks if mark.kind == "step"), default=0)
+
+    @property
+    def is_done(self) -> bool:
+        """Whether all steps are complete."""
+        return any(mark.kind == "step" and mark.step == mark.steps for mark in self.marks)
+
+    @property
+    def is_reviewed(self) -> bool:
+        """Whether the last question is answered."""
+        return find_first(self.marks, "review") is not None
+
+
+def read_attempts(saves: Saves, only_seed: int | None = None) -> list[SavedAttempt]:
+    """Return the learner's saves of lessons, newest first."""
+    attempts = []
+    entries = [entry for entry in saves.get_own_entries() if entry.problem is None]
+    for entry in sorted(entries, key=lambda entry: entry.changed_at, reverse=True):
+        if not (scenario := str(entry.summary.get("scenario", ""))).startswith(LESSON):
+            continue
+        if only_seed not in (None, entry.summary.get("seed")):
+            continue
+        try:
+            document = saves.read(entry.name)
+            marks = read_saved_marks(document)
+            seed = msgspec.convert(document.get("seed"), int)
+        except (ChainroomError, msgspec.ValidationError):
+            continue
+        lesson = scenario.removeprefix(LESSON)
+        attempts.append(SavedAttempt(lesson, get_saved_student(document), seed, entry.name, marks))
+    return attempts
+
+
+def read_history(attempts: Sequence[SavedAttempt]) -> tuple[dict[str, Independence], SavedAttempt | None]:
+    """Return the finished lessons, each with its best mark, and the lesson left unfinished most recently."""
+    finished: dict[str, Independence] = {}
+    lessons = [attempt for attempt in attempts if attempt.lesson not in list_tasks()]
+    for attempt in lessons:
+        if attempt.is_done:
+            earlier = finished.get(attempt.lesson, Independence.SHOWN)
+            finished[attempt.lesson] = min(earlier, compute_independence(attempt.marks), key=list(Independence).index)
+    latest = next((attempt for attempt in lessons if attempt.lesson not in finished), None)
+    return finished, find_furthest(attempts, latest.lesson, latest.student) if latest else None
+
+
+def find_seed(attempts: Sequence[SavedAttempt], name: str) -> int | None:
+    """Return the seed of the latest attempt that is not homework. The tasks of an exam share theirs."""
+    unit = list_tasks().get(name)
+    names = unit.task_names if unit else (name,)
+    return next((attempt.seed for attempt in attempts if attempt.lesson in names and not attempt.student), None)
+
+
+def find_furthest(attempts: Sequence[SavedAttempt], name: str, student: str) -> SavedAttempt | None:
+    """Return how far a student has got. Without one, only the latest attempt counts, so that it can be done again."""
+    named = [attempt for attempt in attempts if (attempt.lesson, attempt.student) == (name, student)]
+    seed = find_seed(attempts, name) if named else None
+    own = [attempt for attempt in named if student or attempt.seed == seed]
+    if not own:
+        return None
+    furthest = max(own, key=lambda attempt: (attempt.steps, attempt.is_reviewed))  # the newest of equals
+    others = [mark for attempt in own if attempt.seed == furthest.seed for mark in attempt.marks]
+    return furthest._replace(marks=add_misses(furthest.marks, others))
+
+
+def add_misses(marks: list[Mark], others: list[Mark]) -> list[Mark]:
+    """Return some marks with the help that others record, the worst first answer to each step, and the first review.
+
+    ``others`` are those of saves, newest first.
+    """
+    answers = [mark for mark in (*marks, *others) if mark.kind == "first"]
+    worst: dict[int, Mark] = {}
+    for answer in sorted(answers, key=lambda answer: PRECEDENCE.index(answer.verdict)):
+        worst.setdefault(answer.step, answer)
+    gathered = [mark for mark in marks if mark.kind != "first" or mark == worst[mark.step]]
+    reviews = [mark for mark in (*marks, *others) if mark.kind == "review"][-1:]
+    gathered = [mark for mark in gathered if mark.kind != "review" or mark in reviews]
+    for mark in (*worst.values(), *reviews, *(mark for mark in others if mark.kind in HELP)):
+        if mark not in gathered:
+            gathered.append(mark)
+    return gathered
+
+
+def is_ahead(marks: list[Mark], own: list[Mark]) -> bool:
+    """Return whether some marks have progress, a miss or help that one's own lack."""
+    theirs, ours = (sum(mark.kind in ("step", "review") for mark in either) for either in (marks, own))
+    lasting = (mark for mark in marks if mark.kind in HELP or mark.verdict in ("wrong", "shown"))
+    return theirs > ours or any(mark not in own for mark in lasting)
+
+
+def read_saved_marks(document: SaveDocument) -> list[Mark]:
+    """Return the marks of a save. Raises ValidationError."""
+    return read_marks(msgspec.convert(document.get("bookmarks", ()), list[Bookmark]))
+
+
+def get_full_name(lesson: Lesson) -> str:
+    """Return what the saves of a lesson call it."""
+    return get_scenario_name(lesson).removeprefix(LESSON)
+
+
+def replace_marks(bookmarks: list[Bookmark], marks: list[Mark]) -> list[Bookmark]:
+    """Return a run's bookmarks with these marks in place of its own; the same list if it lacks none of them."""
+    present = read_marks(bookmarks)
+    lacking = [mark.build_bookmark() for mark in marks if mark not in present]
+    kept = [bookmark for bookmark in bookmarks if read_mark(bookmark) in (None, *marks)]
+    return sorted([*kept, *lacking], key=lambda bookmark: bookmark.time_us) if lacking else bookmarks
+
+
+def gather_attempt(saves: Saves, attempts: Sequence[SavedAttempt], lesson: Lesson, student: str) -> str:
+    """Give the furthest save the misses and help of the others, and return its name, or "". Raises StorageError."""
+    furthest = find_furthest(attempts, get_full_name(lesson), student)
+    if furthest is None:
+        return ""
+    with saves.lock(furthest.save):
+        document = saves.read(furthest.save)
+        bookmarks = msgspec.convert(document.get("bookmarks", ()), list[Bookmark])
+        if (updated := replace_marks(bookmarks, furthest.marks)) is not bookmarks:
+            gathered = document | {"bookmarks": msgspec.to_builtins(updated)}
+            saves.write(furthest.save, gathered, overwrite=True, other_tables=saves.read_other_tables(furthest.save))
+    return furthest.save

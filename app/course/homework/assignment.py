@@ -1,0 +1,57 @@
+"""Homework: each student has a seed derived from their name, so that no two get the same run."""
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+from unicodedata import normalize
+
+from app.course.catalogue import explain_limit
+from app.course.history import SavedAttempt, find_seed
+from app.course.lesson import Lesson, prepare_start, roll_seed
+from app.course.students import iter_seeds
+from app.run.sharing import is_line
+from chain.errors import InvalidInput
+from chain.simulation.simulation import Simulation
+from chain.work import WORK_PER_S, Job, finish, limit_job
+
+START_WORK: Final = 15 * WORK_PER_S
+"""What a lesson from a link may compute before its first step without asking."""
+
+
+class Assignment(NamedTuple):
+    """A lesson and, if it is homework, whose."""
+
+    lesson: Lesson
+    student: str = ""
+
+    def prepare_start(self, seed: int | None = None) -> Job[Simulation]:
+        """Compute a new run. Homework has the student's seed, whatever is asked for.
+
+        Raises ChainroomError. After TooMuchWork, front ends ask whether to trust the lesson, and then begin again.
+        """
+        if self.student:
+            seed = choose_seed(self.lesson, self.student)
+        elif seed is None:
+            seed = roll_seed(self.lesson)
+        job = prepare_start(self.lesson, seed, self.student)
+        refusal = explain_limit(self.lesson)
+        return limit_job(job, START_WORK, refusal) if refusal else job
+
+    def prepare_next_start(self, attempts: Sequence[SavedAttempt]) -> Job[Simulation]:
+        """Compute a new run that has no save yet. A task joins the latest sitting of its exam."""
+        return self.prepare_start(find_seed(attempts, self.lesson.name) if self.lesson.exam else None)
+
+    def build_start(self, seed: int | None = None) -> Simulation:
+        """Return a new run at once. Raises ChainroomError."""
+        return finish(self.prepare_start(seed))
+
+
+def parse_student(text: str) -> str:
+    """Return a name as seeds are derived from it, however it was typed."""
+    return " ".join(normalize("NFC", text).split())
+
+
+def choose_seed(lesson: Lesson, student: str) -> int:
+    """Return a student's seed. Raises InvalidInput if the lesson can't be homework."""
+    if is_line(lesson.scenario):
+        raise InvalidInput("lesson", lesson.name, "one that begins with a scenario. A moment has the same seed for all")
+    return next(iter_seeds(lesson.name, student))

@@ -1,0 +1,273 @@
+"""Class lists, as exported by school software or typed by teachers. The columns with names are detected.
+
+Columns are separated by commas, semicolons or tabs, and identified by their heading. Without one, a column holds names
+if most of its cells have letters but no digits or @, and few cells repeat. All of this is guesswork, so the notes name
+the columns that were used, every row that was left out, and the rows that were kept in doubt.
+"""
+
+import re
+from itertools import count
+from pathlib import Path
+from typing import Final, NamedTuple
+
+from app.base.storage.errors import StorageError
+from app.course.homework.list_table import ListRow, ListTable, read_table, to_plain_lines
+
+HEADINGS: Final = {
+    "last": r"last|family|sur|famille|(sur|long|lang|nach|familien|zu)namen?|apellidos?|cognome|achternaam|efternamn|"
+    r"etternavn|efternavn|nazwisko|sobrenome|příjmení|soyad[ıi]?|vezetéknév|sukunimi|фамилия|прізвище|επώνυμο|姓|"
+    r"姓氏|苗字|성|họ|priezvisko|prezime|priimek|pavardė|uzvārds|perekonnanimi|apelido",
+    "first": r"first|given|fore|preferred|forenames?|(vor|ruf)namen?|pr[ée]noms?|nombres?|nome|voornaam|roepnaam|"
+    r"förnamn|fornavn|imi[ęe]|jméno|ad[ıi]?|keresztnév|utónév|etunimi|имя|ім|όνομα|名|"
+    r"tên|meno|ime|vardas|vārds|eesnimi|prenume",
+    "whole": r"(schüler)?namen?|names|nom|naam|namn|navn|név|nimi|фио|姓名|"
+    r"піб|ονοματεπώνυμο|氏名|名前|名字|이름|성명|الاسم|اسم|نام|שם|nama|nume|isim",
+    "person": r"students?|pupils?|participants?|learners?|schülers?|schülerin(nen)?|[ée]l[èe]ves?|alumn[oa]s?|"
+    r"alunn[io]|alunos?|uczeń|teilnehmer(innen)?|学生|生徒|학생|الطالب|ученик|öğrenci|siswa",
+    "": r"full|legal|display|required|in|innen|des?|l|s|я|and|und|et|y|e|và|đệm|الكامل|מלא|lengkap|completo?|complet|"
+    r"vollständiger",
+}
+"""Words in the headings of columns with names, as in “Apellidos y nombre”."""
+ALSO_NAMES: Final = r"adi|sur|given|last|first|fore|nimi|ime|meno|nama"
+"""Headings that people are called, too. They count only beside another heading."""
+NOBODY: Final = (
+    r"(due )?date|(max(imum)? )?points( possible)?|(class |overall |group )?(average|mean|median)|total|student, test|"
+    r"test student|datum|punkte|(klassen)?durchschnitt|summe|moyenne|fecha|puntos|promedio"
+)
+"""Rows of gradebooks that aren't students."""
+REMARK: Final = r":|\d\D*\s\w|\d{4}"
+"""Found in lines such as “Total: 25 students” or “Printed on 1 September”, but in few names."""
+SHELL_SIGNS: Final = str.maketrans('"“”„`$%!\\', "'''''    ")
+"""Replaces what some shell interprets even within double quotes. Names become part of a command."""
+
+
+class ClassList(NamedTuple):
+    """The students of a class."""
+
+    students: tuple[str, ...]
+    """Unique names: a second Ana Ruiz becomes ``Ana Ruiz 2``."""
+    notes: tuple[str, ...]
+    """How the file was read, and what the teacher should check."""
+    table: ListTable
+    heading: ListRow | None
+    rows: tuple[ListRow, ...]
+    """The row of each student."""
+
+
+def read_class_list(path: Path, encoding: str = "") -> ClassList:
+    """Return the students in a file. Raises MissingFile, StorageError, and InvalidInput for an unknown encoding."""
+    return find_students(read_table(path, encoding), path.name)
+
+
+def find_students(table: ListTable, file_name: str) -> ClassList:
+    """Return the students in the table of a file. Raises StorageError if there are none."""
+    notes = list(table.notes)
+    rows = [row for row in table.rows if any(row.cells)]
+    heading = _find_heading(rows) if rows else None
+    names = _find_names(rows, heading, to_plain_lines(table.text), notes)
+    if not names:
+        details = "".join(f". {note}" for note in notes[:5])
+        raise StorageError(f"{file_name} has no names. A class list needs one student per row{details}")
+    students: dict[str, str] = {}
+    for _, listed in names:
+        printed = "".join(letter if letter.isprintable() else " " for letter in listed)
+        name = " ".join(printed.translate(SHELL_SIGNS).split())
+        if name != listed:
+            notes.append(f"{listed} is called {name} here, so that the command works in every shell")
+        numbered = (f"{name} {number}" if number > 1 else name for number in count(1))
+        student = next(free for free in numbered if free.casefold() not in students)
+        students[student.casefold()] = student
+        if student != name:
+            notes.append(f"{name} is listed more than once. One of them is called {student} here")
+    rows = [row for row, _ in names]
+    if len({row.line for row in rows}) < len(rows):
+        table = _give_own_lines(table, [*students.values()])
+        rows = table.rows
+    return ClassList(tuple(students.values()), tuple(notes), table, heading, tuple(rows))
+
+
+def _give_own_lines(table: ListTable, students: list[str]) -> ListTable:
+    """Return a table with a row for each student, in which there is room for a mark."""
+    rows = [ListRow(line, line, [student]) for line, student in enumerate(students, 1)]
+    return table._replace(text="".join(f'"{student}"\n' for student in students), rows=rows)
+
+
+# The rows -------------------------------------------------------------------------------------------------------------
+
+
+def _find_names(rows: list[ListRow], heading: ListRow | None, text: str, notes: list[str]) -> list[tuple[ListRow, str]]:
+    """Return the students' rows and names, and add to the notes what was used and what was left out."""
+    if not rows:
+        return []
+    if heading is None:
+        rows = _spread_single_line(_drop_title(rows, notes))
+    else:
+        notes += [row.leave_out("above the heading") for row in rows if row.line < heading.line]
+        notes.append(heading.leave_out("the heading"))
+        rows = [row for row in rows if row.line > heading.line]
+    titles = heading.cells if heading else []
+    columns = _drop_repeated_part(_find_headed(titles) or _guess_columns([row.cells for row in rows]), rows)
+    if not columns:
+        return []
+    if heading and not _find_headed(titles) and _is_repetitive([_pick(row.cells, columns, 0) for row in rows]):
+        notes.append(
+            f"“{heading.get(columns[0])}” is too repetitive for names. If the list is anonymous, use another one"
+        )
+        return []
+    notes.append(_describe_columns(columns, heading))
+    is_last_first = not heading and 2 * len(re.findall(r"^[^,;\t\n]+, [^,\n]+$", text, re.M)) > len(rows)
+    gap = ", " if is_last_first else " "
+    names = [gap.join(filter(None, _pick(row.cells, columns, len(titles)))) for row in rows]
+    names = [re.sub(r"^(\d+[.)]?|[-–•*])\s+", "", name) for name in names]
+    kept = _keep_students(list(zip(rows, names, strict=True)), columns, titles, notes)
+    if kept and heading is None:
+        first, name = kept[0]
+        notes.append(f"No heading was recognised, so the first student is {name}, in line {first.line}")
+    return kept
+
+
+def _keep_students(
+    named: list[tuple[ListRow, str]], columns: list[int], titles: list[str], notes: list[str]
+) -> list[tuple[ListRow, str]]:
+    """Return the rows that are students, with their names. The others, and doubtful ones, get a note."""
+    has_few_remarks = 2 * sum(bool(re.search(REMARK, name)) for _, name in named) < len(named)
+    whole = [row for row, _ in named if all(map(row.get, columns))]
+    has_mail = 2 * sum("@" in "".join(row.cells) for row in whole) > len(whole)
+    kept = []
+    for row, name in named:
+        lacks_part = bool(whole) and not all(map(row.get, columns))
+        lacks_mail = has_mail and "@" not in "".join(row.cells)
+        if row.cells == titles:
+            notes.append(row.leave_out("the heading again"))
+        elif not any(map(str.isalpha, name)):
+            notes.append(row.leave_out("no name"))
+        elif re.fullmatch(NOBODY, name.casefold()) or (has_few_remarks and re.search(REMARK, name)):
+            notes.append(row.leave_out("looks like no student"))
+        elif lacks_part and lacks_mail:
+            notes.append(row.leave_out("only half a name, and no email address"))
+        else:
+            kept.append((row, name))
+            if lacks_part or lacks_mail or _lacks_number(row, named):
+                notes.append(f"Check line {row.line}, which has less than the others. It counts as the student {name}")
+            if row.last_line > row.line:
+                notes.append(f"Quotation marks join lines {row.line} to {row.last_line} into one student: {name}")
+    return kept
+
+
+def _lacks_number(row: ListRow, named: list[tuple[ListRow, str]]) -> bool:
+    """Return whether a row leaves the first column empty, where others have their number or ID."""
+    return not row.get(0) and any(_is_data(other.get(0)) for other, _ in named[:10])
+
+
+def _is_data(cell: str) -> bool:
+    """Return whether a cell is a number, an ID or an email address."""
+    return bool(re.search(r"[\d@]", cell))
+
+
+def _find_heading(rows: list[ListRow]) -> ListRow | None:
+    """Return the heading, known by its words or, in any language, by having words above numbers or addresses."""
+    best = max(rows[:10], key=lambda row: (len(_find_headed(row.cells)), sum(map(bool, row.cells))))
+    if _find_headed(best.cells):
+        return best
+    first = next((row for row in rows[:10] if sum(map(bool, row.cells)) > 1), None)
+    if first is None or any(map(_is_data, first.cells)):
+        return None
+    below = [row for row in rows if row.line > first.line]
+    for column, cell in enumerate(first.cells):
+        is_word = any(map(str.isalpha, cell)) or cell in ("#", "№")
+        if is_word and len(below) > 1 and all(_is_data(row.get(column)) for row in below):
+            return first
+    return None
+
+
+def _drop_title(rows: list[ListRow], notes: list[str]) -> list[ListRow]:
+    """Drop a title: the only line with digits, or one that is set apart and has another form than the rest."""
+    first, *rest = rows
+    if not rest:
+        return rows
+    has_digits = [any(map(str.isdigit, "".join(row.cells))) for row in rows]
+    words = [len(" ".join(row.cells).split()) for row in rows]
+    is_block = len(rest) > 1 and rest[1].line == rest[0].last_line + 1
+    is_apart = rest[0].line > first.last_line + 1 and is_block and words[0] not in words[1:]
+    if is_apart or (has_digits[0] and not any(has_digits[1:])):
+        notes.append(first.leave_out("looks like a title"))
+        return rest
+    return rows
+
+
+def _spread_single_line(rows: list[ListRow]) -> list[ListRow]:
+    """Return a row for each name, if a single line lists the class: ``Ana, Ben, Zoë``."""
+    cells = [cell for cell in rows[0].cells if cell]
+    is_class = len(cells) > 2 or all(" " in cell for cell in cells)
+    if len(rows) > 1 or not is_class or re.search(r"\d", "".join(cells)):
+        return rows
+    return [rows[0]._replace(cells=[cell]) for cell in cells]
+
+
+# The columns ----------------------------------------------------------------------------------------------------------
+
+
+def _describe_columns(columns: list[int], heading: ListRow | None) -> str:
+    titles = [f"“{heading.get(column)}”" if heading and heading.get(column) else str(column + 1) for column in columns]
+    return f"The names are from {'columns' if len(columns) > 1 else 'column'} {' and '.join(titles)}"
+
+
+def _is_repetitive(names: list[list[str]]) -> bool:
+    """Return whether a third of the names repeat another, as in a column with the status of submissions."""
+    return 3 * len({tuple(name) for name in names}) <= 2 * len(names)
+
+
+def _drop_repeated_part(columns: list[int], rows: list[ListRow]) -> list[int]:
+    """Of two columns, return only the one with full names if it contains the other."""
+    for part, whole in (columns, columns[::-1]) if len(columns) == 2 else ():
+        if all({*row.get(part).split()} <= {*row.get(whole).split()} for row in rows):
+            return [whole]
+    return columns
+
+
+def _find_headed(row: list[str]) -> list[int]:
+    """Return the columns with names, first names first; empty if the row is not a heading."""
+    columns: dict[str, int] = {}
+    for column in sorted(range(len(row)), key=lambda index: "name" not in row[index].casefold()):
+        columns.setdefault(_read_heading(row[column]), column)
+    known = [cell for cell in row if _read_heading(cell) != "other"]
+    if len(known) == 1 and re.fullmatch(ALSO_NAMES, known[0].casefold()):
+        return []
+    if "first" in columns and "last" in columns:
+        return [columns["first"], columns["last"]]
+    # “Name” is the last name beside “Vorname”, and the first name beside “Surname”
+    return [columns[kind] for kind in ("first", "whole", "last") if kind in columns]
+
+
+def _read_heading(cell: str) -> str:
+    """Return which names a column has: ``first``, ``last`` or ``whole``. Empty for other columns."""
+    text = re.sub("([a-z])([A-Z])", r"\1 \2", cell).casefold()
+    text = re.sub(r"\b(first|given|fore|preferred|last|family|sur)[ _-]?names?\b", r"\1", text)
+    words = re.findall(r"[^\W\d_]+", text)
+    kinds = {next((kind for kind, form in HEADINGS.items() if re.fullmatch(form, word)), "other") for word in words}
+    if "other" in kinds or not kinds - {""} or re.search(r"\d", cell):
+        return "other"
+    parts = kinds & {"first", "last"}
+    return parts.pop() if len(parts) == 1 and not {"first", "whole"} <= kinds else "whole"
+
+
+def _pick(row: list[str], columns: list[int], width: int) -> list[str]:
+    """Return the cells with a student's name. Under a single heading, an unquoted ``Ruiz, Ana`` is one name."""
+    if width and len(columns) == 1 and len(row) > width and all(row):
+        return [", ".join(row[columns[0] : columns[0] + 1 + len(row) - width])]
+    return [row[column] for column in columns if column < len(row)]
+
+
+def _guess_columns(rows: list[list[str]]) -> list[int]:
+    """Return the first two columns that look like names, or one that has full names."""
+    found = []
+    width = max(map(len, rows), default=0)
+    rest = r"[^\d@]*" if width > 1 else ".*"  # “Ana Ruiz 3b” has no column for the group
+    for column in range(width):
+        cells = [row[column] for row in rows if column < len(row) and row[column]]
+        names = [cell for cell in cells if re.fullmatch(rf"(\d+[.)]? )?[^\d@]*[^\W\d_]{{2}}{rest}", cell)]
+        if 2 * len(names) > len(cells) and len(set(cells)) > len(cells) // 4:
+            found.append(column)
+            if 2 * sum(" " in re.sub(r"^\d+[.)]? ", "", cell) for cell in cells) > len(cells):
+                return found[:1] if len(found) == 1 else found[:2]
+    return found[:2]

@@ -1,0 +1,188 @@
+"""Marks and links in the teacher's own class list, so that the platform that it came from can import it.
+
+Sources: Moodle's mod/assign/gradingtable.php, mod/assign/feedback/offline/ and grade/import/csv/classes/load_data.php;
+Canvas's lib/gradebook_importer.rb.
+"""
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Final, NamedTuple
+from unicodedata import normalize
+
+from app.base.formatting import plural
+from app.base.storage.errors import StorageError
+from app.course.homework.class_list import ClassList
+from app.course.homework.grading import HomeworkGrade
+from app.course.homework.list_table import ListRow
+from app.run.csv_export import make_harmless
+
+DEFAULT_POINTS: Final = 100
+NUMBER: Final = re.compile(r"\d+([.,]\d+)?")
+POINTS_ROW: Final = re.compile(r"(max(imum)? )?points( possible)?", re.IGNORECASE)
+"""The label of the row in which a gradebook gives each column's maximum."""
+DECORATION: Final = re.compile(r"^[^:]+: | ?\((?!percentage|letter)[^()]+\)$", re.IGNORECASE)
+"""What platforms add to an assignment's name: ``Assignment: Forks (Real)``, ``Forks (1234)``."""
+WORKSHEET_COLUMNS: Final = 7
+"""The least number of columns in Moodle's grading worksheet."""
+
+
+class MarkedList(NamedTuple):
+    """A class list with marks."""
+
+    content: bytes
+    notes: list[str]
+
+
+class _Sheet:
+    """The changes to a class list."""
+
+    def __init__(self, class_list: ClassList) -> None:
+        self._list = class_list
+        self.titles = list(class_list.heading.cells) if class_list.heading else []
+        self.rows = dict(zip(class_list.students, class_list.rows, strict=True))
+        first = class_list.heading or class_list.rows[0]
+        table = [row for row in class_list.table.rows if row.line >= first.line]
+        self._lines = [row.line for row in table if len(row.cells) > 1 or row in (first, *class_list.rows)]
+        self.points_row = next(
+            (row for row in table if any(map(POINTS_ROW.fullmatch, row.cells)) and row is not first), None
+        )
+        self._width = max(len(row.cells) for row in (first, *class_list.rows))
+        self._cells = [cell for row in table for cell in row.cells]
+        self._changes: dict[int, dict[int, str]] = {}
+
+    def set(self, row: ListRow, column: int, text: str) -> None:
+        self._changes.setdefault(row.line, {})[column] = text
+
+    def add_column(self, title: str) -> int:
+        """Append a column to all rows, since importers want them equally long. Return its index."""
+        column = self._width
+        self._width += 1
+        for line in self._lines:
+            self._changes.setdefault(line, {})[column] = ""
+        if self._list.heading:
+            self.set(self._list.heading, column, make_harmless(title))
+        if "-" in self._cells or "Last downloaded from this course" in self.titles:  # Moodle's sign for no grade
+            for row in self.rows.values():
+                self.set(row, column, "-")
+        return column
+
+    def format_number(self, number: float) -> str:
+        """Write a number as the list does."""
+        text = f"{number:.2f}".rstrip("0").rstrip(".")
+        signs = {match[1][0] for cell in self._cells if (match := NUMBER.fullmatch(cell)) and match[1]}
+        has_comma = "," in signs or (not signs and self._list.table.delimiter == ";")
+        return text.replace(".", ",") if has_comma else text
+
+    def write(self) -> bytes:
+        return self._list.table.write_cells(self._changes)
+
+
+def add_links(class_list: ClassList, title: str, links: Mapping[str, str]) -> bytes:
+    """Return the list with another column, which has a text for each student."""
+    sheet = _Sheet(class_list)
+    column = sheet.add_column(title)
+    for student, link in links.items():
+        sheet.set(sheet.rows[student], column, link)
+    return sheet.write()
+
+
+def add_marks(
+    class_list: ClassList, grades: Sequence[HomeworkGrade], title: str = "", points: float | None = None
+) -> MarkedList:
+    """Return the list with the marks that there are. The cells of the other students stay as they are.
+
+    ``title`` names the column, and ``points`` is the full mark. Raises StorageError if they can't be numbers.
+    """
+    sheet = _Sheet(class_list)
+    by_lesson: dict[str, list[HomeworkGrade]] = {}
+    for grade in grades:
+        if grade.percent is not None and grade.student in sheet.rows:
+            by_lesson.setdefault(grade.lesson, []).append(grade)
+    lessons = sorted(by_lesson.values(), key=len, reverse=True)
+    grade_column = None if title else _find_grade_column(sheet)
+    notes = []
+    if title or grade_column is not None:
+        notes = [f"The marks for {other[0].lesson} are left out, since there is one column" for other in lessons[1:]]
+        notes += ["For one mark from several lessons, choose them as a set (in a terminal: --set)"] if notes else []
+        del lessons[1:]
+    for marked in lessons:
+        titles = [title] if title else [marked[0].title, marked[0].lesson]
+        column = _find_column(sheet, titles) if grade_column is None else grade_column
+        notes += _fill_column(sheet, marked, column, titles[0], points)
+    return MarkedList(sheet.write(), notes)
+
+
+def _fill_column(
+    sheet: _Sheet, grades: list[HomeworkGrade], column: int | None, title: str, points: float | None
+) -> list[str]:
+    """Write the marks for one lesson, without ``column`` into a new one. Return what the teacher should know."""
+    if column is None:
+        column = sheet.add_column(title)
+        points = points or DEFAULT_POINTS
+        if sheet.points_row:
+            sheet.set(sheet.points_row, column, sheet.format_number(points))
+        where = f"the new column “{title}”"
+    else:
+        points = points or _find_points(sheet, column)
+        where = f"the column “{sheet.titles[column]}”"
+    notes = [f"The marks for {grades[0].lesson} are in {where}, out of {sheet.format_number(points)}"]
+    replaced = []
+    for grade in grades:
+        row = sheet.rows[grade.student]
+        mark = round(points * (grade.percent or 0) / 100, 2)
+        sheet.set(row, column, sheet.format_number(mark))
+        if row.get(column) not in ("", "-") and _parse_number(row.get(column)) != mark:
+            replaced.append(f"{grade.student} had {row.get(column)}")
+    if replaced:
+        notes.append(f"This replaces {plural(len(replaced), 'mark')} in the list: {'; '.join(replaced)}")
+    return notes
+
+
+def _parse_number(text: str) -> float | None:
+    return float(text.replace(",", ".")) if NUMBER.fullmatch(text) else None
+
+
+def _find_column(sheet: _Sheet, titles: Sequence[str]) -> int | None:
+    """Return the column with one of these titles. “Soft forks” is not “Forks”."""
+    wanted = {title.casefold() for title in titles}
+    for headings in (sheet.titles, [DECORATION.sub("", normalize("NFKC", title)) for title in sheet.titles]):
+        for column, heading in enumerate(headings):
+            if heading.casefold() in wanted:
+                return column
+    return None
+
+
+def _find_grade_column(sheet: _Sheet) -> int | None:
+    """Return the column for the grade if the list is Moodle's grading worksheet. Raises StorageError for a scale.
+
+    Its headings are in the teacher's language. So it is known by identifiers such as “Participant 101” in the first
+    column, and by the maximum grade after the grade. Elsewhere, a column “Grade” may be the school year.
+    """
+    rows = sheet.rows.values()
+    titles = [title.casefold() for title in sheet.titles]
+    if "maximum grade" in titles and "grade" in titles:
+        return titles.index("grade")
+    if len(titles) < WORKSHEET_COLUMNS or not all(re.fullmatch(r"\D{4,}\d+", row.get(0)) for row in rows):
+        return None
+    if "scale" in titles:
+        raise StorageError("The assignment in this worksheet is graded on a scale. In Moodle, set its type to Point")
+    for column in reversed(range(2, len(titles))):
+        cells = {row.get(column) for row in rows}
+        if len(cells) == 1 and re.fullmatch(r"\d+[.,]0+", cells.pop()):
+            return column - 1
+    return None
+
+
+def _find_points(sheet: _Sheet, column: int) -> float:
+    """Return the maximum that the list gives for a column, or else the usual one. Raises StorageError."""
+    if sheet.points_row:
+        cell = sheet.points_row.get(column)
+    elif column == _find_grade_column(sheet):
+        maximum = _find_column(sheet, ["maximum grade"])
+        cell = next(iter(sheet.rows.values())).get(column + 1 if maximum is None else maximum)
+    else:
+        return DEFAULT_POINTS
+    if points := _parse_number(cell):
+        return points
+    advice = "Enter the full mark (in a terminal: --points)"
+    raise StorageError(f"The maximum of “{sheet.titles[column]}” is {cell or 'empty'}. {advice}")

@@ -1,0 +1,221 @@
+"""Grading of homework. Saves are re-executed, so they can't be written by hand, and a copied one has another's seed.
+
+A file may contain anything, and costs only its own row. Nothing is computed until its name and seed are a student's.
+A save has a digest for each event, which shows that its author has computed the run, so it is replayed however long it
+is. Only work that no digest vouches for is limited (chain/work.py). A run that isn't judged to its end gets no mark.
+"""
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Final, Literal, NamedTuple
+
+from msgspec.structs import replace
+
+from app.base.storage.errors import MissingFile, StorageError
+from app.base.storage.saves import SaveDocument, read_save_file
+from app.base.text import clean
+from app.course.catalogue import find_named_lesson
+from app.course.editions import get_edition
+from app.course.first_choices import FirstChoice, list_first_choices
+from app.course.homework.submissions import MAX_NAME_LETTERS, MAX_SAVE_BYTES, Submission
+from app.course.lesson import Lesson, get_saved_student, parse_scenario_name, prepare_start
+from app.course.marks import compute_independence, grade_review
+from app.course.points import compute_percent
+from app.course.progress import Progress
+from app.course.students import iter_seeds, list_endings
+from app.run.lesson_marks import Mark, read_marks
+from chain.errors import ChainroomError, InvalidReplay, InvalidScenario, TooMuchWork
+from chain.replay import Replay, RunDocument, check_rules_version, read
+from chain.scenario import Scenario, convert_scenario
+from chain.simulation.simulation import Simulation
+from chain.snapshot import Report, ignore_progress
+from chain.work import WORK_PER_S, Job, finish, limit_job, limit_work, scale_job
+
+IDLE_WORK: Final = 60 * WORK_PER_S
+"""For replaying from one event to the next, and for judging a run without events: about a week of virtual time."""
+RECORD_WORK: Final = WORK_PER_S // 10
+"""What each event adds for judging: more than the seconds between two blocks of Bitcoin need."""
+SLICE_EVENTS: Final = 10
+SLICE_SECONDS: Final = 100
+TOO_MUCH: Final = (
+    "it needs far more computing than its events explain. "
+    "To judge it anyway, grade it with a larger --budget, such as 100, or press “Go on” at the desk"
+)
+NOT_JUDGED: Final = "not judged"
+TEXTS: Final = ("title", "description", "student")
+"""Keys of a scenario that a release may reword or lack."""
+MAX_REASON_LETTERS: Final = 400
+
+
+class HomeworkGrade(NamedTuple):
+    """The result of grading a save."""
+
+    student: str
+    lesson: str
+    steps: str
+    result: Literal["done", "not done", "not judged", "missing", "rejected", "unreadable"]
+    file: str
+    help: str = ""
+    """A value of ``Independence``, such as ``with hints``; empty for a save from before help was recorded."""
+    review: str = ""
+    """``right``, ``wrong`` or ``not answered``; empty if the lesson has no review question."""
+    percent: float | None = None
+    """The mark (app/course/points.py); None if the save is not accepted, or not judged to its end."""
+    title: str = ""
+    """The lesson's."""
+    reason: str = ""
+    """Why it has no mark."""
+    completed: int = 0
+    """The number of steps."""
+    exam: str = ""
+    """The exam that the lesson is a task of."""
+    edition: int = 0
+    """The edition of the course that it is marked by, as its ``rules``."""
+    choices: tuple[FirstChoice, ...] = ()
+    may_go_on: bool = False
+    """Whether it is not judged only because that would have taken more work."""
+
+    def describe_result(self) -> str:
+        """Return the result with its reason."""
+        return f"{self.result}: {self.reason}" if self.reason else self.result
+
+    @property
+    def is_accepted(self) -> bool:
+        """Whether the save is a student's run of the lesson, as far as it was judged."""
+        return self.result in ("done", "not done", NOT_JUDGED)
+
+
+def grade_submission(submission: Submission, budgets: int = 1, report: Report = ignore_progress) -> HomeworkGrade:
+    """Grade a file, with a multiple of the usual limits. Any error becomes its result."""
+    return finish(begin_grading(submission, budgets), report)
+
+
+def grade(path: Path, budgets: int = 1) -> HomeworkGrade:
+    """Grade the save at a path."""
+    return grade_submission(Submission((path.name,), path), budgets)
+
+
+def begin_grading(submission: Submission, budgets: int = 1) -> Job[HomeworkGrade]:
+    """Grade a file in slices. To give up after a slice, throw TooMuchWork with the reason into the job."""
+    path = submission.path
+    if path is None:
+        return _build_unreadable(submission.parts[-1], submission.problem)
+    try:
+        document = read_save_file(path, MAX_SAVE_BYTES)
+    except MissingFile:
+        return _build_unreadable(path.name, "there is no such file")
+    except StorageError as error:
+        return _build_unreadable(path.name, f"it {error.reason}")
+    except Exception as error:
+        return _build_unreadable(path.name, _explain(error))
+    student = ""
+    try:
+        student = _find_claimed_student(document)
+        result = yield from _grade_run(document, student, budgets)
+    except Exception as error:
+        claimed = clean(student, MAX_NAME_LETTERS)
+        return HomeworkGrade(claimed, lesson="", steps="", result="rejected", file=path.name, reason=_explain(error))
+    return result._replace(student=student[:MAX_NAME_LETTERS], file=path.name)
+
+
+def _build_unreadable(file: str, reason: str) -> HomeworkGrade:
+    reason = clean(reason, MAX_REASON_LETTERS)
+    return HomeworkGrade(student="", lesson="", steps="", result="unreadable", file=file, reason=reason)
+
+
+def _explain(error: Exception) -> str:
+    if isinstance(error, ChainroomError):
+        return clean(str(error), MAX_REASON_LETTERS)
+    return f"chainroom fails on it ({type(error).__name__})"
+
+
+def _find_claimed_student(document: SaveDocument) -> str:
+    """Return the student of a save. If it has none, return the name that its title ends with, for its rejection."""
+    scenario = document.get("scenario")
+    endings = list_endings(str(scenario.get("title", ""))) if isinstance(scenario, dict) else []
+    return get_saved_student(document) or next(reversed(endings), "")
+
+
+def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[HomeworkGrade]:
+    """Re-execute a save, and count its points. Raises ChainroomError if it is not the student's run of a lesson."""
+    saved = read(document)
+    lesson = _identify(saved, student)
+    unjudged = HomeworkGrade(
+        student=student,
+        lesson=lesson.name,
+        steps="",
+        result=NOT_JUDGED,
+        file="",
+        title=lesson.title,
+        exam=lesson.exam,
+        edition=get_edition(saved.rules_version).rules,
+    )
+    try:
+        start = yield from scale_job(prepare_start(lesson, saved.seed, student, saved.rules_version), 0, 0.1)
+        _check_start(saved, start)
+        run = yield from scale_job(_replay(document, budgets * IDLE_WORK), 0.1, 0.7)
+        marks = read_marks(saved.bookmarks)
+        progress = Progress(lesson, run)
+        work = budgets * (IDLE_WORK + RECORD_WORK * len(run.history.records))
+        yield from scale_job(limit_job(_judge(progress, run, marks), work, TOO_MUCH), 0.7, 1)
+    except InvalidReplay:
+        raise
+    except TooMuchWork as error:
+        return unjudged._replace(reason=str(error), may_go_on=True)
+    except Exception as error:  # it may be the fault of the lesson or of this computer, and not of the student
+        return unjudged._replace(reason=f"{_explain(error).rstrip('.')}. Open the file, and mark it by hand")
+    records_help = get_edition(run.rules_version).records_help or any(bookmark.values for bookmark in saved.bookmarks)
+    return unjudged._replace(
+        steps=f"{len(progress.reached)} of {len(lesson.step)}",
+        result="done" if progress.is_done else "not done",
+        help=compute_independence(marks) if progress.reached and records_help else "",
+        review=grade_review(progress.lesson, marks),
+        percent=compute_percent(progress, marks),
+        completed=len(progress.reached),
+        choices=tuple(list_first_choices(progress, marks)),
+    )
+
+
+def _identify(saved: RunDocument, student: str) -> Lesson:
+    """Return the lesson of a save whose seed is the student's. Raises ChainroomError."""
+    check_rules_version(saved.rules_version)
+    scenario_name = str(saved.scenario.get("name", ""))
+    if not parse_scenario_name(scenario_name)[0]:
+        raise InvalidReplay("it is not a saved lesson")
+    lesson = find_named_lesson(scenario_name, saved.rules_version)
+    is_name = student and student.encode(errors="replace").decode() == student
+    if not is_name or saved.seed not in iter_seeds(lesson.name, student):
+        raise InvalidReplay(f"its seed is not that of {student or 'a student'}")
+    return lesson
+
+
+def _check_start(saved: RunDocument, start: Simulation) -> None:
+    """Raise InvalidReplay unless a save begins like its lesson. The network of the save is not built for that."""
+    assert isinstance(start.scenario, Scenario)
+    try:
+        with limit_work(IDLE_WORK, TOO_MUCH):
+            scenario = convert_scenario(saved.scenario, saved.rules_version)
+    except InvalidScenario as error:
+        raise InvalidReplay(f"this run is damaged: {error}") from None
+    texts = {name: getattr(start.scenario, name) for name in TEXTS}
+    if replace(scenario, **texts) != start.scenario or [*saved.commands[: len(start.log)]] != start.log:
+        raise InvalidReplay("it does not begin like the lesson")
+
+
+def _replay(document: SaveDocument, idle_work: int) -> Job[Simulation]:
+    """Re-execute a save. Raises InvalidReplay, and TooMuchWork if it needs more than ``idle_work`` for an event."""
+    replay = Replay(document)
+    run = replay.simulation
+    left = idle_work
+    while not replay.is_finished:
+        compared = len(run.history.records)
+        with limit_work(left, TOO_MUCH) as budget:
+            replay.advance(SLICE_EVENTS)
+        left = idle_work if len(run.history.records) > compared else left - budget.spent
+        yield run.now_us / max(1, replay.document.end_us)
+    return run
+
+
+def _judge(progress: Progress, run: Simulation, marks: Sequence[Mark]) -> Job[None]:
+    while not progress.advance(run.world, marks, SLICE_SECONDS):
+        yield min(1, progress.next_us / max(1, run.now_us))

@@ -1,0 +1,27 @@
+"""The one file that a student hands in for a set: a zip file with the save of each lesson that they have begun."""
+
+import io
+import zipfile
+
+from app.base.storage.errors import MissingFile
+from app.base.storage.saves import SUFFIX, Saves
+from app.course.history import gather_attempt, read_attempts
+from app.course.lesson import build_file_name
+from app.course.sets import LessonSet
+
+
+def build_set_hand_in(saves: Saves, lesson_set: LessonSet, student: str) -> tuple[str, bytes]:
+    """Return the name and content of the file. Raises MissingFile if nothing is begun, and StorageError."""
+    attempts = read_attempts(saves)
+    names = [gather_attempt(saves, attempts, lesson, student) for lesson in lesson_set.lessons]
+    if not any(names):
+        raise MissingFile("none of these lessons has been begun here")
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
+        for lesson, name in zip(lesson_set.lessons, names, strict=True):
+            if name:
+                member = f"{build_file_name(lesson.name, student)}{SUFFIX}"
+                archive.writestr(member, saves.get_entry(name).path.read_bytes())
+    first, *others = lesson_set.names
+    subject = f"{first} and {len(others)} more" if others else first
+    return f"{build_file_name(subject, student)}.zip", content.getvalue()

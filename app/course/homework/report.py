@@ -1,0 +1,168 @@
+"""What a teacher gets for a class's hand-ins. The command line and the desk only lay it out.
+
+A set or an exam has one mark: the share of all its points. A lesson without an accepted save earns none of its own.
+If one of its saves is not judged, the set has no mark.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Final, NamedTuple
+
+from app.base.storage.errors import MissingFile, StorageError
+from app.course.first_choices import ChoiceCount, count_first_choices
+from app.course.homework.class_list import ClassList
+from app.course.homework.class_results import compute_results
+from app.course.homework.grading import NOT_JUDGED, HomeworkGrade
+from app.course.homework.submissions import NO_SAVE, Submission
+from app.course.points import count_points
+from app.course.sets import LessonSet, build_set, list_groups
+from app.run.csv_export import build_csv, make_harmless
+
+GRADE_COLUMNS: Final = ("STUDENT", "LESSON", "STEPS", "RESULT", "FILE", "HELP", "REVIEW", "PERCENT")
+CHOICE_COLUMNS: Final = ("LESSON", "PART", "QUESTION", "STUDENTS", "OF", "VERDICT", "FIRST CHOICE", "NOTE")
+MAX_TITLES: Final = 3
+"""Lessons that the heading of a set's column names."""
+
+
+class LessonChoices(NamedTuple):
+    """What a class chose first in a lesson."""
+
+    lesson: str
+    title: str
+    counts: list[ChoiceCount]
+
+
+class ClassReport(NamedTuple):
+    """The results of a class."""
+
+    grades: list[HomeworkGrade]
+    """For each student and lesson, and for each file without a student."""
+    totals: list[HomeworkGrade]
+    """For each student and set."""
+    marks: list[HomeworkGrade]
+    """What goes into the gradebook: the totals, and the lessons that are marked on their own. Some may have no mark."""
+    choices: list[LessonChoices]
+    notes: list[str]
+
+
+def check_submissions(submissions: Sequence[Submission]) -> None:
+    """Raise StorageError or MissingFile if there is nothing to grade."""
+    if any(submission.path for submission in submissions):
+        return
+    for submission in submissions:
+        if submission.problem != NO_SAVE:
+            raise StorageError(f"{submission.parts[-1]} is unreadable: {submission.problem}")
+    raise MissingFile("There is no saved homework here. Its files end with .json.")
+
+
+def build_report(
+    submissions: Sequence[Submission],
+    graded: Sequence[HomeworkGrade],
+    class_list: ClassList | None,
+    assigned: LessonSet | None,
+) -> ClassReport:
+    """Return the results. Without ``assigned``, each lesson and each exam that was handed in has its own mark."""
+    listed = dict(zip(class_list.students, (row.cells for row in class_list.rows), strict=True)) if class_list else {}
+    exams = dict.fromkeys(grade.exam for grade in graded if grade.exam)
+    sets = [assigned] if assigned else [build_set([exam]) for exam in exams]
+    expected = [lesson.name for lesson_set in sets for lesson in lesson_set.lessons]
+    grades, notes = compute_results(submissions, graded, listed, expected, is_closed=assigned is not None)
+    totals = [total for lesson_set in sets if not lesson_set.is_single for total in _iter_totals(lesson_set, grades)]
+    accepted = [grade for grade in grades if grade.is_accepted]
+    others = [grade for grade in accepted if grade.lesson not in expected]
+    if assigned is None:
+        marks = totals + others
+    else:
+        marks = [grade for grade in accepted if grade.lesson in expected] if assigned.is_single else totals
+        notes += [f"{grade.file} doesn't count, since {grade.lesson} was not assigned" for grade in others]
+    counted = [grade for grade in accepted if grade.student in listed or not listed]
+    unmarked = (mark for mark in marks if mark.percent is None)
+    notes += [f"{mark.student} gets no mark for {mark.lesson} until it is judged" for mark in unmarked]
+    return ClassReport(grades, totals, marks, _count_choices(counted, expected), [*notes, *_note_editions(counted)])
+
+
+# The mark of a set ----------------------------------------------------------------------------------------------------
+
+
+def write_title(lesson_set: LessonSet) -> str:
+    """Return the heading of a set's column in a gradebook."""
+    groups = list_groups()
+    titles = {lesson.name: lesson.title for lesson in lesson_set.lessons}
+    named = [groups[name].title if name in groups else titles[name] for name in lesson_set.names]
+    return " + ".join(named) if len(named) <= MAX_TITLES else f"{named[0]} + {len(named) - 1} more"
+
+
+def _iter_totals(lesson_set: LessonSet, grades: Sequence[HomeworkGrade]) -> Iterator[HomeworkGrade]:
+    """Yield the mark of each student who has an accepted save for one of a set's lessons."""
+    weights = {lesson.name: count_points(lesson) for lesson in lesson_set.lessons}
+    possible = sum(weights.values())
+    title = write_title(lesson_set)
+    by_student: dict[str, list[HomeworkGrade]] = {}
+    for grade in grades:
+        if grade.is_accepted and grade.lesson in weights:
+            by_student.setdefault(grade.student, []).append(grade)
+    for student, own in by_student.items():
+        total = HomeworkGrade(student, ",".join(lesson_set.names), steps="", result=NOT_JUDGED, file="", title=title)
+        if unjudged := [grade.lesson for grade in own if grade.result == NOT_JUDGED]:
+            yield total._replace(reason=f"it includes {', '.join(unjudged)}, which has to be judged first")
+            continue
+        points = sum(weights[grade.lesson] * (grade.percent or 0) / 100 for grade in own)
+        yield total._replace(
+            steps=f"{round(points, 1):g} of {possible} points",
+            result="done" if sum(grade.result == "done" for grade in own) == len(weights) else "not done",
+            percent=100 * points / possible,
+        )
+
+
+def _note_editions(grades: Sequence[HomeworkGrade]) -> Iterator[str]:
+    """Name those who have done an earlier edition than their classmates, which has other steps and marks."""
+    latest: dict[str, int] = {}
+    for grade in grades:
+        latest[grade.lesson] = max(grade.edition, latest.get(grade.lesson, 0))
+    for grade in grades:
+        if grade.edition < latest[grade.lesson]:
+            yield f"{grade.student} has done {grade.lesson} as an earlier release had it, and is marked by its rules"
+
+
+# Misconceptions -------------------------------------------------------------------------------------------------------
+
+
+def _count_choices(grades: Sequence[HomeworkGrade], order: Sequence[str]) -> list[LessonChoices]:
+    """Count each edition of a lesson apart, since they have other questions."""
+    groups: dict[tuple[str, int], list[HomeworkGrade]] = {}
+    for grade in grades:
+        if grade.choices:
+            groups.setdefault((grade.lesson, grade.edition), []).append(grade)
+    tables = [
+        LessonChoices(name, group[0].title, count_first_choices(choice for grade in group for choice in grade.choices))
+        for (name, _), group in groups.items()
+    ]
+    return sorted(tables, key=lambda table: [*order, table.lesson].index(table.lesson))
+
+
+# Tables ---------------------------------------------------------------------------------------------------------------
+
+
+def list_cells(grade: HomeworkGrade, result: str) -> list[str]:
+    """Return a row for ``GRADE_COLUMNS``."""
+    percent = "" if grade.percent is None else f"{grade.percent:.0f}"
+    return [grade.student, grade.lesson, grade.steps, result, grade.file, grade.help, grade.review, percent]
+
+
+def write_grades(report: ClassReport) -> str:
+    """Return the results as CSV."""
+    grades = [*report.grades, *report.totals]
+    return _write_csv(GRADE_COLUMNS, (list_cells(grade, grade.describe_result()) for grade in grades))
+
+
+def write_choices(report: ClassReport) -> str:
+    """Return the table of misconceptions as CSV."""
+    rows = (
+        [table.lesson, first.part, first.prompt, str(learners), str(answered), first.verdict, first.label, first.note]
+        for table in report.choices
+        for first, learners, answered in table.counts
+    )
+    return _write_csv(CHOICE_COLUMNS, rows)
+
+
+def _write_csv(columns: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    return build_csv(columns, [[*map(make_harmless, row)] for row in rows])

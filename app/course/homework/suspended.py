@@ -1,0 +1,136 @@
+"""Progress in a set of lessons as a short text, which a learning platform keeps in place of the saves.
+
+One save is too long for SCORM's 4 096 characters, so the text holds only what the mark depends on. For example, in
+``1;forks:1:2:0::r.wht`` the format's version is followed by one entry per begun lesson: its name, the points, two
+complete steps, the guess, no answer to the last question yet, and the letters of each step.
+"""
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final, NamedTuple
+
+from app.course.history import SavedAttempt
+from app.course.lesson import Lesson
+from app.course.marks import DIGEST, DIGEST_LETTERS, abridge, find_first, find_first_answer
+from app.course.points import compute_score
+from app.course.progress import Progress
+from app.run.lesson_marks import Kind, Mark, Verdict
+from chain.errors import ChainroomError
+from chain.units import TimeUs
+
+VERSION: Final = "1"
+VERDICTS: Final[dict[str, Verdict]] = {"o": "open", "r": "right", "w": "wrong", "s": "shown"}
+HELP: Final[dict[str, Kind]] = {"h": "hint", "m": "shown", "t": "retry"}
+_STEP: Final = rf"[{''.join(VERDICTS)}]?[{''.join(HELP)}]{{0,{len(HELP)}}}(?:-[0-9a-f]{{{DIGEST_LETTERS}}})?"
+_ENTRY: Final = re.compile(
+    r"(?P<name>[a-z0-9-]+):(?P<points>\d\d?):(?P<done>\d\d?):(?P<guess>\d?):(?P<review>\d?):"
+    rf"(?P<steps>{_STEP}(?:\.{_STEP})*)",
+    re.ASCII,
+)
+
+
+class UnreadableProgress(ChainroomError):
+    """A text that is damaged, or from a later version."""
+
+    def __init__(self) -> None:
+        super().__init__("the progress that your course has kept is unreadable: ask your teacher for a new attempt")
+
+
+class Entry(NamedTuple):
+    """How far a lesson has got."""
+
+    name: str
+    points: int
+    done: int
+    """The number of complete steps."""
+    guess: str
+    """The index of the answer; empty if there is none."""
+    review: str
+    steps: str
+    """For each step, the verdict on its first answer and the help used. An open answer adds its digest."""
+
+    def write(self) -> str:
+        """Return the entry's part of the text."""
+        return f"{self.name}:{self.points}:{self.done}:{self.guess}:{self.review}:{self.steps}"
+
+    def iter_marks(self, begin_us: TimeUs) -> Iterator[Mark]:
+        """Yield the marks of answers and help, which lie at the lesson's beginning."""
+        if self.guess:
+            yield Mark(begin_us, "The guess was made.", "guess", choice=int(self.guess))
+        if self.review:
+            yield Mark(begin_us, "The last question was answered.", "review", choice=int(self.review))
+        for number, step in enumerate(self.steps.split("."), 1):
+            letters, _, digest = step.partition("-")
+            text = f"Step {number} was begun earlier."
+            for letter in letters:
+                if letter in HELP:
+                    yield Mark(begin_us, text, HELP[letter], step=number)
+                else:
+                    yield Mark(begin_us, text, "first", step=number, verdict=VERDICTS[letter], fields={DIGEST: digest})
+
+    def build_attempt(self, lesson: Lesson, student: str) -> SavedAttempt:
+        """Return what a set's list needs to know."""
+        start_us = TimeUs(0)
+        count = len(lesson.step)
+        steps = [Mark(start_us, "", "step", step=index + 1, steps=count) for index in range(min(self.done, count))]
+        return SavedAttempt(self.name, student, seed=0, save="", marks=[*self.iter_marks(start_us), *steps])
+
+
+def build_entry(progress: Progress, marks: Sequence[Mark]) -> Entry:
+    """Return the entry for a run."""
+    lesson = progress.lesson
+    return Entry(
+        name=lesson.name,
+        points=compute_score(progress, marks).points,
+        done=len(progress.reached),
+        guess=_write_choice(find_first(marks, "guess")),
+        review=_write_choice(find_first(marks, "review")),
+        steps=".".join(_write_step(marks, index + 1) for index in range(len(lesson.step))),
+    )
+
+
+def _write_choice(mark: Mark | None) -> str:
+    return "" if mark is None else str(mark.choice)
+
+
+def _write_step(marks: Sequence[Mark], number: int) -> str:
+    kinds = {mark.kind for mark in marks if mark.step == number}
+    helps = "".join(letter for letter, kind in HELP.items() if kind in kinds)
+    first = find_first_answer(marks, number)
+    if first is None:
+        return helps
+    letter = next(letter for letter, verdict in VERDICTS.items() if verdict == first.verdict)
+    return f"{letter}{helps}-{abridge(first.fields)}" if first.verdict == "open" else f"{letter}{helps}"
+
+
+def write_entries(entries: Mapping[str, Entry]) -> str:
+    """Return the text for the entries of some lessons."""
+    return ";".join([VERSION, *(entry.write() for entry in entries.values())])
+
+
+def read_entries(text: str) -> dict[str, Entry]:
+    """Return a text's entries by the names of their lessons. Raises UnreadableProgress."""
+    version, *parts = (text or VERSION).split(";")
+    if version != VERSION:
+        raise UnreadableProgress
+    return {entry.name: entry for entry in map(_read_entry, parts)}
+
+
+def _read_entry(text: str) -> Entry:
+    match = _ENTRY.fullmatch(text)
+    if match is None:
+        raise UnreadableProgress
+    numbers = {key: int(match[key]) for key in ("points", "done")}
+    return Entry(name=match["name"], guess=match["guess"], review=match["review"], steps=match["steps"], **numbers)
+
+
+def count_longest(lessons: Sequence[Lesson]) -> int:
+    """Return how many characters the text for some lessons can have at most."""
+    return len(write_entries({lesson.name: _build_longest(lesson) for lesson in lessons}))
+
+
+def _build_longest(lesson: Lesson) -> Entry:
+    count = len(lesson.step)
+    steps = ".".join(["o" + "".join(HELP)] * count)
+    digest = "0" * DIGEST_LETTERS  # only the current step can be open
+    return Entry(lesson.name, points=count + 1, done=count, guess="0", review="0", steps=f"{steps}-{digest}")

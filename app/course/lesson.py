@@ -1,0 +1,601 @@
+"""A lesson: a TOML file with texts, a run, goals and claims. docs/lessons.md is the guide for authors.
+
+The scenario of a lesson's run is named after it (``lesson-forks``). Progress follows from scenario, seed and commands,
+so it is saved and graded with the run.
+"""
+
+import re
+import secrets
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from functools import partial
+from typing import Annotated, Any, Final, Literal
+
+import msgspec
+from msgspec import Meta
+from msgspec.structs import replace
+
+from app.base.storage.saves import NAME_LIMIT, SaveDocument, fit_name
+from app.course.dice import PLACEHOLDERS, fill
+from app.course.editions import Vocabulary, find_written_edition, get_edition
+from app.course.own_dice import Die, fill_json, roll_dice, substitute
+from app.course.students import OF, find_student_in_title
+from app.course.wording import KEYBOARD, ONLOOKER, PHONE, Reader, Voice, fill_controls
+from app.run.actions.language import parse_actions, parse_timed
+from app.run.session import LESSON
+from app.run.sharing import is_line, read_line
+from app.run.starting import read_shipped_scenario
+from chain.errors import InvalidInput
+from chain.randomness import draw_bytes
+from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION
+from chain.scenario import Scenario, apply_settings, build
+from chain.simulation.simulation import Simulation
+from chain.snapshot import Report, ignore_progress
+from chain.units import MINUTE, Span, TimeUs, parse_span
+from chain.work import Job, finish
+
+SEED_BITS: Final = 48
+EVENTS_PER_REPORT: Final = 20
+_SCENARIO_NAME: Final = re.compile(rf"{LESSON}(.*?)(?:@([0-9a-f]{{8}}))?", re.DOTALL)
+
+Short = Annotated[str, Meta(min_length=1, max_length=100)]
+MAX_LETTERS: Final = 180
+Text = Annotated[str, Meta(min_length=1, max_length=MAX_LETTERS)]
+Long = Annotated[str, Meta(min_length=1, max_length=400)]
+Paragraph = Annotated[str, Meta(min_length=1, max_length=700)]
+Values = dict[str, str]
+FigureTable = dict[str, Any]
+"""``is`` and ``of`` name a subject in app/course/subjects; the other keys are its fields."""
+
+
+class Question(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A question with one right answer."""
+
+    ask: Text
+    answers: Annotated[tuple[Short, ...], Meta(min_length=2, max_length=4)]
+    right: Annotated[int, Meta(ge=1, le=4)]
+    """The number of the right answer, from 1."""
+    reveal: Long
+    """Why it is right."""
+    misconception: Annotated[str, Meta(max_length=400)] = ""
+    """A common wrong belief; for the teacher."""
+
+    @property
+    def right_answer(self) -> str:
+        """The text of the right answer."""
+        return self.answers[self.right - 1]
+
+    def shuffle(self, seed: int, label: str) -> "Question":
+        """Return the question with its answers in an order that depends on a seed and a label, but not on wording."""
+        order = sorted(range(len(self.answers)), key=lambda index: draw_bytes(seed, 8, "lesson", label, index))
+        answers = tuple(self.answers[index] for index in order)
+        return replace(self, answers=answers, right=order.index(self.right - 1) + 1)
+
+
+class Choice(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """An option of a step's form."""
+
+    label: str
+    value: str | None = None
+    """What it stands for in the step's actions and conditions; by default its key."""
+
+
+class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """What a step asks for: a whole number in a range, one or several of some choices, or a text."""
+
+    key: Annotated[str, Meta(pattern=r"^[a-z_]+$", description="lower-case letters and underscores, in quotes")]
+    label: Short
+    min: int = 0
+    max: int = 100
+    choices: dict[str, Choice | str] = {}
+    """By their keys. In the short form, the key is also the label, and the text is the value."""
+    shows: Annotated[str, Meta(max_length=400)] = ""
+    """What the learner has to judge, above the label. It may contain measurements, taken when the step began."""
+    least: Annotated[int, Meta(ge=0, le=32)] = 1
+    most: Annotated[int, Meta(ge=1, le=32)] = 1
+    """How many of the choices can be picked on a figure. The entry is their keys in that order, separated by spaces."""
+    letters: Annotated[int, Meta(ge=0, le=200)] = 0
+    """If not 0, the entry is any text up to this length. Only a puzzle on a figure can have one."""
+    start: Annotated[str, Meta(max_length=400)] = ""
+    """The entry with which a figure begins. It may contain measurements."""
+
+    @property
+    def takes_several(self) -> bool:
+        """Whether its entry is a list of choices."""
+        return bool(self.choices) and (self.least, self.most) != (1, 1)
+
+    @property
+    def labels(self) -> Values:
+        """The label of each choice, by its key."""
+        return {key: key if isinstance(choice, str) else choice.label for key, choice in self.choices.items()}
+
+    @property
+    def meanings(self) -> Values:
+        """What each choice stands for, by its key."""
+        values = {key: choice if isinstance(choice, str) else choice.value for key, choice in self.choices.items()}
+        return {key: key if value is None else value for key, value in values.items()}
+
+    def parse(self, text: str) -> str:
+        """Return the key of a choice, or a number. Labels and values name choices, too. Raises InvalidInput."""
+        if self.letters:
+            if len(text) > self.letters:
+                raise InvalidInput(self.key, text, f"up to {self.letters} characters")
+            return text
+        if self.takes_several:
+            keys = text.split()
+            if not (self.least <= len(keys) == len({*keys} & {*self.choices}) <= self.most):
+                raise InvalidInput(self.key, text, f"{self.least} to {self.most} of {', '.join(self.choices)}")
+            return " ".join(keys)
+        if not self.choices:
+            if not (re.fullmatch(r"-?[0-9]{1,18}", text.strip()) and self.min <= int(text) <= self.max):
+                raise InvalidInput(self.key, text, f"a whole number from {self.min} to {self.max}")
+            return str(int(text))
+        if text in self.choices:
+            return text
+        for key, name in (*self.labels.items(), *self.meanings.items()):
+            if name == text:
+                return key
+        raise InvalidInput(self.key, text, ", ".join(self.choices))
+
+    def read(self, text: str) -> str:
+        """Return what an entry stands for. Raises InvalidInput."""
+        return self._translate(text, self.meanings, " ")
+
+    def get_label(self, text: str) -> str:
+        """Return an entry as the learner sees it. Raises InvalidInput."""
+        return self._translate(text, self.labels, ", ")
+
+    def _translate(self, text: str, words: Values, separator: str) -> str:
+        entry = self.parse(text)
+        return separator.join(words[key] for key in entry.split()) if self.takes_several else words.get(entry, entry)
+
+
+class Setback(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A way in which an attempt at a step can fail."""
+
+    holds: str
+    says: Long
+    claim: str = ""
+    """A condition that tests the sentence whenever ``lesson check`` meets it."""
+    source: str = ""
+    """Instead, for a statement about real systems."""
+
+
+class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """One idea and one task."""
+
+    text: Annotated[str, Meta(max_length=400)]
+    """With placeholders, like ``task`` and ``hints``. Each must fit ``Text`` once filled in."""
+    task: Long
+    goal: dict[str, str | int | Values]
+    """``is`` names a goal in app/course/goals.py; the other keys are its parameters."""
+    show: tuple[str, ...] = ()
+    """The solution as actions, each with its time since the step began."""
+    solution: Values = {}
+    """The solution as values for the step's form, or for the fields of a playground."""
+    hints: tuple[Long, ...] = ()
+    keys: Annotated[str, Meta(max_length=400)] = ""
+    """What to press and type after the button, for the last hint of a step that has no form."""
+    one_for_all: bool = False
+    """Whether one person does it for the whole class."""
+    button: Annotated[str, Meta(max_length=40)] = ""
+    """The label of the step's button; below a figure, ``{key}`` is an entry. Without one, the task names the keys."""
+    opens: str = ""
+    """The command in app/base/commands.py that the button runs first."""
+    input: Annotated[tuple[StepInput, ...], Meta(max_length=4)] = ()
+    do: tuple[str, ...] = ()
+    """The actions of the button, in which ``{key}`` stands for the value of an input."""
+    speed: Annotated[float, Meta(ge=0, le=10_000)] = 0
+    """The speed at which the button starts the clock; 0 keeps the present one."""
+    allowed: tuple[str, ...] | None = None
+    """The engine's commands that the learner may use; None allows all."""
+    setback: tuple[Setback, ...] = ()
+    figure: FigureTable = {}
+    """What the step is played on."""
+    beside: FigureTable = {}
+    """A small second figure."""
+    afterwards: FigureTable = {}
+    """What takes the place of both once the entries are committed."""
+    practice: bool = False
+    """Whether it has no point to earn or lose: it is only watched, or the learner is meant to fail or to search."""
+
+    @property
+    def is_either_or(self) -> bool:
+        """Whether its whole answer is one of two choices."""
+        return [(len(field.choices), field.takes_several) for field in self.input] == [(2, False)]
+
+    @property
+    def is_puzzle(self) -> bool:
+        """Whether the learner's values are judged at once, without the clock."""
+        return self.goal["is"] == "puzzle"
+
+    @property
+    def needs_program(self) -> bool:
+        """Whether it takes a playground or a page that a class doesn't have."""
+        if self.is_puzzle:
+            return bool(self.goal.get("page") or self.opens)
+        return self.goal["is"] in ("answer", "refused", "shared")
+
+    @property
+    def is_personal(self) -> bool:
+        """Whether each student in a class does it, rather than the teacher."""
+        return self.goal["is"] in ("contract", "payment")
+
+    @property
+    def is_manual(self) -> bool:
+        """Whether the learner does it with the program's own pages and forms."""
+        return bool(self.show or self.keys or not self.button)
+
+    def fill_button(self, entered: Values) -> str:
+        """Return the label of the button, with the entries that it names as far as they are made."""
+        label = self.button
+        for field in self.input:
+            shown = ""
+            with suppress(InvalidInput):
+                shown = field.get_label(entered.get(field.key, ""))
+            label = label.replace(f"{{{field.key}}}", shown or "…")
+        return label
+
+    def parse_entries(self, entered: Values) -> Values:
+        """Return what the learner has entered, with the keys of choices. Raises InvalidInput."""
+        return entered | {field.key: field.parse(entered.get(field.key, "")) for field in self.input}
+
+    def read_values(self, entered: Values) -> Values:
+        """Return the values that the learner's entries stand for. Raises InvalidInput."""
+        return entered | {field.key: field.read(entered.get(field.key, "")) for field in self.input}
+
+    def build_actions(self, entered: Values) -> list[str]:
+        """Return the actions of the button for what the learner has entered. Raises InvalidInput.
+
+        A choice may stand for several actions, separated by semicolons, or for none. One without a time of its own
+        follows the one before it at once.
+        """
+        values = self.read_values(entered)
+        actions = []
+        for action in self.do:
+            text = action
+            for field in self.input:
+                text = text.replace(f"{{{field.key}}}", values[field.key])
+            at = "0s"
+            for part in text.split(";"):
+                words = part.split()
+                if words and words[0][0].isdigit():
+                    at = words.pop(0)
+                if words:
+                    actions.append(" ".join((at, *words)))
+        return actions
+
+
+class Wrong(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A wrong solution, which must not reach the goals. Doing nothing is always tested."""
+
+    name: Short
+    do: tuple[str, ...] = ()
+    answers: tuple[str, ...] = ()
+    """The typed answers, one per step."""
+    step: Annotated[int, Meta(ge=0)] = 0
+    """The step that it must not complete, after the right solution of the earlier ones; 0 for the whole lesson."""
+    values: Values = {}
+    """For the form or playground of that step."""
+
+
+class LessonClaim(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A statement in the lesson, with the condition that tests it or the source that supports it."""
+
+    says: Long
+    """A whole answer, or whole sentences, exactly as the lesson has them."""
+    holds: str = ""
+    """A condition on the measurements of app/course/measurements."""
+    source: str = ""
+    """For a statement about real systems."""
+    after: Annotated[int, Meta(ge=0)] | None = None
+    """The number of steps that are solved first; None for all."""
+    values: Values = {}
+    """For the form or playground of the next step."""
+    do: tuple[str, ...] = ()
+    """Further actions."""
+    settings: tuple[str, ...] = ()
+    """Changes to the lesson's scenario."""
+    wait: str = "0s"
+    """Time from the last action until the condition must hold."""
+    lasts: str = ""
+    """For how long it must then keep holding; empty for the default of app/course/claims.py."""
+    percent: Annotated[int, Meta(gt=50, le=100)] = 100
+    """Share of the seeds on which it must hold."""
+    given: bool = False
+    """Whether it states what is so without anybody acting. Any other claim must be false when nothing is done."""
+
+
+class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A lesson's file."""
+
+    title: Short
+    idea: Text
+    step: Annotated[tuple[Step, ...], Meta(min_length=1, max_length=12)]
+    notes: tuple[Long, ...] = ()
+    """For the teacher, each with its minute: ``3m Ask who is right.``"""
+    question: Question | None = None
+    """Guessed before the first step, and answered after the last one."""
+    review: Question | None = None
+    """Asked after the last step."""
+    background: Annotated[tuple[Paragraph, ...], Meta(max_length=4)] = ()
+    """What real systems do, for the learner to read at the end."""
+    kind: Literal["lesson", "challenge", "project", "exam"] = "lesson"
+    counts_tries: bool = False
+    """Whether any setback makes the mark “with retries”. Where there are points, a wrong first answer does anyway."""
+    rules: Annotated[int, Meta(ge=OLDEST_RULES_VERSION, le=RULES_VERSION)] | None = None
+    """The rules version that it was written for; if None, that of the edition whose words it uses."""
+    scenario: str = "classroom"
+    """A shipped scenario, or a copied moment, which includes its seed and commands."""
+    seed: int = 1
+    random_seed: bool = False
+    """Whether each start outside homework gets another seed, even if the texts have no dice."""
+    dice: Annotated[dict[str, Die], Meta(max_length=40)] = {}
+    settings: tuple[str, ...] = ()
+    before: tuple[str, ...] = ()
+    """Actions before the lesson begins, each with its time."""
+    begin: str = "30s"
+    """When the lesson begins."""
+    wrong: tuple[Wrong, ...] = ()
+    claim: tuple[LessonClaim, ...] = ()
+    words: str = ""
+    """What people who look for this lesson may type."""
+    number: int | None = None
+    """Position in the list. For lessons of the course, it follows from the units."""
+    part: str = ""
+    """The title of its unit; empty outside the course."""
+    exam: str = ""
+    """The name of the exam whose task it is. The task ends with its first answer."""
+    name: str = ""
+    """The name of the file without ``.toml``."""
+    fingerprint: str = ""
+    """The hash of a file that was opened by its path; empty for a lesson that was found by its name."""
+
+    @property
+    def is_exam(self) -> bool:
+        """Whether it gives no hints, and takes one answer for each step."""
+        return self.kind == "exam"
+
+    @property
+    def needs_program(self) -> bool:
+        """Whether some steps can't be done on the page of a class, although they have a task there."""
+        steps = (step for step in self.step if fill_controls(step.task, PHONE))
+        return any(step.needs_program for step in steps)
+
+    @property
+    def uses_dice(self) -> bool:
+        """Whether its tasks have words, digits or dice that are drawn from the seed."""
+        text = msgspec.json.encode(self.step).decode()
+        is_rolled = any("roll" in (step.goal.get("press"), step.solution.get("press")) for step in self.step)
+        is_hidden = any("{=" in value for step in self.step for value in step.solution.values())
+        has_placeholders = any(placeholder in text for placeholder in PLACEHOLDERS)
+        return bool(self.dice) or self.random_seed or is_rolled or is_hidden or has_placeholders
+
+    @property
+    def vocabulary(self) -> Vocabulary:
+        """The words that decide what happens in its run."""
+        bare = Step("", "", {})
+        keys = [key for key in Step.__struct_fields__ for step in self.step if getattr(step, key) != getattr(bare, key)]
+        actions = [*self.before, *(action for step in self.step for action in step.show)]
+        return Vocabulary(
+            step_keys=set(keys),
+            goals={str(step.goal["is"]) for step in self.step},
+            scenarios={self.scenario},
+            actions={parse_timed(action)[1].partition(" ")[0] for action in actions},
+        )
+
+    def iter_statements(self) -> Iterator[str]:
+        """Yield the texts that the lesson presents as true."""
+        yield self.idea
+        for question in filter(None, (self.question, self.review)):
+            yield from (question.right_answer, question.reveal, question.misconception)
+        for step in self.step:
+            yield from (step.text, step.task, *step.hints, str(step.goal.get("says", "")))
+            yield from (setback.says for setback in step.setback)
+        yield from (note.partition(" ")[2] for note in self.notes)
+        yield from self.background
+
+
+# Its texts -------------------------------------------------------------------------------------------------------
+
+
+def _get_voice(reader: Reader, step: Step | None = None) -> Voice:
+    if reader is Reader.CLASS_TERMINAL and step is not None and not step.is_personal:
+        return ONLOOKER
+    return PHONE if reader is Reader.CLASS else KEYBOARD
+
+
+def fill_dice(lesson: Lesson, text: str, seed: int, rules_version: int) -> str:
+    """Return one of a lesson's texts with all that is drawn from a seed filled in."""
+    return fill(substitute(text, roll_dice(lesson.dice, seed)), seed, rules_version) if "{" in text else text
+
+
+def roll_lesson(lesson: Lesson, seed: int, rules_version: int = RULES_VERSION) -> Lesson:
+    """Return a lesson with all that is drawn from a seed filled in. Raises InvalidInput."""
+    text = fill_json(msgspec.json.encode(replace(lesson, dice={})).decode(), roll_dice(lesson.dice, seed))
+    try:
+        return msgspec.json.decode(fill(text, seed, rules_version), type=Lesson)
+    except msgspec.ValidationError as error:
+        raise InvalidInput("dice", f"those of seed {seed}", f"only such as fit the texts ({error})") from None
+
+
+def adapt_lesson(lesson: Lesson, seed: int, rules_version: int, reader: Reader) -> Lesson:
+    """Fill in the values of a run, shuffle the answers, and leave out the steps that have no task for a reader."""
+    lesson = roll_lesson(lesson, seed, rules_version)
+    steps = tuple(step for step in lesson.step if fill_controls(step.task, _get_voice(reader, step)))
+    if reader.is_in_class:  # what each person does happens in their own wallet
+        steps = tuple(
+            replace(step, figure={}, beside={}, afterwards={}) if step.is_personal else step for step in steps
+        )
+    if not get_edition(rules_version).shuffles_answers:
+        return replace(lesson, step=steps)
+    question = lesson.question and lesson.question.shuffle(seed, f"guess {lesson.name}")
+    review = lesson.review and lesson.review.shuffle(seed, f"review {lesson.name}")
+    return replace(lesson, step=steps, question=question, review=review)
+
+
+def name_controls(lesson: Lesson, reader: Reader) -> Lesson:
+    """Fill in the names of keys or buttons."""
+    fill_own = partial(fill_controls, voice=_get_voice(reader))
+    steps = []
+    for step in lesson.step:
+        text, task = (fill_controls(words, _get_voice(reader, step)) for words in (step.text, step.task))
+        steps.append(replace(step, text=text, task=task, hints=(*map(fill_own, step.hints),), keys=fill_own(step.keys)))
+    return replace(lesson, step=(*steps,), notes=(*map(fill_own, lesson.notes),))
+
+
+def fill_lesson(lesson: Lesson, seed: int, reader: Reader = Reader.TERMINAL) -> Lesson:
+    """Return a lesson as someone reads it in a new run with a seed."""
+    return name_controls(adapt_lesson(lesson, seed, choose_rules(lesson), reader), reader)
+
+
+def format_notes(lesson: Lesson) -> list[str]:
+    """Return the teacher's notes for a filled-in lesson: the misconception, then what to say at which minute."""
+    notes = (parse_timed(note) for note in lesson.notes)
+    questions = filter(None, (lesson.question, lesson.review))
+    return [
+        *(f"What many believe: {question.misconception}" for question in questions if question.misconception),
+        *(f"Minute {at_us // MINUTE}: {text}" for at_us, text in notes),
+    ]
+
+
+# Its run ---------------------------------------------------------------------------------------------------------
+
+
+def compute_begin(lesson: Lesson) -> TimeUs:
+    """Return when the first step of a lesson begins."""
+    return read_line(lesson.scenario).at_us if is_line(lesson.scenario) else TimeUs(parse_span(lesson.begin))
+
+
+def roll_seed(lesson: Lesson) -> int:
+    """Return the seed for a lesson that is not homework: a random one if it has dice, otherwise its own."""
+    return secrets.randbits(SEED_BITS) if lesson.uses_dice else lesson.seed
+
+
+def choose_rules(lesson: Lesson) -> int:
+    """Return the rules version of a lesson's new runs: the one that it was written for."""
+    if is_line(lesson.scenario):
+        return read_line(lesson.scenario).simulation.rules_version
+    return lesson.rules or find_written_edition(roll_lesson(lesson, lesson.seed).vocabulary).rules
+
+
+def build_start(
+    lesson: Lesson,
+    seed: int | None = None,
+    student: str = "",
+    rules_version: int | None = None,
+    report: Report = ignore_progress,
+) -> Simulation:
+    """Return the run of a lesson at the start of its first step. Raises ChainroomError."""
+    return finish(prepare_start(lesson, seed, student, rules_version), report)
+
+
+def prepare_start(
+    lesson: Lesson, seed: int | None = None, student: str = "", rules_version: int | None = None
+) -> Job[Simulation]:
+    """Compute the run of a lesson up to the start of its first step, in slices. Raises ChainroomError."""
+    check_share = 0.5 if is_line(lesson.scenario) else 0.0  # a shared moment is first computed as it was shared
+    if is_line(lesson.scenario):
+        line = read_line(lesson.scenario)
+        for now_us in _iter_times(line.simulation, line.at_us):
+            yield check_share * now_us / max(1, line.at_us)
+        line.check()
+        scenario = line.simulation.scenario
+        seed = line.simulation.seed
+        begin_us = line.at_us
+        assert isinstance(scenario, Scenario)
+    else:
+        scenario = read_shipped_scenario(lesson.scenario)
+        begin_us = parse_span(lesson.begin)
+    seed = lesson.seed if seed is None else seed
+    rules_version = rules_version or choose_rules(lesson)
+    lesson = roll_lesson(lesson, seed, rules_version)
+    scenario = apply_settings(scenario, lesson.settings)
+    title = f"{lesson.title}{OF}{student}" if student else lesson.title
+    scenario = replace(scenario, name=get_scenario_name(lesson), title=title, description=lesson.idea, student=student)
+    simulation = build(scenario, seed, rules_version=rules_version)
+    simulation.feed(line.simulation.log if is_line(lesson.scenario) else [])
+    end_us = max(1, begin_us, *(at_us for at_us, _ in parse_actions(lesson.before)))
+    for now_us in _iter_performance(simulation, lesson.before, begin_us):
+        yield check_share + (1 - check_share) * now_us / end_us
+    return simulation
+
+
+def _iter_times(simulation: Simulation, end_us: int) -> Iterator[TimeUs]:
+    """Run until a time, and yield the time that the run has reached after every few events."""
+    while not simulation.run_until(Span(end_us), EVENTS_PER_REPORT):
+        yield simulation.now_us
+
+
+def _iter_performance(simulation: Simulation, texts: Iterable[str], end_us: TimeUs) -> Iterator[TimeUs]:
+    begin_us = simulation.now_us
+    for at_us, plan in sorted(parse_actions(texts), key=lambda action: action[0]):
+        yield from _iter_times(simulation, begin_us + at_us)
+        for command in plan(simulation):
+            simulation.submit(command)
+    yield from _iter_times(simulation, end_us)
+
+
+def perform(simulation: Simulation, texts: Iterable[str], end_us: TimeUs) -> None:
+    """Perform an author's actions, with times counted from now, then run until ``end_us``."""
+    for _ in _iter_performance(simulation, texts, end_us):
+        pass
+
+
+def get_scenario_name(lesson: Lesson) -> str:
+    """Return the name by which a run says that it belongs to a lesson."""
+    return f"{LESSON}{lesson.name}@{lesson.fingerprint}" if lesson.fingerprint else f"{LESSON}{lesson.name}"
+
+
+def split_scenario_name(simulation: Simulation) -> tuple[str, str]:
+    """Return the name and the fingerprint of the lesson that a run belongs to; empty if none."""
+    return parse_scenario_name(simulation.scenario.name)
+
+
+def parse_scenario_name(scenario_name: str) -> tuple[str, str]:
+    """Return the name and the fingerprint of the lesson that a scenario is named after; empty if none."""
+    match = _SCENARIO_NAME.fullmatch(scenario_name)
+    if match is None:
+        return "", ""
+    return match[1], match[2] or ""
+
+
+def get_lesson_name(simulation: Simulation) -> str:
+    """Return the lesson that a run belongs to; empty if none."""
+    return split_scenario_name(simulation)[0]
+
+
+def get_student(simulation: Simulation) -> str:
+    """Return the student whose homework a run is; empty if it is not homework."""
+    scenario = simulation.scenario
+    if not isinstance(scenario, Scenario):
+        return ""
+    return _find_student(scenario.student, scenario.name, scenario.title, simulation.seed)
+
+
+def get_saved_student(document: SaveDocument) -> str:
+    """Return the student whose homework a save claims to be, without running it; empty if it names none."""
+    match document:
+        case {"scenario": dict(scenario), "seed": int(seed)}:
+            student, name, title = (str(scenario.get(key, "")) for key in ("student", "name", "title"))
+            return _find_student(student, name, title, seed)
+    return ""
+
+
+def _find_student(student: str, scenario_name: str, title: str, seed: int) -> str:
+    lesson_name = parse_scenario_name(scenario_name)[0]
+    if not lesson_name:
+        return ""
+    return student or find_student_in_title(lesson_name, title, seed)
+
+
+def get_save_name(simulation: Simulation) -> str:
+    """Return the name under which a lesson's run is saved, such as ``forks Ana Ruiz``."""
+    return build_file_name(get_lesson_name(simulation), get_student(simulation))
+
+
+def build_file_name(subject: str, student: str) -> str:
+    """Return a name that every system allows for a file, without its suffix."""
+    name = f"{subject} {student}".strip()
+    plain = "".join(letter if letter.isalnum() or letter in " -_" else "-" for letter in name)
+    return fit_name(plain[:NAME_LIMIT].strip(" -_"))

@@ -1,0 +1,67 @@
+"""Saving the run of a lesson, from the terminal and from its web page."""
+
+from itertools import count
+
+import msgspec
+
+from app.base.storage.saves import SUFFIX, SaveDocument, Saves
+from app.course.editions import get_edition
+from app.course.history import add_misses, gather_attempt, is_ahead, read_attempts, read_saved_marks, replace_marks
+from app.course.lesson import Lesson, get_save_name, get_student
+from app.run.journal import PAUSED
+from app.run.last_run import is_continued, keep_run, save_killed, update_save
+from app.run.lesson_marks import read_marks
+from app.run.session import Session
+from app.run.starting import record_session
+from chain.errors import ChainroomError
+
+
+def save_lesson(saves: Saves, session: Session, name: str) -> str:
+    """Update the save ``name``, or else use the lesson's name, with a number if another run has it.
+
+    Return the name of the save. Raises StorageError.
+    """
+    session.settle()
+    _recall_misses(saves, session)
+    document = record_session(session)
+    stem = get_save_name(session.simulation)
+    candidates = (f"{stem} {number}" if number > 1 else stem for number in count(1))
+    free = (candidate for candidate in candidates if is_continued(saves, candidate, document))
+    while not (name and can_replace(saves, name, session) and update_save(saves, name, document)):
+        name = next(free)
+    return name
+
+
+def _recall_misses(saves: Saves, session: Session) -> None:
+    """Give homework the misses of its other saves, however it was begun again. Its seed is the student's own."""
+    run = session.simulation
+    if get_student(run) and get_edition(run.rules_version).has_points:
+        others = [mark for attempt in read_attempts(saves, run.seed) for mark in attempt.marks]
+        session.bookmarks = replace_marks(session.bookmarks, add_misses(read_marks(session.bookmarks), others))
+
+
+def can_replace(saves: Saves, name: str, session: Session) -> bool:
+    """Return whether a save holds nothing that another tab or terminal has added. Puzzles leave only marks."""
+    try:
+        return not is_ahead(read_saved_marks(saves.read(name)), read_marks(session.bookmarks))
+    except (ChainroomError, msgspec.ValidationError):
+        return True
+
+
+def resume_lesson(saves: Saves, lesson: Lesson, student: str) -> bool:
+    """Make the furthest attempt the last run, to be continued. Return whether there is one. Raises StorageError."""
+    save_killed(saves)
+    name = gather_attempt(saves, read_attempts(saves), lesson, student)
+    return bool(name) and not keep_run(saves, _stop_clock(saves.read(name)))
+
+
+def _stop_clock(document: SaveDocument) -> SaveDocument:
+    """Return a lesson's run so that it opens paused, as on its page. Its step could otherwise pass unseen."""
+    highlights = [highlight for highlight in document.get("highlights", ()) if highlight["kind"] != PAUSED]
+    return document | {"highlights": [*highlights, {"time_us": document["end_us"], "kind": PAUSED, "text": ""}]}
+
+
+def build_hand_in(saves: Saves, session: Session) -> tuple[str, bytes]:
+    """Save homework, and return the name and content of its file. Saves hold no keys. Raises StorageError."""
+    name = save_lesson(saves, session, "")
+    return f"{get_save_name(session.simulation)}{SUFFIX}", saves.get_entry(name).path.read_bytes()

@@ -1,0 +1,225 @@
+"""Lessons that are done in order, such as a teacher's choice, a unit or an exam, and how far someone has got."""
+
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from itertools import groupby
+from pathlib import Path
+from typing import Final, Literal, NamedTuple
+
+import msgspec
+
+from app.base.formatting import plural
+from app.base.storage.atomic import SHARED_MODE, make_directory, write_whole
+from app.course.catalogue import (
+    Unit,
+    adopt_lesson,
+    find_known_lesson,
+    find_lesson,
+    find_names,
+    get_own,
+    list_exams,
+    read_short_path,
+    read_units,
+)
+from app.course.history import SavedAttempt, find_furthest, get_full_name
+from app.course.lesson import Lesson
+from app.course.marks import compute_independence, has_missed
+from chain.errors import ChainroomError, InvalidInput
+
+MAX_NAMES: Final = 100
+EXAM_RULE: Final = "Each task has one try, and no hints."
+State = Literal["open", "begun", "done", "missed"]
+"""Only a task of an exam can be missed."""
+
+
+class LessonSet(NamedTuple):
+    """Lessons in the order in which they are to be done."""
+
+    names: tuple[str, ...]
+    """What was chosen: lessons, and names that stand for several."""
+    lessons: tuple[Lesson, ...]
+    """An exam is here as its tasks."""
+
+    @property
+    def title(self) -> str:
+        """What the list is called."""
+        group = list_groups().get(self.names[0]) if len(self.names) == 1 else None
+        return group.title if group else "Your lessons"
+
+    @property
+    def is_single(self) -> bool:
+        """Whether it is one lesson, which needs no list."""
+        return self.names == (self.lessons[0].name,)
+
+
+class Group(NamedTuple):
+    """What a name for several lessons stands for."""
+
+    title: str
+    lessons: tuple[str, ...]
+
+
+def list_groups() -> dict[str, Group]:
+    """Return the short path, the units and their exams by name. A lesson of the user's own keeps its name."""
+    short_path = read_short_path()
+    groups = {short_path.key: Group(short_path.title, short_path.lessons)}
+    for unit in read_units():
+        groups[f"unit-{unit.key}"] = Group(unit.title, (*unit.lessons, *unit.task_names))
+    groups |= {name: Group(unit.exam_title, unit.task_names) for name, unit in list_exams().items()}
+    taken = find_names()
+    return {name: group for name, group in groups.items() if name not in taken}
+
+
+def build_set(chosen: Sequence[str], find: Callable[[str], Lesson] = adopt_lesson) -> LessonSet:
+    """Return the set of some lessons, files, units or exams. Each lesson is in it once. Raises ChainroomError."""
+    if not 0 < len(chosen) <= MAX_NAMES:
+        raise InvalidInput("number of lessons", len(chosen), f"1 to {MAX_NAMES}")
+    groups = list_groups()
+    names = []
+    lessons: dict[str, Lesson] = {}
+    for name in dict.fromkeys(chosen):
+        members = [*map(find_lesson, groups[name].lessons)] if name in groups else [find(name)]
+        names.append(name if name in groups else members[0].name)
+        for lesson in members:
+            if lessons.setdefault(lesson.name, lesson) != lesson:
+                raise InvalidInput("lesson", lesson.name, "only one lesson of each name, so rename its file")
+    return LessonSet(tuple(names), tuple(lessons.values()))
+
+
+# Progress --------------------------------------------------------------------------------------------------------
+
+
+@dataclass
+class Row:
+    """A lesson or a task in the list."""
+
+    name: str
+    title: str
+    state: State
+    note: str = ""
+
+    @property
+    def is_over(self) -> bool:
+        """Whether there is nothing left to do in it."""
+        return self.state in ("done", "missed")
+
+
+@dataclass
+class Section:
+    """Some lessons, or the tasks of an exam."""
+
+    rows: list[Row]
+    exam: str = ""
+    """Its title."""
+    rule: str = ""
+    result: str = ""
+    """An exam has one once all its tasks are over."""
+
+
+@dataclass
+class SetView:
+    """The list of a set. Front ends only lay it out."""
+
+    title: str
+    sections: list[Section]
+    done: int
+    count: int
+    next: Row | None
+    """The first that isn't over."""
+    is_begun: bool
+    can_retake: bool
+    """Whether it is a finished exam that isn't homework."""
+
+
+def describe_set(lesson_set: LessonSet, attempts: Sequence[SavedAttempt], student: str) -> SetView:
+    """Return how far a student, or else the learner, has got."""
+    sections = []
+    for exam, lessons in groupby(lesson_set.lessons, key=lambda lesson: lesson.exam):
+        if exam:
+            sections.append(describe_exam(list_exams()[exam], attempts, student))
+        else:
+            sections.append(Section([_describe_lesson(lesson, attempts, student) for lesson in lessons]))
+    rows = [row for section in sections for row in section.rows]
+    waiting = [row for row in rows if not row.is_over]
+    return SetView(
+        title=lesson_set.title,
+        sections=sections,
+        done=len(rows) - len(waiting),
+        count=len(rows),
+        next=waiting[0] if waiting else None,
+        is_begun=any(row.state != "open" for row in rows),
+        can_retake=len(sections) == 1 and bool(sections[0].result) and not student,
+    )
+
+
+def _describe_lesson(lesson: Lesson, attempts: Sequence[SavedAttempt], student: str) -> Row:
+    attempt = find_furthest(attempts, get_full_name(lesson), student)
+    if attempt is None or not attempt.marks:
+        return Row(lesson.name, lesson.title, "open", plural(len(lesson.step), "step"))
+    if not attempt.is_done:
+        return Row(lesson.name, lesson.title, "begun", f"at step {attempt.steps + 1} of {len(lesson.step)}")
+    if lesson.review is not None and not attempt.is_reviewed:
+        return Row(lesson.name, lesson.title, "begun", "one last question")
+    return Row(lesson.name, lesson.title, "done", compute_independence(attempt.marks))
+
+
+def describe_exam(unit: Unit, attempts: Sequence[SavedAttempt], student: str) -> Section:
+    """Return how far a student has got in a unit's exam, or else the learner in their latest sitting."""
+    rows = [*_iter_tasks(unit, attempts, student)]
+    right = sum(row.state == "done" for row in rows)
+    result = f"{right} of {len(rows)} right" if all(row.is_over for row in rows) else ""
+    return Section(rows, unit.exam_title, EXAM_RULE, result)
+
+
+def _iter_tasks(unit: Unit, attempts: Sequence[SavedAttempt], student: str) -> Iterator[Row]:
+    for number, name in enumerate(unit.task_names, 1):
+        attempt = find_furthest(attempts, name, student)
+        title = f"Task {number}"
+        if attempt is None or not attempt.marks:
+            yield Row(name, title, "open")
+        elif has_missed(attempt.marks):
+            yield Row(name, title, "missed", "wrong")
+        else:
+            yield Row(name, title, "done", "right") if attempt.is_done else Row(name, title, "begun", "begun")
+
+
+def list_results(attempts: Sequence[SavedAttempt]) -> dict[str, str]:
+    """Return the results of the finished exams that aren't homework, by the exams' names."""
+    results = {name: describe_exam(unit, attempts, "").result for name, unit in list_exams().items()}
+    return {name: result for name, result in results.items() if result}
+
+
+# The terminal has no link that names the set, so a file does -----------------------------------------------------
+
+
+class _Latest(msgspec.Struct):
+    chosen: list[str]
+    student: str
+    fingerprints: dict[str, str] = {}
+    """Of the lessons that are copies, by name. 0.5.0 had their paths in ``chosen`` instead."""
+
+    def find(self, name: str) -> Lesson:
+        return find_known_lesson(name, self.fingerprints[name]) if name in self.fingerprints else adopt_lesson(name)
+
+
+def _get_latest_file() -> Path:
+    return get_own() / "latest-set.json"
+
+
+def remember_set(lesson_set: LessonSet, student: str) -> None:
+    """Make this the set that its lessons lead back to, also after a restart. Raises StorageError."""
+    fingerprints = {lesson.name: lesson.fingerprint for lesson in lesson_set.lessons if lesson.fingerprint}
+    latest = _Latest([*lesson_set.names], student, fingerprints)
+    make_directory(get_own())
+    write_whole(_get_latest_file(), msgspec.json.encode(latest), mode=SHARED_MODE)
+
+
+def find_set(lesson: Lesson, student: str) -> LessonSet | None:
+    """Return the latest set if someone's lesson is in it, or else the exam that it is a task of."""
+    with suppress(OSError, msgspec.DecodeError, ChainroomError):  # the lesson then stands alone
+        latest = msgspec.json.decode(_get_latest_file().read_bytes(), type=_Latest)
+        lesson_set = build_set(latest.chosen, latest.find) if latest.student == student else None
+        if lesson_set and get_full_name(lesson) in map(get_full_name, lesson_set.lessons):
+            return None if lesson_set.is_single and not lesson.exam else lesson_set
+    return build_set([lesson.exam]) if lesson.exam else None

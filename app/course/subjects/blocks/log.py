@@ -1,0 +1,110 @@
+"""What one node has seen of a network with a hidden fault."""
+
+from collections.abc import Iterator, Sequence
+from string import ascii_uppercase
+from typing import Annotated
+
+from msgspec import Meta
+from msgspec.structs import replace
+
+from app.base.formatting import plural
+from app.course.measurements.diagnoses import get_mystery, read_fault_log
+from app.course.playgrounds.mysteries import LogEntry
+from app.course.subjects.planning import find_entry
+from app.course.subjects.subject import BaseSubject, Moment
+from app.figures.blocks import BlocksFigure, Card
+from app.figures.model import COMMIT, Part, Pick
+from chain.errors import InvalidInput
+
+
+class Subject(BaseSubject, frozen=True):
+    """The last twenty blocks that reached one node of another network. The learner picks a block, and then a cause.
+
+    The measurements on diagnoses judge the same logs.
+    """
+
+    cause: str
+    """The input whose choices are the buttons below the log."""
+    case: Annotated[int, Meta(ge=1, le=2)] = 1
+    """Which of the learner's two cases to show."""
+    block: str = ""
+    """The input for the height of the picked block. It is 0 while none is."""
+    fault: str = ""
+    """Instead of a case, a fault of `same_log`. After the commit, the picked cause's log is compared with its log."""
+
+    def iter_inputs(self) -> Iterator[str]:
+        yield from filter(None, (self.block, self.cause))
+
+    def build(self, moment: Moment) -> BlocksFigure:
+        field = moment.get_input(self.cause)
+        if not field.choices or field.takes_several:
+            raise InvalidInput("cause", self.cause, "an input for one of some choices")
+        entry = find_entry(moment, field)
+        cards, sentence = self._compare(moment, entry) if self.fault else self._examine(moment)
+        picks = [self._build_pick(card) for card in cards] if self.block else []
+        causes = [
+            Pick(id=f"cause-{key}", label=label, sets={self.cause: key}, is_on=key == entry)
+            for key, label in field.labels.items()
+        ]
+        focus = COMMIT if entry and moment.phase != "refused" else causes[0].id
+        if picks and not entry and not any(pick.is_on for pick in picks):
+            focus = picks[0].id
+        return BlocksFigure(
+            sentence=sentence,
+            controls=(*picks, *causes),
+            focus=focus,
+            cards=tuple(cards),
+            causes=tuple(Part(cause.id, cause.label, "yours" if cause.is_on else "plain") for cause in causes),
+        )
+
+    def _build_pick(self, card: Card) -> Pick:
+        return Pick(id=card.id, label=_describe(card), sets={self.block: card.label}, is_on=card.state == "yours")
+
+    def _examine(self, moment: Moment) -> tuple[list[Card], str]:
+        mystery = get_mystery(moment.probe, self.case)
+        cards = _list_cards(mystery.log)
+        if moment.phase == "done":
+            clues = {*map(str, mystery.clues)}
+            cards = [replace(card, state="broken") if card.label in clues else card for card in cards]
+            if not clues:
+                return cards, "No height appears twice, and no block leaves out all waiting payments."
+            return cards, f"The fault shows at {plural(len(clues), 'height')} of this log."
+        height = str(moment.read_number(self.block))
+        cards = [replace(card, state="yours") if card.label == height else card for card in cards]
+        picked = [card for card in cards if card.label == height]
+        if len(picked) > 1:
+            return cards, f"{len(picked)} blocks have the height {height}."
+        return cards, f"{_describe(picked[0])}." if picked else "These blocks reached the node, in this order."
+
+    def _compare(self, moment: Moment, entry: str) -> tuple[list[Card], str]:
+        log = moment.remember(self.fault, lambda: read_fault_log(moment.probe, self.fault))
+        if moment.phase == "trying" or not entry:
+            return _list_cards(log), f"The node's log with the fault “{self.fault}”."
+        cause = moment.get_input(self.cause).read(entry)
+        other = moment.remember(cause, lambda: read_fault_log(moment.probe, cause))
+        pairs = zip(_list_cards(other), other, strict=True)
+        cards = [replace(card, state="holds" if seen in log else "broken") for card, seen in pairs]
+        differing = sum(seen not in log for seen in other)
+        return cards, f"The log with your fault: {differing or 'none'} of its {len(other)} entries would be different."
+
+
+def _list_cards(log: Sequence[LogEntry]) -> list[Card]:
+    return [
+        Card(
+            f"entry-{index}",
+            str(entry.height),
+            "plain",
+            miner=entry.miner,
+            camp=ascii_uppercase.index(entry.miner),
+            is_stale=entry.is_stale,
+            gap_s=entry.gap_s,
+            included=entry.included,
+            waiting=entry.waiting,
+        )
+        for index, entry in enumerate(log)
+    ]
+
+
+def _describe(card: Card) -> str:
+    block = f"{'Stale block' if card.is_stale else 'Block'} {card.label} by {card.miner}"
+    return f"{block} came after {card.gap_s} s, with {plural(card.included, 'payment')}; {card.waiting} had waited"

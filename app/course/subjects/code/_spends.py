@@ -1,0 +1,176 @@
+"""Attempts to spend an output: the learner's own, and those of the people who try the learner's lock."""
+
+from contextlib import suppress
+from typing import Final, NamedTuple
+
+from app.base.text import cut
+from app.course.subjects.code._plan import Trial
+from app.figures.model import Part, State
+from app.views.explorer.inspector.adversary import LAST_HEIGHT, THIEF, Finding, Spend, find_own_spend, find_theft
+from app.views.explorer.inspector.assembler import ALLOWS_LOCK_TIME, Assembler, OwnScript, split_words
+from app.views.explorer.inspector.narration import describe_error, explain_instruction, name_item
+from app.views.explorer.inspector.stepper import ScriptStep
+from chain.errors import InvalidInput
+
+UNLOCK: Final = 0
+LOCK: Final = 1
+WORD_CELLS: Final = 22
+ITEM_CELLS: Final = 13
+SENTENCE_CELLS: Final = 110
+GUESS: Final = "'guess'"
+
+
+class Position(NamedTuple):
+    """A moment of a run: in which script, and after how many of its words."""
+
+    script: int
+    words: int
+
+
+class Search(NamedTuple):
+    """Somebody's search for a script that opens a lock."""
+
+    trial: Trial
+    finding: Finding
+
+    @classmethod
+    def run(cls, trial: Trial, lock: str, seen: str) -> "Search":
+        """Return what is found; nothing for a lock that isn't Script."""
+        with suppress(InvalidInput):
+            if trial.owner:
+                return cls(trial, find_own_spend(lock, seen, trial.owner, trial.at or 0))
+            return cls(trial, find_theft(lock, seen, trial.lacks, LAST_HEIGHT if trial.at is None else trial.at))
+        return cls(trial, Finding())
+
+    @property
+    def is_passed(self) -> bool:
+        """Whether the lock does what it should."""
+        return self.finding.spend is not None if self.trial.owner else self.finding.is_ruled_out
+
+    def name_outcome(self) -> str:
+        """Return the label with a verb, unless an owner has simply been served."""
+        if self.trial.owner:
+            return self.trial.label if self.finding.spend else f"{self.trial.label} fails"
+        if self.finding.spend:
+            return f"{self.trial.label} opens"
+        return f"{self.trial.label} {'fails' if self.finding.is_ruled_out else 'might'}"
+
+    def describe(self) -> str:
+        """Return the verdict."""
+        if spend := self.finding.spend:
+            script = "this script" if spend.unlock else "an empty script"
+            when = f", with lock time {spend.lock_time}" if spend.lock_time else ""
+            wait = "" if spend.sequence == ALLOWS_LOCK_TIME else ", after a wait"
+            return f"{self.trial.label}: {script} opens the lock{when}{wait}."
+        if self.trial.owner:
+            return f"{self.trial.label}: the search has found no script that opens the lock."
+        if self.finding.is_ruled_out:
+            return f"{self.trial.label}: this script fails, and so must every other."
+        return f"{self.trial.label}: this script fails, but the lock isn't shown to stop every other."
+
+    def imitate(self, lock: str, model: Spend) -> "Run":
+        """Return an attempt for a search that has found nothing: a thief copies a script as well as she can."""
+        if self.trial.owner:
+            return Run(lock, Spend(f"sig({self.trial.owner})", self.trial.at or 0, ALLOWS_LOCK_TIME, self.trial.owner))
+        lacks = split_words(self.trial.lacks)
+        items = {word: item for item, word in Run(lock, model).labels.items()}
+        words = split_words(model.unlock)
+        copies = {word: items[word] for word in words if word.startswith("sig(") and word in lacks and word in items}
+        replaced = {f"'{word}'": GUESS for word in lacks} | {word: f"0x{item.hex()}" for word, item in copies.items()}
+        unlock = " ".join(replaced.get(word, word) for word in words)
+        spend = Spend(unlock, model.lock_time if self.trial.at is None else self.trial.at, model.sequence, THIEF)
+        return Run(lock, spend, {item: f"old {word}" for word, item in copies.items()})
+
+
+class Run:
+    """Two scripts, and what each of their words has done."""
+
+    def __init__(self, lock: str, spend: Spend, labels: dict[bytes, str] | None = None) -> None:
+        self.spend = spend
+        self.words = (split_words(spend.unlock), split_words(lock))
+        self.result: OwnScript | None = None
+        """None if some word isn't Script."""
+        with suppress(InvalidInput):
+            self.result = spend.run(lock)
+        self.labels = {**(self.result.labels if self.result else {}), **(labels or {})}
+        steps = self.result.trace.steps if self.result else ()
+        self.steps: dict[Position, ScriptStep] = {Position(step.phase, step.position): step for step in steps}
+        self.positions = [
+            Position(script, count) for script, words in enumerate(self.words) for count in range(len(words) + 1)
+        ]
+        self.end = self._find_end()
+
+    @property
+    def is_valid(self) -> bool:
+        """Whether the scripts open the lock."""
+        return self.result is not None and not self.result.trace.error
+
+    def _find_end(self) -> Position:
+        """Return the position after the word that fails, or else the last one."""
+        if self.result is None:
+            faulty = (position for position in self.positions if position.words and not self._is_word(position))
+            return next(faulty, self.positions[-1])
+        return next((position for position in self.positions if position not in self.steps), self.positions[-1])
+
+    def _get_word(self, position: Position) -> str:
+        return self.words[position.script][position.words - 1]
+
+    def _is_word(self, position: Position) -> bool:
+        with suppress(InvalidInput):
+            Assembler().assemble(self._get_word(position), str.encode if position.script == UNLOCK else None)
+            return True
+        return False
+
+    def _name(self, position: Position) -> str:
+        word = self._get_word(position)
+        with suppress(ValueError):
+            word = name_item(bytes.fromhex(word[2:]), self.labels) if word.startswith("0x") else word
+        return cut(word, WORD_CELLS)
+
+    def _name_item(self, item: bytes) -> str:
+        name = name_item(item, self.labels)
+        return cut(name if item in self.labels or len(name) <= ITEM_CELLS else item.hex(), ITEM_CELLS)
+
+    def _is_skipped(self, position: Position) -> bool:
+        before = self.steps.get(position._replace(words=position.words - 1))
+        return before is not None and before.is_skipped
+
+    def list_words(self, script: int, shown: Position) -> tuple[Part, ...]:
+        """Return the words of a script, as they are at a position."""
+        words = []
+        for position in self.positions:
+            if position.script != script or not position.words:
+                continue
+            state: State = "yours" if position == shown else "plain"
+            if position == self.end <= shown and position not in self.steps:
+                state = "broken"
+            elif position < shown and self._is_skipped(position):
+                state = "faded"
+            words.append(Part(f"word {script} {position.words}", self._name(position), state))
+        return tuple(words)
+
+    def list_stack(self, shown: Position, *, marks_result: bool) -> tuple[Part, ...]:
+        """Return the stack at a position; after a failure, as the failing word has found it."""
+        reached = [position for position in self.steps if position <= shown]
+        stack = self.steps[max(reached)].stack if reached else ()
+        names = [*map(self._name_item, stack)]
+        states: list[State] = ["plain"] * len(stack)
+        if marks_result and stack and shown == self.positions[-1] and shown in self.steps:
+            states[-1] = "holds" if self.is_valid else "broken"
+        return tuple(Part(f"item {level} {name}", name, states[level]) for level, name in enumerate(names))
+
+    def describe(self, shown: Position) -> str:
+        """Return what has just happened at a position."""
+        if self.result is None:
+            return f"“{self._name(self.end)}” can't stand in this script." if self.end.words else "This isn't Script."
+        if shown >= self.end:
+            error = describe_error(self.result.trace)
+            return cut(f"It stays locked: {error}." if error else "True is on top, so the lock opens.", SENTENCE_CELLS)
+        if not shown.words:
+            return "The lock takes over the stack." if shown.script == LOCK else "The stack is empty at first."
+        if self._is_skipped(shown):
+            return f"{self._name(shown)} is skipped: its branch isn't taken."
+        instruction = self.result.trace.phases[shown.script].instructions[shown.words - 1]
+        if instruction.data is not None or self._get_word(shown).isdecimal():
+            return f"{self._name(shown)} goes on top of the stack."
+        return cut(explain_instruction(instruction).replace("OP_", ""), SENTENCE_CELLS)

@@ -1,0 +1,90 @@
+"""Leaving customers out of an exchange's list of debts."""
+
+from collections.abc import Iterator
+from typing import Annotated
+
+from msgspec import Meta
+from msgspec.structs import replace
+
+from app.base.formatting import join_names
+from app.course.lesson import StepInput
+from app.course.subjects.picking import toggle_with_room
+from app.course.subjects.subject import BaseSubject, Moment
+from app.course.subjects.tree._merkle import read_tree
+from app.figures.model import COMMIT, Pick, State
+from app.figures.tree import Node, TreeFigure
+from chain.errors import InvalidInput
+
+
+class Subject(BaseSubject, frozen=True):
+    """The sums of a Merkle sum tree, without its hashes. The learner picks customers to leave out.
+
+    Once that is committed, those who check their entries notice. `listed_debts` and `complaints` judge the same list.
+    """
+
+    debts: str
+    """What 2 to 8 customers are owed. They are named A, B, C and so on."""
+    checking: str
+    """The customers who check their entries, such as `A C D`."""
+    reserves: Annotated[int, Meta(ge=0, le=9999)]
+    """The coins that the root is compared with."""
+    pick: str
+    """The input for those who are left out. Its choices are their letters."""
+
+    def iter_inputs(self) -> Iterator[str]:
+        yield self.pick
+
+    def build(self, moment: Moment) -> TreeFigure:
+        tree = read_tree(self.debts, "A")
+        field = moment.get_input(self.pick)
+        owed = dict(zip(tree.names[0], tree.amounts, strict=True))
+        if not {*field.choices, *self.checking.split()} <= {*owed}:
+            raise InvalidInput("pick and checking", self.checking, f"customers among {', '.join(owed)}")
+        left_out = moment.entries.get(self.pick, "").split()
+        listed = {name: 0 if name in left_out else amount for name, amount in owed.items()}
+        alarmed = [] if moment.phase == "trying" else sorted({*left_out} & {*self.checking.split()})
+        total = sum(listed.values())
+        levels = [
+            tuple(self._mark(node, listed, left_out, alarmed) for node in row) for row in reversed(tree.build_levels())
+        ]
+        controls = [self._offer(name, owed[name], left_out, field) for name in field.choices]
+        return TreeFigure(
+            sentence=self._describe(total, alarmed),
+            controls=tuple(controls),
+            focus=COMMIT if len(left_out) == field.most else next(iter(field.choices), COMMIT),
+            levels=tuple(levels),
+            climbs=True,
+            header=Node(
+                "header", "The reserves", "holds" if total <= self.reserves else "broken", value=str(self.reserves)
+            ),
+        )
+
+    def _mark(self, node: Node, listed: dict[str, int], left_out: list[str], alarmed: list[str]) -> Node:
+        """Return a node with the sum of the leaves below it."""
+        below = node.label if node.parent else "".join(listed)
+        is_changed = any(name in below for name in left_out)
+        state: State = "yours" if is_changed else "plain"
+        return replace(
+            node,
+            label=node.label if node.parent else "debts",
+            state="broken" if below in alarmed else state,
+            value=str(sum(listed[name] for name in below)),
+            note="checks" if node.note and below in self.checking.split() else "",
+            link=state,
+        )
+
+    def _offer(self, name: str, amount: int, left_out: list[str], field: StepInput) -> Pick:
+        """Return the control for a customer."""
+        is_on = name in left_out
+        entry = " ".join(toggle_with_room(field, left_out, name))
+        habit = "checks" if name in self.checking.split() else "never checks"
+        return Pick(
+            id=name, label=f"Leave out {name}, who is owed {amount} and {habit}", sets={self.pick: entry}, is_on=is_on
+        )
+
+    def _describe(self, total: int, alarmed: list[str]) -> str:
+        if alarmed:
+            return f"The check fails for {join_names(alarmed)}: the list has 0 instead of the true balance."
+        if total > self.reserves:
+            return f"The list adds up to {total}, which is {total - self.reserves} more than the reserves."
+        return f"The list adds up to {total}, and the reserves of {self.reserves} cover that."

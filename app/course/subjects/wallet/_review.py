@@ -1,0 +1,86 @@
+"""The sheet of a wallet: the Wallet screen's preview of what the learner is about to sign."""
+
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from app.base.formatting import format_amount, group_address
+from app.course.subjects.subject import Moment
+from app.course.subjects.wallet._holdings import COINS, DECIMALS, Holdings
+from app.figures.wallet import AddressLine, Caution, Review
+from app.run.actions.accounts import LEARNER, read_lesson_account
+from app.run.actions.language import NODE, build_own_action
+from app.run.contracts.preview import build_preview
+from app.run.fee_estimates import compute_fees
+from app.run.lookalikes import split_difference
+from app.run.signing_warnings import IRREVERSIBLE, SigningWarning, find_party, is_approval
+from chain.ledger.actions import Action, Call, Transfer
+from chain.ledger.fees import compute_intrinsic_gas
+from chain.units import Address
+
+SIGN: Final = "sign"
+REJECT: Final = "reject"
+"""The ids of the sheet's buttons."""
+
+
+def get_action(moment: Moment, text: str) -> Action:
+    """Return what the learner would sign for a payment or a call. Raises InvalidInput."""
+    return moment.remember(("action", text), lambda: build_own_action(moment.world, text))
+
+
+def build_review(holdings: Holdings, actions: Sequence[Action], known: Mapping[str, Address]) -> Review:
+    """Return the sheet for some actions. ``known`` has addresses to compare, by where the learner has them from."""
+    world = holdings.probe.world
+    at_us = holdings.probe.at_us
+    authority = read_lesson_account(world, LEARNER).authority
+    effects: list[str] = []
+    warnings: list[SigningWarning] = []
+    cost = 0
+    for action in actions:
+        is_payment = isinstance(action, Transfer)
+        gas = compute_intrinsic_gas(action, authority) if is_payment else world.setup.ledger.gas_limit // 2
+        fee = compute_fees(world, NODE, at_us, gas)[1]
+        transaction = fee.build_transaction(world, authority, 0, action)
+        preview = build_preview(
+            world, NODE, at_us, transaction, sender=holdings.address, holders=holdings.holders, coin_unit=COINS
+        )
+        effects += preview.effects
+        warnings += preview.warnings
+        if is_payment and action.recipient != holdings.address:
+            cost += action.amount + fee.fee
+    return Review(
+        effects=tuple(effects),
+        balance=_describe_balance(holdings, cost),
+        warnings=tuple(Caution(warning.text, warning.is_serious) for warning in dict.fromkeys(warnings)),
+        addresses=_list_lookalikes(warnings) or _list_addresses(holdings, actions[0], known),
+    )
+
+
+def describe_signing(action: Action) -> str:
+    """Return the caption below a sheet."""
+    if is_approval(action):
+        return "An approval moves no tokens. It sets how many somebody else may take."
+    is_call = isinstance(action, Call) and find_party(action) == action.contract
+    return "Your wallet has tried this call on a copy of the chain." if is_call else IRREVERSIBLE
+
+
+def _describe_balance(holdings: Holdings, cost: int) -> str:
+    coins = holdings.coins
+    if not 0 < cost <= coins:
+        return ""
+    before, after = (format_amount(amount, holdings.holders.ledger, DECIMALS) for amount in (coins, coins - cost))
+    return f"{before} → {after} with the fee"
+
+
+def _list_lookalikes(warnings: Sequence[SigningWarning]) -> tuple[AddressLine, ...]:
+    for this, other in filter(None, (warning.lookalikes for warning in warnings)):
+        return AddressLine("this", *split_difference(this, other)), AddressLine("other", *split_difference(other, this))
+    return ()
+
+
+def _list_addresses(holdings: Holdings, action: Action, known: Mapping[str, Address]) -> tuple[AddressLine, ...]:
+    """The wallet hasn't seen the known addresses, so it marks no difference."""
+    party = find_party(action)
+    if party is None or (holdings.holders.get(party) and not known):
+        return ()
+    addresses = (*known.items(), ("request" if known else "address", party))
+    return tuple(AddressLine(label, group_address(holdings.holders.write(address))) for label, address in addresses)

@@ -1,0 +1,285 @@
+"""What a lesson shows at a moment. Front ends only lay it out."""
+
+from dataclasses import dataclass, field
+from typing import Literal
+
+from app.course.driver import LessonRun, Stage
+from app.course.forms import StepFormModel, build_form, is_offered
+from app.course.gestures import is_complete, list_figures
+from app.course.hints import count_hints
+from app.course.lesson import Question, Step, Values
+from app.course.marks import compute_independence, find_choice, find_first
+from app.course.playgrounds.figures import list_playground_figures
+from app.course.playgrounds.playground import RULES, get_playground
+from app.course.points import compute_score, describe_price, describe_rule
+from app.course.wording import Reader
+from app.figures.model import Figure
+from app.run.address_holders import get_person_name
+from app.run.lesson_marks import Kind
+from chain.simulation.double_spend_attack import get_people
+
+Lead = Literal["commit", "go_back", "wait", "by_hand", "program", "teacher", "go_on", "leave", "solution"]
+"""What leads on in a step. ``by_hand``: the keys that its task names. ``program``: a page can't offer it.
+``leave``: the one try at a task of an exam has failed. ``solution``: that at a step of a longer exam has."""
+
+
+@dataclass
+class QuestionView:
+    """A question, without its right answer."""
+
+    ask: str
+    answers: tuple[str, ...]
+
+
+@dataclass
+class ResultView(QuestionView):
+    """A question, once its answer is revealed."""
+
+    right: int
+    own: int | None
+    """The index of the learner's answer."""
+    reveal: str
+
+
+@dataclass
+class LineView:
+    """A line of a playground's output."""
+
+    label: str
+    text: str
+    tone: str
+
+
+@dataclass
+class BoxView:
+    """A field of a playground."""
+
+    key: str
+    label: str
+    value: str
+
+
+@dataclass
+class PlaygroundView:
+    """The playground in which a step is solved."""
+
+    title: str
+    revision: int
+    """Changes when the fields have to be set to the values of ``boxes``, which lag behind what the learner types."""
+    boxes: list[BoxView]
+    buttons: tuple[tuple[str, str], ...]
+    lines: list[LineView]
+    figures: list[Figure]
+    has_reply: bool
+    """Whether the answer is read off the lines, and typed into a field of its own."""
+
+
+@dataclass
+class ButtonView:
+    """The button below a figure, which commits its entries."""
+
+    label: str
+    is_ready: bool
+    """Whether all inputs have an entry."""
+
+
+@dataclass
+class StepView:
+    """A step, open or complete."""
+
+    text: str
+    task: str
+    lead: Lead = "go_on"
+    happened: str = ""
+    """How it was completed."""
+    setback: str = ""
+    """Why the attempt has failed."""
+    objection: str = ""
+    """Why the last answer was wrong."""
+    hints: list[str] = field(default_factory=list)
+    """Those that were read."""
+    has_more_hints: bool = False
+    is_practice: bool = False
+    price: str = ""
+    """What it costs to be shown the solution."""
+    can_go_back: bool = False
+    form: StepFormModel | None = None
+    playground: PlaygroundView | None = None
+    figures: list[Figure] = field(default_factory=list)
+    """What the step is played on, and perhaps a small second figure. They take the place of form and playground."""
+    button: ButtonView | None = None
+
+
+@dataclass
+class SummaryView:
+    """The end of a lesson."""
+
+    mark: str
+    """The points, if the lesson has them, and how much help was used."""
+    losses: str
+    """Where points were lost."""
+    guess: ResultView | None
+    review: ResultView | None
+    background: tuple[str, ...]
+
+
+@dataclass
+class LessonView:
+    """A lesson at one of its stages. The parts that the stage doesn't have are None."""
+
+    name: str
+    title: str
+    idea: str
+    stage: Stage
+    number: int
+    """Of the step, from 1."""
+    count: int
+    is_playing: bool
+    needs_program: bool
+    """Whether a page can't offer some of its steps."""
+    rule: str
+    """How points are earned; empty if there are none."""
+    is_exam: bool
+    is_task: bool
+    """Whether it is a task of an exam."""
+    is_missed: bool
+    question: QuestionView | None = None
+    step: StepView | None = None
+    summary: SummaryView | None = None
+
+
+def describe(run: LessonRun) -> LessonView:
+    """Return what a lesson shows now."""
+    lesson = run.lesson
+    view = LessonView(
+        name=lesson.name,
+        title=lesson.title,
+        idea=lesson.idea,
+        stage=run.stage,
+        number=run.seen + 1,
+        count=len(lesson.step),
+        is_playing=run.session.is_playing,
+        needs_program=not all(map(is_offered, lesson.step)),
+        rule=find_rule(run),
+        is_exam=lesson.is_exam,
+        is_task=bool(lesson.exam),
+        is_missed=run.is_missed,
+    )
+    if view.stage in ("step", "reached"):
+        view.step = describe_step(run, run.seen)
+    elif view.stage == "summary":
+        view.summary = describe_summary(run)
+    elif view.stage != "rule":
+        question = lesson.review if view.stage == "review" else lesson.question
+        assert question is not None
+        view.question = QuestionView(question.ask, question.answers)
+    return view
+
+
+def find_rule(run: LessonRun) -> str:
+    """Return how a lesson's points are earned; empty if it has none."""
+    return describe_rule(run.lesson) if run.progress.has_points else ""
+
+
+def describe_step(run: LessonRun, index: int) -> StepView:
+    """Return the current step, or one that is complete."""
+    progress = run.progress
+    step = run.lesson.step[index]
+    if index < len(progress.reached):
+        mark = progress.reached[index]
+        playground = _describe_playground(run, step, mark.fields, mark.fields)
+        figures = list_figures(run) if _has_figures(run, index) else []
+        return StepView(step.text, step.task, happened=mark.text, playground=playground, figures=figures)
+    view = StepView(
+        text=step.text,
+        task=step.task,
+        lead=_find_lead(run),
+        setback=progress.setback,
+        objection=progress.objection,
+        hints=list(run.hints),
+        has_more_hints=len(run.hints) < count_hints(progress),
+        is_practice=step.practice and progress.has_points,
+        price=describe_price(progress, run.marks),
+        can_go_back=progress.attempt is not None and bool(step.do or step.show) and not run.lesson.is_exam,
+    )
+    if _has_figures(run, index):
+        view.figures = list_figures(run)
+        if view.lead == "commit" and all(figure.has_button for figure in view.figures):
+            entries = run.list_entries()
+            view.button = ButtonView(step.fill_button(entries), is_complete(step, entries))
+    elif progress.playground is not None:
+        given = progress.build_boxes(run.world, run.session.now_us) | run.given
+        view.playground = _describe_playground(run, step, given, run.list_entries())
+    elif view.lead == "commit":
+        recipients = _list_recipients(run) if progress.reader.is_on_page else None
+        view.form = build_form(progress.fill_step(run.world), recipients)
+    return view
+
+
+def _has_figures(run: LessonRun, index: int) -> bool:
+    """Return whether a step is shown on its figures. In a class, only the teacher and the projector have them."""
+    return (
+        bool(run.lesson.step[index].figure) and index == run.seen and run.progress.reader is not Reader.CLASS_TERMINAL
+    )
+
+
+def _find_lead(run: LessonRun) -> Lead:
+    progress = run.progress
+    step = progress.step
+    if run.is_missed:
+        return "leave"
+    if run.awaits_solution:
+        return "solution"
+    if progress.setback:
+        return "go_back"
+    if progress.reader.is_on_page and not is_offered(step):
+        return "program"
+    if progress.reader is Reader.CLASS_TERMINAL and step.button and not step.is_personal:
+        return "teacher"
+    if progress.is_asked or (step.button and progress.attempt is None):
+        return "commit"
+    is_by_hand = step.is_manual and not progress.reader.is_on_page
+    if is_by_hand and progress.count_commands(run.world) < len(step.show):
+        return "commit" if step.button else "by_hand"
+    return "wait"
+
+
+def _list_recipients(run: LessonRun) -> list[str]:
+    """Return the names of the simulated people. The learner is the last of them."""
+    names = map(get_person_name, range(len(get_people(run.world)) - 1))
+    return [name for name in names if " " not in name]
+
+
+def _describe_playground(run: LessonRun, step: Step, given: Values, entries: Values) -> PlaygroundView | None:
+    """Return a step's playground for a page. The terminal has a screen that shows all playgrounds."""
+    playground = get_playground(str(step.goal.get("page", "")))
+    if playground is None or run.progress.reader is not Reader.PAGE or not is_offered(step):
+        return None
+    usual = {box.key: box.value for box in playground.boxes}
+    values = usual | entries | {RULES: str(run.session.simulation.rules_version)}
+    return PlaygroundView(
+        title=playground.title,
+        revision=run.revision,
+        boxes=[BoxView(box.key, box.label, given.get(box.key, box.value)) for box in playground.boxes],
+        buttons=playground.buttons,
+        lines=[LineView(*line) for line in playground.compute(values)],
+        figures=list_playground_figures(playground.key, values),
+        has_reply=not step.is_puzzle,
+    )
+
+
+def describe_summary(run: LessonRun) -> SummaryView:
+    """Return the learner's mark, and the answers to the lesson's questions."""
+    lesson = run.lesson
+
+    def reveal(question: Question, kind: Kind) -> ResultView:
+        own = find_choice(question, find_first(run.marks, kind))
+        return ResultView(question.ask, question.answers, question.right - 1, own, question.reveal)
+
+    guess = reveal(lesson.question, "guess") if lesson.question else None
+    review = reveal(lesson.review, "review") if lesson.review else None
+    independence = compute_independence(run.marks)
+    if not run.progress.has_points:
+        return SummaryView(independence, "", guess, review, lesson.background)
+    score = compute_score(run.progress, run.marks)
+    return SummaryView(f"{score.describe()}, {independence}", score.describe_losses(), guess, review, lesson.background)

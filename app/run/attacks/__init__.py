@@ -1,0 +1,93 @@
+"""Catalogue of attacks, with requirements, victims, defences and live status.
+
+Network attacks can be started in any suitable run, by recorded commands. Each has a file in this folder. Contract
+attacks run automatically in their own scenarios, first on a vulnerable contract and then on a fixed one
+(app/views/contracts/exploits.py).
+"""
+
+from itertools import islice
+from typing import Final
+
+from app.run.attacks import censorship, collusion, double_spend, eclipse, equivocation, long_range, selfish_mining
+from app.run.attacks.base import Attack, AttackStatus
+from app.run.attacks.war_game import describe_scores
+from app.run.cache import per_world
+from app.run.starting import list_scenarios, read_shipped_scenario
+from chain.simulation import commands as c
+from chain.simulation.world import World
+from chain.units import TimeUs
+
+PREFIX: Final = "attack-"
+
+
+def get_beginning(command: c.Command) -> str:
+    """Return what a command begins, as in ``NetworkAttack.begins``: a Byzantine behaviour, or the command's name."""
+    if isinstance(command, c.LongRange):
+        return long_range.ATTACK.begins
+    return command.behaviour if isinstance(command, c.TurnByzantine) else str(type(command).__struct_config__.tag)
+
+
+class _Beginnings:
+    """The commands that begin or end attacks. A class has thousands of others, and its pages keep asking."""
+
+    def __init__(self) -> None:
+        self.commands: list[tuple[int, c.Command]] = []
+        """With their positions in the history."""
+        self._count = 0
+
+    def update(self, world: World) -> None:
+        commands = world.history.commands
+        added = [*islice(reversed(commands.items()), len(commands) - self._count)]
+        self.commands += [(index, command) for index, command in reversed(added) if get_beginning(command) in _KINDS]
+        self._count = len(commands)
+
+
+_get_beginnings = per_world(_Beginnings, _Beginnings.update)
+
+
+def describe_attack(world: World, at_us: TimeUs, is_recent: bool = False) -> AttackStatus:
+    """Return the status of the latest attack. With ``is_recent``, omit attacks that ended long ago.
+
+    A war game takes precedence then.
+    """
+    if is_recent and (text := describe_scores(world, at_us)):
+        return AttackStatus(text, since_us=at_us)
+    ended: set[int] = set()
+    for index, command in reversed(_get_beginnings(world).commands):
+        record = world.history.records[index]
+        begins = get_beginning(command)
+        if begins == "honest" and record.time_us <= at_us:
+            ended.add(c.get_node(command))
+        attack = next((attack for attack in NETWORK_ATTACKS if attack.begins == begins), None)
+        if isinstance(command, c.TurnByzantine) and command.node in world.tables.owners:
+            continue  # a student's secret
+        if attack is not None and record.time_us <= at_us:
+            is_over = is_recent and at_us > record.time_us + 2 * attack.compute_span(world)
+            if not (is_over or c.get_node(command) in ended):
+                return attack.story(world, command, record.time_us, at_us)._replace(since_us=record.time_us)
+            break
+    return AttackStatus("")
+
+
+NETWORK_ATTACKS: Final = (
+    double_spend.ATTACK,
+    selfish_mining.ATTACK,
+    eclipse.ATTACK,
+    equivocation.ATTACK,
+    collusion.ATTACK,
+    long_range.ATTACK,
+    censorship.ATTACK,
+)
+_KINDS: Final = {"honest", *(attack.begins for attack in NETWORK_ATTACKS)}
+
+
+def list_attacks() -> tuple[Attack, ...]:
+    """Return all attacks, first on the network, then on contracts."""
+    known = {name for attack in NETWORK_ATTACKS for name in (attack.scenario, PREFIX + attack.name)}
+    found = []
+    for name in list_scenarios():
+        if name.startswith(PREFIX) and name not in known:
+            scenario = read_shipped_scenario(name)
+            sentence = f"{scenario.description.split('. ')[0].rstrip('.')}."
+            found.append(Attack(name.removeprefix(PREFIX), scenario.title, sentence, name))
+    return (*NETWORK_ATTACKS, *found)

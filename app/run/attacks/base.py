@@ -1,0 +1,121 @@
+"""What an attack on the network is, and how attackers are chosen."""
+
+from collections.abc import Callable
+from typing import Any, Final, NamedTuple
+
+from msgspec.structs import replace
+
+from app.run.protocols.mining import compute_network_hash_rate
+from app.run.protocols.presentation import get_hash_rate
+from app.run.session import Session
+from chain.adversary.behaviours import get_refusal
+from chain.simulation import commands as c
+from chain.simulation.double_spend_attack import get_people
+from chain.simulation.simulation import Simulation
+from chain.simulation.world import World
+from chain.units import NodeId, TimeUs
+
+CARTEL = 75
+SMALL_CARTEL = 25
+"""Share of the nodes that attack together, in per cent. Up to rules version 4, the small one stood for a defence."""
+WATCHED_S: Final = 45
+"""Real time in which the outcome of an attack should become visible."""
+
+
+class AttackStatus(NamedTuple):
+    """Status of an attack at a point in time."""
+
+    text: str
+    """Description for a general audience; empty before the attack begins."""
+    has_succeeded: bool = False
+    """Whether the attacker has reached the goal."""
+    is_over: bool = False
+    """Whether nothing more will happen."""
+    since_us: TimeUs = TimeUs(0)
+    """When it began."""
+    is_hopeless: bool = False
+    """Whether the attacker is too far behind to win."""
+    news: str = ""
+    """What is enough for someone who has heard an earlier status, if that is less than ``text``."""
+    censors: tuple[int, ...] = ()
+    """The nodes that leave payments out, if that is the attack."""
+
+
+class Attack(NamedTuple):
+    """An attack. ``story`` derives its status from the run."""
+
+    name: str
+    title: str
+    summary: str
+    """One sentence."""
+    scenario: str
+    """Packaged scenario that demonstrates it."""
+    defence: str = ""
+    """What the victims do against the same attacker when it is started with the defence; empty if there is none."""
+    begins: str = ""
+    """Command or Byzantine behaviour that starts it."""
+    blocks: int = 0
+    """Block intervals until the outcome is visible."""
+    build: Callable[[World, bool], list[c.Command]] = lambda _, __: []
+    story: Callable[[World, Any, TimeUs, TimeUs], AttackStatus] = lambda *_: AttackStatus("")
+    """Takes the world, the command, its time, and the time of the status."""
+    earlier_defence: str = ""
+    """The defence in runs of rules version 4 and lower, if it was another."""
+
+    def describe_defence(self, world: World) -> str:
+        """Return the defence in a run."""
+        is_earlier = world.setup.rules_version < 5
+        return self.earlier_defence if is_earlier and self.earlier_defence else self.defence
+
+    def refuse(self, simulation: Simulation) -> str:
+        """Return why the attack is not possible in a run, or an empty string."""
+        world = simulation.world
+        if not self.begins:
+            return "it runs automatically in its own scenario"
+        if self.begins == "double-spend" and (world.node_count < 3 or not get_people(world)):
+            return "there is no one to pay"
+        return get_refusal(world.consensus.rules, self.begins)
+
+    def start(
+        self, run: Session | Simulation, simulation: Simulation, is_defended: bool = False, account: bytes = b""
+    ) -> None:
+        """Start the attack with recorded commands, if possible on the user's account. Raises CommandRefused."""
+        for command in self.build(simulation.world, is_defended):
+            is_on_user = isinstance(command, c.DoubleSpend) and not command.eclipse_us
+            run.submit(replace(command, account=account) if is_on_user else command)
+
+    def compute_span(self, world: World) -> int:
+        """Return the virtual time until the outcome is visible."""
+        return self.blocks * world.consensus.rules.interval_us
+
+
+def get_holdings(world: World) -> dict[int, int]:
+    """Return the hash rate, stake or seats by node."""
+    held = world.consensus.rules.get_holdings(world.get_canonical().state, world.consensus.agents)
+    return dict(zip(held.nodes, held.amounts, strict=True))
+
+
+def choose_strongest(world: World) -> NodeId:
+    """Return the strongest online node, in a class preferably one without a participant."""
+    held = get_holdings(world)
+    links = world.network.links
+    owners = world.tables.owners
+    return NodeId(max(held, key=lambda node: (links.is_online_now(node), node not in owners, held[node])))
+
+
+def choose_some(world: World, is_defended: bool) -> list[int]:
+    """Return the nodes that attack together."""
+    nodes = list(get_holdings(world))
+    is_small = is_defended and world.setup.rules_version < 5
+    return nodes[: max(1, len(nodes) * (SMALL_CARTEL if is_small else CARTEL) // 100)]
+
+
+def get_share(world: World, node: int, at_us: TimeUs) -> float:
+    """Return a node's share of the hash rate at a time."""
+    return get_hash_rate(world, node, at_us) / (compute_network_hash_rate(world, at_us) or 1)
+
+
+def give_share(world: World, node: NodeId, percent: int) -> c.SetHashRate:
+    """Return the command that gives a miner a share of the total hash rate."""
+    held = get_holdings(world)
+    return c.SetHashRate(node, (sum(held.values()) - held.get(node, 0)) * percent // (100 - percent))

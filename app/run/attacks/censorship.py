@@ -1,0 +1,47 @@
+"""Censorship: a cartel leaves all payments out of its blocks."""
+
+from itertools import islice
+from typing import Final
+
+from app.base.formatting import plural
+from app.run.attacks.base import Attack, AttackStatus, choose_some, get_holdings
+from chain.adversary.byzantine import Censoring
+from chain.simulation import commands as c
+from chain.simulation.world import World
+from chain.units import TimeUs
+
+
+def _list_censors(world: World, at_us: TimeUs) -> list[int]:
+    """Return the nodes that censored at a time, even if they have stopped since."""
+    behaviours = {
+        command.node: command.behaviour
+        for index, command in world.history.commands.items()
+        if isinstance(command, c.TurnByzantine) and world.history.records[index].time_us <= at_us
+    }
+    return [node for node, behaviour in behaviours.items() if behaviour == Censoring.name]
+
+
+def _describe_cartel(world: World, _: c.TurnByzantine, since_us: TimeUs, at_us: TimeUs) -> AttackStatus:
+    held = get_holdings(world)
+    members = [node for node in _list_censors(world, at_us) if node in held]
+    share = sum(held[node] for node in members) / (sum(held.values()) or 1)
+    branch = islice(world.tree.iter_branch(world.get_canonical(at_us)), 100)
+    blocks = [record.block for record in branch if record.published_us > since_us]
+    empty = sum(not block.transactions for block in blocks) / (len(blocks) or 1)
+    longer = f"{1 / (1 - share):.1f} times as long" if share < 1 else "forever"
+    text = f"No payment gets into the blocks of {plural(len(members), 'node')} with {100 * share:.0f} % of the power."
+    text += f" So far, {100 * empty:.0f} % of the blocks are empty; in theory, people wait {longer}."
+    text += " No rule forbids this."
+    return AttackStatus(text, empty > 0.5, censors=tuple(members))
+
+
+ATTACK: Final = Attack(
+    name="censorship",
+    title="Shut payments out",
+    summary="A cartel leaves all payments out of its blocks.",
+    scenario="attack-censorship",
+    begins="censoring",
+    blocks=30,
+    build=lambda *arguments: [c.TurnByzantine(node, "censoring") for node in choose_some(*arguments)],
+    story=_describe_cartel,
+)

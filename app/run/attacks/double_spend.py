@@ -1,0 +1,151 @@
+"""Double spend: a miner undoes its own payment by publishing a longer chain without it."""
+
+from typing import Final
+
+from app.base.formatting import format_amount, plural
+from app.run.address_holders import get_person_name
+from app.run.attacks.base import Attack, AttackStatus, choose_strongest, give_share
+from app.run.attacks.purchase import OPEN, ROBBED, Purchase, PurchasePhase, find_purchase
+from chain.simulation import commands as c
+from chain.simulation.double_spend_attack import get_people
+from chain.simulation.world import World
+from chain.theory.double_spend import compute_double_spend
+from chain.units import COIN, NodeId, TimeUs
+
+AMOUNT: Final = 30 * COIN
+"""Amount that is spent twice, in 10⁻⁹ coins."""
+MAJORITY: Final = 60
+"""The attacker's share of the hash rate, in per cent."""
+EARLIER_MINORITY: Final = 10
+"""Up to rules version 4, the defence was an attacker with this share."""
+PATIENCE: Final = 3
+"""A merchant on guard waits for this many times the usual confirmations."""
+HOPELESS: Final = 0.001
+"""Chance to catch up below which an attacker is too far behind."""
+
+_PAYMENT: Final = "{Thief} pays {victim} {coins} coins."
+_LOSS: Final = "just without this payment. {Victim} has handed over the goods, but the {coins} coins are gone."
+_SENTENCES: Final = {
+    PurchasePhase.WAITING: ("{Victim} waits for {needed} and sees {seen}."),
+    PurchasePhase.DELIVERED: "{Victim} sees {needed} and hands over the goods.",
+    PurchasePhase.REVERSED_TOO_EARLY: "{Victim} was still waiting when the payment vanished, and keeps the goods.",
+    PurchasePhase.REVERSED_BY_THIEF: "{Thief}, with {share} % of the computing power, shows a longer chain, " + _LOSS,
+    PurchasePhase.REVERSED_BY_NETWORK: "The others' chain is longer, " + _LOSS,
+    PurchasePhase.FOOLED: (
+        "{Victim} has handed over the goods, and still sees only {the_thief}'s chain. "
+        "On everyone else's, the {coins} coins are gone."
+    ),
+    PurchasePhase.SURVIVED_ECLIPSE: (
+        "{Thief} was unlucky: the chain with the payment became the longest. {Victim} keeps the {coins} coins."
+    ),
+    PurchasePhase.GIVEN_UP: (
+        "{Thief} gives up, far behind. {Victim} keeps the {coins} coins. In theory, {chance:.3g} % succeed."
+    ),
+}
+
+
+def build_double_spend(world: World, percent: int, confirmations: int) -> list[c.Command]:
+    """Return the commands for a thief with a share of the hash rate, and a merchant who waits for confirmations."""
+    people = len(get_people(world))
+    owners = world.tables.owners
+    node = NodeId(choose_strongest(world) % people)
+    amount = AMOUNT * world.ledger.parameters.gwei
+    if node in owners:  # a student must not be mistaken for the thief
+        node = next((candidate for candidate in map(NodeId, range(people)) if candidate not in owners), node)
+    return [c.DoubleSpend(node, (node + 1) % people, amount, confirmations), give_share(world, node, percent)]
+
+
+def _build_majority_attack(world: World, is_defended: bool) -> list[c.Command]:
+    usual = max(1, world.consensus.depth)
+    if not is_defended:
+        return build_double_spend(world, MAJORITY, usual)
+    if world.setup.rules_version < 5:
+        return build_double_spend(world, EARLIER_MINORITY, usual)
+    return build_double_spend(world, MAJORITY, PATIENCE * usual)
+
+
+def describe_payment(world: World, command: c.DoubleSpend, since_us: TimeUs, at_us: TimeUs) -> AttackStatus:
+    """Return the status of a double spend that began at ``since_us``, as the victim's node sees it at ``at_us``."""
+    purchase = find_purchase(world, command, since_us, at_us)
+    if purchase is None:
+        return AttackStatus("")
+    phase = purchase.phase
+    names = _name_parties(world, command)
+    numbers = {
+        "coins": format_amount(command.amount, world.setup.ledger),
+        "needed": plural(command.confirmations, "confirmation"),
+        "seen": purchase.confirmations,
+        "share": round(100 * purchase.share),
+    }
+    if phase is PurchasePhase.GIVEN_UP:
+        numbers["chance"] = 100 * compute_double_spend(purchase.share, command.confirmations, 1)
+    text = _SENTENCES[phase].format(**names, **numbers)
+    if phase in OPEN:
+        news = f"{text} {_describe_plan(purchase, names)}"
+        text = f"{_PAYMENT.format(**names, **numbers)} {news}" if phase is PurchasePhase.WAITING else news
+        return AttackStatus(text, is_hopeless=_is_hopeless(purchase), news=news)
+    if command.honest_peers and phase is PurchasePhase.REVERSED_TOO_EARLY:
+        text = f"An honest peer has relayed the real chain. {text}"
+    return AttackStatus(text, has_succeeded=phase in ROBBED, is_over=True, is_hopeless=phase is PurchasePhase.GIVEN_UP)
+
+
+def _name_parties(world: World, command: c.DoubleSpend) -> dict[str, str]:
+    """Return the names for the sentences. Capitalised keys begin a sentence."""
+    if world.tables.owners:  # participants may have the same names as the simulated people
+        return {
+            "Thief": "The thief",
+            "thief": "the thief",
+            "the_thief": "the thief",
+            "Victim": "The shop",
+            "victim": "the shop",
+        }
+    thief = get_person_name(command.node)
+    victim = "your shop" if command.account else get_person_name(command.victim)
+    return {
+        "Thief": thief,
+        "thief": thief,
+        "the_thief": f"the thief {thief}",
+        "Victim": victim[0].upper() + victim[1:],
+        "victim": victim,
+    }
+
+
+def _count_public_blocks(purchase: Purchase) -> int:
+    start = purchase.world.get_canonical(purchase.since_us)
+    return max(0, purchase.head.height - start.height)  # the victim's node may be behind
+
+
+def _is_hopeless(purchase: Purchase) -> bool:
+    """Return whether the thief mines a secret chain that has practically no chance to catch up."""
+    share = purchase.share
+    if purchase.command.eclipse_us or share >= 0.5:
+        return False
+    deficit = max(0, _count_public_blocks(purchase) - purchase.count_secret_blocks())
+    return (share / (1 - share)) ** deficit < HOPELESS
+
+
+def _describe_plan(purchase: Purchase, names: dict[str, str]) -> str:
+    """Return what the thief is doing while the outcome is open."""
+    command = purchase.command
+    if command.eclipse_us and command.honest_peers:
+        return f"{names['Thief']} spends the coins elsewhere, too, but the node still has an honest peer."
+    if command.eclipse_us:
+        return f"{names['Victim']}'s node only hears {names['the_thief']}, who spends the coins elsewhere."
+    score = f"{plural(purchase.count_secret_blocks(), 'block')} against {_count_public_blocks(purchase)}"
+    if _is_hopeless(purchase):
+        return f"{names['Thief']}'s secret chain is too far behind to win: {score}."
+    return f"In secret, {names['thief']} mines a chain without this payment: {score}."
+
+
+ATTACK: Final = Attack(
+    name="double-spend",
+    title="Take a payment back",
+    summary=f"A miner with {MAJORITY} % of the computing power undoes a payment: a 51 % attack.",
+    scenario="attack-double-spend",
+    defence=f"there is none against a majority: a shop that waits {PATIENCE} times as long is only robbed later",
+    earlier_defence=f"the attacker has only {EARLIER_MINORITY} % of the computing power",
+    begins="double-spend",
+    blocks=25,
+    build=_build_majority_attack,
+    story=describe_payment,
+)

@@ -1,0 +1,59 @@
+"""Eclipse attack: a merchant whose node hears only from the attacker accepts a payment that the others never see."""
+
+from typing import Final
+
+from msgspec.structs import replace
+
+from app.run.attacks.base import Attack, give_share
+from app.run.attacks.double_spend import AMOUNT, describe_payment
+from chain.simulation import commands as c
+from chain.simulation.double_spend_attack import get_people
+from chain.simulation.world import World
+from chain.units import DAY, NodeId
+
+CONFIRMATIONS: Final = 2
+CAPTOR: Final = 20
+"""The attacker's share of the hash rate, in per cent."""
+EARLIER_BLOCKS: Final = 20
+"""Up to rules version 4, the eclipse ended after this many intervals. The defence was to wait for as many blocks."""
+
+
+def _build_eclipse(world: World, is_defended: bool) -> list[c.Command]:
+    victim = _choose_victim(world)
+    node = NodeId(world.network.topology.get_neighbors(victim)[0])
+    amount = AMOUNT * world.ledger.parameters.gwei
+    purchase = c.DoubleSpend(node=node, victim=victim, amount=amount, confirmations=CONFIRMATIONS, eclipse_us=DAY)
+    if world.setup.rules_version < 5:
+        purchase = replace(
+            purchase,
+            confirmations=EARLIER_BLOCKS if is_defended else CONFIRMATIONS,
+            eclipse_us=EARLIER_BLOCKS * world.consensus.rules.interval_us,
+        )
+    elif is_defended:
+        purchase = replace(purchase, honest_peers=1)
+    return [purchase, give_share(world, node, CAPTOR)]
+
+
+def _choose_victim(world: World) -> int:
+    """Return a person whose node's first neighbour belongs to another person, the thief."""
+    get_neighbors = world.network.topology.get_neighbors
+    people = range(len(get_people(world)))
+    linked = [person for person in people[: world.node_count] if get_neighbors(person)]
+    victims = [person for person in linked if get_neighbors(person)[0] in people]
+    if world.setup.rules_version >= 5:  # the defence needs a second neighbour
+        victims = [person for person in victims if len(get_neighbors(person)) > 1] or victims
+    return victims[1 % len(victims)] if victims else 0
+
+
+ATTACK: Final = Attack(
+    name="eclipse",
+    title="Surround a merchant",
+    summary="A miner shows a merchant a false chain, and pays there: an eclipse attack.",
+    scenario="attack-eclipse",
+    defence="the merchant's node keeps one honest peer",
+    earlier_defence=f"the merchant waits for {EARLIER_BLOCKS} confirmations, and the eclipse ends sooner",
+    begins="double-spend",
+    blocks=25,
+    build=_build_eclipse,
+    story=describe_payment,
+)

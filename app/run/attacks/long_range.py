@@ -1,0 +1,79 @@
+"""Long-range attack: keys that former validators have sold sign a second history.
+
+Under Tendermint it is aimed at a newcomer. Under delegated proof of stake, nobody replaces the producers who leave.
+"""
+
+from typing import Final
+
+from app.base.formatting import name_node, plural
+from app.run.attacks.base import Attack, AttackStatus, choose_some
+from chain.consensus.tendermint_rules import TendermintRules
+from chain.simulation import commands as c
+from chain.simulation.facts import find_strays, is_ancestor
+from chain.simulation.fault_record import ActiveFault
+from chain.simulation.world import World
+from chain.units import TimeUs, parse_span
+
+ABSENT_BLOCKS: Final = 20
+"""Delay until the keys are used, in block intervals."""
+
+
+def _build_old_keys(world: World, is_defended: bool) -> list[c.Command]:
+    where = " ".join(f"n{node:02d}" for node in choose_some(world, is_defended))
+    interval_us = world.consensus.rules.interval_us
+    span = f"{ABSENT_BLOCKS * interval_us}us"
+    if isinstance(world.consensus.rules, TendermintRules):
+        return [c.LongRange(where=where, after=span, checkpoint=f"{interval_us}us" if is_defended else "")]
+    return [c.OldKeys(where=where, duration=span)]
+
+
+def _describe(world: World, command: c.OldKeys | c.LongRange, since_us: TimeUs, at_us: TimeUs) -> AttackStatus:
+    fault = next(fault for fault in world.faults if (fault.command, fault.since_us) == (command, since_us))
+    if isinstance(command, c.LongRange):
+        return _describe_newcomer(world, command, fault, at_us)
+    return _describe_producers(world, fault, at_us)
+
+
+def _describe_newcomer(world: World, command: c.LongRange, fault: ActiveFault, at_us: TimeUs) -> AttackStatus:
+    newcomer = command.find_newcomer(world)
+    name = name_node(world, newcomer)
+    joining_us = fault.since_us + parse_span(command.after)
+    if at_us < min(joining_us, fault.until_us):
+        sellers = plural(len(fault.nodes), "validator")
+        return AttackStatus(f"{sellers} withdraw their stake and sell their old keys. {name} is off, and joins later.")
+    if fault.until_us <= joining_us:
+        return AttackStatus("The attack was ended before the old keys were used.", is_over=True)
+    strays = find_strays(world, at_us)
+    others = sum(node != newcomer for node in strays)
+    stayed = f"So do {others} other nodes." if others else "Nodes that stayed online ignore it."
+    if newcomer in strays:
+        text = f"The old keys have signed a second history. The newcomer {name} takes it for the real one. {stayed}"
+        return AttackStatus(text, has_succeeded=True)
+    checkpoint = ", and checks it against its trusted checkpoint" if command.checkpoint else ""
+    return AttackStatus(f"The newcomer {name} asks the attacker for the history{checkpoint}. It has not been fooled.")
+
+
+def _describe_producers(world: World, fault: ActiveFault, at_us: TimeUs) -> AttackStatus:
+    if at_us < fault.until_us:
+        left = f"{plural(len(fault.nodes), 'block producer')} of {world.node_count}"
+        return AttackStatus(f"{left} have left and sold their old keys. Their turns to make a block stay empty.")
+    real = [record for record in world.tree.records if fault.since_us < record.published_us < fault.until_us]
+    lost = sum(not is_ancestor(world, block, world.get_canonical(at_us)) for block in real)
+    text = "The buyer of the old keys signs a second history, in which they never left."
+    if 2 * lost <= len(real):
+        return AttackStatus(f"{text} It is shorter, so no node accepts it.")
+    text += f" It is longer, and too few had stayed to make a block final: {lost} blocks are undone."
+    return AttackStatus(text, has_succeeded=True)
+
+
+ATTACK: Final = Attack(
+    name="old-keys",
+    title="Rewrite history",
+    summary="Former validators' keys sign a second history.",
+    scenario="attack-long-range",
+    defence="under Tendermint, the newcomer trusts a recent checkpoint",
+    begins="old-keys",
+    blocks=ABSENT_BLOCKS + 10,
+    build=_build_old_keys,
+    story=_describe,
+)

@@ -1,0 +1,175 @@
+"""What has become of a thief's payment to a merchant, with a secret branch or in an eclipse."""
+
+from dataclasses import dataclass
+from enum import Enum, auto
+from functools import cached_property
+from typing import Final
+
+from app.run.attacks.base import get_share
+from chain.adversary.double_spending import GIVEN_UP, DoubleSpending
+from chain.adversary.selfish_mining import SecretMiner
+from chain.consensus.block_tree import BlockRecord
+from chain.ledger.actions import Transfer
+from chain.node.transaction_records import TransactionRecord
+from chain.simulation import commands as c
+from chain.simulation.double_spend_attack import get_people
+from chain.simulation.facts import find_reversed_payments, is_ancestor
+from chain.simulation.world import World
+from chain.units import NodeId, TimeUs
+
+DECISIVE_LEAD: Final = 8
+"""Lead of the real chain over an eclipsed merchant's from which the payment counts as lost."""
+
+
+class PurchasePhase(Enum):
+    """How far a double spend has come."""
+
+    WAITING = auto()
+    DELIVERED = auto()
+    REVERSED_TOO_EARLY = auto()
+    REVERSED_BY_THIEF = auto()
+    REVERSED_BY_NETWORK = auto()
+    FOOLED = auto()
+    """The merchant has delivered and is still eclipsed, while the real chain spends the coins elsewhere."""
+    SURVIVED_ECLIPSE = auto()
+    GIVEN_UP = auto()
+
+
+OPEN: Final = (PurchasePhase.WAITING, PurchasePhase.DELIVERED)
+ROBBED: Final = (PurchasePhase.REVERSED_BY_THIEF, PurchasePhase.REVERSED_BY_NETWORK, PurchasePhase.FOOLED)
+
+
+@dataclass(frozen=True)
+class Purchase:
+    """A double spend at one moment."""
+
+    world: World
+    command: c.DoubleSpend
+    payment: TransactionRecord
+    since_us: TimeUs
+    at_us: TimeUs
+
+    @property
+    def home(self) -> NodeId:
+        """The merchant's node."""
+        return NodeId(self.command.victim % self.world.node_count)
+
+    @cached_property
+    def head(self) -> BlockRecord:
+        """The head of the merchant's node."""
+        return self.world.view(self.home, self.at_us).get_head()
+
+    @cached_property
+    def confirmations(self) -> int:
+        """The payment's confirmations on the merchant's chain."""
+        return self._count_confirmations(self.head)
+
+    @cached_property
+    def share(self) -> float:
+        """The thief's share of the hash rate when the attack began."""
+        return get_share(self.world, self.command.node, self.since_us)
+
+    @cached_property
+    def is_delivered(self) -> bool:
+        """Whether the merchant has seen enough confirmations, now or on a branch that was lost later."""
+        tree = self.world.tree
+        heights = {tree.records[index].height + self.command.confirmations - 1 for index in self.payment.blocks}
+        for record in tree.records[tree.count_published(self.since_us) : tree.count_published(self.at_us)]:
+            known_us = TimeUs(int(record.known_us[self.home]))
+            if record.height in heights and known_us <= self.at_us:
+                head = self.world.view(self.home, known_us).get_head()
+                if self._count_confirmations(head) >= self.command.confirmations:
+                    return True
+        return self.confirmations >= self.command.confirmations
+
+    @cached_property
+    def phase(self) -> PurchasePhase:
+        """How far the attack has come."""
+        if self.world.setup.rules_version < 5:
+            return self._compute_earlier_phase()
+        if self._is_replaced(self.head):
+            return self._name_reversal(is_delivered=self.is_delivered)
+        if not self.is_delivered:
+            return PurchasePhase.WAITING
+        if self.command.eclipse_us:
+            return self._compute_eclipse_outcome()
+        return PurchasePhase.GIVEN_UP if self._has_given_up() else PurchasePhase.DELIVERED
+
+    def count_secret_blocks(self) -> int:
+        """Return how many blocks the thief has mined in secret so far, including those that it published later."""
+        tree = self.world.tree
+        node = NodeId(self.command.node)
+        found_us: list[int] = [
+            record.block.header.time_us
+            for record in tree.records[tree.count_published(self.since_us) :]
+            if record.origin == node and record.published_us > record.block.header.time_us
+        ]
+        agent = self.world.consensus.agents[node]
+        if isinstance(agent, SecretMiner):
+            found_us += agent.found_us
+        if isinstance(agent, DoubleSpending) and self.world.setup.rules_version >= 5:
+            found_us += agent.abandoned_us
+        return sum(time_us <= self.at_us for time_us in found_us)
+
+    def _count_confirmations(self, head: BlockRecord) -> int:
+        for index in self.payment.blocks:
+            block = self.world.tree.records[index]
+            if is_ancestor(self.world, block, head):
+                return head.height - block.height + 1
+        return 0
+
+    def _is_replaced(self, head: BlockRecord) -> bool:
+        """Return whether a chain has another transaction of the thief in the payment's place."""
+        signed = self.payment.signed
+        next_nonce = self.world.ledger.state(head.hash).get_account(signed.sender).nonce
+        return next_nonce > signed.transaction.nonce and not self._count_confirmations(head)
+
+    def _name_reversal(self, *, is_delivered: bool) -> PurchasePhase:
+        if not is_delivered:
+            return PurchasePhase.REVERSED_TOO_EARLY
+        return PurchasePhase.REVERSED_BY_NETWORK if self.command.eclipse_us else PurchasePhase.REVERSED_BY_THIEF
+
+    def _compute_eclipse_outcome(self) -> PurchasePhase:
+        best = self.world.get_canonical(self.at_us)
+        if self._is_replaced(best) and best.height - self.head.height >= DECISIVE_LEAD:
+            return PurchasePhase.FOOLED
+        branch = self.world.tree.iter_branch(best)
+        public = next(record for record in branch if (record.known_us <= self.at_us).sum() > 2 or not record.height)
+        is_public = self._count_confirmations(public) >= self.command.confirmations
+        return PurchasePhase.SURVIVED_ECLIPSE if is_public else PurchasePhase.DELIVERED
+
+    def _has_given_up(self) -> bool:
+        agent = self.world.consensus.agents[NodeId(self.command.node)]
+        if isinstance(agent, DoubleSpending) and agent.payment == self.payment.id:
+            return agent.given_up_us <= self.at_us
+        return self.confirmations - self.count_secret_blocks() > GIVEN_UP  # its node has other work by now
+
+    def _compute_earlier_phase(self) -> PurchasePhase:
+        """Return the phase by which homework of rules version 4 and lower is graded."""
+        command = self.command
+        seen = self.confirmations
+        if not seen:
+            reversals = find_reversed_payments(self.world, self.at_us)
+            reversal = next((reversal for reversal in reversals if reversal.transaction == self.payment), None)
+            if reversal is not None:
+                return self._name_reversal(is_delivered=reversal.confirmations >= command.confirmations)
+        settled_us = self.since_us + command.eclipse_us + self.world.consensus.rules.interval_us
+        if seen and command.eclipse_us and self.at_us > settled_us:
+            return PurchasePhase.SURVIVED_ECLIPSE
+        if seen > GIVEN_UP:
+            return PurchasePhase.GIVEN_UP
+        return PurchasePhase.DELIVERED if seen >= command.confirmations else PurchasePhase.WAITING
+
+
+def find_purchase(world: World, command: c.DoubleSpend, since_us: TimeUs, at_us: TimeUs) -> Purchase | None:
+    """Return the purchase that a command began at ``since_us``; None if the thief's node refused the payment."""
+    people = get_people(world)
+    thief = people[command.node].address
+    recipient = command.account or people[command.victim].address
+    records = world.transactions.records
+    for record in records[records.count_submitted(since_us - 1) : records.count_submitted(since_us)]:
+        action = record.signed.transaction.action
+        is_purchase = isinstance(action, Transfer) and action.recipient == recipient and action.amount == command.amount
+        if is_purchase and record.signed.sender == thief:
+            return Purchase(world, command, record, since_us, at_us)
+    return None

@@ -1,0 +1,135 @@
+"""A double spend as a race between the honest chain and the thief's, and as the figure ``blocks``."""
+
+from typing import Final, Literal, NamedTuple
+
+from app.base.formatting import plural
+from app.figures.blocks import PAYMENT, Banner, Block, BlocksFigure, Lane
+from app.figures.model import State
+from app.run.attacks.purchase import OPEN, ROBBED, Purchase, PurchasePhase
+from chain.simulation.facts import is_ancestor
+from chain.units import TimeUs
+
+RacePhase = Literal["waiting", "delivered", "robbed", "failed"]
+DELIVERY: Final = "◆"
+MIN_COLUMNS: Final = 8
+COLUMNS_AT_ONCE: Final = 4
+"""The lanes gain room in steps, so that blocks don't shrink all the time."""
+MAX_COLUMNS: Final = 120
+"""Of a longer race, only the end is drawn."""
+_VERDICTS: Final[dict[RacePhase, tuple[str, State]]] = {
+    "waiting": (f"{DELIVERY} The shop waits to deliver", "yours"),
+    "delivered": (f"{DELIVERY} The shop has delivered", "holds"),
+    "robbed": ("The shop is robbed", "broken"),
+    "failed": ("The theft has failed", "holds"),
+}
+
+
+class Race(NamedTuple):
+    """Both chains, counted from the block at which they part."""
+
+    honest: int
+    secret: int
+    paid_in: int | None
+    """The number of the honest block with the payment, from 1."""
+    needed: int
+    """The confirmations for which the shop waits."""
+    share: int
+    """The thief's share of the hash rate, in per cent."""
+    phase: RacePhase
+
+    @property
+    def confirmations(self) -> int:
+        """Those that the payment has on the honest chain."""
+        return 0 if self.paid_in is None else self.honest - self.paid_in + 1
+
+
+def measure_race(purchase: Purchase) -> Race:
+    """Return how the race stands. It ends when the thief publishes, since the others then build on that chain."""
+    world = purchase.world
+    tree = world.tree
+    published = tree.records[tree.count_published(purchase.since_us) : tree.count_published(purchase.at_us)]
+    own = [record for record in published if record.origin == purchase.command.node]
+    end_us = next((record.published_us for record in own if record.published_us > record.block.header.time_us), None)
+    head = purchase.head if end_us is None else world.get_canonical(TimeUs(end_us - 1))
+    start = world.get_canonical(purchase.since_us).height
+    revealed = [record.height - start for record in own if record.published_us == end_us]
+    blocks = (tree.records[index] for index in purchase.payment.blocks)
+    paid = next((block for block in blocks if is_ancestor(world, block, head)), None)
+    phase: RacePhase = "robbed" if purchase.phase in ROBBED else "failed"
+    if purchase.phase in OPEN:
+        phase = "waiting" if purchase.phase is PurchasePhase.WAITING else "delivered"
+    return Race(
+        honest=max(0, head.height - start),
+        secret=max(revealed) if revealed else purchase.count_secret_blocks(),
+        paid_in=None if paid is None else paid.height - start,
+        needed=purchase.command.confirmations,
+        share=round(100 * purchase.share),
+        phase=phase,
+    )
+
+
+def build_race_figure(race: Race, *, is_yours: bool = False, expected: int = 0) -> BlocksFigure:
+    """Return the lanes of a race. ``expected`` secret blocks are dashed; ``is_yours``: the reader is the thief."""
+    paid_in = race.honest + 1 if race.paid_in is None else race.paid_in
+    delivered_in = paid_in + race.needed - 1
+    honest_end = max(race.honest, delivered_in if race.phase == "waiting" else 0)
+    secret_end = max(race.secret, expected)
+    last = max(honest_end, secret_end)
+    first = max(0, last + 1 - MAX_COLUMNS)
+    marks = {delivered_in: DELIVERY, paid_in: PAYMENT}
+    is_robbed = race.phase == "robbed"
+    honest_state: State = "faded" if is_robbed else "holds"
+    secret_state: State = "faded" if race.phase == "failed" else "broken"
+
+    honest = []
+    for number in range(first, honest_end + 1):
+        state: State = "yours" if number in marks and not is_robbed else honest_state
+        state = "pending" if number > race.honest else state
+        label = str(number or "")
+        honest.append(
+            Block(f"honest-{number}", label, state if number else "plain", number - first, marks.get(number, ""))
+        )
+    secret = [
+        Block(f"secret-{number}", str(number), "pending" if number > race.secret else secret_state, number - first)
+        for number in range(max(1, first), secret_end + 1)
+    ]
+    whose = "Your" if is_yours else "The thief's"
+    title = f"{whose} {'published' if is_robbed else 'secret'} chain, {race.share} %"
+    lanes = (
+        Lane("honest", f"The honest chain, {100 - race.share} %", honest_state, tuple(honest), _count(race.honest)),
+        Lane("secret", title, secret_state, tuple(secret), _count(race.secret), is_secret=not is_robbed),
+    )
+    return BlocksFigure(
+        sentence=_describe(race, is_yours=is_yours),
+        lanes=lanes,
+        columns=max(MIN_COLUMNS, -(-(last + 1 - first) // COLUMNS_AT_ONCE) * COLUMNS_AT_ONCE),
+        banner=_build_banner(race),
+    )
+
+
+def _count(blocks: int) -> str:
+    return plural(blocks, "block") if blocks else ""
+
+
+def _build_banner(race: Race) -> Banner:
+    label, state = _VERDICTS[race.phase]
+    note = f"{PAYMENT} payment: {plural(race.confirmations, 'confirmation')}"
+    if race.phase == "waiting":
+        note = f"{PAYMENT} payment: {race.confirmations} of {plural(race.needed, 'confirmation')}"
+    elif race.phase == "robbed":
+        note = f"{PAYMENT} payment: no longer in the chain"
+    return Banner("shop", label, state, note)
+
+
+def _describe(race: Race, *, is_yours: bool) -> str:
+    whose = "Your" if is_yours else "The thief's"
+    lead = race.secret - race.honest
+    if race.phase == "robbed":
+        return f"{whose} chain won by {race.secret} blocks to {race.honest}, and the payment is not in it."
+    if race.phase == "failed":
+        return "The shop has lost nothing, and the race is over."
+    if not lead:
+        return f"Both chains have {plural(race.honest, 'new block')}."
+    if lead > 0 and race.phase == "waiting":
+        return f"{whose} chain is {plural(lead, 'block')} ahead, and stays secret until the shop delivers."
+    return f"{whose} chain is {plural(abs(lead), 'block')} {'ahead' if lead > 0 else 'behind'}."

@@ -1,0 +1,1 @@
+"""The contracts of a run: which there are, and how their calls are built, previewed and traced."""

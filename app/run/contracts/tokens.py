@@ -1,0 +1,168 @@
+"""Names and symbols of tokens, from a contract's ``name()`` and ``symbol()`` (optional methods of ERC-20).
+
+The author of a contract chooses both freely, so they prove nothing; only the address identifies a token. Each contract
+is queried once, with little gas.
+"""
+
+from collections.abc import Mapping, Sequence
+from functools import cache
+from typing import Final, NamedTuple
+
+from app.base.formatting import format_count
+from app.base.text import clean
+from app.run.cache import per_world
+from app.run.heads import get_canonical
+from app.run.index import get_index
+from app.run.token_approvals import ENDLESS
+from chain.contracts.abi import Function
+from chain.contracts.evm.host import Context, Host
+from chain.contracts.evm.message import Message
+from chain.contracts.evm.transaction import execute_message
+from chain.contracts.library import load_artifact
+from chain.crypto.keccak import compute_keccak
+from chain.errors import ChainroomError
+from chain.simulation.world import World
+from chain.units import Address, Hash, TimeUs, format_amount
+
+ASK_GAS: Final = 200_000
+"""Gas limit per query. A contract that loops forever costs a few milliseconds, once."""
+MAX_LETTERS: Final = 32
+UNLIMITED: Final = 10**15
+"""An allowance of at least this many whole tokens is called unlimited."""
+_NOBODY: Final = Address(bytes(20))
+_QUESTIONS: Final = ("name", "symbol", "decimals")
+
+
+class Token(NamedTuple):
+    """A contract that has a name or a symbol."""
+
+    address: Address
+    name: str
+    symbol: str
+    decimals: str
+    """Decimal places of amounts; empty for contracts without amounts, such as NFT collections."""
+
+    @property
+    def title(self) -> str:
+        """Symbol and name, without duplicates."""
+        return " ".join(dict.fromkeys(word for word in (self.symbol, self.name) if word))
+
+    @property
+    def unit(self) -> str:
+        """What follows an amount in a sentence."""
+        return self.symbol or self.name or "unnamed tokens"
+
+    @property
+    def decimal_count(self) -> int:
+        """The decimal places as a number; 0 if the contract names none."""
+        return min(int(self.decimals), 255) if self.decimals.isdecimal() else 0
+
+    def is_unlimited(self, amount: int) -> bool:
+        """Return whether an allowance is so large that it is no limit."""
+        return bool(amount >= min(UNLIMITED * 10**self.decimal_count, ENDLESS))
+
+    def format_whole(self, amount: int) -> str:
+        """Return an amount in whole tokens, without the unit."""
+        return format_amount(amount, None, self.decimal_count)
+
+    def format(self, amount: int) -> str:
+        """Return an amount as wallets show it: ``2.5 GLD (250 units)``."""
+        whole = format_amount(amount, None, int(self.decimals))
+        return f"{whole} {self.symbol or self.name} ({format_count(amount)} units)"
+
+
+def encode_call(signature: str, *arguments: int | bytes) -> bytes:
+    """Return the data of a call whose arguments are numbers and addresses."""
+    words = (value.to_bytes(32) if isinstance(value, int) else value.rjust(32, b"\0") for value in arguments)
+    return compute_keccak(signature.encode())[:4] + b"".join(words)
+
+
+class TokenReader:
+    """Queries tokens in one state, which may be a copy that no block has."""
+
+    def __init__(self, host: Host, context: Context) -> None:
+        self.host = host
+        self.context = context
+        self._tokens: dict[Address, Token] = {}
+
+    def read_token(self, address: Address) -> Token:
+        """Return a contract's token data, with empty texts for what it doesn't answer."""
+        if address not in self._tokens:
+            answers = (_ask(self.host, self.context, address, question) for question in _QUESTIONS)
+            self._tokens[address] = Token(address, *answers)
+        return self._tokens[address]
+
+    def read_number(self, address: Address, signature: str, *arguments: int | bytes) -> int | None:
+        """Return the one word that a view function returns; None if it doesn't."""
+        message = Message(sender=_NOBODY, target=address, gas=ASK_GAS, value=0, data=encode_call(signature, *arguments))
+        result = execute_message(self.host, self.context, message, write=False)
+        return int.from_bytes(result.output) if result.success and len(result.output) == 32 else None
+
+
+def read_token(constructor: Function, values: Sequence[object]) -> Token | None:
+    """Return the token that a constructor's arguments define, or None."""
+    given = {
+        parameter.name: clean(str(value), MAX_LETTERS)
+        for parameter, value in zip(constructor.inputs, values, strict=True)
+    }
+    return Token(_NOBODY, *map(given.__getitem__, _QUESTIONS)) if given.keys() >= set(_QUESTIONS) else None
+
+
+_known = per_world(dict[Address, Token])
+
+
+def list_tokens(world: World, at_us: TimeUs) -> list[Token]:
+    """Return the tokens deployed by a point in time, oldest first."""
+    contracts = get_index(world).contracts
+    made = (address for address, block in contracts.items() if block.published_us <= at_us)
+    return [token for address in made if (token := get_token(world, address, at_us)) is not None]
+
+
+def get_token(world: World, address: Address, at_us: TimeUs) -> Token | None:
+    """Return a contract's token data, or None if it has no code then, or neither name nor symbol."""
+    head = get_canonical(world, at_us)
+    known = _known(world)
+    if not world.ledger.state(head.hash).get_code(address):
+        return None
+    if address not in known:
+        host, context = world.ledger.open_next(head.hash, head.block.header.time_us + 1)
+        known[address] = TokenReader(host, context).read_token(address)
+    return known[address] if known[address].title else None
+
+
+_holdings = per_world(dict[tuple[Hash, Address], Mapping[Token, int]])
+
+
+def read_holdings(world: World, owner: Address, at_us: TimeUs) -> Mapping[Token, int]:
+    """Return the units that an account has of each token, without those of which it has none."""
+    head = get_canonical(world, at_us)
+    known = _holdings(world)
+    if (head.hash, owner) not in known:
+        host, context = world.ledger.open_next(head.hash, head.block.header.time_us + 1)
+        tokens = [token for token in list_tokens(world, at_us) if token.decimals.isdecimal()]
+        amounts = {token: _ask(host, context, token.address, "balanceOf", owner) for token in tokens}
+        known.clear()  # only the latest is needed
+        known[head.hash, owner] = {token: int(amount) for token, amount in amounts.items() if amount not in ("", "0")}
+    return known[head.hash, owner]
+
+
+def list_holdings(world: World, owner: Address, at_us: TimeUs) -> tuple[str, ...]:
+    """Return what an account has of each token, such as ``1 000 GLD``."""
+    holdings = read_holdings(world, owner, at_us)
+    return tuple(f"{token.format_whole(amount)} {token.unit}" for token, amount in holdings.items())
+
+
+def _ask(host: Host, context: Context, address: Address, question: str, *arguments: object) -> str:
+    function = _get_function(question)
+    try:
+        message = Message(sender=_NOBODY, target=address, gas=ASK_GAS, value=0, data=function.encode_call(arguments))
+        result = execute_message(host, context, message, write=False)
+        answer = function.decode_output(result.output)[0] if result.success and result.output else ""
+    except ChainroomError:
+        return ""
+    return clean(str(answer), MAX_LETTERS).strip()
+
+
+@cache
+def _get_function(name: str) -> Function:
+    return load_artifact("token").abi.get_function(name)

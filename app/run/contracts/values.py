@@ -1,0 +1,245 @@
+"""Parse and format ABI values as text.
+
+Numbers can have separators (``1_000``, ``1 000``), an exponent (``5e18``) or a unit: ``CR`` for coins, or Solidity's
+``ether``, ``gwei`` and ``wei``. An address is ``cr1q…``, ``0x…`` or a known name; bytes are ``0x…``. Lists are in
+``[ ]`` and tuples in ``( )`` or ``[ ]``, separated by commas; quote strings that contain a comma.
+"""
+
+import re
+from collections.abc import Callable, Iterator
+from decimal import Decimal, InvalidOperation, localcontext
+from typing import Any, Final
+
+from app.base.formatting import read_amount
+from app.base.text import clean
+from chain.contracts.abi_types import AbiType, Array, Elementary, Tuple, get_bounds
+from chain.errors import InvalidAddress, InvalidInput
+from chain.ledger.parameters import LedgerParameters
+from chain.units import Address
+from chain.wallet.address import ADDRESS_BYTES, decode_address, encode_address
+
+MAX_TEXT: Final = 20_000
+"""Maximum input length, in characters."""
+UNITS: Final = {"wei": 1, "gwei": 10**9, "ether": 10**18, "eth": 10**18}
+"""What they mean in Solidity, whatever a run's coin is."""
+_UNIT: Final = re.compile(rf"(?:cr|{'|'.join(UNITS)})$", re.IGNORECASE | re.ASCII)
+_BOOLS: Final = dict.fromkeys(("true", "yes", "1", "on"), True) | dict.fromkeys(("false", "no", "0", "off"), False)
+_PAIRS: Final = {"(": ")", "[": "]"}
+
+Resolve = Callable[[str], Address | None]
+"""Looks up an address by name; returns None if the name is unknown."""
+
+
+def parse_value(kind: AbiType, text: str, ledger: LedgerParameters, resolve: Resolve) -> Any:
+    """Parse a value. Raises InvalidInput with the format that the type accepts."""
+    if len(text) > MAX_TEXT:
+        raise InvalidInput("length of the value", len(text), f"at most {MAX_TEXT} characters")
+    if isinstance(kind, Elementary):
+        return _parse_elementary(kind, text, ledger, resolve)
+    opening = "[" if isinstance(kind, Array) or text.lstrip()[:1] == "[" else "("  # Remix writes tuples as lists
+    items = split_items(kind, text.strip(), opening)
+    if isinstance(kind, Tuple):
+        if len(items) != len(kind.items):
+            raise _refuse(kind, text, f"{len(kind.items)} values in ( ), separated by commas")
+        return tuple(
+            parse_value(item_type, item, ledger, resolve) for item_type, item in zip(kind.items, items, strict=True)
+        )
+    if kind.length >= 0 and len(items) != kind.length:
+        raise _refuse(kind, text, f"{kind.length} values in [ ], separated by commas")
+    return tuple(parse_value(kind.item, item, ledger, resolve) for item in items)
+
+
+def parse_payment(text: str, ledger: LedgerParameters) -> int:
+    """Parse the coins that go with a call. A number alone counts coins. Raises InvalidInput."""
+    amount = text.strip()
+    unit = _UNIT.search(amount)
+    if unit is not None and unit[0].lower() in UNITS:
+        return int(_parse_number(Elementary("uint", 256), amount, ledger))
+    return read_amount(amount, ledger) if amount else 0
+
+
+def _parse_elementary(kind: Elementary, text: str, ledger: LedgerParameters, resolve: Resolve) -> Any:
+    stripped = text.strip()
+    if kind.members:
+        return _parse_member(kind, stripped)
+    match kind.kind:
+        case "string":
+            return text
+        case "address":
+            return _parse_address(kind, stripped, resolve)
+        case "bytes" | "function":
+            return _parse_bytes(kind, stripped)
+        case "bool" if stripped.lower() in _BOOLS:
+            return _BOOLS[stripped.lower()]
+        case "bool":
+            raise _refuse(kind, stripped, "true or false")
+    return _parse_number(kind, stripped, ledger)
+
+
+def _parse_member(kind: Elementary, text: str) -> int:
+    for number, member in enumerate(kind.members):
+        if text in (member, f"{kind.name}.{member}", str(number)):
+            return number
+    raise _refuse(kind, text, f"one of {', '.join(kind.members)}")
+
+
+def split_items(kind: AbiType, text: str, opening: str) -> list[str]:
+    """Split a list or tuple into its items, without quotation marks. Raises InvalidInput."""
+    if text[:1] != opening or text[-1:] != _PAIRS[opening] or len(text) < 2:
+        raise _refuse(kind, text, f"values in {opening} {_PAIRS[opening]}, separated by commas")
+    items = list[str]()
+    current = ""
+    closing = list[str]()
+    quoted = False
+    for char in text[1:-1]:
+        if char == '"':
+            quoted = not quoted
+        elif not quoted and char in _PAIRS:
+            closing.append(_PAIRS[char])
+        elif not quoted and closing and char == closing[-1]:
+            closing.pop()
+        elif not quoted and not closing and char == ",":
+            items.append(current)
+            current = ""
+            continue
+        current += char
+    if quoted or closing:
+        unclosed = "quotation mark" if quoted else closing[-1]
+        raise _refuse(kind, text, f"a closing {unclosed}")
+    if current.strip() or items:
+        items.append(current)
+    stripped = (item.strip() for item in items)
+    return [text[1:-1] if len(text) > 1 and text[0] == text[-1] == '"' else text for text in stripped]
+
+
+def _parse_number(kind: Elementary, text: str, ledger: LedgerParameters) -> int | Decimal:
+    low, high = get_bounds(kind)
+    allowed = f"a whole number from {_shorten(low)} to {_shorten(high)}"
+    allowed += ", such as 1000, 5e18 or 25 CR" if high > 5 * 10**18 else ""
+    digits = re.sub(r"(?<=\d)[ _'](?=\d)", "", text)
+    unit = _UNIT.search(digits)
+    if re.fullmatch(r"0[xX][0-9a-fA-F]{1,64}", digits):
+        number = Decimal(int(digits, 16))
+    else:
+        try:
+            number = Decimal(digits[: unit.start()] if unit else digits)
+        except InvalidOperation:
+            raise _refuse(kind, text, allowed) from None
+        if not number.is_finite() or number.adjusted() > 80:
+            raise _refuse(kind, text, allowed)
+        with localcontext() as context:
+            context.prec = 200
+            number *= UNITS.get(unit[0].lower(), ledger.coin) if unit else 1
+    if "fixed" in kind.kind:
+        return number
+    if number != int(number) or not low <= int(number) <= high:
+        raise _refuse(kind, text, allowed)
+    return int(number)
+
+
+def _shorten(number: int) -> str:
+    if abs(number) < 10**12:
+        return str(number)
+    return f"-2^{(-number).bit_length() - 1}" if number < 0 else f"2^{number.bit_length()} - 1"
+
+
+def _parse_address(kind: Elementary, text: str, resolve: Resolve) -> bytes:
+    known = resolve(text)
+    if known is not None:
+        return known
+    if re.fullmatch(r"0[xX][0-9a-fA-F]{40}", text):
+        return bytes.fromhex(text[2:])
+    try:
+        return decode_address(text)
+    except InvalidAddress as error:
+        allowed = f"cr1q…, 0x and {2 * ADDRESS_BYTES} hexadecimal digits, or a name you know"
+        [mistake] = error.list_mistakes()
+        detail = f" ({mistake.key}: {mistake.allowed})" if text.lower().startswith("cr1") else ""
+        raise _refuse(kind, text, allowed + detail) from None
+
+
+def _parse_bytes(kind: Elementary, text: str) -> bytes:
+    count = f"{{{kind.size}}}" if kind.size else "*"
+    if not re.fullmatch(rf"0[xX](?:[0-9a-fA-F]{{2}}){count}", text):
+        size = f"{2 * kind.size} hexadecimal digits" if kind.size else "an even number of hexadecimal digits"
+        raise _refuse(kind, text, f"0x and {size}")
+    return bytes.fromhex(text[2:])
+
+
+def _refuse(kind: AbiType, text: str, allowed: str) -> InvalidInput:
+    return InvalidInput(f"value of type {name_type(kind)}", clean(text, 60), allowed)
+
+
+def name_type(kind: AbiType) -> str:
+    """Return a type as the source names it."""
+    if isinstance(kind, Array):
+        return f"{name_type(kind.item)}[{kind.length if kind.length >= 0 else ''}]"
+    return kind.name or str(kind)
+
+
+def iter_fields(name: str, kind: AbiType) -> Iterator[tuple[str, AbiType]]:
+    """Yield the name and type of each field of a form for a value. A struct has one for each member."""
+    if isinstance(kind, Tuple) and kind.members:
+        for member, item in zip(kind.members, kind.items, strict=True):
+            yield from iter_fields(f"{name}.{member}" if name else member, item)
+    else:
+        yield name, kind
+
+
+def join_fields(kind: AbiType, values: Iterator[Any]) -> Any:
+    """Return a value from those of its fields."""
+    if isinstance(kind, Tuple) and kind.members:
+        return tuple(join_fields(item, values) for item in kind.items)
+    return next(values)
+
+
+def get_placeholder(kind: AbiType, name: str = "") -> str:
+    if isinstance(kind, Array):
+        return f"[{get_placeholder(kind.item)}, …]"
+    if isinstance(kind, Tuple):
+        return f"({', '.join(kind.members or map(get_placeholder, kind.items))})"
+    if kind.members:
+        return clean(", ".join(kind.members), 100)
+    examples = {"address": "name, cr1q… or 0x…", "bool": "true or false", "string": "text", "bytes": "0x…"}
+    named = {"decimals": "2 allows 0.01 of a token", "supply": "1000e2 = 1000 with 2 decimals"}
+    if name not in named and kind.kind in ("uint", "int") and kind.size <= 16:
+        return "{} to {}".format(*get_bounds(kind))
+    return examples.get(kind.kind, named.get(name, "1000, 5e18 or 25 CR"))
+
+
+def format_value(kind: AbiType, value: Any, describe: Callable[[Address], str] = encode_address) -> str:
+    """Format a value for display. ``describe`` names addresses. Call ``clean`` on the result before showing it."""
+    if isinstance(kind, Array):
+        return f"[{', '.join(format_value(kind.item, part, describe) for part in value)}]"
+    if isinstance(kind, Tuple):
+        texts = [format_value(item, part, describe) for item, part in zip(kind.items, value, strict=True)]
+        named = [f"{member}: {text}" for member, text in zip(kind.members, texts, strict=False)]
+        return f"{kind.name}({', '.join(named or texts)})"
+    if value in range(len(kind.members)):
+        return str(kind.members[value])
+    if kind.kind == "address":
+        return describe(Address(value))
+    if isinstance(value, bytes):
+        return f"0x{value.hex()}"
+    if isinstance(value, bool):
+        return "true" if value else "false"
+    if isinstance(value, int):
+        return format_integer(value)
+    return str(value)
+
+
+def format_integer(value: int) -> str:
+    """Format an integer with separators, or with an exponent if it is large and round."""
+    text = f"{value:,}".replace(",", " ")
+    if abs(value) >= 10**15:
+        zeros = len(str(value)) - len(str(value).rstrip("0"))
+        if zeros >= 12:
+            return f"{value // 10**zeros}e{zeros}"
+    return text
+
+
+def shorten_integer(value: int, cells: int) -> str:
+    """Fit a non-negative integer into a number of cells, with an exponent if necessary."""
+    text = format_integer(value)
+    digits = str(value)
+    return text if len(text) <= cells else f"{digits[0]}.{digits[1 : cells - 6]}…e{len(digits) - 1}"

@@ -1,0 +1,46 @@
+"""Why a node follows its head, in the words of its protocol."""
+
+from app.base.formatting import (
+    format_span,
+    name_node,
+    shorten_hash,
+)
+from app.base.models import Explanation
+from app.run.byzantine import list_dishonest
+from app.run.heads import get_canonical, get_node_finalized, get_node_head, name_block
+from app.run.protocols.finality import get_promise
+from app.run.protocols.presentation import get_presentation
+from chain.adversary.byzantine import Byzantine
+from chain.simulation.world import World
+from chain.units import NodeId, TimeUs
+
+
+def explain_state(world: World, node: int, at_us: TimeUs) -> Explanation:
+    """Return why a node follows its current head."""
+    name = name_node(world, node)
+    head = get_node_head(world, node, at_us)
+    best = get_canonical(world, at_us)
+    presentation = get_presentation(world)
+    numbers: tuple[tuple[str, str], ...] = (
+        ("its head", f"{name_block(world, head, at_us)} {shorten_hash(head.hash)}"),
+        presentation.describe_weight(head),
+        ("final for it", f"#{get_node_finalized(world, node, at_us).height} {get_promise(world).word}".strip()),
+    )
+    if not world.network.links.is_online(node, at_us):
+        text = (
+            "It is switched off and receives nothing, so it stays on its last known head. Start it to let it catch up."
+        )
+        return Explanation(f"{name} is offline", "node/online", numbers, text)
+    _, text = presentation.explained["head"]
+    agent = world.consensus.agents.get(NodeId(node))
+    if isinstance(agent, Byzantine) and node in list_dishonest(world, at_us):
+        text = f"“!” means that it cheats or has cheated: it {agent.summary}. {text}"
+    if head is not best:
+        known_us = int(best.known_us[node])
+        numbers += (
+            ("canonical head", f"#{best.height} {shorten_hash(best.hash)}, {presentation.describe_weight(best)[1]}"),
+        )
+        if known_us > at_us:
+            numbers += (("reaches this node in", format_span(known_us - at_us)),)
+        text += " The block that others follow has not arrived yet, or this node lacks the votes that favour it."
+    return Explanation(f"{name} follows {name_block(world, head, at_us)}", "consensus/fork-choice", numbers, text)

@@ -1,0 +1,319 @@
+"""Proof of authority: signers, turns and votes in Clique, or steps and scores in Aura."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from msgspec.structs import replace
+
+from app.base.commands import name_key
+from app.base.entities import Entity
+from app.base.formatting import format_span, name_maker, name_node, plural
+from app.base.glyphs import get_bar
+from app.base.models import Cell, GridCell, Tone
+from app.run.protocols.board import Board, format_left, format_share
+from app.run.protocols.presentation import NodeChange, Presentation, ProtocolEvent, Wording
+from chain.consensus.aura import AuraRules, count_unfinal
+from chain.consensus.block_tree import BlockRecord
+from chain.consensus.proof_of_authority import DIFF_INTURN, NONCE_AUTH, CliqueSeal
+from chain.encoding import decode
+from chain.simulation import commands as c
+from chain.simulation.world import World
+from chain.units import Address
+
+SHOWN_BLOCKS: Final = 30
+NOTHING: Final = GridCell("·", "muted")
+EMPTY: Final = GridCell(" ")
+
+
+# Clique --------------------------------------------------------------------------------------------------------------
+
+
+def get_nodes(world: World) -> dict[Address, int]:
+    """Return nodes by proposer account."""
+    return {account: node for node, account in enumerate(world.tables.proposers)}
+
+
+def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
+    """Yield the signers that were voted in or out."""
+    before = parent.state.snapshot.signers
+    after = record.state.snapshot.signers
+    if before != after:
+        nodes = get_nodes(world)
+        added = (nodes[signer] for signer in after if signer not in before)
+        dropped = (nodes[signer] for signer in before if signer not in after)
+        yield from (ProtocolEvent(node, "joined", "was voted in as a signer") for node in added)
+        yield from (ProtocolEvent(node, "voted out", "was voted out") for node in dropped)
+
+
+def list_changes(world: World, node: int) -> Iterator[NodeChange]:
+    """Yield the votes that the signers can cast on a node."""
+    name = name_node(world, node)
+    nodes = get_nodes(world)
+    signers = sorted(nodes[account] for account in world.get_canonical().state.snapshot.signers)
+    add, drop = ([c.ProposeSigner(signer, node, adds) for signer in signers] for adds in (True, False))
+    stop = [c.WithdrawProposal(signer, node) for signer in signers]
+    yield NodeChange("Vote in", f"From now on, every signer votes to make {name} a signer.", add)
+    yield NodeChange("Vote out", f"From now on, every signer votes to drop {name} as a signer.", drop)
+    yield NodeChange("Withdraw votes", f"The signers stop voting on {name}; votes already cast remain.", stop)
+
+
+def draw_clique(board: Board) -> None:
+    """Show the signer in turn, the votes, and the signers of recent blocks."""
+    snapshot = board.state.snapshot
+    nodes = get_nodes(board.world)
+    parameters = board.rules.parameters
+    next_signer = snapshot.signers[(snapshot.number + 1) % len(snapshot.signers)]
+    node = nodes[next_signer]
+    may_sign = snapshot.may_sign(next_signer)
+    wait_us = board.state.time_us + parameters.interval - board.at_us
+    value = name_node(board.world, node)
+    if not may_sign:
+        value += ", but signed recently"
+    value += f" · in {format_span(wait_us)}" if wait_us > 0 else " · due now"
+    wiggle = f"{plural(len(snapshot.signers), 'signer')} × {format_span(parameters.wiggle)}"
+    numbers = ("period", format_span(parameters.interval)), ("out of turn waits up to", wiggle)
+    board.add("in turn", value, *numbers, tone="strong" if may_sign else "warning", entity=Entity("node", node))
+    _add_signers(board, nodes)
+    in_turn = [record for record in board.branch if record.state.turn == 0]
+    share = f"{format_share(len(in_turn), len(board.branch))} in turn"
+    total = f"{board.state.total_difficulty} in total"
+    board.add("difficulty", total, ("fork choice", parameters.fork_choice), note=share, text="head")
+    _add_votes(board, nodes)
+    done = snapshot.number % parameters.epoch_blocks
+    left = plural(parameters.epoch_blocks - done, "block")
+    every = ("every", plural(parameters.epoch_blocks, "block"))
+    board.add("checkpoint", f"in {left} {get_bar(done / parameters.epoch_blocks, 6)}", every)
+    _draw_signatures(board, nodes, node)
+    board.members_title = f"Nodes · {plural(len(snapshot.signers), 'signer')}"
+    for account, signer_node in sorted(nodes.items(), key=lambda pair: (pair[0] not in snapshot.signers, pair[1])):
+        votes = [vote for vote in snapshot.votes if vote.beneficiary == account]
+        cells = {
+            board.made_title: board.made[signer_node],
+            "in turn": sum(record.origin == signer_node for record in in_turn),
+            "votes": Cell(f"{len(votes)} to {_get_verb(votes[0].authorize)}", "accent") if votes else "–",
+        }
+        seen = snapshot.get_seen(account)
+        state: tuple[str, Tone] = ("● may sign", "good")
+        if account not in snapshot.signers:
+            state = "○ not a signer", "muted"
+        elif seen is not None:
+            state = f"◔ waits until #{seen + snapshot.signer_limit}", "pending"
+        board.add_member(signer_node, *state, cells, ("needed", snapshot.signer_limit))
+
+
+def _get_verb(authorize: bool) -> str:
+    return "add" if authorize else "drop"
+
+
+def _add_signers(board: Board, nodes: dict[Address, int]) -> None:
+    snapshot = board.state.snapshot
+    names = board.list_nodes(nodes[signer] for signer in snapshot.signers)
+    board.add("signers", f"{len(snapshot.signers)}: {names}", ("majority", snapshot.signer_limit))
+    limit = snapshot.signer_limit
+    recents = [(nodes[signer], height) for height, signer in snapshot.recents if height > snapshot.number + 1 - limit]
+    numbers = [(name_node(board.world, node), f"#{height}, again from #{height + limit}") for node, height in recents]
+    board.add("recents", board.list_nodes(node for node, _ in recents), *numbers, note="must wait")
+
+
+def _add_votes(board: Board, nodes: dict[Address, int]) -> None:
+    snapshot = board.state.snapshot
+    about = dict[str, list[int]]()
+    for vote in snapshot.votes:
+        name = f"{_get_verb(vote.authorize)} {name_node(board.world, nodes[vote.beneficiary])}"
+        about.setdefault(name, []).append(nodes[vote.signer])
+    said = " · ".join(f"{name} {len(voters)}/{snapshot.signer_limit}" for name, voters in about.items())
+    numbers = [(name, board.list_nodes(voters)) for name, voters in about.items()]
+    board.add("votes", said or "none", *numbers, tone="accent" if said else "muted")
+
+
+def _draw_signatures(board: Board, nodes: dict[Address, int], next_node: int) -> None:
+    shown = board.branch[-SHOWN_BLOCKS:]
+
+    def build_spot(record: BlockRecord) -> GridCell:
+        seal = decode(CliqueSeal, record.block.header.consensus)
+        entity = Entity("block", record.hash)
+        is_in_turn = seal.difficulty == DIFF_INTURN
+        turn = "in turn" if is_in_turn else "out of turn"
+        name = name_maker(board.world, record)
+        words = f"{name} signed #{record.height} {turn}, with difficulty {seal.difficulty}."
+        if any(seal.beneficiary):
+            adds = record.block.header.nonce == NONCE_AUTH
+            words += f" It votes to {_get_verb(adds)} {name_node(board.world, nodes[seal.beneficiary])}."
+            return GridCell("+" if adds else "✖", "accent", words, entity)
+        return GridCell("■", "good", words, entity) if is_in_turn else GridCell("□", "warning", words, entity)
+
+    signers = {nodes[signer] for signer in board.state.snapshot.signers} | {int(record.origin) for record in shown}
+    rows = {
+        node: [build_spot(record) if record.origin == node else NOTHING for record in shown] for node in sorted(signers)
+    }
+    legend = "■ in turn, difficulty 2  □ out of turn, 1  + votes to add  ✖ to drop  ▸ in turn next"
+    headings = [str(record.height % 10) for record in shown]
+    title = "Who signed the last blocks"
+    board.draw("clique/difficulty", title, rows, legend, headings=headings, current=next_node, is_newest_last=True)
+
+
+# Aura ----------------------------------------------------------------------------------------------------------------
+
+
+def draw_aura(board: Board) -> None:
+    """Show the current step, the score and the steps that stayed empty."""
+    rules = board.rules
+    state = board.state
+    validators = rules.keyring.validators
+    step = board.at_us // rules.interval_us
+    node = board.get_node(rules.get_primary(step))
+    left_us = (step + 1) * rules.interval_us - board.at_us
+    length = ("a step lasts", format_span(rules.interval_us))
+    note = format_left(left_us, rules.interval_us)
+    value = f"{step} · {name_node(board.world, node)} may propose"
+    entity = Entity("node", node)
+    board.add("step", value, length, tone="strong", note=note, entity=entity, text="proposer")
+    coming = [board.get_node(rules.get_primary(step + ahead)) for ahead in range(1, 5)]
+    board.add("next", board.list_nodes(coming), tone="muted", text="proposer")
+    score = _format_score(board.head)
+    empty = plural(max(0, state.step - board.head.height), "step")
+    board.add("score", score, ("step of the head", state.step), note=f"{empty} empty")
+    signers = [record.block.header.proposer for record in board.branch]
+    unfinal = count_unfinal(reversed(signers), len(validators), rules.is_two_thirds) or 0
+    builders = len(set(signers[len(signers) - unfinal :]))
+    board.add("built on", f"{builders} of {len(validators)} signers on #{board.final.height + 1}")
+    _draw_steps(board, step)
+    board.members_title = f"Signers · {len(validators)}"
+    first = board.branch[0].state.step if board.branch else step
+    for validator in validators:
+        turns = sum(rules.get_primary(earlier) == validator.index for earlier in range(first, step))
+        missed = max(0, turns - board.made[validator.node])
+        wait = (validator.index - step) % len(validators)
+        cells = {
+            "turn": f"in {wait}" if wait else "▸ now",
+            board.made_title: board.made[validator.node],
+            "missed": Cell(str(missed), "warning" if missed else "muted"),
+        }
+        board.add_member(validator.node, "● signs", "good", cells)
+
+
+def _format_score(record: BlockRecord) -> str:
+    return f"2^128 × {record.height} − {record.height + record.state.step}"
+
+
+def _draw_steps(board: Board, step: int) -> None:
+    made = {record.state.step: record for record in board.branch}
+    rules = board.rules
+    rows = {}
+    steps = range(max(1, step - SHOWN_BLOCKS + 1), step + 1)
+
+    def build_spot(name: str, shown_step: int) -> GridCell:
+        record = made.get(shown_step)
+        if record is not None:
+            words = f"{name} proposed #{record.height} in its step {shown_step}."
+            return GridCell("■", "good", words, Entity("block", record.hash))
+        if shown_step == step:
+            return GridCell("◌", "pending", f"{name} may propose in step {shown_step}, now.")
+        return GridCell("✕", "bad", f"Step {shown_step} of {name} stayed empty on this branch.")
+
+    for validator in rules.keyring.validators:
+        name = name_node(board.world, validator.node)
+        rows[int(validator.node)] = [
+            build_spot(name, shown_step) if rules.get_primary(shown_step) == validator.index else EMPTY
+            for shown_step in steps
+        ]
+    headings = [str(shown_step % 10) for shown_step in steps]
+    current = board.get_node(rules.get_primary(step))
+    legend = "■ block  ✕ empty  ◌ due  ▸ this step"
+    board.draw(
+        "aura/step", "Steps and their signers", rows, legend, headings=headings, current=current, is_newest_last=True
+    )
+
+
+# Presentations -------------------------------------------------------------------------------------------------------
+
+
+def _describe_majority(_world: World, _record: BlockRecord, head: BlockRecord) -> str:
+    snapshot = head.state.snapshot
+    return f"A majority is {plural(snapshot.signer_limit, 'signer')} of {len(snapshot.signers)}."
+
+
+AURA: Final = Presentation(
+    title="Proof of Authority",
+    short="PoA",
+    brief="a few named signers take turns",
+    rank=6,
+    wording=Wording(made="sealed", turn=("in turn",), progress=("in turn",)),
+    suits=(
+        "private networks",
+        "For companies that know each other, and for test networks: a few named signers make the blocks.",
+    ),
+    summary="Aura",
+    role="signer",
+    seal="signed by a signer that may sign at this step or height",
+    unpunished="there is no penalty.",
+    describe_weight=lambda record: ("score of its branch", _format_score(record)),
+    draw=draw_aura,
+    texts="""
+head: consensus/fork-choice
+A node builds on the known branch with the highest score: the longest one or, of equally long branches, the one whose
+last step came first.
+
+proposer: aura/primary
+Time is divided into steps, and the signers take turns. If a signer is offline, its step stays empty.
+
+final: consensus/finality
+A convention, not a guarantee: a majority of the signers, or a partition that heals, would still undo it. There is
+no slashing.
+
+not final: consensus/finality
+Final by depth once enough signers have built on it.
+
+score: aura/score
+Each block adds 2^128 − 1 to the score of its branch, less the steps left empty before it. So the longest branch wins.
+
+built on: consensus/finality
+A block is final once more than half of the signers (or two thirds, if the scenario says so) have signed it or a block
+above it. A signer that switches branches counts on both, so a partition can undo it.
+
+members: aura/primary
+With N signers, each has every N-th step, whatever happens in the others.
+""",
+)
+PRESENTATION: Final = replace(
+    AURA,
+    summary="Clique",
+    nonce="votes on signers",
+    unpunished="the signers can vote it out.",
+    describe_weight=lambda record: ("total difficulty", str(record.state.total_difficulty)),
+    describe_cost=_describe_majority,
+    find_events=find_events,
+    list_changes=list_changes,
+    draw=draw_clique,
+    choose=lambda rules: AURA if isinstance(rules, AuraRules) else None,
+    texts=f"""{AURA.texts}
+head: consensus/fork-choice
+A node builds on the known branch with the highest total difficulty. Of equal branches, the shorter one wins, then the
+one whose last signer was in turn most recently, then the one with the smaller hash.
+
+proposer: clique/signer
+The signers take turns by block height. If the signer in turn is offline, another one signs after a random delay.
+
+in turn: clique/difficulty
+The signer in turn may sign once the period is over, with difficulty 2. The others wait a little longer, at random, and
+sign with difficulty 1. So the chain continues if a signer is offline, and blocks signed in turn weigh more.
+
+signers: clique/signer
+Only an authorized signer may make a block. Signers vote to add or remove others in the blocks they sign.
+
+recents: clique/recently-signed
+Of floor(N/2) + 1 consecutive blocks, a signer may sign only one. So a minority soon runs out of signers.
+
+votes: clique/vote
+A signer votes in the blocks it signs: the nonce says whether to add or drop, the beneficiary says whom. A vote passes
+with more than half of the signers and takes effect in the next block.
+Press {name_key("consensus.change")} on a node below to let the signers vote.
+
+checkpoint: clique/checkpoint-signers
+At regular intervals, a block lists all signers and clears the pending votes, so that a node can sync from there
+without reading earlier blocks.
+
+members: clique/signer
+Votes of more than half of the signers add or drop a signer.
+""",
+)

@@ -1,0 +1,401 @@
+"""Proof of stake, as in Ethereum (Gasper): slots, committees, checkpoints, inactivity leak and validator registry.
+
+Balances and duties come from the state of the viewer's head, advanced to the current epoch. Votes come from the message
+table.
+"""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator
+from typing import Final
+
+from app.base.entities import Entity
+from app.base.formatting import format_span, format_stake, name_node, plural
+from app.base.glyphs import get_bar
+from app.base.models import Cell, GridCell, Tone
+from app.run.protocols.board import Board, describe_block, format_left, format_share
+from app.run.protocols.presentation import EventKind, Presentation, ProtocolEvent, Wording
+from chain.consensus.beacon_chain import NOBODY, BeaconState, get_proposer
+from chain.consensus.block_tree import BlockRecord
+from chain.consensus.gasper import get_vote_topic
+from chain.consensus.validator_rewards import (
+    FAR_FUTURE_EPOCH,
+    HEAD_FLAG,
+    SOURCE_FLAG,
+    TARGET_FLAG,
+    StakeConstants,
+    ValidatorRecord,
+    compute_churn_limit,
+    compute_correlation_penalty,
+    compute_slashing_penalty,
+    compute_total_balance,
+    is_leaking,
+)
+from chain.node.message_records import MessageRecord
+from chain.simulation.world import World
+from chain.units import format_amount
+
+NEXT_PROPOSERS: Final = 4
+STANDINGS: Final[dict[str, tuple[str, Tone]]] = {
+    "slashed": ("! slashed", "attack"),
+    "active": ("● active", "good"),
+    "leaving": ("◔ leaves", "warning"),
+    "left": ("○ has left", "muted"),
+    "entering": ("◔ enters", "pending"),
+    "queued": ("◌ queued", "pending"),
+    "none": ("○ no stake", "muted"),
+}
+"""Validator statuses: label and tone."""
+EVENTS: Final[dict[str, tuple[EventKind, str]]] = {
+    "slashed": ("slashed", "was slashed: it contradicted itself, must leave, and will lose about {} coins"),
+    "active": ("joined", "is a validator now"),
+    "leaving": ("leaving", "is in the exit queue"),
+    "left": ("left", "has left"),
+    "entering": ("queued", "waits to become a validator"),
+    "queued": ("queued", "waits to become a validator"),
+}
+"""The event when a validator reaches a status."""
+
+
+def get_standing(validator: ValidatorRecord, epoch: int) -> str:
+    """Return a validator's status in an epoch, as a key of STANDINGS."""
+    if validator.is_slashed:
+        return "slashed"
+    if validator.is_active(epoch):
+        return "leaving" if validator.exit_epoch < FAR_FUTURE_EPOCH else "active"
+    if validator.exit_epoch <= epoch:
+        return "left"
+    if validator.activation_epoch < FAR_FUTURE_EPOCH:
+        return "entering"
+    return "queued" if validator.eligibility_epoch < FAR_FUTURE_EPOCH else "none"
+
+
+def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
+    """Yield the validators whose status a block changed."""
+    before = parent.state
+    after = record.state
+    rules = world.consensus.rules
+    if before.registry.validators is after.registry.validators and before.epoch == after.epoch:
+        return
+    for index, (old, new) in enumerate(zip(before.registry.validators, after.registry.validators, strict=True)):
+        was = get_standing(old, before.epoch)
+        now = get_standing(new, after.epoch)
+        if was == now or now not in EVENTS:
+            continue
+        kind, text = EVENTS[now]
+        if now == "slashed":
+            text = text.format(_estimate_fines(new, after, rules.constants))  # type: ignore[attr-defined]
+        yield ProtocolEvent(rules.keyring.validators[index].node, kind, text)  # type: ignore[attr-defined]
+
+
+def _estimate_fines(validator: ValidatorRecord, state: BeaconState, constants: StakeConstants) -> str:
+    """Return a slashed validator's total penalty, assuming no further slashings, and its stake."""
+    stake = validator.effective_balance
+    registry = state.registry
+    total = compute_total_balance(registry, registry.get_active(state.epoch), constants)
+    slashed = sum(amount for _, amount in registry.slashings)
+    fine = compute_slashing_penalty(stake, constants) + compute_correlation_penalty(stake, slashed, total, constants)
+    return f"{format_amount(fine, 1)} of its {format_amount(stake, 0)}"
+
+
+def describe_progress(record: BlockRecord, head: BlockRecord) -> str:
+    """Return ``justified`` if the justified checkpoint is at or above a block."""
+    above: BlockRecord | None = head
+    while above is not None and above.hash != head.state.justification.justified.block:
+        above = above.parent
+    return "justified" if above is not None and record.height <= above.height else ""
+
+
+class _Epoch:
+    """The current epoch, with its state, duties, votes and blocks."""
+
+    def __init__(self, board: Board) -> None:
+        rules = board.rules
+        self.board = board
+        self.slot = rules.get_slot(board.at_us)
+        self.number = rules.get_epoch(self.slot)
+        self.slots = rules.constants.slots_per_epoch
+        self.first = self.number * self.slots
+        self.state: BeaconState = rules.get_state(board.state, self.number)
+        self.duties = self.state.get_duties(self.number)
+        self.known = rules.get_justification(board.state, self.number)
+        self.votes = defaultdict[int, list[MessageRecord]](list)
+        """Votes by validator, including those still in flight."""
+        for vote in board.get_messages(get_vote_topic(self.number)):
+            self.votes[vote.message.validator].append(vote)
+        self.blocks = defaultdict[int, list[BlockRecord]](list)
+        """Blocks known to the viewer, by slot."""
+        for record in board.view.iter_known_back():
+            if record.state.slot < self.first or record.parent is None:
+                break
+            self.blocks[record.state.slot].append(record)
+
+    def get_proposer(self, slot: int) -> int:
+        """Return the node that proposes in a slot, or NOBODY without active validators."""
+        validator = get_proposer(self.duties, slot)
+        return self.board.get_node(validator) if validator >= 0 else NOBODY
+
+    def list_nodes(self, validators: Iterable[int]) -> str:
+        """Return the names of the validators' nodes."""
+        return self.board.list_nodes(map(self.board.get_node, validators))
+
+
+# The consensus page --------------------------------------------------------------------------------------------------
+
+
+def draw(board: Board) -> None:
+    """Show the slot, votes, checkpoints and validators."""
+    at = _Epoch(board)
+    _add_slot(board, at)
+    _add_checkpoints(board, at)
+    _add_participation(board, at)
+    _add_leak(board, at)
+    _add_registry(board, at)
+    _draw_slots(board, at)
+    active = at.duties.active
+    validators = at.state.registry.validators
+    board.members_title = f"Validators · {len(active)} of {len(validators)} active"
+    for index, validator in enumerate(validators):
+        flags = at.state.previous_flags[index]
+        balance = at.state.registry.balances[index]
+        votes = ((SOURCE_FLAG, "source"), (TARGET_FLAG, "target"), (HEAD_FLAG, "head"))
+        correct = [name for flag, name in votes if flags & flag]
+        node = board.get_node(index)
+        weight = validator.effective_balance
+        cells = {
+            "stake": format_amount(balance, 4),
+            "weight": format_share(weight if index in active else 0, at.duties.total_balance),
+            "voted": Cell(f"{len(correct)}/{len(votes)}", "good" if flags & TARGET_FLAG else "muted"),
+            board.made_title: board.made[node],
+        }
+        numbers = (
+            ("correct votes", ", ".join(correct) or "none"),
+            ("counts", format_stake(weight, 0)),
+            ("inactivity score", at.state.registry.scores[index]),
+        )
+        state, tone = STANDINGS[get_standing(validator, at.number)]
+        board.add_member(node, state, tone, cells, *numbers)
+
+
+def _add_slot(board: Board, at: _Epoch) -> None:
+    rules = board.rules
+    left_us = rules.get_start_us(at.slot + 1) - board.at_us
+    value = f"{at.slot} · {at.slot - at.first + 1} of {at.slots} in epoch {at.number}"
+    due = ("votes are due", f"{format_span(rules.due_us)} into it")
+    length = ("a slot lasts", format_span(rules.interval_us))
+    board.add("slot", value, length, due, tone="strong", note=format_left(left_us, rules.interval_us))
+    made = at.blocks[at.slot]
+    node = int(made[0].origin) if made else at.get_proposer(at.slot)
+    said = f"{at.board.list_nodes([node])} {f'■ #{made[0].height}' if made else '◌ nothing yet'}"
+    board.add("proposer", said, entity=Entity("node", node) if node != NOBODY else None)
+    stop = min(at.first + at.slots, at.slot + 1 + NEXT_PROPOSERS)
+    coming = [at.get_proposer(slot) for slot in range(at.slot + 1, stop)]
+    known = f"known when epoch {at.number + 1} begins"
+    board.add("next", board.list_nodes(coming) if coming else known, tone="muted", text="proposer")
+    committee = at.duties.committees[at.slot - at.first]
+    heard = [index for index in committee if any(map(board.has_heard, at.votes[index]))]
+    bar = get_bar(len(heard) / max(1, len(committee)), 6)
+    numbers = ("members", at.list_nodes(committee)), ("heard from", at.list_nodes(heard))
+    board.add("committee", f"{len(heard)} of {len(committee)} votes {bar}", *numbers)
+
+
+def _add_checkpoints(board: Board, at: _Epoch) -> None:
+    bits = "".join("■" if at.known.bits >> bit & 1 else "·" for bit in range(4))
+    tones: dict[str, Tone] = {"justified": "accent", "finalized": "final"}
+    for label, tone in tones.items():
+        checkpoint = getattr(at.known, label)
+        block = board.world.tree.get(checkpoint.block)
+        ago = at.number - checkpoint.epoch
+        value = f"epoch {checkpoint.epoch}" + (f" · #{block.height}" if block is not None else "")
+        note = plural(ago, "epoch ago", "epochs ago")
+        entity = Entity("block", checkpoint.block)
+        last = ("last four justified", f"{bits} (latest first)")
+        board.add(label, value, last, tone=tone, note=note, entity=entity, text="checkpoint")
+
+
+def _add_participation(board: Board, at: _Epoch) -> None:
+    total = at.duties.total_balance
+    before, now = (_sum_voted(at.state, flags) for flags in (at.state.previous_flags, at.state.flags))
+    value = f"{format_share(now, total)} so far · {format_share(before, total)} before"
+    needed = ("needed", f"{format_stake(-(-2 * total // 3), 0)} of {format_stake(total, 0)}")
+    is_enough = 3 * max(before, now) >= 2 * total
+    board.add("participation", value, needed, tone="good" if is_enough else "warning", note="needs 2/3")
+
+
+def _sum_voted(state: BeaconState, flags: bytes) -> int:
+    """Return the stake that voted for the correct target."""
+    voted = (validator for validator, flag in zip(state.registry.validators, flags, strict=True) if flag & TARGET_FLAG)
+    return sum(validator.effective_balance for validator in voted if not validator.is_slashed)
+
+
+def _add_leak(board: Board, at: _Epoch) -> None:
+    constants = board.rules.constants
+    finalized = at.known.finalized.epoch
+    scores = at.state.registry.scores
+    is_on = is_leaking(at.number, finalized, constants)
+    late = at.number - 1 - finalized
+    worst = max(range(len(scores)), key=lambda index: scores[index])
+    begins = ("begins above", f"{constants.min_epochs_to_inactivity_penalty} epochs")
+    score = ("highest inactivity score", f"{scores[worst]} ({at.list_nodes([worst])})")
+    said = f"on: finality is {late} epochs late" if is_on else "off"
+    board.add("leak", said, begins, score, tone="bad" if is_on else "good")
+
+
+def _add_registry(board: Board, at: _Epoch) -> None:
+    validators = at.state.registry.validators
+    constants = board.rules.constants
+    standings = [get_standing(validator, at.number) for validator in validators]
+    entering, leaving, slashed = (
+        [index for index, standing in enumerate(standings) if standing in wanted]
+        for wanted in (("queued", "entering"), ("leaving",), ("slashed",))
+    )
+    churn = compute_churn_limit(len(at.duties.active), constants)
+    numbers = ("entering", at.list_nodes(entering)), ("leaving", at.list_nodes(leaving))
+    board.add("queue", f"{len(entering)} to enter · {len(leaving)} to leave", *numbers, note=f"{churn} per epoch")
+    fine = compute_slashing_penalty(
+        max((validator.effective_balance for validator in validators), default=0), constants
+    )
+    tone: Tone = "attack" if slashed else "good"
+    board.add("slashed", at.list_nodes(slashed), ("first fine at most", format_stake(fine, 3)), tone=tone)
+
+
+def _draw_slots(board: Board, at: _Epoch) -> None:
+    """Draw one row per slot, with its block and its committee's votes."""
+    rows = {}
+    for slot, committee in enumerate(at.duties.committees, start=at.first):
+        votes = [_build_vote(board, at, slot, index) for index in committee]
+        rows[f"slot {slot}"] = [_build_proposal(at, slot), *votes]
+    legend = "■ block  ✕ missed  ● voted head and target  ◆ other branch  ◔ on its way  ◌ due  ! contradicts itself"
+    headings = ("block", *("vote" for _ in range(max(map(len, at.duties.committees), default=0))))
+    title = f"Epoch {at.number}: blocks and votes, as heard by {board.viewer}"
+    board.draw("proof-of-stake/attestation", title, rows, legend, headings=headings, current=f"slot {at.slot}")
+
+
+def _build_proposal(at: _Epoch, slot: int) -> GridCell:
+    made = at.blocks[slot]
+    if made:
+        first = made[0]
+        makers = Counter(int(record.origin) for record in made)
+        names = {node: at.board.list_nodes([node]) for node in makers}
+        name = names[int(first.origin)]
+        entity = Entity("block", first.hash)
+        for node, count in makers.items():
+            if count > 1:
+                text = f"{names[node]} made {count} blocks for slot {slot}: it can be slashed."
+                return GridCell(f"{names[node]}!", "attack", text, entity)
+        text = f"{name} proposed #{first.height} in slot {slot}."
+        if len(makers) > 1:  # branches of other epochs draw other proposers
+            others = at.board.list_nodes(node for node in makers if node != first.origin)
+            return GridCell(f"{name}◆", "warning", f"{text} On another branch it was the turn of {others}.", entity)
+        return GridCell(f"{name}■", "good", text, entity)
+    node = at.get_proposer(slot)
+    name = at.board.list_nodes([node])
+    entity = Entity("node", max(0, node))
+    if slot < at.slot:
+        return GridCell(f"{name}✕", "bad", f"Slot {slot} stayed empty: no block of {name} was heard.", entity)
+    return GridCell(f"{name}◌", "pending" if slot == at.slot else "muted", f"{name} proposes in slot {slot}.", entity)
+
+
+def _build_vote(board: Board, at: _Epoch, slot: int, index: int) -> GridCell:
+    node = board.get_node(index)
+    name = name_node(board.world, node)
+    entity = Entity("node", node)
+    sent = at.votes[index]
+    heard = [record for record in sent if board.has_heard(record)]
+    if len({record.value for record in heard}) > 1:
+        return GridCell(f"{name}!", "attack", f"{name} voted twice for epoch {at.number}: it can be slashed.", entity)
+    if heard:
+        return GridCell(*_describe_vote(board, at, name, heard[0]), entity)
+    if sent:
+        return GridCell(f"{name}◔", "pending", f"The vote of {name} is on its way to {board.viewer}.", entity)
+    if slot < at.slot:
+        return GridCell(f"{name}✕", "bad", f"No vote of {name} for slot {slot} was heard.", entity)
+    return GridCell(f"{name}◌", "pending" if slot == at.slot else "muted", f"{name} votes in slot {slot}.", entity)
+
+
+def _describe_vote(board: Board, at: _Epoch, name: str, record: MessageRecord) -> tuple[str, Tone, str]:
+    vote = record.message.vote
+    head = board.world.tree.get(vote.head)
+    delay = format_span(board.get_heard_us(record) - board.rules.get_start_us(vote.slot))
+    said = f"{name} voted for head {describe_block(head) if head else '(unknown)'}, link epoch {vote.source.epoch} → "
+    said += f"{vote.target.epoch}; heard {delay} into the slot."
+    if vote.target.block != at.state.get_root(at.first):
+        return f"{name}◆", "warning", f"{said} This branch has another target."
+    if vote.head != at.state.get_root(vote.slot):
+        return f"{name}◆", "warning", f"{said} This branch has another head."
+    return f"{name}●", "good", said
+
+
+PRESENTATION = Presentation(
+    title="Proof of Stake",
+    short="PoS",
+    brief="deposits · final after two epochs",
+    rank=3,
+    wording=Wording(
+        confirming="attesting", final="finalized", turn=("slot", "next"), progress=("justified", "finalized")
+    ),
+    suits=("open networks", "For open networks such as Ethereum, which anyone can join with a deposit."),
+    summary="Gasper",
+    seal="slot, proposer and signature; attestations as far as headers carry them",
+    joining="The faucet stakes for {name}; new validators queue.",
+    leaving="{name} joins the exit queue, and leaves in its turn.",
+    is_compared=True,
+    describe_weight=lambda record: (
+        "slot, justified epoch",
+        f"{record.state.slot}, {record.state.justification.justified.epoch}",
+    ),
+    describe_cost=lambda _world, _record, head: (
+        f"A third of the stake is {format_stake(-(-head.state.duties.total_balance // 3), 0)}."
+    ),
+    describe_progress=describe_progress,
+    find_events=find_events,
+    draw=draw,
+    texts="""
+head: consensus/fork-choice
+Starting at the justified checkpoint, a node repeatedly selects the child with the most stake behind it, counting
+the latest vote of each validator. A block that arrives on time in its slot gets a boost.
+
+proposer: proof-of-stake/proposer
+Drawn from all validators by stake for each slot. Earlier proposers each add to the randomness (RANDAO). None can
+choose its contribution, but one can bias the draw by withholding its block, at the cost of the block's reward.
+
+final: consensus/finality
+Two thirds of the stake voted for it twice in a row. To undo it, a third of all stake must sign contradicting votes and
+be slashed. One exception: in a partition that outlasts the inactivity leak, both sides can finalize without
+slashing.
+
+not final: consensus/finality
+Not final yet: two thirds of the stake must justify its checkpoint, and then the next one.
+
+slot: proof-of-stake/slot
+Time is divided into slots. In each slot, one validator may propose a block and a committee votes. In each epoch, every
+validator votes once.
+
+committee: proof-of-stake/attestation
+The committee of a slot votes for the head it sees and for the checkpoints to link. Votes are signed messages; once a
+later block includes them, they count towards finality.
+
+checkpoint: consensus/finality
+A checkpoint is the first block of an epoch. Votes from two thirds of the stake justify it. It is final when the next
+checkpoint is justified from it.
+
+participation: proof-of-stake/attestation
+The stake whose votes for the right target are in blocks of this branch. Two thirds justify a checkpoint. With less,
+nothing becomes final, and after a few epochs the inactivity leak begins.
+
+leak: proof-of-stake/attestation
+If nothing has become final for too long, validators that do not vote lose stake, more with every epoch, until those who
+vote hold two thirds again. Meanwhile, votes earn no rewards.
+
+queue: proof-of-stake/exit
+Only a few validators may enter and leave per epoch, so that the set changes slowly. The others wait in a queue.
+
+slashed: proof-of-stake/slashing
+A validator is slashed for proposing twice in a slot, voting twice for an epoch, or surrounding one of its own votes, as
+soon as a block includes both signatures. It pays a penalty at once, pays another in proportion to the stake slashed
+around that time, and is removed.
+
+members: proof-of-stake/exit
+A validator's weight is its effective balance. It earns by voting in time for the correct source, target and head, and
+pays a penalty for missing the source or the target. “voted” counts how many of the three it got right last epoch.
+""",
+)

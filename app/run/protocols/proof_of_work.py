@@ -1,0 +1,106 @@
+"""Proof of work, as in Bitcoin: the target, its adjustment, and the mining race."""
+
+from collections.abc import Iterator
+
+from app.base.formatting import count_zeros, format_count, format_hashes, format_quantity, format_span, plural
+from app.base.glyphs import get_bar
+from app.base.models import NamedValue
+from app.run.protocols.board import Board
+from app.run.protocols.mining import TEXTS, add_next_block, describe_cost, draw_race
+from app.run.protocols.presentation import Presentation, ProtocolEvent, Wording
+from chain.consensus.block_tree import BlockRecord
+from chain.consensus.difficulty import MAX_HASH, compute_work, decode_compact
+from chain.simulation.world import World
+
+
+def draw(board: Board) -> None:
+    """Show the next block's target, its next adjustment and the mining race."""
+    bits = board.state.next_bits
+    scale = board.rules.grind_scale
+    target = decode_compact(bits)
+    digits = f"{target:064x}"
+    zeros = count_zeros(digits)
+    add_next_block(board, compute_work(target))
+    numbers = ("compact bits", f"{bits:08x}"), ("one hash in", format_quantity(MAX_HASH // (target + 1) + 1))
+    board.add("target", digits, ("leading zeros", zeros), *numbers, ("easier by", format_count(scale)), zeros=zeros)
+    _add_retarget(board)
+    draw_race(board)
+
+
+def _add_retarget(board: Board) -> None:
+    state = board.state
+    window = board.rules.parameters.retarget_window
+    interval = board.rules.parameters.interval
+    if not window:
+        board.add("retarget", "never", text="no retarget")
+        return
+    done = state.height % window
+    elapsed_us = state.time_us - state.window_start_us
+    counted_us = elapsed_us + state.free_blocks * interval
+    factor = min(4.0, max(0.25, done * interval / counted_us)) if done and counted_us else 1.0
+    board.add(
+        "retarget",
+        f"{done} of {window} {get_bar(done / window, 8)}",
+        ("window", plural(window, "block")),
+        ("took so far", format_span(elapsed_us)),
+        ("should have taken", format_span(max(0, done - state.free_blocks) * interval)),
+        note=f"×{factor:.2f} at this pace",
+    )
+
+
+def find_events(_: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
+    """Yield significant changes of difficulty."""
+    change = (
+        100 * compute_work(decode_compact(record.state.bits)) // compute_work(decode_compact(parent.state.bits)) - 100
+    )
+    if abs(change) >= 20:  # smaller changes are noise
+        pace, way = ("slowly", "fallen") if change < 0 else ("fast", "risen")
+        yield ProtocolEvent(-1, "difficulty", f"Blocks came too {pace}, so the difficulty has {way} by {abs(change)} %")
+
+
+PRESENTATION = Presentation(
+    title="Proof of Work",
+    short="PoW",
+    brief="mining · final by depth",
+    rank=1,
+    wording=Wording(made="mined", turn=("next block",)),
+    suits=("open networks", "For open networks such as Bitcoin, which anyone can join by mining."),
+    beginning="The miners are looking for the first block.",
+    seal="the hash meets the target, the difficulty follows from the headers",
+    nonce="found by trying",
+    is_compared=True,
+    get_work=lambda state: compute_work(decode_compact(state.bits)),
+    get_target=lambda rules, state: rules.get_ground_target(state.bits),
+    describe_weight=lambda record: ("work of its branch", format_hashes(record.state.total_work)),
+    describe_cost=describe_cost,
+    list_block_values=lambda _, record: [(NamedValue("bits", "bits", f"{record.state.bits:08x}"), None)],
+    find_events=find_events,
+    draw=draw,
+    texts=f"""{TEXTS}
+head: consensus/fork-choice
+A node builds on the known branch with the most work. Of equally heavy branches, it keeps the first it saw.
+
+proposer: proof-of-work/target
+The first miner to find a valid nonce. Each miner finds blocks in proportion to its share of the hash rate, but the next
+one cannot be predicted.
+
+final: consensus/finality
+A miner who wants to change it must find this block and all on top of it again, faster than all others together. With a
+tenth of the computing power, that succeeds once in 1700 attempts after six blocks.
+
+not final: consensus/finality
+Final by depth once enough blocks have been built on it. Each one makes it harder to undo. In Bitcoin, each takes about
+ten minutes, so many shops ask for one block if the amount is small, and for six if it is large.
+
+target: proof-of-work/target
+Read as a number, a block's hash must not be above the target, so it begins with at least as many zeros. To save time,
+the simulator searches for the nonce with an easier target; the waiting times are the real ones.
+
+retarget: proof-of-work/bits
+After a set number of blocks, the target is adjusted to the time they took, at most by a factor of four, so that blocks
+keep coming at the same pace. Blocks found on command took no work, and don't raise the difficulty.
+
+no retarget: proof-of-work/bits
+This scenario keeps the difficulty as it is.
+""",
+)

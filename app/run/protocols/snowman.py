@@ -1,0 +1,192 @@
+"""Snowman, as in Avalanche: preferences, confidence and proposal windows.
+
+Past preferences are recorded, but counts of consecutive successful polls exist only for the present.
+"""
+
+from collections import Counter
+from typing import Any, Final
+
+from app.base.entities import Entity
+from app.base.formatting import format_span, format_stake, name_node, plural
+from app.base.glyphs import get_bar
+from app.base.models import Cell, GridCell, Tone
+from app.run.protocols.board import Board, describe_block
+from app.run.protocols.presentation import Presentation, Wording
+from chain.consensus.block_tree import BlockRecord
+from chain.units import NodeId
+
+MAX_OPEN: Final = 12
+"""Undecided blocks shown in the grid."""
+
+
+def draw(board: Board) -> None:
+    """Show the proposal window, the polls and each node's preference."""
+    _add_window(board)
+    tree = board.world.tree
+    parameters = board.rules.parameters
+    nodes = range(board.world.node_count)
+    heads = Counter(board.world.view(node, board.at_us).get_head().index for node in nodes).most_common()
+    names = {f"#{tree.records[index].height} {tree.records[index].hash.hex()[:4]}": count for index, count in heads}
+    said = " · ".join(f"{name} {count}/{len(nodes)}" for name, count in list(names.items())[:3])
+    is_one = len(heads) == 1
+    note = "all agree" if len(heads) == 1 else f"{len(heads)} heads"
+    board.add("preference", said, *names.items(), tone="good" if is_one else "warning", note=note)
+    rule = f"needs {parameters.alpha} of {parameters.sample_size}, {parameters.beta} times in a row"
+    numbers = (
+        ("K, peers asked", parameters.sample_size),
+        ("alpha, must agree", parameters.alpha),
+        ("beta, in a row", parameters.beta),
+    )
+    board.add(
+        "polls",
+        rule,
+        *numbers,
+        ("a poll every", format_span(parameters.poll_interval) if parameters.poll_interval else "answer"),
+    )
+
+    accepted = [tree.get_final(NodeId(node), board.at_us) for node in nodes if board.is_online(node)]
+    base = min(accepted, key=lambda record: record.height, default=tree.records[0])
+    undecided = _find_undecided(board, base)
+    ensemble: Any = board.world.consensus.ensemble
+    streaks = ensemble.get_streaks(undecided) if board.is_now else {}
+    base_ = ("accepted by all", f"#{base.height}")
+    entity = Entity("block", base.hash)
+    tone: Tone = "pending" if undecided else "good"
+    board.add(
+        "undecided",
+        plural(len(undecided), "block"),
+        base_,
+        ("at most", parameters.max_processing),
+        tone=tone,
+        entity=entity,
+    )
+    board.add_running()
+    _draw_preferences(board, base, undecided[-MAX_OPEN:], streaks)
+    _add_nodes(board, streaks)
+
+
+def _add_window(board: Board) -> None:
+    rules = board.rules
+    parameters = board.rules.parameters
+    window = rules.get_window(board.state, board.at_us)
+    height = board.head.height + 1
+    due = [board.get_node(rules.get_proposer(height, max(0, window) + ahead)) for ahead in range(4)]
+    wait_us = board.state.time_us + parameters.interval - board.at_us
+    name = name_node(board.world, due[0])
+    said = f"{window} · of {name}" if window >= 0 else f"{name} in {format_span(wait_us)}"
+    numbers = ("a window lasts", format_span(parameters.window)), ("interval", format_span(parameters.interval))
+    board.add("window", said, *numbers, tone="strong", entity=Entity("node", due[0]))
+    board.add("next", board.list_nodes(due[1:]), tone="muted", text="proposer")
+
+
+def _find_undecided(board: Board, base: BlockRecord) -> list[BlockRecord]:
+    """Return the blocks above ``base``, the last one that all running nodes have accepted."""
+    tree = board.world.tree
+    kept = {base.index}
+    undecided = []
+    for record in tree.records[base.index + 1 : tree.count_published(board.at_us)]:
+        if record.parent is not None and record.parent.index in kept:
+            kept.add(record.index)
+            undecided.append(record)
+    return undecided
+
+
+def _draw_preferences(board: Board, base: BlockRecord, shown: list[BlockRecord], streaks: dict[int, Any]) -> None:
+    tree = board.world.tree
+    beta = board.rules.parameters.beta
+
+    def build_spot(node: int, head: BlockRecord, record: BlockRecord) -> GridCell:
+        name = name_node(board.world, node)
+        what = describe_block(record)
+        entity = Entity("block", record.hash)
+        if record.final_us is not None and int(record.final_us[node]) <= board.at_us:
+            return GridCell("▣", "final", f"{name} has accepted {what}.", entity)
+        if record.get_known_us(NodeId(node)) > board.at_us:
+            return GridCell("◌", "pending", f"{name} does not know {what} yet.", entity)
+        if record.height > head.height or tree.get_ancestor(head, record.height) is not record:
+            return GridCell("○", "warning", f"{name} knows {what}, but prefers another block.", entity)
+        streak = int(streaks[record.index][node]) if record.index in streaks else 0
+        after = f" after {plural(streak, 'successful poll')} in a row of {beta}" if streak else ""
+        return GridCell(f"{streak or ''}●", "good", f"{name} prefers {what}{after}.", entity)
+
+    rows = {}
+    for node in range(board.world.node_count):
+        head = board.world.view(node, board.at_us).get_head()
+        rows[node] = [build_spot(node, head, record) for record in shown]
+    legend = "▣ accepted  n● preferred, n polls in a row  ○ known, another preferred  ◌ not known yet"
+    headings = [f"{record.height}·{record.hash.hex()[:3]}" for record in shown]
+    empty = f"All nodes have accepted every block up to #{base.height}; polls begin with the next one"
+    title = "What each node prefers among undecided blocks"
+    board.draw("consensus/fork-choice", title, rows, legend, headings, empty=empty)
+
+
+def _add_nodes(board: Board, streaks: dict[int, Any]) -> None:
+    keyring = board.rules.keyring
+    beta = board.rules.parameters.beta
+    tree = board.world.tree
+    board.members_title = f"Nodes · {plural(len(keyring.validators), 'validator')}"
+    stakes = {int(validator.node): validator.power for validator in keyring.validators}
+    for node in range(board.world.node_count):
+        head = board.world.view(node, board.at_us).get_head()
+        final = tree.get_final(NodeId(node), board.at_us)
+        open_ = [int(streak[node]) for index, streak in streaks.items() if tree.records[index].height > final.height]
+        best = max(open_, default=0)
+        cells = {
+            "stake": format_stake(stakes.get(node, 0), 0),
+            "prefers": f"#{head.height} {head.hash.hex()[:4]}",
+            "polls in a row": f"{best:>3}/{beta} {get_bar(best / beta, 8)}" if open_ else "–",
+            "accepted": Cell(f"#{final.height}", "final"),
+        }
+        board.add_member(node, "● polls", "good", cells, ("blocks", board.made[node]))
+
+
+PRESENTATION: Final = Presentation(
+    title="Snowman",
+    short="Snowman",
+    brief="random polls · final in seconds",
+    rank=4,
+    wording=Wording(confirming="polling", final="accepted", turn=("window",), progress=("polls",)),
+    suits=(
+        "open networks",
+        "For open networks of many validators, such as Avalanche, whose blocks are final within seconds.",
+    ),
+    summary="polls of random peers",
+    final=("accepted", "accepted"),
+    seal="window and proposer; poll results cannot be verified",
+    unpunished="no stake is slashed; the polls decide which block stays.",
+    draw=draw,
+    texts="""
+head: consensus/fork-choice
+Starting at its last accepted block, a node follows the child that its polls favour, or else the one it saw first.
+
+proposer: snowman/proposer
+Each time window belongs to one validator, drawn by stake. If it does not propose, the next window's validator may.
+
+final: consensus/finality
+Nodes never revert an accepted block. While few validators are dishonest, it is improbable, but not impossible, that two
+nodes accept different blocks. There is no slashing.
+
+not final: consensus/finality
+Preferred, but not accepted yet: several polls in a row must agree first.
+
+window: snowman/window
+The windows begin one interval after the parent block. Each gives one validator, drawn by stake, the right to propose.
+
+preference: consensus/fork-choice
+Of two competing blocks, a node prefers the one it saw first, until its polls favour the other.
+
+polls: consensus/finality
+At regular intervals, a node asks K random peers, drawn by stake, which block they prefer. If at least alpha of them
+name the same one, the poll succeeds. After beta successful polls in a row, the node accepts the block for good.
+
+undecided: consensus/finality
+Blocks that a running node knows but has not accepted yet. Validators stop proposing if there are too many.
+
+running: consensus/finality
+If more than 1 − alpha / K of the stake is offline, hardly any poll succeeds: the chain halts instead of forking. There
+is no slashing.
+
+members: consensus/fork-choice
+A node asks peers in proportion to their stake, and counts only the answers it gets.
+""",
+)

@@ -1,0 +1,219 @@
+"""Saves the open run: its journal while it is open, then itself, and the futures that are left open beside it.
+
+The lock serializes journal lines, saves and changes of the run, so that no line is written after the journal has ended
+and no change is missing from a save. Once a run is saved, the application must open the next one at once, since later
+lines start another journal.
+"""
+
+import asyncio
+from collections.abc import Callable
+from contextlib import nullcontext, suppress
+from typing import Final
+
+from app.base.background import IS_POSSIBLE, run_beside
+from app.base.models import WorkView
+from app.base.storage.errors import StorageError
+from app.base.storage.saves import SaveDocument
+from app.run.branches import propose_future
+from app.run.index import get_index
+from app.run.journal import Journal
+from app.run.last_run import build_document, keep_run, update_save
+from app.run.run_cache import measure_work, take_snapshot
+from app.run.session import Session
+from app.terminal.shell.forms import Dialog, Form, FormButton
+from app.terminal.shell.program import Program
+from app.terminal.shell.waiting import Cancelled, Wait
+
+SLOW_WORK = 5_000
+"""From so much work on (``measure_work``), a snapshot would hold up a frame, and a thread takes it."""
+SAVING: Final = WorkView("Saving the run", escape="save without the cache", state="saving")
+CACHING: Final = WorkView("Keeping this moment for next time", escape="skip", state="saving")
+
+
+async def _save_once(session: Session, write: Callable[[Session, SaveDocument], str], wait: Wait | None) -> str:
+    """Save a run as it is, and cache it. Without ``wait``, the run may go on meanwhile."""
+    document = build_document(session)
+    snapshot = None if wait or session.is_busy else take_snapshot(session.simulation, session.checkpoints)
+    if document is not None and (problem := await run_beside(write, session, document)):
+        return problem
+    if wait is not None:
+        await _cache_beside(session, wait)
+    elif snapshot is not None:
+        await run_beside(snapshot.write)
+    return ""
+
+
+async def _cache_beside(session: Session, wait: Wait) -> None:
+    """Cache a run in a thread, unless the user cancels that, or a client of the server changes the run meanwhile."""
+    if session.is_busy:
+        return
+    run = session.simulation
+    run.world.settle()  # these two change it, so they can't be left to the thread
+    get_index(run.world)
+    before = run.compute_digest()
+    with suppress(Cancelled):
+        snapshot = await run_beside(take_snapshot, run, session.checkpoints, wait.report)
+        if snapshot is not None and not session.is_busy and run.compute_digest() == before:
+            wait.report(1)
+            await run_beside(snapshot.write)
+
+
+class Autosave:
+    """Keeps the application's run on disk. Problems are returned as messages, or an empty string."""
+
+    def __init__(self, app: Program) -> None:
+        self.is_on = True
+        """False for runs that belong to another program."""
+        self._app = app
+        self._journal = Journal(app.saves.directory)
+        self._lock = asyncio.Lock()
+        self._has_warned = False
+        self._question: Dialog | None = None
+        """The dialog about leaving a run that can't be saved."""
+        self._unsaved: list[Session] = []
+        """Futures that couldn't be saved; leaving tries again."""
+
+    # The journal -----------------------------------------------------------------------------------------------------
+
+    async def write_changes(self) -> None:
+        """Append the run's latest changes to its journal."""
+        session = self._app.session
+        if session is None or not self.is_on or self._lock.locked() or not self._app.screen_stack:  # when it is ending
+            return
+        async with self._lock:
+            try:
+                await self._write_line(session)
+                self._has_warned = False
+            except (OSError, StorageError) as error:
+                if not self._has_warned:
+                    reason = getattr(error, "strerror", error)
+                    self._app.show_notice(
+                        f"The run cannot be saved at the moment: {reason}. This is tried again.", "warning"
+                    )
+                self._has_warned = True
+
+    async def _write_line(self, session: Session) -> None:
+        """Append a line if anything has changed. Raises OSError, StorageError."""
+        app = self._app
+        line = self._journal.build_line(session, app.get_view_name(), session.get_notes(), app.describe_lesson())
+        if line or self._journal.is_behind:
+            await run_beside(self._journal.write, line)
+
+    async def rescue(self) -> None:
+        """Append what was done just before a crash to the journal, unless the crash has affected the run itself."""
+        session = self._app.session
+        if session is None or not self.is_on or self._lock.locked() or session.simulation.is_damaged:
+            return
+        with suppress(Exception):  # the first error is the one to report
+            if line := self._journal.build_line(session, notes=session.get_notes()):
+                self._journal.write(line)
+            await self.end_journal()
+
+    async def end_journal(self) -> None:
+        """Close the journal of an unsaved run, for recovery at the next start."""
+        async with self._lock:
+            self._journal.close(is_saved=False)
+
+    # Saving ----------------------------------------------------------------------------------------------------------
+
+    @property
+    def is_slow(self) -> bool:
+        """Whether saving takes so long that it shows its progress."""
+        return IS_POSSIBLE and self.is_on and measure_work(self._app.run_shown.simulation) >= SLOW_WORK
+
+    async def cache_moment(self) -> None:
+        """Cache a moment that took long to compute, so that it opens at once however this program ends."""
+        async with self._lock:
+            session = self._app.run_shown
+            if self.is_slow and session.is_mostly_new:
+                with self._app.waits.begin(CACHING) as wait:
+                    await _cache_beside(session, wait)
+
+    async def save_run(self) -> str:
+        """Save the run so that the next start continues it, and the futures that couldn't be saved before."""
+        for future in self._unsaved[:]:
+            document = build_document(future)
+            if document is None or not await run_beside(self._write_future, future, document):
+                self._unsaved.remove(future)
+        problem = await self._save(self._write_last)
+        if problem and not self._journal.is_behind:
+            problem += " Its journal has all of it: the next start saves the run."
+        return problem or ("A future of this run is not saved." if self._unsaved else "")
+
+    async def save_future(self) -> None:
+        """Save the run under its own name before switching to another of its futures."""
+        session = self._app.session
+        problem = await self._save(self._write_future)
+        if problem and session is not None:
+            self._unsaved.append(session)
+            self._app.show_notice(f"This future is only kept until you quit: {problem}", "warning")
+            await self.end_journal()
+
+    def _write_last(self, session: Session, document: SaveDocument) -> str:
+        changes = session.changes
+        problem = self._write_future(session, document) if session.name else ""
+        problem = problem or keep_run(self._app.saves, document, is_last=session.saved is not None)
+        session.saved = session.saved if problem else changes
+        return problem
+
+    def _write_future(self, session: Session, document: SaveDocument) -> str:
+        saves = self._app.saves
+        try:
+            if not (session.name and update_save(saves, session.name, document)):
+                name = propose_future(saves, session)
+                saves.write(name, document)
+                session.name = name
+        except StorageError as error:
+            return str(error)
+        return ""
+
+    async def _save(self, write: Callable[[Session, SaveDocument], str]) -> str:
+        """Save the run, including changes made meanwhile, and end its journal."""
+        if not self.is_on:
+            return ""
+        async with self._lock:
+            session = self._app.run_shown
+            problem = ""
+            while not problem:
+                while session.is_busy and session.replay is None:  # the clock may be paused
+                    self._app.guard(lambda journal: journal.tick(0))
+                    await asyncio.sleep(0)
+                done = session.changes
+                with self._app.waits.begin(SAVING) if self.is_slow else nullcontext() as wait:
+                    problem = await _save_once(session, write, wait)
+                if done == session.changes:
+                    break
+            if problem:
+                with suppress(OSError, StorageError):  # a line may fit on a disk that is too full for a save
+                    await self._write_line(session)
+            else:
+                self._journal.close()
+        return problem
+
+    def ask_to_leave(self, problem: str, leave: Callable[[], object]) -> bool:
+        """Ask for confirmation if work would be lost. Return whether a question is open."""
+        session = self._app.session
+        is_lost = session is not None and session.changes != (session.saved or (0, [])) and self._journal.is_behind
+        if not problem or not (is_lost or self._unsaved):
+            return False
+
+        def answer(chosen: object) -> None:
+            if chosen == "leave":
+                leave()
+
+        if self._question is None or self._question not in self._app.screen_stack:
+            lead = f"{problem}\n\nIf you leave now, you lose what you did last."
+            others = [FormButton("Leave anyway", lambda _: "leave", "x", variant="error")]
+            self._question = Dialog(
+                Form(
+                    title="Your work cannot be saved",
+                    lead=lead,
+                    fields=(),
+                    button="Stay",
+                    act=lambda _: "stay",
+                    others=others,
+                )
+            )
+            self._app.clear_notifications()  # they would cover the buttons
+            self._app.push_screen(self._question, answer)
+        return True

@@ -1,0 +1,62 @@
+"""The welcome card for new users, shown over the running network.
+
+It offers the tour, the first lesson, a new wallet, and another run. Any other key of the screen behind it
+closes the card and does its usual work there. The Wallet page also restores one.
+"""
+
+from typing import Any, Final
+
+from textual import events
+
+from app.base.background import IS_POSSIBLE
+from app.base.commands import name_key
+from app.terminal.shell.forms import ENTER, Dialog, Form, FormButton, Values
+
+FIRST_LESSON: Final = "your-first-payment"
+
+
+class FirstRunScreen(Dialog):
+    """The welcome card."""
+
+    DEFAULT_CSS = """
+    FirstRunScreen { align: right bottom; background: transparent; }
+    FirstRunScreen Form { margin: 0 2 3 0; }
+    FirstRunScreen .buttons Button { min-width: 10; margin: 0 1 0 0; }
+    """
+
+    def __init__(self) -> None:
+        way = f"press {name_key('run.serve')}" if IS_POSSIBLE else "install chainroom"
+        lead = (
+            "A blockchain is an account book that many computers keep together. Behind this card, a simulated network "
+            "writes one: each dot is a node with its own copy, and miners look for the next block of payments. The "
+            "tour takes five minutes: pay with simulated coins and real signatures, then see a payment undone. "
+            f"Teachers: {way} to let a class join."
+        )
+        buttons = [
+            FormButton("Tour", self._begin_tour, ENTER, variant="primary", classes="entry"),
+            FormButton("Lesson", self._begin_lesson, "l"),
+            self._build_button("New wallet", "w", "wallet_dialogs.manage:make_wallet"),
+            self._build_button("New run", "N", "timeline.new_run:NewRunScreen"),
+        ]
+        super().__init__(Form("Welcome to chainroom", lead, others=buttons, way_back="esc look around", width=68))
+
+    def _build_button(self, title: str, key: str, page: str, **options: Any) -> FormButton:
+        return FormButton(title, lambda _: self.app.call_later(self.app.action_page, page), key, **options)
+
+    def _begin_tour(self, _: Values) -> bool:
+        self.app.call_later(self.app.run_action, "tour('begin')")
+        return True
+
+    def _begin_lesson(self, _: Values) -> None:
+        from app.course.catalogue import find_lesson
+        from app.terminal.course.lesson import open_lesson
+
+        self.app.call_later(open_lesson, self.app, find_lesson(FIRST_LESSON))
+
+    def on_key(self, event: events.Key) -> None:
+        """Close the card on a key of the screen behind it, and press that key there."""
+        own = ("tab", "shift+tab", "enter", "escape", *(button.key for button in self.form.buttons))
+        if event.key not in own and event.key in self.app.screen_stack[0].active_bindings:
+            event.stop()
+            self.app.pop_screen()
+            self.app.call_later(self.app.simulate_key, event.key)

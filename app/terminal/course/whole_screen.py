@@ -1,0 +1,223 @@
+"""The screen that a lesson with figures has to itself. It has none of the keys that change the run."""
+
+from collections.abc import Callable
+from functools import partial
+from typing import Final
+
+from rich.cells import cell_len
+from textual import events, on
+from textual.app import ComposeResult
+from textual.containers import Vertical, VerticalScroll
+from textual.content import Content
+from textual.widgets import Static
+
+from app.base.commands import get_command
+from app.base.models import Bars, Invitation
+from app.base.text import clean, cut
+from app.course.gestures import find_control
+from app.run.session import Session
+from app.terminal.course.attempt import Attempt, driving, get_attempt
+from app.terminal.course.lesson import ONLY_WATCHING, ask_lesson
+from app.terminal.course.page import Page, build_page
+from app.terminal.figures.view import FigureView
+from app.terminal.shell.program import Program
+from app.terminal.shell.run_screen import RunScreen
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.key_hints import Hint, KeyHints
+from app.terminal.widgets.keys import bind
+from chain.errors import ChainroomError
+
+HELP_KEY: Final = get_command("go.lesson").key
+TYPING_HELP_KEY: Final = "f2"
+"""For help while letters go into a text."""
+CROWDED_ROWS: Final = (2, 3)
+"""In a short window, a text of so many rows follows the header without a gap, so that the figure keeps its height."""
+TALL: Final = 30
+SCROLLED_ROWS: Final = 3
+
+
+class LessonHeader(CanvasWidget):
+    """``chainroom  Transaction fees        step 1 of 3``."""
+
+    DEFAULT_CSS = "LessonHeader { height: 1; }"
+    texts = ("", "")
+
+    def show(self, title: str, position: str) -> None:
+        self.texts = (title, position)
+        self.redraw()
+
+    def draw(self, canvas: Canvas) -> None:
+        title, position = self.texts
+        x = canvas.put(0, 0, " chainroom ", "brand") + 1
+        end = canvas.width - cell_len(position) - 1
+        canvas.put(x, 0, cut(clean(title), end - x - 1), "strong")
+        canvas.put(end, 0, position, "muted")
+
+
+class LessonScreen(RunScreen, inherit_bindings=False):
+    """A lesson. Enter always goes on; the rest of the program is behind escape."""
+
+    DEFAULT_CSS = """
+    LessonScreen > #page { padding: 0 1; align-horizontal: center; }
+    LessonScreen #page > * { max-width: 140; }
+    LessonScreen #lead { height: auto; min-height: 3; }
+    LessonScreen.-tall #lead { min-height: 4; }
+    LessonScreen #reading { display: none; height: 1fr; scrollbar-size-vertical: 1; }
+    LessonScreen #reading Static { max-width: 100; padding-right: 1; }
+    LessonScreen.-reading #reading { display: block; }
+    LessonScreen.-reading FigureView { height: 3; }
+    """
+    BINDINGS = [
+        bind("escape", "back", "lesson.program", "Look at the network and the rest of the program"),
+        bind(f"{HELP_KEY},{TYPING_HELP_KEY}", "help", "lesson.help", "Hints, Show me, undo, and other lessons"),
+        bind(get_command("go.answer").key, "go_on", "lesson.button", "Press the lesson's button"),
+        bind("down,pagedown", "read(1)", "lesson.down", "Scroll the summary down"),
+        bind("up,pageup", "read(-1)", "lesson.up", "Scroll the summary up"),
+    ]
+
+    def __init__(self) -> None:
+        super().__init__(classes="-lesson")
+        self.page = Page("")
+        self.figure_view = FigureView()
+        self.figure_view.can_focus = True
+        self._lead = Static(id="lead", markup=False)
+        self._lead.auto_links = False  # a term keeps the colour of its sentence
+        self.form = object()
+        """Stands for what enter would do, so that the input queue drops the second half of a double press."""
+        self.shown_s = 0.0
+        """When that last changed, on the clock of Textual's events."""
+
+    def compose(self) -> ComposeResult:
+        """Yield the lesson between its header and the key line."""
+        yield LessonHeader()
+        with Vertical(id="page"):
+            yield self._lead
+            with VerticalScroll(id="reading", can_focus=False):
+                yield Static(markup=False)
+            yield self.figure_view
+        yield KeyHints()
+        yield Static(id="too-small", markup=False)
+
+    def on_mount(self) -> None:
+        """Show the lesson as soon as there is something to show it on."""
+        self.call_later(self.app.show)
+
+    # What is shown ----------------------------------------------------------------------------------------------------
+
+    def show_bars(self, bars: Bars, lesson: Content | None = None, reminder: Content | None = None) -> None:
+        """Leave out the bars of the program's views."""
+
+    def show_invitation(self, invitation: Invitation | None) -> None:
+        """Leave out the tour."""
+
+    def show(self, session: Session) -> None:
+        """Show the lesson as it is now, also in a window that is too small, where the keys still work."""
+        attempt = get_attempt(session)
+        if attempt is None or not attempt.has_screen:
+            return
+        before = self.page
+        page = self.page = build_page(self.app, attempt)
+        if page.stakes != before.stakes:
+            self.form = object()
+            self.shown_s = events.Event().time
+        if page.position != before.position:
+            self.query_one(LessonHeader).show(attempt.lesson.title, page.position)
+            self.figure_view.forget()
+        elif page.phase != before.phase:
+            self.figure_view.reset_cursor()
+        if (page.lead, page.reading) != (before.lead, before.reading):
+            self._show_texts(page)
+        self.figure_view.show(page.figures, page.button)
+        self.show_hints()
+
+    def _show_texts(self, page: Page) -> None:
+        lead = Content("\n").join(page.lead)
+        columns, rows = self.app.size
+        is_crowded = rows < TALL and lead.get_height({}, max(1, columns - 2)) in CROWDED_ROWS and page.is_step
+        self._lead.update(lead if is_crowded else Content("\n") + lead)
+        self.set_class(page.reading is not None, "-reading")
+        self.query_one("#reading Static", Static).update(page.reading or "")
+
+    def on_resize(self, event: events.Resize) -> None:  # as in the base class
+        """Fit the text to the new size. The base class handles the event, too."""
+        if self.is_ready:
+            self._show_texts(self.page)
+
+    def show_hints(self) -> None:
+        """Show the keys of the figure, or those of a dialog above it."""
+        if not self.is_ready or self.app.screen is not self:
+            super().show_hints()
+            return
+        hints = self.figure_view.list_hints()
+        if self.page.reading is not None:
+            hints.insert(0, Hint("lesson.down", "↑↓", "scroll", "down"))
+        key = TYPING_HELP_KEY if self.figure_view.has_class("typed") else HELP_KEY
+        hints.append(Hint("lesson.help", key, "hint" if self.page.has_hints else "more", key, is_pinned=True))
+        hints.append(Hint("lesson.program", "esc", "network", "escape", is_pinned=True))
+        self.query_one(KeyHints).show([] if self.app.is_following else hints)
+
+    # What the learner does --------------------------------------------------------------------------------------------
+
+    def _drive(self, act: Callable[[], object]) -> None:
+        attempt = get_attempt(self.app.run_shown)
+        if attempt is None or attempt.session.is_copy:
+            self.app.show_notice(ONLY_WATCHING)
+            return
+        try:
+            with driving(self.app, attempt):
+                act()
+        except ChainroomError as error:
+            self.app.report(error)
+        self.app.arrange_lesson()
+        self.show(self.app.run_shown)
+
+    @on(FigureView.Touched)
+    def on_touched(self, message: FigureView.Touched) -> None:
+        """Use a control, unless it has gone."""
+        if (control := find_control(self.page.figures, message.control_id)) is not None:
+            self._drive(partial(self.page.use, control, message.value))
+
+    @on(FigureView.Committed)
+    def action_go_on(self) -> None:
+        """Press the button."""
+        if self.page.button is not None and self.page.button.is_ready:
+            self._drive(self.page.press)
+
+    def action_back(self) -> None:
+        """Leave for the program's views. A run that has just replaced this one, as for a class, must not undo that."""
+        if (attempt := get_attempt(self.app.run_shown)) is not None:
+            attempt.is_screen_due = False
+        super().action_back()
+
+    def action_help(self) -> None:
+        """Offer help with the step, or the other lessons."""
+        self.app.start(ask_lesson, self.app)
+
+    def action_read(self, direction: int) -> None:
+        """Scroll the summary."""
+        self.query_one("#reading").scroll_relative(y=SCROLLED_ROWS * direction, animate=False)
+
+    def on_key(self, event: events.Key) -> None:
+        """Keep a digit that was meant for a figure from opening a view."""
+        if event.key.isdigit():
+            event.stop()
+            event.prevent_default()
+
+
+def arrange(app: Program, attempt: Attempt | None) -> None:
+    """Open the lesson's screen when the lesson comes to need it, and close it when it no longer does.
+
+    In between, the learner may leave it and come back.
+    """
+    screen = next((stacked for stacked in app.screen_stack if isinstance(stacked, LessonScreen)), None)
+    if screen is app.screen and (attempt is None or not attempt.has_screen):
+        app.pop_screen()
+    if attempt is None:
+        return
+    if not attempt.has_screen:
+        attempt.is_screen_due = True
+    elif attempt.is_screen_due and not app.screen.is_modal:
+        attempt.is_screen_due = False
+        attempt.session.go_live()
+        if screen is None:
+            app.push_screen(LessonScreen())

@@ -1,0 +1,222 @@
+"""A wallet in a terminal: its card, a message, and below them the replies and rows, or the sheet."""
+
+from typing import Final
+
+from rich.cells import cell_len
+
+from app.base.formatting import format_count
+from app.base.text import cut, fit, wrap
+from app.figures.model import Drag, Part
+from app.figures.wallet import AMOUNT, AddressLine, Asset, Caution, Message, Review, Row, WalletFigure
+from app.terminal.figures.sheet import MARKS, Sheet
+
+MAX_WIDTH: Final = 96
+PADDING: Final = 2
+"""From the edge of a box to its text."""
+GAP: Final = 3
+SMALL_CARD_ROWS: Final = 3
+LARGE_CARD_ROWS: Final = 5
+LABEL_CELLS: Final = 10
+PARTY_CELLS: Final = 15
+AMOUNT_CELLS: Final = 13
+DIGITS: Final = (
+    "┏━┓╺┓ ╺━┓╺━┓╻ ╻┏━╸┏━╸╺━┓┏━┓┏━┓",
+    "┃ ┃ ┃ ┏━┛ ━┫┗━┫┗━┓┣━┓  ┃┣━┫┗━┫",
+    "┗━┛╺┻╸┗━╸╺━┛  ╹╺━┛┗━┛  ╹┗━┛╺━┛",
+)
+DIGIT_CELLS: Final = 3
+Line = list[tuple[str, str]]
+"""Texts with their pens."""
+
+
+def count_rows(figure: WalletFigure, width: int) -> int:  # noqa: ARG001  # every painter takes them
+    """Return the rows of the card, which is all that a small wallet shows."""
+    return SMALL_CARD_ROWS
+
+
+def paint(sheet: Sheet, figure: WalletFigure) -> None:
+    """Draw the parts one below the other. Large digits and space between the parts come only if all else fits."""
+    width = min(sheet.width, MAX_WIDTH)
+    x = (sheet.width - width) // 2
+    inner = width - 2 * PADDING
+    message = _write_message(figure.message, inner) if figure.message else []
+    review = _write_review(figure, figure.review, inner) if figure.review else []
+    replies = [] if review else _arrange_replies(figure.replies, width)
+    listed = max(1, len(figure.rows)) + 2 if figure.heading and not review else 0
+    heights = [len(message) and len(message) + 2, len(replies), listed, len(review) and len(review) + 2]
+    spare = sheet.height - sum(heights)
+    is_large = spare >= LARGE_CARD_ROWS and sum(_measure_large(asset) for asset in figure.assets) <= inner + GAP
+    y = LARGE_CARD_ROWS if is_large else SMALL_CARD_ROWS
+    gaps = [int(spare - y > rank) for rank in range(3)]  # above the rows, the replies, and the message
+    _draw_card(sheet, figure, (x, 0, width, y))
+    if sheet.height <= LARGE_CARD_ROWS:
+        return
+    if figure.message:
+        y = _draw_box(sheet, (x, y + gaps[2], width), figure.message, message)
+    if replies:
+        y = _draw_replies(sheet, x, y + gaps[1], replies)
+    if listed:
+        _draw_rows(sheet, figure, (x, y + gaps[0], width, listed))
+    lowered = sheet.ease("sheet", 0 if review else 1)
+    if figure.review:
+        top = max(0, sheet.height - len(review) - 2)  # next to its buttons
+        _draw_review(sheet, (x, top + round(lowered * (sheet.height - top)), width), figure.review.title, review)
+
+
+def _put_line(sheet: Sheet, x: int, y: int, line: Line) -> None:
+    for text, pen in line:
+        x = sheet.put(x, y, text, pen)
+
+
+def _draw_box(sheet: Sheet, location: tuple[int, int, int], part: Part, lines: list[Line]) -> int:
+    """Draw lines in a frame at x, y and width. Return the row below it."""
+    x, y, width = location
+    sheet.frame((x, y, width, len(lines) + 2), part.state, title=part.label)
+    for row, line in enumerate(lines, y + 1):
+        _put_line(sheet, x + PADDING, row, line)
+    return y + len(lines) + 2
+
+
+# The card ------------------------------------------------------------------------------------------------------------
+
+
+def _measure_large(asset: Asset) -> int:
+    return len(_enlarge(asset.whole, 0)) + max(len(asset.change), cell_len(f"{asset.fraction} {asset.label}")) + 1 + GAP
+
+
+def _enlarge(number: str, row: int) -> str:
+    starts = (DIGIT_CELLS * int(digit) if digit != " " else None for digit in number)
+    return "".join(" " if start is None else DIGITS[row][start : start + DIGIT_CELLS] for start in starts)
+
+
+def _draw_card(sheet: Sheet, figure: WalletFigure, area: tuple[int, int, int, int]) -> None:
+    x, y, _, height = area
+    sheet.frame(area, "plain", title=figure.title)
+    x += PADDING
+    for asset in figure.assets:
+        whole = _count(sheet, asset)
+        pen = "good" if asset.change.startswith("+") else "warning"
+        if height == LARGE_CARD_ROWS:
+            for row in range(len(DIGITS)):
+                end = sheet.put(x, y + 1 + row, _enlarge(whole, row), "yours")
+            sheet.put(end + 1, y + 1, asset.change, pen)
+            _put_line(sheet, end, y + len(DIGITS), [(asset.fraction, "muted"), (f" {asset.label}", "strong")])
+            x += _measure_large(asset)
+        else:
+            line = [
+                (whole, "yours"),
+                (asset.fraction, "muted"),
+                (f" {asset.label}", "strong"),
+                (f" {asset.change}", pen),
+            ]
+            _put_line(sheet, x, y + 1, line)
+            x += sum(cell_len(text) for text, _ in line) + GAP
+
+
+def _count(sheet: Sheet, asset: Asset) -> str:
+    """Return the whole number that a balance shows on its way to a new one."""
+    target = float(asset.whole.replace(" ", ""))
+    shown = sheet.ease(asset.id, target)
+    return asset.whole if shown == target else format_count(max(0, round(shown)))
+
+
+# The message and the rows --------------------------------------------------------------------------------------------
+
+
+def _write_message(message: Message, width: int) -> list[Line]:
+    lines: list[Line] = [[(text, "text")] for text in wrap(message.text, width)]
+    return [*lines, [(message.address, "accent")]] if message.address else lines
+
+
+def _arrange_replies(replies: tuple[Part, ...], width: int) -> list[list[Part]]:
+    """Return the replies side by side if they fit, and otherwise each in a row of its own."""
+    if sum(cell_len(reply.label) + 2 + GAP for reply in replies) <= width:
+        return [[*replies]] if replies else []
+    return [[reply] for reply in replies]
+
+
+def _draw_replies(sheet: Sheet, left: int, y: int, lines: list[list[Part]]) -> int:
+    for row, replies in enumerate(lines, y):
+        x = left + 1
+        for reply in replies:
+            mark = "● " if reply.state == "yours" else ""
+            x = sheet.chip(x, row, mark + reply.label, reply.state, reply.id) + 1
+    return y + len(lines)
+
+
+def _draw_rows(sheet: Sheet, figure: WalletFigure, area: tuple[int, int, int, int]) -> None:
+    x, y, width, _ = area
+    sheet.frame(area, "plain", title=figure.heading)
+    if not figure.rows:
+        sheet.put(x + PADDING, y + 1, "Nothing so far", "muted")
+    for index, row in enumerate(figure.rows):
+        top = y + 1 + round(sheet.ease(row.id, index))
+        _draw_row(sheet, row, (x + PADDING, top, width - 2 * PADDING))
+
+
+def _draw_row(sheet: Sheet, row: Row, location: tuple[int, int, int]) -> None:
+    x, y, width = location
+    end = x + width - (len(row.verb) + 2 if row.verb else 0)
+    sheet.put(x, y, " " * width, "text", row.id)
+    party, pen = (f"● {row.party}", "yours") if row.state == "yours" else (row.party, "strong")
+    x = sheet.put(x, y, fit(party, PARTY_CELLS) + " ", pen if row.is_named else "accent", row.id)
+    if row.label:
+        x = sheet.put(x, y, row.label.ljust(LABEL_CELLS - 1), "text", row.id)
+    if row.what:
+        amount = row.what.rjust(AMOUNT_CELLS if row.label else LABEL_CELLS)
+        x = sheet.put(x, y, amount, "good" if row.what.startswith("+") else "strong", row.id)
+    note = f"{MARKS.get(row.state, '')} {row.note}".strip()
+    sheet.put(x + GAP, y, cut(note, end - x - GAP), "pending" if row.state == "pending" else "muted", row.id)
+    if row.verb:
+        sheet.chip(end, y, row.verb, "yours" if row.state == "yours" else "plain", row.id)
+
+
+# The sheet -----------------------------------------------------------------------------------------------------------
+
+
+def _write_review(figure: WalletFigure, review: Review, width: int) -> list[Line]:
+    """Return the lines of the sheet. The last one is left empty for a scale."""
+    lines: list[Line] = [[(text, "strong")] for effect in review.effects for text in wrap(effect, width)]
+    if review.balance:
+        lines.append([(review.balance, "muted")])
+    lines += _write_warnings(review.warnings[:1], width)
+    lines += (_write_address(address, is_first=index == 0) for index, address in enumerate(review.addresses))
+    lines += _write_warnings(review.warnings[1:], width)
+    return [*lines, []] if figure.find_control(AMOUNT) else lines
+
+
+def _write_warnings(warnings: tuple[Caution, ...], width: int) -> list[Line]:
+    return [
+        [(text, "warning" if warning.is_serious else "text")]
+        for warning in warnings
+        for text in wrap(warning.text, width, initial_indent="▲ ", subsequent_indent="  ")
+    ]
+
+
+def _write_address(address: AddressLine, *, is_first: bool) -> Line:
+    line = [(f"  {address.label:<{LABEL_CELLS}}", "muted"), (address.start, "accent")]
+    if address.difference:
+        line += [(f"[{address.difference}]", "bad" if is_first else "strong"), (address.end, "accent")]
+    return line
+
+
+def _draw_review(sheet: Sheet, location: tuple[int, int, int], title: str, lines: list[Line]) -> None:
+    x, _, width = location
+    bottom = _draw_box(sheet, location, Part("sheet", title, "yours"), lines)
+    drag = sheet.figure.find_control(AMOUNT)
+    if isinstance(drag, Drag):
+        _draw_scale(sheet, drag, (x + PADDING, bottom - 2, width - 2 * PADDING))
+
+
+def _draw_scale(sheet: Sheet, drag: Drag, location: tuple[int, int, int]) -> None:
+    x, y, width = location
+    left = sheet.put(x, y, f"{drag.label}  ", "text")
+    length = max(1, x + width - left - AMOUNT_CELLS - GAP)
+    span = max(1, drag.most - drag.least)
+    knob = round(sheet.ease(AMOUNT, (drag.value - drag.least) / span) * length)
+    sheet.put(left, y, "─" * (length + 1), "border")
+    sheet.put(left, y, "━" * knob + "●", "yours")
+    sheet.chip(left + length + 2, y, drag.text, "plain", AMOUNT)
+    sheet.mark_scale(
+        (left, y, length + 1, 1), AMOUNT, lambda column, _: drag.least + round((column - left) / length * span)
+    )

@@ -1,0 +1,222 @@
+"""Fills the menu with the commands in force. ``app/base/commands.py`` says how they are ranked and grouped."""
+
+from collections.abc import Iterator
+from functools import partial
+from typing import Final
+
+from app.base.commands import (
+    COMMANDS,
+    GLOBAL,
+    KINDS,
+    MENU,
+    MENU_GROUPS,
+    MENU_MAIN,
+    MENU_URGENT,
+    PALETTE,
+    PANEL_KEYS,
+    WALLET_GROUP,
+    get_command,
+)
+from app.base.entities import Entity
+from app.base.formatting import name_node, shorten_hash, to_sentence
+from app.base.text import cut
+from app.run.address_holders import write_short_address
+from app.run.index import get_block
+from app.terminal.run_app import RunApp
+from app.terminal.shell.forms import Dialog, FormButton
+from app.terminal.shell.keys_in_force import Available, list_available, list_nodes
+from app.terminal.shell.menu import MenuEntry
+from app.terminal.shell.run_screen import RunScreen
+from app.terminal.views.explorer.lists import LISTS, open_list
+from app.terminal.views.network.node import NodePage, list_switches
+from app.terminal.views.wallet import menu as wallet
+
+LENGTH: Final = 8
+"""Entries before “All commands”."""
+MAX_OWN: Final = 4
+"""How many of them concern the selected item or its page."""
+SUMMARY_CELLS: Final = 130
+"""Room for the titles in a group, below the list."""
+MOVING_ON: Final = ("go.panel", "go.focus")
+"""Commands that move within a page. They are listed with its own."""
+NO_ACCOUNT: Final = "You have no account yet. Get coins, or make a wallet."
+Entries = dict[str, MenuEntry]
+"""By the id of the command."""
+
+
+def build_menu(app: RunApp) -> MenuEntry:
+    """Return the menu of the top screen."""
+    screen = app.screen
+    if isinstance(screen, Dialog):
+        return MenuEntry("In this dialog", group=tuple(_iter_buttons(screen)))
+    if not isinstance(screen, RunScreen):
+        return MenuEntry("Menu")
+    entity = screen.get_focused_entity()
+    available = list(_iter_available(screen, entity))
+    entries = {command.id: _build_entry(app, command) for command in available}
+    own_ids = [command.id for command in available if _is_own(command, entity, screen)]
+    if entity is not None:
+        of_page = _build_page_entries(app, entity, available)
+        entries |= of_page
+        own_ids += of_page
+        entries |= _name_switches(app, screen, entity, entries)
+    own_ids.sort(key=partial(_rank, screen))
+    first = [entries[command_id] for command_id in _choose_first(entries, own_ids)]
+    general = {command_id: entry for command_id, entry in entries.items() if command_id not in own_ids}
+    groups = [
+        _build_group("On this page", [entries[command_id] for command_id in own_ids]),
+        _build_group(WALLET_GROUP, list(_iter_wallet_entries(app))),
+        *_iter_groups(app, general),
+    ]
+    everything = MenuEntry(
+        "All commands", "Everything else, by subject.", group=tuple(group for group in groups if group.group)
+    )
+    return MenuEntry("Menu" if entity is None else _name(app, entity), group=(*first, everything))
+
+
+def _iter_available(screen: RunScreen, entity: Entity | None) -> Iterator[Available]:
+    """Yield the commands in force, in both directions, so that the arrows or a finger can go back, too."""
+    for command in list_available(screen, entity):
+        if command.id not in (MENU, "go.back"):
+            yield command
+        if command.scope and get_command(command.id).back_key:
+            back = get_command(f"{command.id}-back")
+            yield command._replace(
+                id=back.id, key=command.back_key, title=back.title, help=back.help, action=back.action
+            )
+
+
+def _iter_buttons(dialog: Dialog) -> Iterator[MenuEntry]:
+    for button in reversed(dialog.form.query(FormButton)):
+        if not button.disabled:
+            yield MenuEntry(button.title, str(button.tooltip or ""), button.press, key=button.key)
+
+
+def _build_entry(app: RunApp, command: Available) -> MenuEntry:
+    return MenuEntry(
+        command.title,
+        command.help,
+        partial(app.run_action, command.action, command.node),
+        key=command.key,
+        obstacle=command.obstacle,
+        words=PALETTE.get(command.id, ""),
+    )
+
+
+# The selected item and its page --------------------------------------------------------------------------------------
+
+
+def _is_own(command: Available, entity: Entity | None, screen: RunScreen) -> bool:
+    """Return whether a command concerns the selected item or its page."""
+    if command.scope not in GLOBAL or command.id in (*MOVING_ON, "thing.why"):
+        return True
+    if command.id in ("thing.open", "thing.copy"):  # a list may also open and copy lines that have no page
+        return entity is not None or command.node is not screen
+    if command.id == "go.answer":
+        return screen.app.run_shown.is_lesson
+    return entity is not None and entity.kind in KINDS.get(command.id, ())
+
+
+def _rank(screen: RunScreen, command_id: str) -> tuple[int, bool, bool]:
+    """Put the urgent commands first, then those of the focused panel, those for the item, and those of the page."""
+    of_panel = next((PANEL_KEYS[node.id] for node in list_nodes(screen) if node.id in PANEL_KEYS), ())
+    named = (*MENU_URGENT, *of_panel)
+    is_minor = command_id in (*MOVING_ON, "thing.copy") or ".next" in command_id
+    index = named.index(command_id) if command_id in named else len(named)
+    return index, is_minor, command_id not in KINDS
+
+
+def _choose_first(entries: Entries, own_ids: list[str]) -> list[str]:
+    """Return the ids of the commands that the menu begins with. All of them can be done now."""
+    possible = [command_id for command_id in own_ids if not entries[command_id].obstacle]
+    own = [command_id for command_id in possible if command_id not in MOVING_ON][:MAX_OWN]
+    return [*own, *(command_id for command_id in MENU_MAIN if command_id in entries)][:LENGTH]
+
+
+def _build_page_entries(app: RunApp, entity: Entity, available: list[Available]) -> Entries:
+    """Return what the selected item's own page can do with it, unless that page is open."""
+    scopes = {command.scope for command in available}
+    titles = {command.title for command in available}
+    return {
+        spec.id: MenuEntry(
+            spec.title,
+            spec.help,
+            partial(_run_on_page, app, entity, spec.id),
+            obstacle=app.find_obstacle(app.screen, spec.id, entity),
+        )
+        for spec in COMMANDS
+        if spec.scope not in scopes and spec.title not in titles
+        if entity.kind in KINDS.get(spec.id, ()) and not spec.back_key and app.offers(spec.id)
+    }
+
+
+def _run_on_page(app: RunApp, entity: Entity, command_id: str) -> None:
+    app.open_entity(entity)
+    app.input_queue.call(partial(app.run_command, command_id))
+
+
+def _name_switches(app: RunApp, screen: RunScreen, entity: Entity, entries: Entries) -> Entries:
+    """Return the commands of a node that go both ways, each called what it would do now."""
+    node = screen.get_subject() if isinstance(screen, NodePage) else entity
+    if node is None or node.kind != "node":
+        return {}
+    titles = {f"node.{name}": title for name, (title, _) in list_switches(app.run_shown, node.key).items()}
+    return {name: entries[name]._replace(title=title) for name, title in titles.items() if name in entries}
+
+
+def _name(app: RunApp, entity: Entity) -> str:
+    if entity.kind == "node":
+        return f"Node {name_node(app.world, entity.key)}"
+    if entity.kind == "block" and (block := get_block(app.world, entity.key, app.run_shown.cursor_us)):
+        return f"Block #{block.height}"
+    if entity.kind == "transaction":
+        return f"Transaction {shorten_hash(entity.key)}"
+    if entity.kind == "address":
+        return f"Address {write_short_address(entity.key, app.ledger)}"
+    return f"This {entity.kind}"
+
+
+# All commands --------------------------------------------------------------------------------------------------------
+
+
+def _build_group(title: str, entries: list[MenuEntry]) -> MenuEntry:
+    summary = " · ".join(entry.title for entry in entries if entry.act)
+    return MenuEntry(title, cut(summary, SUMMARY_CELLS), group=tuple(entries))
+
+
+def _iter_wallet_entries(app: RunApp) -> Iterator[MenuEntry]:
+    """Yield the wallet's entries under their headings. They work from every page."""
+    if app.get_view("wallet") is None:
+        return
+    needing_account = wallet.MENU[: wallet.MENU.index(wallet.FIRST_WITHOUT_ACCOUNT)]
+    blocked = needing_account if app.account is None else ()
+    for choice in sorted(wallet.MENU, key=lambda choice: choice in blocked):
+        yield MenuEntry(
+            choice.title,
+            choice.note and to_sentence(choice.note),
+            partial(app.run_in_wallet, choice.key) if choice.key else None,
+            obstacle=NO_ACCOUNT if choice in blocked and choice.key else "",
+            words=choice.more,
+        )
+
+
+def _iter_groups(app: RunApp, general: Entries) -> Iterator[MenuEntry]:
+    groups: dict[str, list[MenuEntry]] = {title: [] for title in MENU_GROUPS}
+    for command_id, entry in general.items():
+        groups[_find_group(command_id)].append(entry)
+    if "go.lists" in general:
+        groups[_find_group("go.lists")] += _iter_lists(app)
+    return (_build_group(title, entries) for title, entries in groups.items())
+
+
+def _iter_lists(app: RunApp) -> Iterator[MenuEntry]:
+    for choice in LISTS:
+        yield MenuEntry(choice.title, to_sentence(choice.note), partial(open_list, app, choice.key))
+
+
+def _find_group(command_id: str) -> str:
+    """Return the group with the longest matching beginning of an id."""
+    matches = [
+        (len(start), title) for title, starts in MENU_GROUPS.items() for start in starts if command_id.startswith(start)
+    ]
+    return max(matches)[1]

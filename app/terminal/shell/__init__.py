@@ -1,0 +1,1 @@
+"""What every screen builds on: keys, dialogs, panels, help and themes."""

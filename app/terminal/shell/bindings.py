@@ -1,0 +1,59 @@
+"""Key bindings and buttons for the commands in the registry."""
+
+from typing import Final
+
+from textual import events
+from textual.app import ComposeResult
+from textual.binding import Binding, BindingType
+from textual.containers import Horizontal
+from textual.content import Content
+from textual.widget import Widget
+from textual.widgets import Button
+
+from app.base.commands import get_command, get_key, iter_commands, list_directions
+
+
+def get_bindings(scope: str) -> list[BindingType]:
+    """Return the bindings of a scope."""
+    return [
+        Binding(spec.key, spec.action, spec.title, show=False, key_display=get_key(spec), id=spec.id, tooltip=spec.help)
+        for command in iter_commands(scope)
+        for spec in list_directions(command)
+        if spec.key
+    ]
+
+
+PADDING: Final = 3
+"""Width of a button beyond its text."""
+
+
+class CommandButtons(Horizontal):
+    """A button for each command of a page, which presses the command's key."""
+
+    DEFAULT_CSS = """
+    CommandButtons { height: 1; padding: 0 1; }
+    CommandButtons Button { margin-right: 1; min-width: 8; width: auto; }
+    """
+
+    def __init__(self, scope: str, *before: Widget, also: tuple[str, ...] = ()) -> None:
+        """``also`` has the ids of global commands that get a button, too."""
+        super().__init__(*before, classes="commands")
+        self._commands = [*iter_commands(scope), *map(get_command, also)]
+
+    def compose(self) -> ComposeResult:
+        for spec in self._commands:
+            if not spec.back_key:
+                yield Button(
+                    f"{spec.title} ({get_key(spec)})",
+                    id=spec.id.replace(".", "-"),
+                    compact=True,
+                    tooltip=spec.help,
+                    action=f"app.simulate_key({spec.key.partition(',')[0]!r})",
+                )
+
+    def on_resize(self, event: events.Resize) -> None:
+        """Hide buttons that don't fit. Their keys still work."""
+        room = event.size.width
+        for button in self.query(Button):
+            room -= max(8, Content.from_text(button.label).cell_length + PADDING)
+            button.display = room >= 0

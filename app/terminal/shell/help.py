@@ -1,0 +1,174 @@
+"""Context help: a description of the focused part, and all keys that work there."""
+
+from typing import Any, cast
+
+from textual.app import ComposeResult
+from textual.containers import VerticalScroll
+from textual.content import Content
+from textual.dom import DOMNode
+from textual.keys import format_key
+from textual.screen import Screen
+from textual.widgets import Static
+
+from app.base.commands import EVERYWHERE, RUN, get_key, iter_commands, list_directions, name_key
+from app.base.text import wrap
+from app.terminal.shell.program import Program
+from app.terminal.widgets.internals import get_border_title, list_bindings
+from app.terminal.widgets.keys import bind, build_way_back, link_keys
+from app.terminal.widgets.modal import Modal
+
+_WRITTEN_OUT = {"enter": "enter", "pageup": "page up", "pagedown": "page down"}
+KEY_CELLS = 12
+_TITLES = {
+    "VirtualTable": "Table",
+    "FieldList": "Fields",
+    "EntityPage": "Page",
+    "ContractDesk": "Functions",
+    "ExplanationModal": "Explanation",
+    "BlockStrip": "Newest blocks",
+}
+"""Titles for parts that have none and whose class name would be unclear."""
+ABOUT = {
+    "NetworkMap": "Every dot is a node, a computer with a copy of the chain. Its shape and colour say which newest "
+    "block it has; ○ is switched off. A bright dot with a tail is a block on the link it really takes, a dim one a "
+    f"payment; a ring is a block just found, ✕ a cut link. Press {name_key('app.glossary')} for all terms.",
+    "NetworkView": "Where the nodes are, what travels between them, and one node's own view of it.",
+    "NodePanel": "One node's own view: head, hash rate, mempool, peers, rewards, then what it saw, newest first.",
+    "BlockStrip": "The newest blocks: ┏ heavy boxes are final by depth, dashed ones stale. Several rows are a fork.",
+    "TransportBar": "Playback controls and the timeline, at whose cursor all screens show the run. Marks: ◆ fork, "
+    "✕ fault, ▲ change, ⚑ bookmark.",
+    "NodePage": "Everything this node knows, and commands to change it.",
+    "CreateWallet": "A new wallet: its recovery phrase, then its password.",
+    "RestoreWallet": "Restores a wallet from its recovery phrase.",
+    "AccountDialog": "Adds an account of your own, or an address to watch.",
+    "ContactDialog": "Saves a name for an address.",
+    "RecipientDialog": "Recipients: your address book, your own accounts and the people in the run.",
+    "ReviewDialog": "What you are about to sign, in full.",
+    "UnlockDialog": "Opens the wallet with its password.",
+    "ProposalDialog": "A payment that needs several signatures, and who has signed.",
+    "TextDialog": "A text to read, to copy or to fill in.",
+    "CourseMap": "The units of the course. Type to search all lessons.",
+    "GuessDialog": "A question of the lesson or of your teacher. Choose an answer.",
+    "Dialog": "A question over the page.",
+    "FirstRunScreen": "The first steps: the tour, a lesson, or a look around.",
+    "rights": "A row per node, a column per right: ✓ it has the right, ✗ it doesn't, ~ only some accounts there do.",
+    "SendForm": "Enter recipient, amount and speed. You can review everything before you sign.",
+}
+"""Descriptions by ID or class name. The default is the first line of the class's docstring."""
+
+
+class HelpScreen(Modal[None]):
+    """Shows the help of the screen it was opened over."""
+
+    DEFAULT_CSS = """
+    HelpScreen { align: center middle; }
+    HelpScreen > VerticalScroll {
+        width: 84; max-width: 96%; height: auto; max-height: 92%; background: $surface; padding: 1 2;
+        border: round $primary; border-title-color: $primary; border-title-style: bold; border-subtitle-color: $muted;
+    }
+    HelpScreen Static { height: auto; margin: 0 1 1 0; }
+    """
+    BINDINGS = [
+        bind("escape,enter,q,h,f1", "close", "help.close", "Close the help"),
+        bind("right", "manual", "help.manual", "Open the manual"),
+    ]
+
+    def __init__(self, screen: Screen[Any]) -> None:
+        super().__init__()
+        self._about = screen
+
+    async def action_manual(self) -> None:
+        """Open the manual over the help."""
+        await self.app.run_action("manual('')")
+
+    def compose(self) -> ComposeResult:
+        """Yield the sections."""
+        with VerticalScroll() as box:
+            box.border_title = "Help"
+            box.border_subtitle = build_way_back("→ manual · ", "screen.manual") + build_way_back(
+                "↑ ↓ scroll · esc close"
+            )
+            for title, about, rows in build_sections(self._about):
+                yield Static(build_section(title, about, rows, min(74, self.app.size.width * 96 // 100 - 10)))
+
+
+Rows = list[tuple[str, str]]
+Section = tuple[str, str, Rows]
+
+
+def build_sections(screen: Screen[Any]) -> list[Section]:
+    """Return sections from the focus outwards. Keys bound by an inner part hide those of outer ones."""
+    sections: list[Section] = []
+    taken: set[str] = set()
+    focused = screen.focused
+    for node in focused.ancestors_with_self if focused is not None else [screen]:
+        is_screen = isinstance(node, Screen)
+        rows = _get_rows(node, taken)
+        taken |= {key for key, _ in rows}
+        if rows:
+            sections.append((_get_title(node), _get_sentence(node), rows))
+        if is_screen:
+            break
+    run = "The right end of the timeline is now; everything left of it is history, which can be read but not changed."
+    return [
+        *sections,
+        ("The run", run if _is_offered(screen, "run.live") else "", _get_spec_rows(screen, RUN, taken)),
+        ("Everywhere", "", _get_spec_rows(screen, EVERYWHERE, taken)),
+    ]
+
+
+def _get_rows(node: DOMNode, taken: set[str]) -> Rows:
+    """Return a widget's own keys, without the global ones."""
+    shared = {way.id for scope in (RUN, EVERYWHERE) for spec in iter_commands(scope) for way in list_directions(spec)}
+    rows: dict[str, str] = {}
+    for binding in list_bindings(node):
+        key = _WRITTEN_OUT.get(binding.key) or format_key(binding.key).replace("^", "ctrl+")
+        if binding.id and binding.id not in shared and key not in taken and _is_offered(node, binding.id):
+            rows.setdefault(key, binding.tooltip or binding.description)
+    return list(rows.items())
+
+
+def _is_offered(node: DOMNode, command_id: str) -> bool:
+    return cast(Program, node.app).offers(command_id)
+
+
+def _get_spec_rows(screen: Screen[Any], scope: str, taken: set[str]) -> Rows:
+    rows = [
+        (get_key(spec), f"{spec.title}: {spec.help}")
+        for command in iter_commands(scope)
+        for spec in list_directions(command)
+        if spec.key and _is_offered(screen, spec.id)
+    ]
+    return [(key, text) for key, text in rows if key not in taken]
+
+
+def _get_title(node: DOMNode) -> str:
+    name = type(node).__name__
+    title = get_border_title(node) or _TITLES.get(name, "")
+    title = title.partition("▸")[2].partition("  ")[0] or title  # among several tabs, the visible panel's title
+    words = "".join(f" {letter.lower()}" if letter.isupper() else letter for letter in name).strip()
+    return title or words.capitalize()
+
+
+def _get_sentence(node: DOMNode) -> str:
+    """Return a part's description."""
+    written = ABOUT.get(getattr(node, "id", None) or "") or ABOUT.get(type(node).__name__)
+    if written:
+        return written
+    docstring = type(node).__doc__ or ""
+    return docstring.strip().partition("\n")[0].partition(" Returns ")[0]  # the rest is for programmers
+
+
+def build_section(title: str, about: str, rows: Rows, width: int = 74) -> Content:
+    """Return a section as styled text, with the key descriptions wrapped to their column."""
+    under = "\n" + " " * (KEY_CELLS + 2)
+    lines = [Content.styled(title, "bold $primary")]
+    if about:
+        lines.append(link_keys(about, "screen.press").stylize_before("$text-muted"))
+    lines += [
+        Content.assemble(
+            (f"{key:>{KEY_CELLS}}  ", "bold $accent"), Content(under.join(wrap(text, width - KEY_CELLS - 2)))
+        )
+        for key, text in rows
+    ]
+    return Content("\n").join(lines)

@@ -1,0 +1,89 @@
+"""Chooses the hints of the key line from the keys in force."""
+
+from typing import Any, Final, cast
+
+from textual.screen import Screen
+
+from app.base.commands import GLOBAL, HINTED, MENU, PANEL_KEYS, format_key
+from app.terminal.shell.keys_in_force import Available, find_bindings, list_available, list_nodes
+from app.terminal.shell.program import Program
+from app.terminal.widgets.key_hints import Hint
+from app.terminal.widgets.modal import Modal
+
+MAX_OWN: Final = 5
+"""Maximum number of hints for the focused panel."""
+ARROWS: Final = {"left": "←", "right": "→", "up": "↑", "down": "↓"}
+
+
+def build_hints(screen: Screen[Any]) -> list[Hint]:
+    """Return the hints for the top screen, most important first."""
+    app = cast("Program", screen.app)
+    work = app.find_work()
+    cancel = [Hint("work.cancel", "esc", work.escape, "escape")] if work is not None and work.escape else []
+    if work is not None and app.waits.is_saving:
+        return cancel
+    if screen.is_modal:
+        return _build_dialog_hints(screen)
+    keyed = {command.id: command for command in list_available(screen) if command.key and not command.obstacle}
+    own = _list_widget_keys(screen) + [_build_hint(command) for command in _list_panel_commands(screen, keyed)]
+    is_paused = app.session is not None and not app.session.is_playing
+    titles = {"pause": "play"} if is_paused else {}
+    general = [
+        _join(titles.get(title, title), [keyed[command_id] for command_id in ids])
+        for title, *ids in HINTED
+        if keyed.keys() >= set(ids) and work is None
+    ]
+    always = ["app.help", MENU] if screen is app.screen_stack[0] else ["go.back", "app.help", MENU]
+    pinned = [_build_hint(keyed[command_id])._replace(is_pinned=True) for command_id in always if command_id in keyed]
+    hints = dict[str, Hint]()
+    for hint in cancel + own[:MAX_OWN] + general + pinned:
+        hints.setdefault(hint.key, hint)
+    return list(hints.values())
+
+
+def _build_dialog_hints(screen: Screen[Any]) -> list[Hint]:
+    """Return the keys of a dialog's buttons, and its way back."""
+    bindings = find_bindings(screen)
+    hints = [hint for hint in _list_widget_keys(screen) if hint.press != "escape"]
+    if isinstance(screen, Modal):
+        hints += [Hint(key, key, _to_lower(title), key) for key, title in screen.list_keys()]
+    if "escape" in bindings:
+        hints.append(Hint("dialog.back", "esc", "back", "escape", is_pinned=True))
+    menu_key = next((key for key, (_, binding) in bindings.items() if binding.id == "dialog.menu"), "")
+    if menu_key and getattr(screen, "has_buttons", False):
+        hints.append(Hint(MENU, format_key(menu_key), "menu", menu_key, is_pinned=True))
+    return hints
+
+
+def _list_widget_keys(screen: Screen[Any]) -> list[Hint]:
+    """Return the keys that the focused widget marks for display, such as ``enter open``."""
+    widget = screen.focused or screen
+    return [
+        Hint(binding.id, ARROWS.get(key) or format_key(key), binding.id.partition(".")[2], key)
+        for key, (node, binding) in find_bindings(screen).items()
+        if node is widget and binding.show and binding.id
+    ]
+
+
+def _list_panel_commands(screen: Screen[Any], keyed: dict[str, Available]) -> list[Available]:
+    """Return the commands of the innermost panel that has its own, or those of the page."""
+    for node in list_nodes(screen):
+        if node.id in PANEL_KEYS:
+            return [keyed[command_id] for command_id in PANEL_KEYS[node.id] if command_id in keyed]
+    found = [command for command in keyed.values() if command.scope not in ("", *GLOBAL)]
+    return sorted(found, key=lambda command: bool(command.back_key))
+
+
+def _build_hint(command: Available) -> Hint:
+    keys = " ".join(format_key(key) for key in (command.back_key, command.key) if key)
+    return Hint(command.id, keys, _to_lower(command.title), command.key)
+
+
+def _to_lower(title: str) -> str:
+    is_abbreviation = title[:2].isupper()
+    return title if is_abbreviation else title[:1].lower() + title[1:]
+
+
+def _join(title: str, commands: list[Available]) -> Hint:
+    keys = " ".join(format_key(command.key) for command in commands)
+    return Hint(commands[-1].id, keys, title, commands[-1].key)

@@ -1,0 +1,148 @@
+"""What the keys do right now. The menu, the key line, the palette and messages all read it from here.
+
+An inner widget's key hides the same key further out, a field takes all printable keys, and a dialog hides the screen
+behind it.
+"""
+
+from collections.abc import Callable, Iterator
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
+
+from textual.binding import Binding
+from textual.dom import DOMNode
+from textual.keys import key_to_character
+from textual.screen import Screen
+
+from app.base.commands import COMMANDS, GLOBAL, KINDS, MENU, CommandSpec, format_key, get_command, list_ids, name_entry
+from app.base.entities import Entity
+from app.terminal.shell.accessibility import takes_letters
+from app.terminal.widgets.internals import list_bindings
+
+if TYPE_CHECKING:
+    from app.terminal.shell.program import Program
+
+MOVING: Final = ("up", "down", "left", "right", "home", "end", "pageup", "pagedown", "tab", "shift+tab", "escape")
+"""Keys of widgets that only move the selection or the focus."""
+_REGISTERED: Final = frozenset(list_ids())
+Bindings = dict[str, tuple[DOMNode, Binding]]
+
+
+class Available(NamedTuple):
+    """A command or key of a screen."""
+
+    id: str
+    key: str
+    """Textual's name of the key that does it here; empty if none does."""
+    title: str
+    help: str
+    node: DOMNode
+    action: str
+    """Textual's action, in the namespace of ``node``."""
+    scope: str = ""
+    """The scope of a command of the registry; empty for a widget's own key."""
+    back_key: str = ""
+    """The key for the opposite direction."""
+    obstacle: str = ""
+    """Why it can't be done at the moment."""
+
+
+def list_nodes(screen: Screen[Any]) -> list[DOMNode]:
+    """Return the nodes whose keys count, from the focus outwards."""
+    focused = screen.focused
+    nodes: list[DOMNode] = [screen] if focused is None else focused.ancestors_with_self[:-1]
+    view = screen.get_view() if hasattr(screen, "get_view") else None
+    if view is not None and view not in nodes:  # its keys also work while a bar has the focus
+        nodes.insert(-1, view)
+    return nodes if screen.is_modal else [*nodes, screen.app]
+
+
+def find_bindings(screen: Screen[Any]) -> Bindings:
+    """Return the binding that each key reaches."""
+    is_typing = takes_letters(screen.focused)
+    found = Bindings()
+    for node in list_nodes(screen):
+        for binding in list_bindings(node):
+            if binding.priority or not (is_typing and _is_printable(binding.key)):
+                found.setdefault(binding.key, (node, binding))
+    return found
+
+
+def _is_printable(key: str) -> bool:
+    character = key_to_character(key)
+    return character is not None and character.isprintable()
+
+
+def list_available(screen: Screen[Any], selected: Entity | None = None) -> list[Available]:
+    """Return the commands of the registry that apply here, then the other keys of the focused widgets.
+
+    A page's command for a certain kind of item applies if the selected item or the page's subject is of that kind.
+    """
+    bindings = find_bindings(screen)
+    homes = {binding.id: node for node in list_nodes(screen) for binding in list_bindings(node)}
+    scopes = {spec.scope: homes[spec.id] for spec in COMMANDS if spec.id in homes}
+    items = _list_items(screen, selected) if KINDS.keys() & homes.keys() else []
+    app = cast("Program", screen.app)
+    commands = [
+        _resolve(spec, scopes[spec.scope], bindings, app.find_obstacle(screen, spec.id, _find_item(spec.id, items)))
+        for spec in COMMANDS
+        if spec.scope in scopes and app.offers(spec.id)
+        if spec.scope in GLOBAL or spec.id not in KINDS or _find_item(spec.id, items)
+    ]
+    return [*commands, *_iter_own_keys(bindings, {command.key for command in commands})]
+
+
+def _list_items(screen: Screen[Any], selected: Entity | None) -> list[Entity]:
+    """Return the selected item and the page's subject."""
+    subject = screen.get_subject() if hasattr(screen, "get_subject") else None
+    return [entity for entity in (selected, subject) if entity is not None]
+
+
+def _find_item(command_id: str, items: list[Entity]) -> Entity | None:
+    """Return the item that a command would act on."""
+    return next((item for item in items if item.kind in KINDS.get(command_id, ())), None)
+
+
+def _resolve(spec: CommandSpec, home: DOMNode, bindings: Bindings, obstacle: str = "") -> Available:
+    """Find a command's first key that works. A widget may do the same in its own way, as ``fields.copy`` does."""
+    command = Available(
+        spec.id, "", spec.title, spec.help, node=home, action=spec.action, scope=spec.scope, obstacle=obstacle
+    )
+    for key in spec.key.split(","):
+        if key in bindings:
+            node, binding = bindings[key]
+            if (binding.id or "").partition(".")[2] == spec.id.partition(".")[2]:
+                return command._replace(key=key, node=node, action=binding.action, back_key=spec.back_key)
+    return command
+
+
+def _iter_own_keys(bindings: Bindings, taken: set[str]) -> Iterator[Available]:
+    seen = set(_REGISTERED)
+    for key, (node, binding) in bindings.items():
+        if binding.id and binding.id not in seen and key not in taken and key not in MOVING:
+            seen.add(binding.id)
+            yield Available(binding.id, key, binding.description, binding.tooltip, node=node, action=binding.action)
+
+
+def explain_key(screen: Screen[Any], key: str, selected: Callable[[], Entity | None]) -> str:
+    """Return why a key's command can't work now; empty if it can, or if there is no such command."""
+    _, binding = find_bindings(screen).get(key, (None, None))
+    if binding is None or binding.id not in _REGISTERED:
+        return ""
+    command_id = binding.id
+    item = _find_item(command_id, _list_items(screen, selected())) if command_id in KINDS else None
+    if item is not None or command_id not in KINDS:
+        return cast("Program", screen.app).find_obstacle(screen, command_id, item)
+    named = [kind for kind in KINDS[command_id] if kind != "real"]  # those are blocks and transactions, too
+    kinds = " or ".join(f"an {kind}" if kind[0] in "aeiou" else f"a {kind}" for kind in named)
+    return f"“{get_command(command_id).title}” needs {kinds}. Select one, then press {format_key(key)}."
+
+
+def find_key(screen: Screen[Any], command_id: str) -> str:
+    """Return the key that runs a command on a screen, as people write it; empty if none does."""
+    found = _resolve(get_command(command_id), screen, find_bindings(screen))
+    return format_key(found.key)
+
+
+def describe_way(app: "Program", command_id: str) -> str:
+    """Return what follows "press" for a command on the top page: its key, or else the way through the menu."""
+    page = next(screen for screen in reversed(app.screen_stack) if not screen.is_modal)
+    return find_key(page, command_id) or name_entry(get_command(command_id).title, find_key(page, MENU))

@@ -1,0 +1,473 @@
+"""The interface between screens and the program. Screens import this, never ``app.app``.
+
+This base class handles files, colours and messages; ``app/terminal/run_app.py`` adds the run and its clock,
+``app/terminal/application.py`` the pages. Messages are always plain text. In presenter mode, only errors are shown.
+"""
+
+import asyncio
+import importlib
+import re
+from abc import abstractmethod
+from collections.abc import Awaitable, Callable, Sequence
+from functools import cached_property, partial
+from inspect import iscoroutinefunction
+from typing import TYPE_CHECKING, Any, Final, Literal
+
+from rich.cells import cell_len
+from rich.segment import Segment
+from textual import events
+from textual.color import Color
+from textual.filter import LineFilter
+from textual.geometry import Offset
+from textual.notifications import Notification, Notify
+from textual.screen import Screen
+
+from app.base.background import IS_POSSIBLE
+from app.base.crash_report import describe_crash
+from app.base.entities import Entity
+from app.base.glyphs import to_ascii
+from app.base.models import Explanation, WorkView
+from app.base.storage.paths import get_saves, get_settings_file, get_shipped_saves, get_shipped_themes, get_themes
+from app.base.text import clean, fit
+from app.terminal.shell.accessibility import find_cursor, is_field
+from app.terminal.shell.input_queue import InputQueue
+from app.terminal.shell.output import Changes
+from app.terminal.shell.pointer import RIGHT_BUTTON, select_at
+from app.terminal.shell.themes import DEFAULT_THEME, get_variable_defaults, install_themes
+from app.terminal.shell.waiting import Waits
+from app.terminal.widgets.internals import (
+    BaseApp,
+    ChopsUpdate,
+    disable_markup,
+    get_key_name,
+    keep_numbers_on_one_line,
+    list_notifications,
+    remove_notification,
+)
+from app.terminal.widgets.keys import link_keys
+from chain.errors import ChainroomError, InvalidReplay, RuleBroken
+
+if TYPE_CHECKING:
+    from app.base.storage.saves import Saves
+    from app.base.storage.settings import Settings
+    from app.run.session import Session
+    from app.run.starting import Source
+    from chain.ledger.parameters import LedgerParameters
+    from chain.simulation.commands import Command
+    from chain.simulation.world import World
+
+Severity = Literal["information", "warning", "error"]
+
+
+class _AsciiFilter(LineFilter):
+    """Converts rendered lines to ASCII."""
+
+    def apply(self, segments: list[Segment], background: Color) -> list[Segment]:
+        """Return the segments in ASCII, at the same width."""
+        converted = []
+        for text, style, control in segments:
+            plain = text if text.isascii() else fit(to_ascii(text), cell_len(text))
+            converted.append(Segment(plain, style, control))
+        return converted
+
+
+_ASCII: Final = _AsciiFilter()
+_MANUAL_FILE: Final = re.compile(r"docs/([\w/-]+)\.md")
+
+
+def find_page(where: str) -> Callable[..., Any]:
+    """Resolve a command's target, such as ``views.network.consensus:ConsensusPage``."""
+    module, _, name = where.partition(":")
+    target: Callable[..., Any] = getattr(importlib.import_module(f"app.terminal.{module}"), name)
+    return target
+
+
+def _name_manual(why: Explanation) -> tuple[Explanation, str]:
+    """Return an explanation that says "the manual" where it names one of its files, and that page."""
+    found = _MANUAL_FILE.search(" ".join((why.text, *(value for _, value in why.numbers))))
+    if found is None:
+        return why, ""
+    numbers = tuple((name, _MANUAL_FILE.sub("the manual", value)) for name, value in why.numbers)
+    return why._replace(text=_MANUAL_FILE.sub("the manual", why.text), numbers=numbers), found[1]
+
+
+class Program(BaseApp):
+    """Base class of the application. ``saves`` opens the saved runs on first use."""
+
+    is_following = False
+    """Whether the run belongs to another program, of which this one shows a copy."""
+
+    def __init__(self, saves: "Callable[[], Saves] | None" = None, ascii_glyphs: bool = False) -> None:
+        disable_markup()
+        keep_numbers_on_one_line()
+        super().__init__()
+        self._open_saves = saves
+        self.ascii_glyphs = ascii_glyphs
+        self.is_presenting = False
+        """Whether secrets are masked and captions shown."""
+        self.own_node = 0
+        self.session: Session | None = None
+        """None until the run has been built, after the first paint."""
+        self.futures: list[Session] = []
+        """The current run and those it was branched from."""
+        self.last_refusal: Explanation | None = None
+        """Explained by ``?`` if nothing is selected."""
+        self.waits = Waits(self, self.show)
+        self.input_queue = InputQueue(self)
+        self.input_queue.must_wait = lambda: self.waits.is_saving
+        self.pressed_s = 0.0
+        """Unix time of the latest key or click."""
+        self._bad_themes: set[str] = set()
+        """Problems of theme files, of which each is reported once."""
+        self._cells: dict[int, list[Any]] = {}
+        """What the terminal shows, by row."""
+
+    # Keys -------------------------------------------------------------------------------------------------------------
+
+    async def on_event(self, event: events.Event) -> None:
+        """Queue input, so that each key acts after the previous one has taken effect."""
+        if not isinstance(event, events.InputEvent | events.Paste) or event.is_forwarded:
+            await super().on_event(event)
+        elif not (isinstance(event, events.MouseDown | events.MouseUp) and event.button == RIGHT_BUTTON):
+            self.input_queue.put(event)
+        elif isinstance(event, events.MouseDown):
+            self.input_queue.call(partial(select_at, self, event.screen_offset))
+            self.input_queue.call(partial(self.action_menu, event.screen_offset))
+
+    @abstractmethod
+    def action_menu(self, pointer: Offset | None = None) -> None:
+        """Open the menu, near a click if there was one."""
+
+    def choose_entry(self, title: str) -> None:
+        """Do what an entry of the menu does."""
+
+    @property
+    def cursor_position(self) -> Offset:
+        """Position of the terminal's cursor: in the focused field, otherwise on the selection."""
+        if not self.screen_stack:
+            return self._cursor
+        focused = getattr(self.screen, "moved_in", None) or self.focused
+        return self._cursor if focused is None else find_cursor(focused)
+
+    @cursor_position.setter
+    def cursor_position(self, position: Offset) -> None:
+        self._cursor = position
+
+    def simulate_key(self, key: str) -> None:
+        """Process a key as an effect of the current one, before those that are still queued."""
+        press = events.Key(get_key_name(key) if len(key) == 1 else key, None)
+        press.set_sender(self)  # a message never bubbles past its sender, and bindings are checked here
+        self.call_later(super().on_event, press)
+
+    def action_press(self, key: str) -> None:
+        """Press a key that a text names, also if the cursor is in a field, which would take it as text.
+
+        A digit is a view's key, but a dialog hides the views: there it is what the text wants typed.
+        """
+        if key.startswith("“"):  # an entry of the menu
+            self.choose_entry(key.strip("“”"))
+            return
+        is_text = self.screen.is_modal and key.isdigit()
+        if is_field(self.focused) and not is_text:
+            self.screen.set_focus(None)
+        self.simulate_key(key)
+
+    # The run ----------------------------------------------------------------------------------------------------------
+
+    @abstractmethod
+    def show(self) -> None:
+        """Update the top screen."""
+
+    @abstractmethod
+    def show_hints(self) -> None:
+        """Update only the key line."""
+
+    def find_work(self) -> WorkView | None:
+        """Return the work for which the user is waiting, if any."""
+        return None if self.waits.shown is None else self.waits.shown.view
+
+    def arrange_lesson(self) -> None:
+        """Open or close the screen that a lesson with figures has to itself."""
+
+    def describe_lesson(self) -> object:
+        """Return what a second screen needs to show that screen, too; None if it isn't open."""
+        return None
+
+    def is_enter_for_lesson(self) -> bool:
+        """Return whether enter presses the button of a lesson's column."""
+        return False
+
+    @property
+    def is_in_lesson(self) -> bool:
+        """Whether that screen is open."""
+        return any(screen.has_class("-lesson") for screen in self.screen_stack)
+
+    @property
+    def run_shown(self) -> "Session":
+        """The run on screen. It exists from the first paint on."""
+        assert self.session is not None
+        return self.session
+
+    @property
+    def world(self) -> "World":
+        """The tables of the run on screen, which must exist."""
+        return self.run_shown.simulation.world
+
+    @property
+    def ledger(self) -> "LedgerParameters":
+        """Its ledger parameters."""
+        return self.world.setup.ledger
+
+    def call_from_thread(self, callback: Callable[..., Any], *args: Any, **kwargs: Any) -> Any:
+        """Call a function on the interface's thread. Without threads, call it directly."""
+        if IS_POSSIBLE:
+            return super().call_from_thread(callback, *args, **kwargs)
+        return callback(*args, **kwargs)
+
+    def get_gap(self) -> str:
+        """Return what follows each line of a list: an empty line for fingers."""
+        return "\n " if self.has_class("-touched") else ""
+
+    def offers(self, command_id: str | None) -> bool:
+        """Return whether to show a command. Fingers need no letters; not all protocols let a node propose a block."""
+        if command_id == "go.jump":
+            return not self.has_class("-touched")
+        if self.session is None or command_id != "do.mine":
+            return True
+        return self.session.simulation.world.consensus.rules.proposes_on_demand
+
+    def find_obstacle(self, screen: Screen[Any], command_id: str, item: Entity | None) -> str:
+        """Return why a command can't be done now, on a screen and with an item; empty if it can."""
+        return ""
+
+    def submit(self, command: "Command") -> bool:
+        """Apply a command now. Return whether it was accepted."""
+        session = self.session
+        return session is not None and self.attempt(lambda: session.submit(command))
+
+    def attempt(self, act: Callable[[], object]) -> bool:
+        """Run an action and report its error, if any. Return whether it succeeded. ``?`` explains a refusal."""
+        try:
+            act()
+        except ChainroomError as error:
+            self.report(error)
+            return False
+        self.last_refusal = None
+        self.show()
+        return True
+
+    def guard(self, act: "Callable[[Session], object]") -> None:
+        """Run an action on the session. A replay that diverges from its recording stops with an error."""
+        if self.session is None:
+            return
+        try:
+            act(self.session)
+        except InvalidReplay as error:
+            self.session.is_playing = False
+            self.session.replay = None
+            self.show_notice(f"The replay has stopped: {error}", "error")
+
+    @abstractmethod
+    async def branch(self) -> None:
+        """Continue from the moment under the cursor."""
+
+    @abstractmethod
+    async def switch_future(self, session: "Session") -> None:
+        """Switch to another future and pause this one."""
+
+    @abstractmethod
+    def open_run(self, source: "Source") -> None:
+        """Leave this run and open another."""
+
+    # Pages ------------------------------------------------------------------------------------------------------------
+
+    def action_page(self, where: str, *given: object) -> None:
+        """Open a screen, or call a function that opens a dialog."""
+        target = find_page(where)
+        if self.session is None or (isinstance(target, type) and isinstance(self.screen, target)):
+            return
+        if isinstance(target, type):
+            self.push_screen(target())
+        else:
+            self.start(target, self, *given)
+
+    def action_glossary(self, term: str) -> None:
+        """Open the glossary at a term."""
+        self.push_screen(find_page("course.glossary:GlossaryScreen")(term))
+
+    def action_jump(self) -> None:
+        """Start jump mode."""
+        from app.terminal.shell.jump import JumpScreen
+
+        self.push_screen(JumpScreen(self.screen), lambda jump: jump and jump())
+
+    def start(self, ask: Callable[..., Any], *given: Any) -> None:
+        """Call a function that opens dialogs, and report its errors.
+
+        A coroutine cancels the previous one.
+        """
+        if iscoroutinefunction(ask):
+            self.run_worker(self._wait_for(ask(*given)), exclusive=True, group="ask")
+        else:
+            self.attempt(lambda: ask(*given))
+
+    async def _wait_for(self, flow: Awaitable[object]) -> None:
+        try:
+            await flow
+        except ChainroomError as error:
+            self.report(error)
+        self.show()
+
+    async def push_screen_wait(self, screen: Any, *, mode: str | None = None) -> Any:
+        """Open a screen and return its result. Closes the screen if the caller is cancelled."""
+        try:
+            return await super().push_screen_wait(screen, mode=mode)
+        except asyncio.CancelledError:
+            if screen.is_current:
+                screen.dismiss()
+            raise
+
+    @abstractmethod
+    def open_entity(self, entity: Entity) -> None:
+        """Open an entity's page."""
+
+    @abstractmethod
+    def explain_entity(self, entity: Entity | None) -> Explanation | None:
+        """Return an entity's explanation."""
+
+    @abstractmethod
+    def copy_entity(self, entity: Entity | None) -> None:
+        """Copy an entity's name or hash."""
+
+    @abstractmethod
+    def get_view_name(self) -> str:
+        """Return the name of the visible numbered view; empty before there is one."""
+
+    @abstractmethod
+    def action_go(self, name: str) -> None:
+        """Show a numbered view."""
+
+    def show_why(self, why: Explanation) -> None:
+        """Show an explanation over the screen."""
+        from app.terminal.shell.rules import describe_rule
+        from app.terminal.widgets.explanation import ExplanationModal
+
+        protocol = self.run_shown.simulation.world.consensus.name
+        named, page = _name_manual(why)
+        self.push_screen(ExplanationModal(named, source=describe_rule(why.rule, protocol), page=page))
+
+    def action_manual(self, page: str) -> None:
+        """Open a page of the manual, such as ``protocols/raft``."""
+        self.start(find_page("views.manual.manual:open_manual"), self, page)
+
+    @abstractmethod
+    async def run_command(self, command_id: str) -> None:
+        """Run a command of the registry in its scope."""
+
+    # The user's files. Storage is imported on first use, so that it doesn't delay the first paint.
+
+    @cached_property
+    def settings(self) -> "Settings":
+        """The user's preferences."""
+        from app.base.storage.settings import Settings
+
+        return Settings(get_settings_file(), self.show_notice)
+
+    @cached_property
+    def saves(self) -> "Saves":
+        """The saved runs."""
+        from app.base.storage.saves import Saves
+
+        if self._open_saves:
+            return self._open_saves()
+        return Saves(get_saves(), get_shipped_saves(), self.show_notice)
+
+    # Looks ------------------------------------------------------------------------------------------------------------
+
+    def restore_appearance(self) -> None:
+        """Apply the saved theme and glyphs."""
+        name = DEFAULT_THEME
+        if get_settings_file().exists():  # skipping the settings speeds up the first paint
+            name = str(self.settings["theme"])
+            self.ascii_glyphs = self.ascii_glyphs or bool(self.settings["ascii"])
+        self.read_themes(name)
+        self.apply_theme(name, is_kept=False)
+
+    def read_themes(self, name: str = "") -> None:
+        """Read all themes, or only the files that mention one, and report invalid ones."""
+        for problem in install_themes(self, (get_shipped_themes(), get_themes()), name):
+            if problem not in self._bad_themes:
+                self._bad_themes.add(problem)
+                self.show_notice(problem, "warning")
+
+    def refresh_css(self, animate: bool = True) -> None:
+        """Apply the theme. Before the first screen, the styles have not been parsed yet."""
+        if self.screen_stack:
+            super().refresh_css(animate)
+        else:
+            self.stylesheet.set_variables(self.get_css_variables())
+
+    def apply_theme(self, name: str, is_kept: bool = True) -> None:
+        """Change the theme and save it. An unknown name selects the default."""
+        if name not in self.available_themes:
+            self.read_themes()
+        name = name if name in self.available_themes else f"chainroom-{name}"
+        self.theme = name if name in self.available_themes else DEFAULT_THEME
+        if is_kept:
+            try:
+                self.settings.change("theme", self.theme)
+            except ChainroomError as error:
+                self.show_notice(f"The theme was not saved: {error}", "warning")
+
+    def reduce_update(self, update: ChopsUpdate, *, is_synced: bool) -> Changes:
+        """Write only the cells that have changed."""
+        return Changes(update, self._cells, is_synced)
+
+    def forget_output(self) -> None:
+        """Forget what the terminal shows."""
+        self._cells.clear()
+
+    def describe_crash(self, error: Exception | None) -> str:
+        """Return the traceback without locals or the message, since both can contain secrets."""
+        return describe_crash(error)
+
+    def get_line_filters(self) -> Sequence[LineFilter]:
+        """Add the ASCII filter if enabled, so that it also covers frames and scroll bars."""
+        filters = super().get_line_filters()
+        return [*filters, _ASCII] if self.ascii_glyphs else filters
+
+    def get_theme_variable_defaults(self) -> dict[str, str]:
+        """Return chainroom's colours for themes that don't define them."""
+        return get_variable_defaults(dark=self.current_theme.dark)
+
+    # Words ------------------------------------------------------------------------------------------------------------
+
+    def show_notice(self, message: str, severity: Severity = "information", *, lasts_s: float | None = None) -> None:
+        """Show a notification. In presenter mode, only errors are shown."""
+        if not self.is_presenting or severity == "error":
+            text: Any = link_keys(clean(message, 300))  # Textual's notifications take it
+            self.notify(text, severity=severity, timeout=lasts_s)
+
+    def on_notify(self, event: Notify) -> None:
+        """Show a notification in place of an equal one. Where rows are scarce, mere information makes way, too."""
+        self.withdraw(lambda notice: notice.message == event.notification.message)
+        if self.screen_stack and self.screen_stack[0].has_class("-short"):
+            self.withdraw(lambda notice: notice.severity == "information" and notice is not event.notification)
+
+    def withdraw(self, is_over: Callable[[Notification], bool]) -> None:
+        """Remove the notifications that are over."""
+        for notification in list_notifications(self):
+            if is_over(notification):
+                remove_notification(self, notification)
+
+    def report(self, error: ChainroomError) -> None:
+        """Report an error. ``?`` explains the rule behind a refusal."""
+        from app.base.formatting import to_sentence
+        from app.run.advice import explain_mistake, get_advice
+
+        if isinstance(error, RuleBroken):
+            self.last_refusal = Explanation("Refused", error.rule, (), error.message)
+            parts = to_sentence(error.message), get_advice(error.rule), "(? why)"
+            self.show_notice(" ".join(filter(None, parts)), "warning")
+        else:
+            self.show_notice(to_sentence(explain_mistake(error)), "warning")

@@ -1,0 +1,32 @@
+"""Pauses, continues and ends the program when a terminal or a shell asks for it.
+
+All of this waits for the event loop. Textual acts at once, even in the middle of a write: it then sometimes waits for
+that write forever.
+"""
+
+import asyncio
+import os
+import signal
+from collections.abc import Callable
+from contextlib import suppress
+
+from textual.app import App
+
+from app.terminal.widgets.internals import resume_terminal, suspend_process
+
+
+def follow_signals(app: App[None], leave: Callable[[int], object]) -> None:
+    """Follow signals from now on. The program ends by ``leave``, which gets the signal's number."""
+
+    def suspend(_: int) -> None:
+        suspend_process(app)
+
+    def resume(_: int) -> None:
+        if os.isatty(0):
+            resume_terminal(app)
+
+    handlers = {"SIGTERM": leave, "SIGHUP": leave, "SIGTSTP": suspend, "SIGCONT": resume}
+    for name, handler in handlers.items():
+        with suppress(KeyError, RuntimeError):  # Windows, and a program run in a thread
+            number = signal.Signals[name]
+            asyncio.get_running_loop().add_signal_handler(number, handler, number)

@@ -1,0 +1,239 @@
+"""Navigation between important moments of a run, bookmarks, and sharing of moments."""
+
+import re
+from bisect import bisect_left
+from collections.abc import Iterable
+
+from app.base.background import IS_POSSIBLE
+from app.base.commands import name_key
+from app.base.formatting import format_clock, plural
+from app.base.models import Choice
+from app.base.storage.paths import get_site
+from app.run.attacks import describe_attack
+from app.run.attacks.base import AttackStatus
+from app.run.heads import get_canonical
+from app.run.index import get_index
+from app.run.lesson_marks import read_mark
+from app.run.session import Session
+from app.run.sharing import write_line
+from app.terminal.shell.dialogs import WRITE_KEY, ChoiceDialog, TextDialog
+from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
+from app.terminal.shell.keys_in_force import describe_way
+from app.terminal.views.explorer.chain import ChainView
+from app.terminal.views.explorer.entity import EntityPage
+from app.terminal.views.wallet.wallet import WalletView
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.qr_code import QrCode, get_qr_rows
+from app.terminal.widgets.transport_bar import SIGNS
+from app.timeline.captions import UNNAMED, build_lines
+from app.timeline.timeline import TimelineEntry, get_timeline
+from app.views.wallet.payment_history import describe_payment
+from chain.replay import Bookmark
+from chain.simulation.reorgs import ObservedReorg, ReorgFinder, find_forks, find_reorgs
+from chain.simulation.world import World
+from chain.units import NEVER, SECOND, TimeUs
+
+KINDS = {"change": "change", "attack": "fault"}
+"""Names for kinds of timeline marks."""
+
+
+CAPTION_AFTER_S = 5
+"""Time after setting a bookmark in which the same key edits its caption."""
+LONGEST_CODE = 800
+"""Maximum length that cameras can still read as a QR code on a screen."""
+DIALOG_ROWS = 8
+
+
+def ask_moment(app: WalletProgram) -> None:
+    """List the moments, and go to the selected one."""
+    moments = find_moments(app)
+    choices = [
+        Choice(str(n), f"{format_clock(moment.time_us)}  {SIGNS.get(moment.kind, ' ')} {moment.kind}", moment.text)
+        for n, moment in enumerate(moments)
+    ]
+    if not choices:
+        app.show_notice(
+            f"There are no marked moments yet. Press {describe_way(app, 'run.bookmark')} to set a bookmark."
+        )
+        return
+    hint = "type to search, such as: fork, payment, bookmark"
+    dialog = ChoiceDialog("Go to", choices, hint=hint)
+    app.push_screen(dialog, lambda key: _go(app, moments[int(key)]) if key else None)
+
+
+def go_on(app: WalletProgram, step: int) -> None:
+    """Go to the next moment, or with -1 to the previous one."""
+    session = app.run_shown
+    chosen = find_next_moment(app, step)
+    if chosen is None:
+        app.show_notice(f"There are no marks {'after' if step > 0 else 'before'} this moment.")
+        return
+    _go(app, chosen)
+    if chosen.text not in " ".join(build_lines(session, app.is_presenting, is_taught=False)):
+        app.show_notice(f"{SIGNS.get(chosen.kind, '')} {chosen.kind}: {chosen.text}".strip())
+
+
+def set_bookmark(app: WalletProgram) -> None:
+    """Bookmark this moment, or edit the caption of a bookmark that has just been set."""
+    session = app.run_shown
+    since_us = session.cursor_us - round(CAPTION_AFTER_S * session.speed * SECOND) * session.is_playing
+    near = [bookmark for bookmark in session.bookmarks if since_us <= bookmark.time_us <= session.cursor_us]
+    near = [bookmark for bookmark in near if read_mark(bookmark) is None]
+    if near:
+        ask_caption(app, near[-1])
+        return
+    mark = session.bookmark(f"bookmark {len(session.bookmarks) + 1}")
+    app.show_notice(f"Marked as {mark.name}. Press {describe_way(app, 'run.bookmark')} to write a caption.")
+    app.show()
+
+
+def ask_caption(app: WalletProgram, mark: Bookmark) -> None:
+    """Edit a bookmark's caption and presenter's note."""
+    session = app.run_shown
+
+    def save(values: Values) -> None:
+        session.replace_bookmark(mark, Bookmark(mark.time_us, str(values["name"]), str(values["note"])))
+
+    def remove(_: Values) -> bool:
+        session.replace_bookmark(mark, None)
+        return True
+
+    name = "" if re.fullmatch(UNNAMED, mark.name) else mark.name
+    fields = [
+        Field("name", "caption", name, "what the audience reads", max_length=200),
+        Field(
+            "note", "note", mark.note, "for you: presenter mode hides it from others", is_optional=True, max_length=1000
+        ),
+    ]
+    title = f"Bookmark at {format_clock(mark.time_us)}"
+    app.push_screen(
+        Dialog(
+            Form(title=title, lead="", fields=fields, button="Save", act=save, others=[FormButton("Remove", remove)])
+        )
+    )
+
+
+def name_open_page(app: WalletProgram) -> str:
+    """Return the open transaction's hash, or else the name of the view, as links have it (app/run/sharing.py)."""
+    if app.is_in_lesson:  # a lesson opens on its own screen unless a view is named
+        return ""
+    pages = [screen.get_subject() for screen in app.screen_stack if isinstance(screen, EntityPage)]
+    subject = pages[-1] if pages else None
+    return subject.key.hex() if subject and subject.kind == "transaction" else app.get_view_name()
+
+
+def share(app: WalletProgram) -> None:
+    """Copy the current moment as a link or line, and show it as a QR code if it fits."""
+    session = app.run_shown
+    site = get_site()
+    line = write_line(session.simulation, session.cursor_us)
+    if site:
+        view = name_open_page(app)
+        if view == "wallet":  # others don't have this one, but can see the selected payment
+            payment = app.screen_stack[0].query_one(WalletView).get_payment()
+            view = payment.id.hex() if payment else "network"
+        line = f"{site}#{line}&view={view}"
+    app.copy_to_clipboard(line)
+    rows = get_qr_rows(line) if len(line) < LONGEST_CODE else []
+    way = f"they press {name_key('run.open')} and paste it"
+    lead = f"The line is copied. It is the run up to this moment. Others need chainroom: {way}."
+    if site:
+        lead = "The link is copied. Paste it into a message: it opens this moment in any browser."
+    width = len(rows[0]) + 6 if rows else 0
+    if app.screen.is_modal:  # the page in a browser has a button for it, and what is typed in a dialog stays
+        app.show_notice(lead)
+        return
+    if 0 < len(rows) < app.size.height - DIALOG_ROWS and width <= app.size.width:
+        app.push_screen(Dialog(Form("This moment", lead, [QrCode(line)], "OK", width=width)))
+    else:
+        if IS_POSSIBLE:
+            lead += " If your terminal doesn't let programs copy, select it here, "
+            lead += f"or press {WRITE_KEY} to write it to a file."
+        app.push_screen(TextDialog("This moment", lead, line, file_name="moment.txt"))
+
+
+def _go(app: WalletProgram, moment: TimelineEntry) -> None:
+    """Show a moment, and stop the clock there: most are over in less than a second."""
+    app.run_shown.is_playing = False
+    app.run_shown.seek(moment.time_us)
+    app.show()
+    if moment.height is not None and app.get_view_name() == "chain":
+        blocks = get_index(app.world).get_branch(get_canonical(app.world, moment.time_us))
+        block = blocks[min(moment.height, len(blocks) - 1)]
+        if moment.kind in ("fork", "reorg"):
+            *_, fork = find_forks(app.world, stop=app.world.tree.count_published(moment.time_us))
+            block = fork.rival
+        app.screen_stack[0].query_one(ChainView).choose(block)
+
+
+def find_moments(app: WalletProgram) -> list[TimelineEntry]:
+    """Return forks, reorgs, faults, outcomes, changes, bookmarks and the user's payments in chronological order."""
+    return sorted({*_find_marks(app), *_describe_reorgs(app.world, find_reorgs(app.world))})
+
+
+def find_next_moment(app: WalletProgram, step: int) -> TimelineEntry | None:
+    """Return the next of those moments, or with -1 the previous one. Reorgs are sought only up to the nearest mark."""
+    cursor_us = app.run_shown.cursor_us
+
+    def find_nearest(moments: list[TimelineEntry]) -> TimelineEntry | None:
+        ahead = [moment for moment in moments if (moment.time_us - cursor_us) * step > 0]
+        return min(ahead, default=None) if step > 0 else max(ahead, default=None)
+
+    marks = _find_marks(app)
+    mark = find_nearest(marks)
+    since_us, until_us = sorted((cursor_us, step * NEVER if mark is None else mark.time_us))
+    reorgs = ReorgFinder(app.world).find_around(since_us, until_us)
+    return find_nearest([*marks, *_describe_reorgs(app.world, reorgs)])
+
+
+def _find_marks(app: WalletProgram) -> list[TimelineEntry]:
+    """Return all moments but the reorgs."""
+    session = app.run_shown
+    world = session.simulation.world
+    marks = [mark._replace(kind=KINDS.get(mark.kind, mark.kind)) for mark in get_timeline(world).find(session)]
+    return [*marks, *_find_outcomes(session), *_find_payments(app)]
+
+
+def _find_outcomes(session: Session) -> list[TimelineEntry]:
+    """Return how each attack ended, and when."""
+
+    def compute_status(at_us: int) -> AttackStatus:
+        return describe_attack(session.simulation.world, TimeUs(at_us))
+
+    found = []
+    end_us = session.end_us
+    while (attack := compute_status(end_us)).since_us:
+        if attack.is_over:
+            over_us = bisect_left(
+                range(end_us), True, attack.since_us, key=lambda time_us: compute_status(time_us).is_over
+            )
+            found.append(TimelineEntry(TimeUs(over_us), "outcome", compute_status(over_us).text))
+        end_us = TimeUs(attack.since_us - 1)
+    return found
+
+
+def _describe_reorgs(world: World, observed: Iterable[ObservedReorg]) -> list[TimelineEntry]:
+    """Return one moment for each branch that nodes moved to, although they hear of it up to different blocks."""
+    branches: dict[int, list[ObservedReorg]] = {}
+    for reorg in observed:
+        first = world.tree.get_ancestor(reorg.new, reorg.old.height - reorg.depth + 1)
+        branches.setdefault(first.index, []).append(reorg)
+    found = []
+    for reorgs in branches.values():
+        blocks = plural(max(reorg.depth for reorg in reorgs), "block")
+        nodes = plural(len({reorg.node for reorg in reorgs}), "node")
+        height = max(reorg.new.height for reorg in reorgs)
+        text = f"{nodes} replaced {blocks}, up to #{height}"
+        found.append(TimelineEntry(min(reorg.time_us for reorg in reorgs), "reorg", text, height))
+    return found
+
+
+def _find_payments(app: WalletProgram) -> list[TimelineEntry]:
+    """Return the user's payments, contract calls and other transactions."""
+    holders = get_holders(app, app.run_shown.simulation.world)
+    return [
+        TimelineEntry(payment.time_us, "payment", describe_payment(payment, holders))
+        for account in app.wallets.accounts
+        for payment in app.payments.compute_account(account.address).payments
+    ]

@@ -1,0 +1,310 @@
+"""The page that goes with one transaction, from its signature to a final block.
+
+It borrows the run's clock: it goes back to the signature, and sets the speed for each stage. Leaving the page returns
+to the moment and the speed from before. A replay that opens the page keeps the clock to itself.
+"""
+
+from typing import Any, Final
+
+from textual import getters, on
+from textual.app import ComposeResult
+from textual.containers import Container
+
+from app.base.commands import get_command, get_key
+from app.base.entities import Entity
+from app.base.journey_models import Caption, RailStop
+from app.base.models import Explanation
+from app.run.healing import can_heal, heal
+from app.run.liveness import get_interval_us
+from app.run.reasons import Outage
+from app.run.session import Session
+from app.run.transaction_view import Submission, find_submission
+from app.terminal.shell.panels import Pace
+from app.terminal.shell.run_screen import RunScreen
+from app.terminal.views.network.network import GLOW_S
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.journey import CaptionCard, ConveyorBelt, StageRail
+from app.terminal.widgets.network_map import NetworkMap
+from app.timeline.follow.captions import Captioner
+from app.timeline.follow.journey import Journey, Stage, build_journey, find_rival
+from app.timeline.follow.pacing import Pacer, is_shared
+from app.timeline.follow.pictures import build_conveyor, build_heading, build_map, build_stops
+from app.views.mempool.mempool import get_mempool
+from app.views.network.map import NetworkPresenter
+from chain.errors import ChainroomError
+from chain.units import NEVER, SECOND, Hash, TimeUs
+
+SIDE_BY_SIDE_FROM: Final = 76
+"""Columns from which the caption stands beside the map."""
+WORDS_EVERY: Final = 2
+"""Frames between updates of the caption and the blocks, which need the mempool."""
+
+
+class FollowPage(RunScreen):
+    """One transaction on its way: ◆ marks it on the map, in the mempool and in its block."""
+
+    app: WalletProgram
+    AUTO_FOCUS = "StageRail"
+    SCOPED_CSS = False  # the rules match size classes of the screen
+    DEFAULT_CSS = """
+    FollowPage StageRail { height: 4; }
+    FollowPage.-tall StageRail { height: 5; margin: 1 0; }
+    FollowPage #follow-scene { height: 1fr; layout: horizontal; }
+    FollowPage CaptionCard { width: 36; height: 1fr; margin-left: 1; }
+    FollowPage.-tall CaptionCard { margin-top: 1; }
+    FollowPage.-medium CaptionCard { width: 40; }
+    FollowPage.-wide CaptionCard { width: 50; }
+    FollowPage NetworkMap { width: 1fr; height: 1fr; }
+    FollowPage.-stacked #follow-scene { layout: vertical; }
+    FollowPage.-stacked CaptionCard { width: 1fr; height: 6; margin-top: 0; }
+    FollowPage ConveyorBelt { height: 5; }
+    FollowPage.-stacked.-short ConveyorBelt { height: 3; }
+    FollowPage.-tall ConveyorBelt { height: 6; margin-bottom: 1; }
+    """
+
+    rail = getters.query_one(StageRail)
+    card = getters.query_one(CaptionCard)
+    map = getters.query_one(NetworkMap)
+    belt = getters.query_one(ConveyorBelt)
+
+    def __init__(self, session: Session, traveller: Submission, *, is_from_start: bool = True) -> None:
+        super().__init__()
+        self.is_from_start = is_from_start
+        """Whether the page moves the cursor. Otherwise, it joins the transaction where it is."""
+        self.traveller = traveller
+        self._signed_us = traveller.submitted_us
+        """NEVER in a future that doesn't have the transaction."""
+        self.journey: Journey | None = None
+        """The state at the cursor; None before the signature."""
+        self._opened_in = session
+        self._return_us = None if session.is_live else session.cursor_us
+        self._pacer = Pacer(session, is_overruled=session.replay is not None and not is_from_start)
+        self._presenter = NetworkPresenter(session.simulation.world)
+        self._words_pace = Pace(WORDS_EVERY)
+
+    def compose_body(self) -> ComposeResult:
+        """Yield the rail, the caption beside the map, and the blocks."""
+        yield StageRail()
+        with Container(id="follow-scene"):
+            yield CaptionCard()
+            yield NetworkMap()
+        yield ConveyorBelt()
+
+    def on_mount(self) -> None:
+        """Clear the stage, and begin."""
+        session = self._opened_in
+        scenario: Any = session.simulation.scenario
+        self.map.node_layout = scenario.view.layout
+        self.map.can_focus = False
+        self.app.withdraw(lambda notice: notice.severity == "information")
+        self.begin(self.traveller)
+
+    def begin(self, traveller: Submission) -> None:
+        """Follow a transaction from its signature on. A class doesn't wait for that, so there it is shown as it is."""
+        session = self.app.run_shown
+        self.traveller = traveller
+        self._signed_us = traveller.submitted_us
+        if self.is_from_start and not is_shared(session):
+            session.seek(traveller.submitted_us)
+            self._pacer.pace(build_journey(session.simulation.world, traveller, traveller.submitted_us))
+
+    def on_screen_suspend(self) -> None:
+        """Don't leave other pages in slow motion, nor another run that has inherited it."""
+        if self.app.session is not None and self.app.session is not self._pacer.session:
+            self._pacer.move_to(self.app.session)
+        self._pacer.release()
+
+    def on_unmount(self) -> None:
+        """Give the clock back."""
+        self._pacer.release()
+        if not self.is_from_start:
+            return
+        if self._return_us is None:
+            self._opened_in.go_live()
+        else:
+            self._opened_in.seek(self._return_us)
+
+    # Showing ---------------------------------------------------------------------------------------------------------
+
+    def show_body(self, session: Session) -> None:
+        """Update the pictures to the cursor, and set the speed for this stage."""
+        world = session.simulation.world
+        if world is not self._presenter.world:
+            self._move_to(session)
+        self.set_class(0 < self.rail.size.width < SIDE_BY_SIDE_FROM, "-stacked")
+        traveller = self.traveller
+        if session.cursor_us < self._signed_us:
+            self._show_nothing(session)
+            return
+        journey = build_journey(world, traveller, session.cursor_us)
+        self._pacer.pace(journey)
+        if session.cursor_us != journey.at_us:
+            journey = build_journey(world, traveller, session.cursor_us)
+        self.journey = journey
+        self.map.is_large = self.app.is_presenting
+        glow_us = max(1, round(GLOW_S * session.speed * SECOND))
+        self.map.show(build_map(self._presenter, journey, glow_us, has_links=self.map.node_layout != "map"))
+        subject = (traveller.signed.id, journey.stage, journey.dead_end, journey.view.confirmations, session.is_playing)
+        if self._words_pace.is_due(session, *subject):
+            holders = get_holders(self.app, world)
+            mempool = get_mempool(world, traveller.origin, journey.at_us)
+            self.rail.show(build_heading(holders, journey.view), build_stops(world, journey))
+            self.card.show(Captioner(world, holders, journey).build(), self._build_prompt(session, journey))
+            self.belt.show(build_conveyor(world, journey, mempool))
+
+    def _move_to(self, session: Session) -> None:
+        """Go on in another future, which may not have the transaction."""
+        self._pacer.move_to(session)
+        self._presenter = NetworkPresenter(session.simulation.world)
+        found = find_submission(session.simulation.world, self.traveller.id, session.now_us)
+        self.traveller = found or self.traveller
+        self._signed_us = TimeUs(NEVER) if found is None else found.submitted_us
+
+    def _show_nothing(self, session: Session) -> None:
+        """Show a moment at which the transaction doesn't exist."""
+        self.journey = None
+        self._pacer.release()
+        self._words_pace.reset()
+        self.rail.show(self.rail.heading, tuple(RailStop(stop.name, "ahead") for stop in self.rail.stops))
+        self.card.show(Caption("Not signed", "accent", "At this moment of the run, the transaction doesn't exist."))
+        self.map.show(self._presenter.build_network(session.cursor_us))
+        self.belt.show(None)
+
+    def _build_prompt(self, session: Session, journey: Journey) -> str:
+        """Return what the user can do, if nothing more happens without them."""
+        world = session.simulation.world
+        if self.has_invitation:
+            return ""
+        if journey.dead_end and find_rival(journey.view) is not None:
+            return f"Press {_name_key('thing.open')} to follow that one."
+        if journey.dead_end or journey.stage is Stage.FINAL:
+            return f"Press {_name_key('go.back')} to go back."
+        if self._offers_healing():
+            return f"Press {_name_key('thing.open')} to heal the network."
+        if not session.is_playing:
+            return f"Paused. Press {_name_key('run.pause')} to go on."
+        if get_interval_us(world) is None and session.is_live and journey.stage in (Stage.MEMPOOL, Stage.CONFIRMING):
+            return f"Press {_name_key('do.mine')} to mine a block."
+        return ""
+
+    def _offers_healing(self) -> bool:
+        """Return whether an outage holds the transaction up, and the user can end it."""
+        session = self.app.run_shown
+        is_held_up = self.journey is not None and isinstance(self.journey.view.obstacle, Outage)
+        return is_held_up and not is_shared(session) and can_heal(session)
+
+    # Keys and clicks -------------------------------------------------------------------------------------------------
+
+    def get_focused_entity(self) -> Entity | None:
+        """Return the transaction."""
+        return Entity("transaction", self.traveller.signed.id)
+
+    def get_why(self) -> Explanation | None:
+        """Return the caption in full."""
+        caption = self.card.caption
+        numbers = tuple((gauge.label, gauge.value) for gauge in caption.gauges)
+        return Explanation(caption.title, "", numbers, f"{caption.news} {caption.lesson}".strip())
+
+    def action_open(self) -> None:
+        """Do what the prompt offers: heal, or follow the replacement. Otherwise, open the transaction's page."""
+        if self._offers_healing():
+            self._words_pace.reset()
+            self.app.attempt(lambda: heal(self.app.run_shown))
+            return
+        journey = self.journey
+        rival = find_rival(journey.view) if journey is not None and journey.dead_end else None
+        if rival is None:
+            super().action_open()
+            return
+        self.begin(rival)
+        self.app.show()
+
+    @on(StageRail.Turned)
+    def on_turned(self, message: StageRail.Turned) -> None:
+        """Go to the stage before or after this one. After the latest one, go to the present."""
+        session = self.app.run_shown
+        starts_us = self._list_starts()
+        if message.step > 0:
+            later = (start_us for start_us in starts_us.values() if start_us > session.cursor_us)
+            session.seek(min(later, default=session.cursor_us if Stage.FINAL in starts_us else session.end_us))
+        elif self.journey is not None:
+            current_us = self.journey.starts_us[self.journey.stage]
+            earlier = (start_us for start_us in starts_us.values() if start_us < current_us)
+            session.seek(max(earlier, default=current_us))
+        self.app.show()
+
+    @on(StageRail.StageChosen)
+    def on_stage_chosen(self, message: StageRail.StageChosen) -> None:
+        """Go to a stage that the transaction has reached."""
+        start_us = self._list_starts().get(Stage(message.stage))
+        if start_us is not None:
+            self.app.run_shown.seek(start_us)
+            self.app.show()
+
+    def _list_starts(self) -> dict[Stage, int]:
+        """Return when the stages began, as far as the run has been computed."""
+        session = self.app.run_shown
+        if self._signed_us > session.now_us:
+            return {}
+        return build_journey(session.simulation.world, self.traveller, session.now_us).starts_us
+
+    @on(ConveyorBelt.BlockOpened)
+    def on_block_opened(self, message: ConveyorBelt.BlockOpened) -> None:
+        """Open the page of a block."""
+        self.app.open_entity(Entity("block", message.block))
+
+    @on(NetworkMap.NodeOpened)
+    def on_node_opened(self, message: NetworkMap.NodeOpened) -> None:
+        """Open the page of a node."""
+        self.app.open_entity(Entity("node", message.node))
+
+
+def _name_key(command_id: str) -> str:
+    return get_key(get_command(command_id))
+
+
+def follow_transaction(app: WalletProgram, transaction: Hash, *, is_from_start: bool = True) -> None:
+    """Open the page for a transaction. Raises ChainroomError if the run doesn't have it."""
+    session = app.run_shown
+    traveller = find_submission(session.simulation.world, transaction, session.now_us)
+    if traveller is None:
+        raise ChainroomError("This transaction was not submitted in this run.")
+    if isinstance(app.screen, FollowPage):
+        app.screen.begin(traveller)
+    else:
+        app.push_screen(FollowPage(session, traveller, is_from_start=is_from_start))
+
+
+def accompany_replay(app: WalletProgram, payment: Hash | None) -> None:
+    """Show the payment that a replay has come to, or with None the home screen, unless the user is elsewhere."""
+    is_open = isinstance(app.screen, FollowPage) and not app.screen.is_from_start
+    if payment is None and is_open:
+        app.pop_screen()
+    elif payment is not None and (is_open or len(app.screen_stack) == 1):
+        follow_transaction(app, payment, is_from_start=False)
+
+
+def follow_signed(app: WalletProgram, transaction: Hash) -> bool:
+    """Follow what the user has just signed, unless a lesson or a class is going on. Return whether the page opens."""
+    session = app.run_shown
+    if session.is_lesson or is_shared(session):
+        return False
+    follow_transaction(app, transaction)
+    return True
+
+
+def follow_selected(app: WalletProgram) -> None:
+    """Follow the selected transaction, or else the user's latest one, or else the latest of the run."""
+    session = app.run_shown
+    entity = app.screen.get_focused_entity() if isinstance(app.screen, RunScreen) else None
+    if entity is not None and entity.kind == "transaction":
+        follow_transaction(app, Hash(entity.key))
+        return
+    account = app.account
+    own = app.payments.compute_account(account.address, 1).payments if account is not None else ()
+    records = session.simulation.world.transactions.records
+    count = records.count_submitted(session.cursor_us)
+    if not own and not count:
+        raise ChainroomError("There is no transaction to follow yet. Send a payment first.")
+    follow_transaction(app, own[0].id if own else records[count - 1].id)

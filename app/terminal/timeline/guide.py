@@ -1,0 +1,233 @@
+"""Shows the tour's offer in a line, and carries it out with the program's own screens."""
+
+from itertools import count
+from typing import TYPE_CHECKING, Final
+
+from textual.widgets import Button
+
+from app.base.models import Invitation
+from app.run.healing import heal
+from app.run.session import Session
+from app.run.starting import Source, save_session
+from app.terminal.shell.accessibility import takes_letters
+from app.terminal.shell.input_queue import DROPPED
+from app.terminal.timeline.bookmarks import share
+from app.terminal.timeline.follow import FollowPage, follow_transaction
+from app.terminal.timeline.switching import replay_under
+from app.terminal.views.wallet.accounts import get_coins
+from app.terminal.views.wallet.wallet import WalletView
+from app.terminal.wallet_dialogs.manage import make_wallet
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.timeline.tour import SUGGESTED_COINS, Scene, Step, choose_cut, choose_rival, find_scene
+from chain.errors import ChainroomError
+
+if TYPE_CHECKING:
+    from app.base.storage.settings import Value
+
+STORY: Final = "my story"
+"""Name of the save that the tour replays."""
+PAYEES: Final = ("Omar", "Mei")
+HOLDING: Final = (Step.HEAL, Step.UNDONE)
+"""Steps at which the clock stops, because the next block could end them before they are read."""
+PAST: Final = "You are looking at the past."
+IN_FORM: Final = "Enter leads to the review of this payment."
+
+
+class TourGuide:
+    """The tour on the home screen and on a payment's page. There, enter takes its offer and escape ends it."""
+
+    def __init__(self, app: WalletProgram) -> None:
+        self._app = app
+        self.scene: Scene | None = None
+        self._held: Session | None = None
+        """The run whose clock the tour has stopped."""
+        self._is_racing = False
+        """Whether the race is under way. The page shows between its dialogs, and must offer nothing then."""
+
+    @property
+    def _step(self) -> Step | None:
+        return None if self.scene is None else self.scene.step
+
+    @property
+    def is_on(self) -> bool:
+        return self._app.settings["tour"] == "on"
+
+    def begin(self) -> None:
+        """Begin the tour with its first step."""
+        self._remember("tour", "on")
+        self.follow_run()
+        self.take()
+
+    def follow_run(self) -> None:
+        """Find the scene, and stop the clock if it is one to look at."""
+        session = self._app.run_shown
+        before = self._step
+        self._find_scene()
+        if self._step in HOLDING and self._step is not before and session.is_playing:
+            session.go_live()
+            self._find_scene()  # a payment's page may have gone back to a step that is over by now
+            if self._step in HOLDING:
+                session.is_playing = False
+                self._held = session
+
+    def _find_scene(self) -> None:
+        app = self._app
+        account = app.wallets.account
+        address = None if account is None else account.address
+        has_raced = bool(app.settings["story"])
+        self.scene = find_scene(app.run_shown, address, app.payments.node, has_raced=has_raced) if self.is_on else None
+
+    # The line ---------------------------------------------------------------------------------------------------------
+
+    def build_invitation(self) -> Invitation | None:
+        """Return the line for the top page; None where the tour has none."""
+        app = self._app
+        scene = self.scene
+        page = next(screen for screen in reversed(app.screen_stack) if not screen.is_modal)
+        if scene is None or not (page is app.screen_stack[0] or isinstance(page, FollowPage)):
+            return None
+        if self._is_enter_taken():
+            is_paying = scene.step in (Step.PAY, Step.PAY_AGAIN) and app.get_view_name() == "wallet"
+            return Invitation(f"{scene.text} {IN_FORM}" if is_paying else scene.text)
+        return Invitation(PAST if self._is_in_past() else scene.text, self._name_button(scene))
+
+    def _name_button(self, scene: Scene) -> str:
+        session = self._app.run_shown
+        if self._is_racing:
+            return ""
+        if self._is_in_past():
+            return "Go to now"
+        if scene.step is Step.UNDONE and session.is_playing:
+            return ""
+        if not (scene.button or session.is_playing):
+            return "Start the clock"
+        return scene.button if session.is_at_work or session.is_over else ""
+
+    def _is_in_past(self) -> bool:
+        """Return whether the user has stopped at an earlier moment. A payment's page also goes back, but plays on."""
+        session = self._app.run_shown
+        return session.replay is None and not (session.is_live or session.is_playing)
+
+    def _is_enter_taken(self) -> bool:
+        focused = self._app.focused
+        return self._app.screen.is_modal or takes_letters(focused) or isinstance(focused, Button)
+
+    def handle_key(self, key: str) -> bool:
+        """Act on enter and escape while the line is shown. Return whether the key is used up."""
+        if key not in ("enter", "escape") or self._app.screen.is_modal or self.build_invitation() is None:
+            return False
+        if key == "escape":
+            self.leave()
+            return False
+        if self._is_enter_taken():
+            return False
+        if self._app.input_queue.is_double:
+            self._app.show_notice(DROPPED["enter"])
+        else:
+            self.take()
+        return True
+
+    # What the offers do -----------------------------------------------------------------------------------------------
+
+    def take(self) -> None:
+        """Carry out what the line offers, unless the run has gone on since. A double press counts once."""
+        app = self._app
+        session = app.run_shown
+        shown = self.scene
+        self.follow_run()
+        scene = self.scene
+        if scene is None or shown is None or scene.step is not shown.step or app.input_queue.is_double:
+            return
+        if self._is_in_past():
+            session.go_live()
+            session.is_playing = True
+        elif self._name_button(scene):
+            session.is_playing = not session.is_over
+            self._held = None
+            app.attempt(lambda: self._carry_out(scene))
+        self.follow_run()
+        app.show()
+
+    def _carry_out(self, scene: Scene) -> None:
+        app = self._app
+        match scene.step:
+            case Step.WALLET:
+                app.start(make_wallet, app)
+            case Step.COINS:
+                app.action_go("wallet")
+                get_coins(app)
+            case Step.PAY:
+                self._suggest_payment(PAYEES[0])
+            case Step.CUT:
+                if cut := choose_cut(app.world, app.payments.node):
+                    app.run_shown.submit(cut)
+                self._suggest_payment(PAYEES[1])
+            case Step.PAY_AGAIN:
+                self._suggest_payment(PAYEES[1])
+            case Step.MEND | Step.HEAL:
+                heal(app.run_shown)
+                if scene.payment is not None and not isinstance(app.screen, FollowPage):
+                    follow_transaction(app, scene.payment, is_from_start=False)
+            case Step.RACE:
+                app.start(self._race)
+            case Step.WATCH:
+                self._watch()
+            case Step.SHARE:
+                share(app)
+                self._remember("tour", "over")
+
+    def _suggest_payment(self, payee: str) -> None:
+        self._app.action_go("wallet")
+        view = self._app.screen_stack[0].query_one(WalletView)
+        view.form.fill(payee, str(SUGGESTED_COINS))
+        view.start_payment()
+        view.form.amount_field.focus()
+
+    async def _race(self) -> None:
+        """Save the story, which ends here, and replay it under the other protocol."""
+        app = self._app
+        session = app.run_shown
+        app.action_go(app.get_view_name())  # a payment's page gives the clock back
+        taken = {entry.name for entry in app.saves.get_entries()}
+        names = (STORY if number == 1 else f"{STORY} {number}" for number in count(1))
+        name = next(name for name in names if name not in taken)
+        save_session(app.saves, session, name)
+        self._remember("story", name)
+        self._is_racing = True
+        try:
+            await replay_under(app, choose_rival(app.world))
+        finally:
+            self._is_racing = False
+
+    def _watch(self) -> None:
+        name = str(self._app.settings["story"])
+        if any(entry.name == name for entry in self._app.saves.get_entries()):
+            self._app.open_run(Source("save", name))
+        else:
+            self._remember("story", "")
+            raise ChainroomError(f"The save “{name}” is gone, so the tour goes on with this run.")
+
+    def leave(self) -> None:
+        """End the tour for good, with a running clock and a whole network."""
+        app = self._app
+        session = app.run_shown
+        step = self._step
+        self._remember("tour", "over")
+        self.scene = None
+        if self._held is session:
+            session.is_playing = True
+        message = "You have left the tour."
+        if step in (Step.PAY_AGAIN, Step.AWAIT_BLOCK, Step.AWAIT_LEAD, Step.HEAL):
+            session.go_live()
+            if app.attempt(lambda: heal(session)):
+                message = "You have left the tour, and the network is whole again."
+        app.show_notice(message)
+        app.show()
+
+    def _remember(self, name: str, value: "Value") -> None:
+        """Change a setting. If it can't be stored, it still holds until the program ends."""
+        try:
+            self._app.settings.change(name, value)
+        except ChainroomError as error:
+            self._app.settings.override(name, value)
+            self._app.show_notice(f"The tour's progress was not saved: {error}", "warning")

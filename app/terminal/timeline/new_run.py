@@ -1,0 +1,168 @@
+"""The form for a new run, with scenario, protocol, seed and parameters.
+
+The current run continues until the new one starts, and is saved then.
+"""
+
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from typing import Final
+
+from msgspec.structs import replace
+from textual import on
+from textual.widgets import Input, Select
+
+from app.run.new_run import RunParameter, build_scenario, list_parameters, read_seed, set_protocol, warn_of_memory
+from app.run.payment import FAUCET_AMOUNT
+from app.run.protocols.presentation import find_presentation, rank_protocols
+from app.run.starting import DEFAULT_SCENARIO, Source, list_scenarios, read_shipped_scenario
+from app.terminal.shell.forms import Dialog, Field, Form, Values
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.views.network.consensus import parse_hash_rate
+from chain.errors import ChainroomError, InvalidScenario
+from chain.scenario import Scenario, get_consensus_parameters
+from chain.simulation.commands import RequestCoins
+
+DEFAULT: Final = "classroom"
+HASH_RATE: Final = "nodes.hash_rate_per_s"
+NODES: Final = "network.nodes"
+
+
+class NewRunScreen(Dialog):
+    """Start a run with a protocol and parameters of your choice."""
+
+    app: WalletProgram
+
+    def __init__(self, protocol: str = "") -> None:
+        """``protocol`` replaces that of the default scenario."""
+        simulation = self.app.run_shown.simulation
+        self._library = list_scenarios()
+        running = simulation.scenario
+        if not isinstance(running, Scenario) or running.name not in self._library:
+            running = read_shipped_scenario(DEFAULT)
+        self._scenario = _replace_protocol(read_shipped_scenario(DEFAULT_SCENARIO), protocol) if protocol else running
+        super().__init__(self._build_form(str(simulation.seed)))
+
+    def _build_form(self, seed: str) -> Form:
+        scenario = self._scenario
+        protocol = str(get_consensus_parameters(scenario).protocol)
+        luck = "It determines all randomness: the same seed gives the same run."
+        fields = [
+            _build_field(
+                RunParameter(
+                    key="scenario",
+                    label="scenario",
+                    value=scenario.name,
+                    help=scenario.title,
+                    allowed="",
+                    choices=tuple(self._library),
+                )
+            ),
+            _build_field(
+                RunParameter(
+                    key="protocol",
+                    label="protocol",
+                    value=protocol,
+                    help=find_presentation(protocol).suits[1],
+                    allowed="",
+                    choices=tuple(rank_protocols()),
+                )
+            ),
+            Field("seed", "seed", seed, note=luck, check=lambda values: read_seed(values["seed"])),
+            *(
+                _build_field(parameter, partial(_check, scenario, parameter.key))
+                for parameter in list_parameters(scenario)
+            ),
+        ]
+        lead = scenario.description or scenario.title
+        return Form(
+            title="New run", lead=lead, fields=fields, button="Begin", act=self._begin_run, key="ctrl+s", width=104
+        )
+
+    @on(Select.Changed, "#scenario, #protocol")
+    async def on_chosen(self, event: Select.Changed) -> None:
+        """Update the form for the selected scenario or protocol."""
+        values = self.form.read()
+        common = list[str]()
+        name = values["scenario"]
+        protocol = values["protocol"]
+        shipped = read_shipped_scenario(name)
+        if name != self._scenario.name:  # another protocol than the last scenario's was chosen by hand, and stays
+            if protocol == get_consensus_parameters(read_shipped_scenario(self._scenario.name)).protocol:
+                protocol = get_consensus_parameters(shipped).protocol
+        elif protocol == get_consensus_parameters(self._scenario).protocol:
+            return
+        else:
+            common = [
+                parameter.key
+                for parameter in list_parameters(self._scenario)
+                if parameter.key.startswith(("access.", "network."))
+            ]
+        self._scenario = _replace_protocol(shipped, protocol)
+        with suppress(ChainroomError):  # an invalid value is not kept
+            self._scenario = build_scenario(self._scenario, {key: values[key] for key in common})
+        await self.show(self._build_form(values["seed"]), instead=True, focus=str(event.select.id))
+
+    @on(Input.Changed)
+    def on_typed(self) -> None:
+        """Warn of runs that need very much memory."""
+        with suppress(ChainroomError):  # the form shows it
+            self.form.show_message(warn_of_memory(self._read_scenario(self.form.read())))
+
+    def _read_scenario(self, values: Values) -> Scenario:
+        typed = {
+            parameter.key: _read(parameter.key, values[parameter.key]) for parameter in list_parameters(self._scenario)
+        }
+        return build_scenario(self._scenario, typed)
+
+    def _begin_run(self, values: Values) -> None:
+        scenario = self._read_scenario(values)
+        seed = read_seed(values["seed"])
+        self.app.open_run(Source("scenario", self._scenario.name, scenario, seed, self._list_orders(scenario)))
+
+    def _list_orders(self, scenario: Scenario) -> tuple[RequestCoins, ...]:
+        """Ask the new network's faucet for coins if the user has some here, so that they can go on paying."""
+        account = self.app.wallets.account
+        if account is None or not self.app.payments.compute_account(account.address).balance.spendable:
+            return ()
+        return (RequestCoins(0, account.address, FAUCET_AMOUNT * scenario.ledger.gwei),)
+
+
+def _replace_protocol(scenario: Scenario, protocol: str) -> Scenario:
+    """Return the scenario with a protocol. If it is another one, the description says so."""
+    if protocol == get_consensus_parameters(scenario).protocol:
+        return scenario
+    text = f"“{scenario.title}” with another protocol: {find_presentation(protocol).title}."
+    return replace(set_protocol(scenario, protocol), description=text)
+
+
+def _check(scenario: Scenario, key: str, values: Values) -> None:
+    try:
+        build_scenario(scenario, {key: _read(key, values[key])})
+    except InvalidScenario as error:
+        if key != NODES or error.thing == NODES:
+            raise
+        raise ChainroomError(f"this scenario needs more nodes; for fewer, choose {DEFAULT}") from error
+
+
+def _read(key: str, text: str) -> str:
+    return str(parse_hash_rate(text)) if key == HASH_RATE else text
+
+
+def _show(parameter: RunParameter) -> str:
+    """Return a value as people write it: 1T instead of twelve zeros."""
+    units = {"T": "0" * 12, "G": "0" * 9, "M": "0" * 6} if parameter.key == HASH_RATE else {}
+    unit = next((unit for unit, zeros in units.items() if parameter.value.endswith(zeros)), "")
+    return parameter.value.removesuffix(units.get(unit, "")) + unit
+
+
+def _build_field(parameter: RunParameter, check: Callable[[Values], None] | None = None) -> Field:
+    choices = [(choice, choice) for choice in parameter.choices]
+    return Field(
+        parameter.key,
+        parameter.label,
+        _show(parameter),
+        note=parameter.help or parameter.allowed,
+        choices=choices,
+        check=check,
+    )

@@ -1,0 +1,302 @@
+"""Dialogs for saving and opening runs, for their futures, and for the theme."""
+
+import os
+from collections.abc import Sequence
+from contextlib import suppress
+from functools import partial
+
+from textual import on
+from textual.theme import BUILTIN_THEMES
+from textual.widgets import OptionList
+
+from app.base.commands import NOW_KEY
+from app.base.formatting import format_clock, format_span
+from app.base.models import Choice
+from app.base.storage.errors import ExistingFile
+from app.base.storage.file_names import has_suffix
+from app.base.storage.import_export import read_path, read_text
+from app.base.storage.saves import LAST, SUFFIX, check_name, is_left
+from app.run.attacks import describe_attack
+from app.run.branches import SUFFIX as FUTURE
+from app.run.branches import compare, find_parting
+from app.run.erasing import erase_save
+from app.run.last_run import find_own, is_continued, is_own
+from app.run.protocols.presentation import get_presentation
+from app.run.session import Session
+from app.run.sharing import is_line
+from app.run.starting import FILE, LIVE, build_choices, parse_choice, propose_name, save_session
+from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog
+from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
+from app.terminal.shell.keys_in_force import describe_way
+from app.terminal.timeline.protocol_comparison import name_protocol
+from app.terminal.timeline.switching import compare_protocols
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.program import WalletProgram
+from chain.errors import ChainroomError
+
+
+def ask_save(app: WalletProgram) -> None:
+    """Ask for a name and save the run."""
+    session = app.run_shown
+    lead = "The file replays the run exactly. It holds signed transactions and addresses, never a key."
+
+    def confirm(name: str | None) -> None:
+        if name:
+            app.show_notice(f"Saved as {name}. Press {describe_way(app, 'run.open')} to replay it.")
+
+    save = partial(save_session, app.saves, session)
+    where = f"Saves are kept in {app.saves.directory}."
+    app.push_screen(NameDialog("Save the run", f"{lead} {where}", propose_name(session), save, "Save"), confirm)
+
+
+class OpenDialog(ChoiceDialog):
+    """Select a scenario or saved run, or paste a shared moment or the path of a file."""
+
+    app: WalletProgram
+
+    def __init__(self) -> None:
+        own_buttons = (
+            FormButton("Delete", lambda _: self._ask_to_delete(), "f8", compact=True, tooltip="Delete this save."),
+            FormButton("Rename", lambda _: self._ask_for_name(), "f2", compact=True, tooltip="Rename this save."),
+        )
+        opener = FormButton("Open", self._get_key, compact=True, variant="primary", tooltip="Replay or continue it.")
+        self._own: dict[str, str] = {}
+        """The names of the user's saves, by the keys of their lines."""
+        choices = self._list_runs()
+        replayable = (choice.key for choice in choices if choice.is_possible and choice.key.startswith("save/"))
+        latest = next((key for key in replayable if key in self._own), "")
+        hint = "type to search, or paste a moment or a file's path"
+        super().__init__("Replay or open a run", choices, latest, hint=hint, others=[*own_buttons, opener])
+
+    def show_choices(self, choices: Sequence[Choice], current: str) -> None:
+        """List the runs. One that can't be read can be selected too, so that it can be deleted."""
+        super().show_choices([choice._replace(is_possible=True) for choice in choices], current)
+
+    def _list_runs(self) -> list[Choice]:
+        """Return the lines, without earlier states of runs that are listed or on screen."""
+        saves = self.app.saves
+        choices = build_choices(saves)
+        hidden = {f"{LIVE}/{LAST}"} if self.app.run_shown.saved is not None else set()
+        with suppress(ChainroomError):  # there may be no last run
+            last = saves.read(LAST)
+            left = [choice.key for choice in choices if choice.is_possible and is_left(choice.key)]
+            hidden |= {key for key in left if is_continued(saves, parse_choice(key).name, last)}
+        choices = [choice for choice in choices if choice.key not in hidden]
+        sources = {choice.key: parse_choice(choice.key) for choice in choices}
+        self._own = {
+            key: source.name
+            for key, source in sources.items()
+            if source.kind in (LIVE, "save") and saves.is_own(source.name)
+        }
+        following = [*choices[1:], Choice("", "")]
+        return [choice for choice, below in zip(choices, following, strict=True) if choice.key or below.key]
+
+    def _get_key(self, _: Values) -> str | None:
+        option = self._list.highlighted_option
+        return None if option is None else option.id
+
+    def _get_own_name(self) -> str:
+        """Return the name of the highlighted save. Raises Refused if the line isn't one of the user's saves."""
+        key = self._get_key({})
+        if key not in self._own:
+            raise Refused("Only your own runs can be renamed or deleted.")
+        return self._own[key]
+
+    @on(OptionList.OptionHighlighted)
+    def on_run_highlighted(self) -> None:
+        """Remove what was said about the line before."""
+        self.form.show_message("")
+
+    def _ask_for_name(self) -> None:
+        name = self._get_own_name()
+
+        def rename(new_name: str) -> None:
+            if new_name != name:
+                self._rename(name, check_name(new_name))
+
+        self.app.push_screen(NameDialog("Rename the run", "", name, rename, "Rename"))
+
+    def _rename(self, name: str, new_name: str) -> None:
+        try:
+            self.app.saves.rename(name, new_name)
+        except ExistingFile:
+            raise ExistingFile(f"A run named {new_name} already exists. Choose another name.") from None
+        self._follow_change(name, new_name)
+
+    def _ask_to_delete(self) -> None:
+        name = self._get_own_name()
+
+        def delete(_: Values) -> bool:
+            erase_save(self.app.saves, name)
+            self._follow_change(name, "")
+            return True
+
+        lead = f"“{name}” will be deleted for good. Your wallet and your other runs stay as they are."
+        self.app.push_screen(Dialog(Form("Delete the run?", lead, button="Delete", act=delete, variant="error")))
+
+    def _follow_change(self, name: str, new_name: str) -> None:
+        """Update the list and the open futures after a save was renamed, or deleted."""
+        for future in self.app.futures:
+            if future.name == name:
+                future.name = new_name
+        choices = self._list_runs()
+        self.show_choices(choices, next((key for key, own in self._own.items() if own == new_name), ""))
+
+    def find(self, text: str) -> list[Choice]:
+        """Return the matching runs, or the pasted moment, or what is in the file with this path."""
+        files = []
+        with suppress(ChainroomError):
+            if os.path.isfile(path := read_path(text)):
+                files = [Choice(f"{FILE}/{text.strip()}", "the run in this file", "It is replayed and verified.")]
+                if has_suffix(path.name, SUFFIX):
+                    return files
+                if has_suffix(path.name, ".txt") and is_line(content := read_text(text)):
+                    text = content
+        if is_line(text):
+            return [Choice(f"moment/{text.strip()}", "the moment you pasted", "It is recomputed and verified.")]
+        return [*super().find(text), *files]  # a word that is searched for may be a file's name by chance
+
+
+def ask_open(app: WalletProgram) -> None:
+    """Ask for a scenario or saved run and open it."""
+    app.push_screen(OpenDialog(), lambda key: _open(app, key) if key else None)
+
+
+def _open(app: WalletProgram, key: str) -> None:
+    if key == "new/":
+        app.action_page("timeline.new_run:NewRunScreen")
+    else:
+        app.open_run(parse_choice(key))
+
+
+def open_own(app: WalletProgram) -> None:
+    """Return to the user's own network after a lesson, attack or replay, or to the moment before an attack on it."""
+    session = app.run_shown
+    if not is_own(session):
+        app.open_run(find_own(app.saves, session))
+    elif attacked_us := describe_attack(app.world, session.cursor_us).since_us:
+        session.is_playing = False
+        session.seek(attacked_us - 1)
+        way = f"Press {describe_way(app, 'run.branch')} to continue from here, or {NOW_KEY} to return to now."
+        app.show_notice(f"This is your network before the attack. {way}")
+        app.show()
+    elif session.is_visit:
+        app.open_run(find_own(app.saves, session))
+    else:  # perhaps because of a first press that took its time
+        app.show_notice(f"You are in your own network. Press {describe_way(app, 'run.open')} to open another run.")
+
+
+def ask_theme(app: WalletProgram) -> None:
+    """Select a theme, with a live preview. Cancelling restores the old one."""
+    themes = {name: theme for name, theme in app.available_themes.items() if not name.startswith("ansi")}
+    names = sorted(themes, key=lambda name: (name in BUILTIN_THEMES, name))
+    choices = []
+    for name in names:
+        description = "dark" if themes[name].dark else "light"
+        if name in BUILTIN_THEMES:
+            description += ", from Textual"
+        choices.append(Choice(name, name, description))
+    app.push_screen(
+        ChoiceDialog("Theme", choices, app.theme, partial(app.apply_theme, is_kept=False)),
+        lambda name: app.apply_theme(name) if name else None,
+    )
+
+
+# Futures -----------------------------------------------------------------------------------------------------------
+
+
+MAX_SEARCHED = 1_000
+"""Maximum number of accounts compared."""
+
+
+def ask_future(app: WalletProgram) -> None:
+    """List the futures and the actions for each."""
+    if len(app.futures) < 2:
+        way = describe_way(app, "run.branch")
+        app.show_notice(f"There is only one future. To begin another, go back in time and press {way}.")
+        return
+    choices = [
+        Choice(str(index), _get_title(app, future), _describe(future)) for index, future in enumerate(app.futures)
+    ]
+    other = next(index for index, future in enumerate(app.futures) if future is not app.session)
+    dialog = ChoiceDialog("Futures", choices, str(other))
+    app.push_screen(dialog, lambda key: _ask_what(app, app.futures[int(key)]) if key else None)
+
+
+def _ask_what(app: WalletProgram, future: Session) -> None:
+    if future is app.session:
+        app.show_notice("This future is already on screen.")
+        return
+    others = [
+        FormButton("Delete", lambda _: "Delete", "x"),
+        FormButton("Rename", lambda _: "Rename", "n"),
+        FormButton("Compare", lambda _: "Compare", "c"),
+    ]
+    form = Form(
+        title=_get_title(app, future),
+        lead=_describe(future),
+        fields=(),
+        button="Go there",
+        act=lambda _: "Go there",
+        others=others,
+    )
+    app.push_screen(Dialog(form), lambda chosen: app.start(DEEDS[chosen], app, future) if chosen else None)
+
+
+async def _go(app: WalletProgram, future: Session) -> None:
+    await app.switch_future(future)
+
+
+def _forget(app: WalletProgram, future: Session) -> None:
+    """Remove a future and delete its save. Raises StorageError."""
+    if future.name:
+        erase_save(app.saves, future.name)
+    app.futures.remove(future)
+
+
+def _rename(app: WalletProgram, future: Session) -> None:
+    def rename(name: str) -> None:
+        app.saves.rename(future.name, name)
+        future.name = name
+
+    app.push_screen(NameDialog("Rename the future", "This also renames its save.", future.name, rename))
+
+
+async def _compare(app: WalletProgram, future: Session) -> None:
+    """Show where two futures diverge and how they differ."""
+    if future.simulation.world.consensus.name != app.world.consensus.name:
+        await compare_protocols(app, future)
+        return
+    one = app.run_shown
+    other = future
+    parting = find_parting(one, other)
+    lead = f"They diverge at {format_clock(parting.time_us)}. {parting.reason}".rstrip()
+    if ahead_us := abs(one.now_us - other.now_us):
+        late = _get_title(app, min(one, other, key=lambda session: session.now_us))
+        lead += f" To compare like with like, let {late} run for another {format_span(ahead_us)} first."
+    found = get_holders(app, one.simulation.world).search("", MAX_SEARCHED)
+    accounts = [(holder.name, address) for address, holder in found]
+    rows = [("", _get_title(app, one), _get_title(app, other)), *compare((one, other), accounts)]
+    text = "\n".join(f"{label[:20]:<20}  {left[:21]:>21}  {right[:21]:>21}" for label, left, right in rows)
+    app.push_screen(TextDialog("Two futures", lead, text, file_name="futures.txt"))
+
+
+DEEDS = {"Go there": _go, "Compare": _compare, "Rename": _rename, "Delete": _forget}
+
+
+def _get_title(app: WalletProgram, future: Session) -> str:
+    if future.replay is not None:
+        return "the recording"
+    protocols = [other.simulation.world.consensus.name for other in app.futures]
+    is_named = bool(future.name) and FUTURE not in future.name
+    if not is_named and protocols.count(future.simulation.world.consensus.name) == 1 < len(protocols):
+        scenario = future.simulation.scenario
+        return f"{scenario.title or scenario.name} under {name_protocol(future.simulation.world.consensus.name)}"
+    return future.name or ("on screen" if future is app.session else f"future {app.futures.index(future) + 1}")
+
+
+def _describe(future: Session) -> str:
+    world = future.simulation.world
+    began = f"began at {format_clock(future.began_us)} · " if future.began_us else ""
+    height = world.get_canonical().height
+    return f"{get_presentation(world).title} · {began}now {format_clock(future.now_us)} · block {height}"

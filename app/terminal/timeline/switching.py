@@ -1,0 +1,217 @@
+"""Replay the open run under another consensus protocol: the choice, the progress, and the comparison."""
+
+import asyncio
+import time
+from collections.abc import Generator, Sequence
+from functools import partial
+from typing import Final, TypeVar
+
+from msgspec.structs import replace
+from textual.widget import Widget
+from textual.widgets import Static
+
+from app.base.models import Choice
+from app.base.storage.errors import WalletLocked
+from app.run.new_run import set_protocol, warn_of_memory
+from app.run.payment_comparison import RunCourse, follow_payments
+from app.run.protocols.presentation import find_presentation, rank_protocols
+from app.run.session import Session
+from app.run.signing import sign
+from app.run.switching import ProtocolSwitch
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.shell.forms import Dialog, Form, FormButton
+from app.terminal.shell.keys_in_force import describe_way
+from app.terminal.timeline.follow import follow_transaction
+from app.terminal.timeline.protocol_comparison import CoursesPicture, name_protocol
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.manage import unlock
+from app.terminal.wallet_dialogs.program import WalletProgram
+from chain.errors import ChainroomError
+from chain.ledger.transaction import SignedTransaction
+from chain.scenario import Scenario
+from chain.simulation.simulation import Simulation
+
+T = TypeVar("T")
+TITLE: Final = "Replay under another consensus"
+SLICE_S: Final = 0.03
+"""Time for the replay between two turns of the interface."""
+PAUSE_S: Final = 0.003
+WHY_UNLOCK: Final = "Fees are higher there, so a payment of yours must be signed again with a higher fee cap."
+
+
+class _Cancelled(ChainroomError):
+    """The user closed the dialog that shows the progress."""
+
+
+def _check_own(app: WalletProgram) -> None:
+    """Raise ChainroomError if the run isn't the user's to change."""
+    session = app.run_shown
+    if session.is_lesson:
+        way = describe_way(app, "run.own")
+        raise ChainroomError(f"A lesson keeps its protocol. Press {way} to return to your own network first.")
+    if app.is_following or not isinstance(session.notes, str):
+        raise ChainroomError("Others share this run, so its protocol stays as it is.")
+
+
+def list_protocols(session: Session) -> list[Choice]:
+    """Return the protocols, those that can't be chosen marked with the reason."""
+    scenario = session.simulation.scenario
+    assert isinstance(scenario, Scenario)
+    choices = []
+    for protocol in rank_protocols():
+        presentation = find_presentation(protocol)
+        is_current = protocol == session.simulation.world.consensus.name
+        problem = "in use now" if is_current else _find_problem(scenario, protocol)
+        title = presentation.title
+        if presentation.short not in title:
+            title += f" ({presentation.short})"  # as a narrow header has it
+        choices.append(
+            Choice(protocol, title, problem or presentation.brief, not problem, detail=presentation.suits[1])
+        )
+    return choices
+
+
+def _find_problem(scenario: Scenario, protocol: str) -> str:
+    try:
+        return "This network is too large for it." if warn_of_memory(set_protocol(scenario, protocol)) else ""
+    except ChainroomError as error:
+        return str(error)
+
+
+async def ask_protocol(app: WalletProgram) -> None:
+    """Ask for a protocol, and replay the run under it."""
+    _check_own(app)
+    lead = (
+        "The same accounts, payments and faults, under another protocol. This run is kept, so you can compare the two."
+    )
+    protocol = await app.push_screen_wait(ChoiceDialog(TITLE, list_protocols(app.run_shown), lead=lead))
+    if protocol:
+        await replay_under(app, protocol)
+
+
+async def replay_under(app: WalletProgram, protocol: str) -> None:
+    """Replay the run under a protocol, continue there, and compare the two. The user can cancel."""
+    _check_own(app)
+    session = app.run_shown
+    was_playing = session.is_playing
+    session.is_playing = False
+    try:
+        try:
+            switch, courses = await _replay(app, protocol, can_sign=True)
+        except WalletLocked:
+            switch, courses = await _replay(app, protocol, can_sign=await unlock(app, WHY_UNLOCK))
+    except _Cancelled:
+        return
+    except ChainroomError as error:
+        raise ChainroomError(f"The run can't be replayed under {find_presentation(protocol).title}: {error}") from None
+    finally:
+        session.is_playing = was_playing
+    app.action_go(app.get_view_name())  # open pages show blocks of this run
+    other = Session(switch.simulation, session.speed, is_playing=False, parent=session)
+    other.bookmarks = list(session.bookmarks)
+    if session.own_from == 0:  # otherwise its position is unknown, since commands may have been left out
+        other.own_from = 0
+    other.go_live()
+    app.futures.append(other)
+    await app.switch_future(other)
+    try:
+        await _show_comparison(app, session, courses, switch.notes)
+    finally:
+        app.run_shown.is_playing = was_playing
+
+
+async def _replay(app: WalletProgram, protocol: str, *, can_sign: bool) -> tuple[ProtocolSwitch, list[RunCourse]]:
+    """Raises WalletLocked if a payment must be signed again, and _Cancelled."""
+    app.run_shown.settle()
+    original = app.run_shown.simulation.copy()  # a recording goes on being computed meanwhile
+    accounts = [account.address for account in app.wallets.get_all() if not account.is_watch_only]
+    switch = ProtocolSwitch(original, protocol, accounts, partial(_sign_again, app) if can_sign else None)
+
+    def work() -> Generator[str | None, None, list[RunCourse]]:
+        for _ in switch.iter_steps():
+            yield f"Replaying under {find_presentation(protocol).title} … {switch.percent} %"
+        return (yield from _follow_both(original, switch.simulation))
+
+    return switch, await _show_progress(app, work())
+
+
+def _sign_again(app: WalletProgram, signed: SignedTransaction, fee_cap: int) -> SignedTransaction | None:
+    """Return the same transaction with another fee cap, if one of the wallet's keys can sign it alone."""
+    account = app.wallets.get_account(signed.sender)
+    signer = None if account is None else app.wallets.get_signer(account)
+    if signer is None:
+        return None
+    key = app.wallets.get_key(signer).private_key
+    return sign(replace(signed.transaction, max_fee_per_gas=fee_cap), key.reveal())
+
+
+def _follow_both(*runs: Simulation) -> Generator[None, None, list[RunCourse]]:
+    courses = list[RunCourse]()
+    for run in runs:
+        courses.append((yield from follow_payments(run)))
+    return courses
+
+
+async def _show_progress(app: WalletProgram, work: Generator[str | None, None, T]) -> T:
+    """Do work in turns with the interface, and show the texts that it yields. Raises _Cancelled."""
+    line = Static("Following your payments …", classes="lead", markup=False)
+    dialog = Dialog(Form(TITLE, "", [line], way_back="esc cancel"))
+    await app.push_screen(dialog)
+    text = None
+    try:
+        while dialog in app.screen_stack:
+            end_s = time.perf_counter() + SLICE_S
+            while time.perf_counter() < end_s:
+                text = next(work) or text
+            if text is not None:
+                line.update(text)
+            await asyncio.sleep(PAUSE_S)
+    except StopIteration as done:
+        result: T = done.value
+        return result
+    finally:
+        dialog.dismiss()
+    raise _Cancelled("cancelled")
+
+
+async def compare_protocols(app: WalletProgram, other: Session) -> None:
+    """Compare the run on screen with a future under another protocol."""
+    for session in (other, app.run_shown):
+        session.settle()
+    runs = other.simulation.copy(), app.run_shown.simulation.copy()
+    try:
+        courses = await _show_progress(app, _follow_both(*runs))
+    except _Cancelled:
+        return
+    await _show_comparison(app, other, courses, notes=None)
+
+
+async def _show_comparison(
+    app: WalletProgram, other: Session, courses: Sequence[RunCourse], notes: Sequence[str] | None
+) -> None:
+    """Show both runs, and let the user choose one. ``notes`` is what the replay couldn't carry over."""
+    before, now = (name_protocol(course.protocol) for course in courses)
+    fields: list[Widget] = [CoursesPicture(courses, get_holders(app, app.world))]
+    lead = f"Both runs stay. Press {describe_way(app, 'run.futures')} to switch or compare later."
+    if notes is not None:
+        lead = "\n".join([lead, *(f"▲ {note}" for note in notes)]) if notes else f"Everything was carried over. {lead}"
+    others = [FormButton(f"Back to {before}", lambda _: "back")]
+    sent = [payment for payment in courses[-1].payments.values() if not payment.is_from_faucet]
+    if sent:
+        tooltip = f"Watch your latest payment under {now}."
+        others.insert(0, FormButton("Watch it", lambda _: "watch", "w", tooltip=tooltip))
+    form = Form(
+        title=f"{before} and {now}",
+        lead=lead,
+        fields=fields,
+        button=f"Go on with {now}",
+        act=lambda _: "stay",
+        others=others,
+        width=100,
+        way_back="esc close",
+    )
+    choice = await app.push_screen_wait(Dialog(form))
+    if choice == "back":
+        await app.switch_future(other)
+    elif choice == "watch":
+        follow_transaction(app, sent[-1].id)

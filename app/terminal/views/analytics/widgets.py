@@ -1,0 +1,320 @@
+"""The pictures of Analytics: the verdict, the tiles of the grades, the strip of blocks and the charts."""
+
+from dataclasses import dataclass
+from typing import Final, NamedTuple
+
+from textual.content import Content
+from textual.geometry import Size
+from textual.message import Message
+
+from app.base.formatting import plural
+from app.base.glyphs import ATTACK, RISING
+from app.base.models import Tone
+from app.base.text import clean, cut, set_in, wrap
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.charts import LineChart
+from app.terminal.widgets.keys import bind
+from app.views.analytics.readings import Readings
+from app.views.analytics.tables import draw_trend
+from app.views.analytics.verdict import (
+    TONES,
+    Finding,
+    NetworkVerdict,
+    describe_weakest,
+    format_roughly,
+    get_mark,
+    get_tone,
+)
+from chain.analytics.design import QUIET
+from chain.analytics.grades import Grade, get_letter
+from chain.consensus.block_tree import BlockRecord
+
+LETTERS: Final = {
+    "A": ("▄▀▀▀▄", "█▄▄▄█", "█   █"),
+    "B": ("█▀▀▀▄", "█▀▀▀▄", "█▄▄▄▀"),
+    "C": ("▄▀▀▀▀", "█    ", "▀▄▄▄▄"),
+    "D": ("█▀▀▀▄", "█   █", "█▄▄▄▀"),
+    "F": ("█▀▀▀▀", "█▀▀▀ ", "█    "),
+    "–": ("     ", " ▄▄▄ ", "     "),
+}
+MAX_TILES: Final = 4
+BLOCK_CELLS: Final = 3
+STRIP_TITLE: Final = "Newest blocks, by the expected payments that each included"
+
+
+class VerdictPanel(CanvasWidget, can_focus=True):
+    """The verdict and further findings. Enter opens the blocks of the selected one."""
+
+    BINDINGS = [
+        bind("up", "move(-1)", "table.up", "Choose the row above"),
+        bind("down", "move(1)", "table.down", "Choose the row below"),
+        bind("enter", "open", "table.open", "Open the selected row", show=True),
+    ]
+    verdict = NetworkVerdict(Finding("Reading the chain …"), "muted")
+    cursor = 0
+
+    @property
+    def findings(self) -> tuple[Finding, ...]:
+        """The findings for which there is room."""
+        return (self.verdict.main, *self.verdict.others)[: 3 if self.screen.has_class("-short") else 5]
+
+    def show(self, verdict: NetworkVerdict) -> None:
+        old_height = len(self._break_lines(self.size.width))
+        self.verdict = verdict
+        self.cursor = min(self.cursor, len(self.findings) - 1)
+        self.set_classes(f"-{verdict.tone}")
+        has_blocks = any(finding.blocks for finding in self.findings)
+        self.border_subtitle = Content("▸ enter or a click opens its blocks" if has_blocks else "")
+        self.refresh(layout=len(self._break_lines(self.size.width)) != old_height)
+
+    def _break_lines(self, width: int) -> list[tuple[int, str]]:
+        """Return the lines, each with the index of its finding. In a low window, further findings get one line each."""
+        lines = []
+        for index, finding in enumerate(self.findings):
+            mark = "▸ " if finding.blocks else "  "
+            limit = 1 if index and self.screen.has_class("-short") else 3
+            text = clean(finding.sentence, 400)
+            wrapped = wrap(
+                text, max(20, width - 2), initial_indent=mark, subsequent_indent="  ", max_lines=limit, placeholder=" …"
+            )
+            lines += [(index, line) for line in wrapped]
+        return lines
+
+    def get_content_height(self, container: Size, viewport: Size, width: int) -> int:
+        return len(self._break_lines(width))
+
+    def draw(self, canvas: Canvas) -> None:
+        for y, (index, line) in enumerate(self._break_lines(canvas.width)):
+            pen = "text" if index else "strong"
+            canvas.put(1, y, line, pen, index)
+            if self.has_focus and index == self.cursor and line.startswith("▸"):
+                canvas.paint(0, y, 3, "cursor")
+
+    def action_move(self, step: int) -> None:
+        """Select another finding. Below the last one comes the table."""
+        if self.cursor + step > len(self.findings) - 1:
+            self.screen.focus_next()
+        self.cursor = max(0, min(self.cursor + step, len(self.findings) - 1))
+        self.refresh()
+
+    def choose(self, entity: int) -> bool:
+        """Select a finding, which one click opens."""
+        self.cursor = entity
+        self.refresh()
+        return False
+
+    def action_open(self) -> None:
+        self.post_message(self.Opened())
+
+
+class GradeTiles(CanvasWidget):
+    """A tile for each of the first grades: its letter, a meter, a sparkline and its weakest part."""
+
+    readings: Readings | None = None
+
+    @dataclass
+    class GradeChosen(Message):
+        """The user clicked a tile."""
+
+        name: str
+
+    def show(self, readings: Readings) -> None:
+        self.readings = readings
+        self.redraw()
+
+    def draw(self, canvas: Canvas) -> None:
+        if self.readings is None:
+            return
+        grades = list(self.readings.grades.values())[:MAX_TILES]
+        if not self.readings.now["height"]:
+            canvas.put(2, canvas.height // 2, "Grades begin with the first block.", "muted")
+        for index, grade in enumerate(grades):
+            left = index * canvas.width // len(grades)
+            right = (index + 1) * canvas.width // len(grades)
+            _draw_tile(canvas, self.readings, grade, left=left, width=right - left)
+
+    def choose(self, entity: str) -> bool:
+        return self.post_message(self.GradeChosen(entity))
+
+
+def _draw_tile(canvas: Canvas, readings: Readings, grade: Grade, *, left: int, width: int) -> None:
+    tone = get_tone(grade)
+    inner = width - 2
+    canvas.put(left, 0, f"╭{set_in(clean(grade.name, inner - 2), inner, '─')}╮", tone)
+    for y in range(1, canvas.height - 1):
+        canvas.put(left, y, f"│{' ' * inner}│", tone)
+    canvas.put(left, canvas.height - 1, f"╰{set_in(grade.note, inner, '─') if grade.note else '─' * inner}╯", tone)
+    for y, row in enumerate(LETTERS[get_mark(grade)], 1):
+        canvas.put(left + 2, y, row, tone)
+    beside = left + 9
+    room = width - 11
+    label = f"{grade.points} of 100" if grade.note == QUIET else f"{grade.letter} {grade.points}"
+    canvas.put(beside, 1, label if len(label) <= room else str(grade.points), "strong")
+    canvas.put(beside, 2, "■" * room, "unfilled")
+    canvas.put(beside, 2, "■" * round(grade.points * room / 100), tone)
+    canvas.put(beside, 3, draw_trend(readings, grade.name, room), "muted")
+    news = readings.troubles.get(grade.name, grade)
+    for y, line in enumerate(_wrap_weakest(readings, news, width=inner - 2, rows=canvas.height - 5), 4):
+        canvas.put(left + 2, y, line, "muted" if grade.letter == "A" else "text")
+    for y in range(canvas.height):
+        canvas.paint(left, y, width, None, grade.name)
+
+
+def _wrap_weakest(readings: Readings, grade: Grade, *, width: int, rows: int) -> list[str]:
+    """Return the weakest part as a clause if that fits, otherwise in brief."""
+    if not grade.weakest:
+        return [cut("no weak part", width)]
+    lines = wrap(describe_weakest(readings, grade), width)
+    if len(lines) <= rows:
+        return lines
+    metric = readings.analysis.metrics[grade.weakest]
+    value = format_roughly(float(readings.now[grade.weakest]))
+    return [cut(metric.brief.format(value) or f"{value} {metric.unit}", width)][:rows]
+
+
+class BlockInclusion(NamedTuple):
+    """A block, with the payments that it included and those that it should have."""
+
+    block: BlockRecord
+    included: int
+    expected: int
+
+
+LEVELS: Final[tuple[tuple[float, str, Tone, str], ...]] = (
+    (0.9, "█", "good", "90 % or more"),
+    (0.5, "▄", "warning", "half or more"),
+    (0.0, "▁", "bad", "less"),
+)
+"""The least share of its expected payments that a block included, and its glyph, tone and legend."""
+
+
+class InclusionStrip(CanvasWidget, can_focus=True):
+    """The newest blocks, coloured by the share of the expected payments that each included. Each can be opened."""
+
+    BINDINGS = [
+        bind("left", "move(-1)", "blocks.left", "Choose the previous block"),
+        bind("right", "move(1)", "blocks.right", "Choose the next block"),
+        bind("up", "app.focus_previous", "table.up", "Choose the row above"),
+        bind("down", "app.focus_next", "table.down", "Choose the row below"),
+        bind("enter", "open", "blocks.open", "Open the selected block", show=True),
+    ]
+    blocks: tuple[BlockInclusion, ...] = ()
+    overdue = 0
+    """The number of blocks that have failed to come since the last one."""
+
+    _height: int | None = None
+    """Of the selected block. None follows the newest one."""
+    empty = "Reading the chain …"
+
+    def show(self, blocks: tuple[BlockInclusion, ...], overdue: int) -> None:
+        self.blocks = blocks
+        self.overdue = overdue
+        self.empty = "No block yet"
+        self._show_selection()
+
+    @property
+    def selected(self) -> BlockInclusion | None:
+        """The selected block or, once that has left the strip, the nearest one."""
+        shown, _ = self._fit(self.size.width)
+        height = self._height
+        if height is None:
+            return shown[-1] if shown else None
+        return min(shown, key=lambda inclusion: abs(inclusion.block.height - height), default=None)
+
+    def _fit(self, width: int) -> tuple[tuple[BlockInclusion, ...], int]:
+        """Return the blocks, and the number of overdue ones, for which there is room."""
+        room = (width - 1) // BLOCK_CELLS
+        gaps = min(self.overdue, room // 2)
+        return self.blocks[-max(1, room - gaps) :], gaps
+
+    def _show_selection(self) -> None:
+        title = STRIP_TITLE
+        if self.has_focus and (selected := self.selected):
+            expected = plural(selected.expected, "expected payment")
+            title = f"Block {selected.block.height} included {selected.included} of {expected}"
+        if title != self.border_title:  # setting it repaints the whole widget
+            self.border_title = Content(title)
+        self.redraw()
+
+    def watch_has_focus(self, has_focus: bool) -> None:
+        """Name the selected block only while the keys act on it."""
+        super().watch_has_focus(has_focus)
+        self._show_selection()
+
+    def on_mount(self) -> None:
+        self.border_title = Content(STRIP_TITLE)
+        colours = {"good": "$success", "warning": "$warning", "bad": "$error"}
+        legend = [Content.assemble((glyph, colours[tone]), f" {text}") for _, glyph, tone, text in LEVELS]
+        self.border_subtitle = Content("  ").join([*legend, Content("░ none expected"), Content(f"{ATTACK} no block")])
+
+    def draw(self, canvas: Canvas) -> None:
+        shown, gaps = self._fit(canvas.width)
+        selected = self.selected if self.has_focus else None
+        if not shown and not gaps:
+            canvas.put(1, 0, self.empty, "muted")
+        for index, inclusion in enumerate(shown):
+            _draw_block(canvas, inclusion, x=1 + index * BLOCK_CELLS)
+            if inclusion is selected:
+                canvas.put(index * BLOCK_CELLS, canvas.height - 1, "▸", "cursor")
+        for index in range(len(shown), len(shown) + gaps):
+            canvas.put(1 + index * BLOCK_CELLS, canvas.height - 1, ATTACK, "bad")
+
+    def action_move(self, step: int) -> None:
+        """Select the previous or the next block."""
+        if selected := self.selected:
+            self.choose(selected.block.height + step)
+
+    def choose(self, entity: int) -> bool:
+        """Select the block at a height, which one click opens."""
+        self._height = entity
+        self._show_selection()
+        return False
+
+    def action_open(self) -> None:
+        if self.selected:
+            self.post_message(self.Opened())
+
+
+def _draw_block(canvas: Canvas, inclusion: BlockInclusion, x: int) -> None:
+    glyph = "░"
+    tone: Tone = "muted"
+    if inclusion.expected:
+        share = inclusion.included / inclusion.expected
+        glyph, tone = next((glyph, tone) for least, glyph, tone, _ in LEVELS if share >= least)
+    for y in range(canvas.height):
+        cell = glyph
+        if inclusion.expected:  # the glyph of the legend, stretched over all rows
+            eighths = RISING.index(glyph) * canvas.height - 8 * (canvas.height - 1 - y)
+            cell = RISING[max(0, min(8, eighths))]
+        canvas.put(x, y, cell * (BLOCK_CELLS - 1), tone, inclusion.block.height)
+
+
+class HistoryChart(LineChart):
+    """A chart over time, with a mark for each fault or attack. That of grades has their letters on its axis."""
+
+    marks: tuple[float, ...] = ()
+    has_letters = False
+
+    def draw(self, canvas: Canvas) -> None:
+        super().draw(canvas)
+        axis = canvas.height - 2
+        xs = [x for line in self.series for x, _ in line.points]
+        if not xs or axis < 2 or "└" not in canvas.rows[axis]:
+            return
+        left = canvas.rows[axis].index("└")
+        if self.has_letters:
+            _draw_letters(canvas, left=left, axis=axis)
+        for mark in self.marks:
+            if min(xs) <= mark <= max(xs):
+                fraction = (mark - min(xs)) / (max(xs) - min(xs) or 1)
+                canvas.put(left + 1 + round(fraction * (canvas.width - left - 3)), axis, ATTACK, "attack")
+
+
+def _draw_letters(canvas: Canvas, *, left: int, axis: int) -> None:
+    """Write each letter beside the highest row of its range."""
+    previous = ""
+    for y in range(1, axis):
+        letter = get_letter(100 * (axis - y - 0.5) / (axis - 1))
+        if letter != previous:
+            canvas.put(max(0, left - 6), y, letter, TONES[letter])
+        previous = letter

@@ -1,0 +1,472 @@
+"""The contracts view: contracts deployed in this run and the library to deploy from.
+
+Lists are on the left; on the right are the selected contract's source, form, calls, events, storage and properties.
+A story has the whole page until the user turns to another panel or searches the library. Everything is read at the
+cursor. Transactions go through the wallet.
+"""
+
+from typing import Any, Final
+
+from textual import on, work
+from textual.app import ComposeResult
+from textual.containers import Vertical
+from textual.content import Content
+
+from app.base.commands import name_key
+from app.base.entities import Entity
+from app.base.models import Cell, Choice, Column, Explanation, Table
+from app.base.storage.file_names import has_suffix
+from app.base.syntax import detect_language
+from app.base.text import clean
+from app.run.address_holders import Holders
+from app.run.contracts import contracts as present
+from app.run.contracts.contracts import SOUGHT, Deployed, describe_source, get_library, read_notice
+from app.run.contracts.failures import LARGE_BLOCKS
+from app.run.contracts.own_contracts import NewContract, find_free_name, read_file_path, read_own, write_own
+from app.run.contracts.storage import build_storage_table
+from app.run.heads import get_canonical
+from app.run.session import Session
+from app.run.starting import read_shipped_scenario
+from app.terminal.shell.bindings import get_bindings
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.shell.panels import Panel, Panels
+from app.terminal.shell.view import View
+from app.terminal.views.contracts.compiler_notes import CompilerNotes
+from app.terminal.views.contracts.desk import ContractDesk
+from app.terminal.views.contracts.form import ContractForm
+from app.terminal.views.contracts.story import StoryPanel
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.keys import build_key_link
+from app.terminal.widgets.source_view import SourceView
+from app.terminal.widgets.virtual_table import VirtualTable
+from app.views.contracts.briefs import CONTRACT_BRIEFS
+from app.views.contracts.ether import WORKSHOP, is_first_network
+from app.views.contracts.linking import explain_missing, find_libraries, list_companions
+from app.views.contracts.reader import Story
+from app.views.contracts.stories import build_story, find_application, find_story
+from chain.contracts.artifact import Artifact
+from chain.contracts.library import get_codes
+from chain.errors import ChainroomError
+from chain.ledger.block_run import runs_code
+from chain.ledger.parameters import LedgerParameters
+from chain.ledger.state import State
+from chain.units import Address
+
+READ_CODES_S: Final = 2.0
+"""Delay before loading the shipped contracts' code, so that it doesn't slow the first paint."""
+LIBRARY_COLUMNS: Final = (Column("to deploy", 18, is_flexible=True), Column("", 11))
+LIBRARY_KEYS: Final = (("F search ", "F"), ("n new ", "n"), ("e edit a copy", "e"))
+PANELS: Final = ("story", "source", "use", "calls", "events", "storage", "about")
+TABLES: Final = ("calls", "events", "storage")
+LISTS: Final = build_key_link(f"{name_key('go.panel')} contracts and library", name_key("go.panel"))
+MOVED: Final = f"You are now in the network “{WORKSHOP}”, where one coin is 1 ether."
+NOT_DEPLOYED: Final = Story("Not deployed in this run. Read about it under About, or deploy it under Use.")
+OWN_CONTRACT: Final = Story("Your own contract. Call it under Use; its logs are under Events.")
+
+
+class ContractsView(Panels, View):
+    """The contracts of this run, the library, and the selected contract's functions."""
+
+    BINDINGS = get_bindings("contracts")
+    BESIDE = (0, 0)
+    FRAMES = 4
+    SCOPED_CSS = False  # the rules use the screen's size classes
+    DEFAULT_CSS = """
+    ContractsView { layout: horizontal; }
+    ContractsView #contracts-left { width: 40; height: 1fr; }
+    ContractsView #contracts-right { width: 1fr; height: 1fr; }
+    .-narrow ContractsView { layout: vertical; }
+    .-narrow ContractsView #form-args Horizontal, .-narrow ContractsView #form-title { margin-bottom: 0; }
+    .-narrow ContractsView #contracts-left { width: 1fr; height: 8; layout: horizontal; }
+    """
+
+    app: WalletProgram
+
+    def __init__(self, **options: Any) -> None:
+        super().__init__(**options)
+        self.library = get_library()
+        self.active = PANELS.index("source")
+        self._chosen_name = ""
+        """The contract selected in the library; empty if a deployed one is selected."""
+        self._address: Address | None = None
+        self._deployed: tuple[Deployed, ...] = ()
+        self._drafts = read_own(lambda text: self.app.show_notice(text, "error"))[1]
+        """Unfinished sources from the editor, by name."""
+        self._compiled: dict[str, NewContract] = {}
+        """What has been added since the program started, with the compiler's warnings."""
+        self._is_fresh = True
+        """Whether the user has yet to select a contract; until then, the run's first one is shown."""
+        self._has_lists = True
+        self._has_moved = False
+        """Whether Solidity has taken the user to the workshop. Whoever comes back wants to stay."""
+
+    def compose(self) -> ComposeResult:
+        with Vertical(id="contracts-left"):
+            yield VirtualTable(
+                present.DEPLOYED_COLUMNS,
+                id="contracts-deployed",
+                classes="panel",
+                empty="None yet. Deploy one from the library.",
+            )
+            yield VirtualTable(LIBRARY_COLUMNS, id="contracts-library", classes="panel")
+        with Vertical(id="contracts-right"):
+            yield CompilerNotes()
+            yield StoryPanel(id="panel-story", classes="panel")
+            yield SourceView(id="panel-source", classes="panel")
+            yield ContractDesk(self.library, id="panel-use", classes="panel")
+            for name in TABLES:
+                yield VirtualTable((), id=f"panel-{name}", classes="panel", empty="Not deployed in this run")
+            yield FieldList(id="panel-about", classes="panel")
+
+    def on_mount(self) -> None:
+        self._chosen_name = self.library.get_names()[0]
+        self.show_library()
+        self.set_timer(READ_CODES_S, get_codes)  # cached for the first contract page
+
+    def on_show(self) -> None:
+        """Redraw when the user returns from another view, where the reason of a refusal may have been mended."""
+        self.pace.reset()
+        self.query_one(ContractDesk).forget_refusal()
+
+    # What is shown ---------------------------------------------------------------------------------------------------
+
+    def get_deployed(self) -> Deployed | None:
+        """Return the selected contract of the run, or None if a library contract is selected."""
+        return next((contract for contract in self._deployed if contract.address == self._address), None)
+
+    def get_artifact(self) -> Artifact | None:
+        """Return the selected contract's artifact, if known."""
+        chosen = self.get_deployed()
+        if chosen is not None:
+            return chosen.artifact
+        return self.library.get(self._chosen_name) if self._chosen_name else None
+
+    def begin(self, session: Session) -> bool:
+        """Switch to another run. Show its story and return True if it has one."""
+        name = session.simulation.scenario.name
+        if name == WORKSHOP and self._address is None and self._panel != "use" and self._chosen_name in self._compiled:
+            self.pace.reset()  # the user has just been brought here with this contract
+            self.call_after_refresh(self._choose_to_deploy, self._chosen_name)
+            return True
+        if self._panel == "use" and self._address is None and name in (LARGE_BLOCKS, WORKSHOP):
+            self.pace.reset()  # what the user wants to deploy may fit here
+            self.query_one(ContractDesk).forget_refusal()
+            self.call_after_refresh(self.query_one(ContractDesk).enter)
+            return True
+        self._is_fresh = True
+        self._address = None
+        self.pace.reset()
+        self.show_panel("story" if session.has_story else "source")
+        return session.has_story
+
+    def show(self, session: Session) -> None:
+        """Update the lists and the panel to the cursor."""
+        world = session.simulation.world
+        if not self.pace.is_due(
+            session, self._address, self._chosen_name, self.active, self._has_lists, self.app.theme
+        ):
+            return
+        if self.is_new("gas limit", world.setup.ledger.gas_limit):
+            self.show_library(world.setup.ledger.gas_limit)
+        holders = get_holders(self.app, world)
+        state = world.ledger.state(get_canonical(world, session.cursor_us).hash)
+        before = {contract.address for contract in self._deployed}
+        self._deployed = present.list_deployed(world, session.cursor_us, self.library, holders)
+        rows = [present.build_deployed_row(contract, state, self.app.ledger) for contract in self._deployed]
+        table = self.query_one("#contracts-deployed", VirtualTable)
+        table.show(len(rows), rows.__getitem__)
+        table.border_title = f"In this run {len(rows)}"
+        table.border_subtitle = build_key_link("d debug", "d") if rows else ""
+        is_empty = not rows and self._panel != "story"  # a story's contracts will soon be there
+        self.query_one("#contracts-library").set_class(is_empty, "entry")
+        if self._is_fresh and self._deployed:
+            self._address = self._deployed[0].address
+            self._is_fresh = False
+        elif self._address is None:  # what the user has just deployed is ready to be called
+            own = {account.address for account in self.app.wallets.accounts}
+            new = [
+                contract
+                for contract in self._deployed
+                if contract.address not in before and contract.artifact is self.get_artifact()
+            ]
+            self._address = next(
+                (contract.address for contract in new if contract.interactions[0].signed.sender in own), None
+            )
+            if self._address is not None:
+                table.choose([contract.address for contract in self._deployed].index(self._address))
+        if self._address is not None and self.get_deployed() is None:
+            self._address = None
+            self._is_fresh = True  # the cursor is before its deployment
+            self._chosen_name = self._chosen_name or self.library.get_names()[0]
+        self._show_chosen(state, holders)
+        self.query_one("#contracts-left").display = self._has_lists
+
+    def show_library(self, gas_limit: int | None = None) -> None:
+        """List the contracts in the library, and mark those that don't fit into blocks of this size."""
+        names = self.library.get_names()
+        kinds = SOUGHT | dict.fromkeys(self.library.own, "yours")
+        rows = []
+        for name in names:
+            misfit = None if gas_limit is None else self.library.find_misfit(name, gas_limit)
+            mark = Cell(kinds.get(name, ""), "accent") if misfit is None else Cell(misfit.label, "warning")
+            rows.append((Cell(name.replace("_", " "), "text" if misfit is None else "muted"), mark))
+        table = self.query_one("#contracts-library", VirtualTable)
+        table.show(len(rows), rows.__getitem__)
+        table.border_title = f"Library {len(rows)} · enter to deploy"
+        table.border_subtitle = Content(" ").join(build_key_link(text, key) for text, key in LIBRARY_KEYS)
+
+    def _show_chosen(self, state: State, holders: Holders) -> None:
+        chosen = self.get_deployed()
+        artifact = self.get_artifact()
+        title = clean(chosen.name if chosen else f"{self._chosen_name.replace('_', ' ')} (not deployed)", 60)
+        self.query_one(f"#panel-{self._panel}").border_subtitle = title
+        compiled = next((new for new in self._compiled.values() if new.artifact is artifact), None)
+        self.query_one(CompilerNotes).show(compiled if self._panel == "source" else None)
+        if self._panel == "story":
+            self._show_story(chosen, holders)
+        elif self._panel == "source":
+            warnings = compiled.warnings if compiled else ()
+            lines = frozenset(warning.line for warning in warnings if warning.line and not warning.file)
+            self.query_one(SourceView).show(artifact.source if artifact else "", problems=lines)
+        elif self._panel == "use":
+            libraries = find_libraries(artifact, self.library.own, self._deployed) if artifact else {}
+            self.query_one(ContractDesk).show_contract(chosen, artifact, libraries)
+        elif chosen is not None:
+            self._show_run_panel(chosen, state, holders)
+        else:
+            for name in TABLES:
+                self.query_one(f"#panel-{name}", VirtualTable).show(0)
+            self.query_one("#panel-about", FieldList).show(present.build_notice(artifact.source if artifact else ""))
+
+    def _show_run_panel(self, chosen: Deployed, state: State, holders: Holders) -> None:
+        if self._panel == "about":
+            self.query_one("#panel-about", FieldList).show(present.build_contract_fields(chosen, state, holders))
+            return
+        table: Table[Any]
+        if self._panel == "calls":
+            table = present.build_call_table(chosen, holders)
+        elif self._panel == "events":
+            table = present.build_event_table(chosen, holders)
+        else:
+            table, is_unfinished = build_storage_table(self.app.world, chosen, state, holders)
+            if is_unfinished:
+                self.pace.reset()  # the next frame resolves more names
+        self.query_one(f"#panel-{self._panel}", VirtualTable).show_table(table)
+
+    def _show_story(self, chosen: Deployed | None, holders: Holders) -> None:
+        """Show the selected contract's story, or else the run's. It fills the page unless the user is in the lists."""
+        session = self.app.run_shown
+        simulation = session.simulation
+        application = find_application(simulation, chosen.address) if chosen else None
+        story = None
+        if application is not None:
+            story = build_story(simulation, application, session.cursor_us, holders)
+        elif self._is_fresh or not session.has_applications:
+            story = find_story(simulation, session.cursor_us, holders)
+        panel = self.query_one(StoryPanel)
+        if story is None:
+            self._has_lists = True
+            panel.show(OWN_CONTRACT if chosen else NOT_DEPLOYED)
+        else:
+            panel.border_subtitle = Content(" · ").join([Content(story.title), *(() if self._has_lists else (LISTS,))])
+            panel.show(story)
+
+    @property
+    def _panel(self) -> str:
+        return PANELS[self.active]
+
+    def get_panels(self) -> list[Panel]:
+        """Return a contract's panels, which are shown one at a time, as tabs."""
+        return [Panel(self.query_one(f"#panel-{name}"), name.capitalize()) for name in PANELS]
+
+    def fold(self) -> None:
+        """Fill the visible panel."""
+        before = self._folded
+        super().fold()
+        if self._folded is not before:
+            self.pace.reset()  # new tabs take the place of the contract's name
+        self.show(self.app.run_shown)
+
+    def turn_to(self, index: int) -> None:
+        """Switch to one of the tabs. The lists make way for a story, and return with any other panel."""
+        self._has_lists = PANELS[index] != "story"
+        super().turn_to(index)
+
+    def show_panel(self, name: str) -> None:
+        """Switch to a panel by its name."""
+        self.active = PANELS.index(name)
+        self._has_lists = name != "story"
+        self.fold()
+
+    # Choosing --------------------------------------------------------------------------------------------------------
+
+    def choose(self, name: str = "", address: Address | None = None) -> None:
+        self._chosen_name = name
+        self._address = address
+        self._is_fresh = False
+        self.show(self.app.run_shown)
+
+    @on(VirtualTable.RowChosen, "#contracts-left VirtualTable")
+    @on(VirtualTable.RowOpened, "#contracts-left VirtualTable")
+    def on_contract_chosen(self, message: VirtualTable.RowChosen) -> None:
+        """Show a contract of the run or the library. Opening it goes to its form."""
+        if message.table.id == "contracts-library":
+            self.choose(self.library.get_names()[message.row])
+        elif message.row < len(self._deployed):
+            self.choose(address=self._deployed[message.row].address)
+        if isinstance(message, VirtualTable.RowOpened):
+            self.show_panel("use")
+            desk = self.query_one("#panel-use", ContractDesk)
+            desk.enter()
+            if desk.misfit is not None and desk.misfit.is_certain:
+                desk.offer_room()
+            elif desk.ether_warning and self._address is None:
+                desk.offer_ether()
+
+    @on(ContractForm.Left)
+    def on_form_left(self) -> None:
+        self.query_one("#contracts-deployed" if self._address else "#contracts-library").focus()
+
+    def get_subject(self) -> Entity | None:
+        """Return the selected contract of the run."""
+        return None if self._address is None else Entity("address", self._address)
+
+    def get_why(self) -> Explanation | None:
+        """Return what a contract of the library does, unless a line of the run is selected."""
+        artifact = self.get_artifact() if self._address is None else None
+        notice = read_notice(artifact.source) if artifact is not None else ""
+        return super().get_why() or (Explanation(self._chosen_name.replace("_", " "), text=notice) if notice else None)
+
+    def open_chosen(self) -> None:
+        """Debug the selected call, or open another line's entity. The lists on the left handle enter themselves."""
+        if self.query_one("#panel-calls").has_focus:
+            self.action_debug()
+        elif not self.query_one("#contracts-left").has_focus_within:
+            super().open_chosen()
+
+    # Actions ---------------------------------------------------------------------------------------------------------
+
+    def action_debug(self) -> None:
+        """Open the debugger on the selected call, or the latest."""
+        from app.terminal.views.contracts.debugger import DebuggerScreen
+
+        chosen = self.get_deployed()
+        if chosen is None or not chosen.interactions:
+            self.app.show_notice(
+                f"Select a contract of this run that has been called, then press {name_key('contracts.debug')}."
+            )
+            return
+        row = self.query_one("#panel-calls", VirtualTable).cursor if self._panel == "calls" else 0
+        interaction = chosen.interactions[max(0, len(chosen.interactions) - 1 - row)]
+        if not runs_code(interaction.signed.transaction):
+            self.app.show_notice("No code ran in that transaction.")
+            return
+        self.app.push_screen(DebuggerScreen(interaction.block, interaction.position, self.library))
+
+    def action_search(self) -> None:
+        """Search the library by name and description."""
+        choices = []
+        for name in self.library.get_names():
+            title = f"{name.replace('_', ' ')} {SOUGHT.get(name, '')}"
+            sentence = describe_source(self.library.get_source(name))
+            choices.append(Choice(name, title, CONTRACT_BRIEFS.get(name, sentence), detail=sentence))
+        self.app.push_screen(
+            ChoiceDialog("Library", choices), lambda name: self._choose_to_deploy(name) if name else None
+        )
+
+    def _choose_to_deploy(self, name: str) -> None:
+        """Select a contract in the library, so that enter opens its form."""
+        table = self.query_one("#contracts-library", VirtualTable)
+        table.choose(self.library.get_names().index(name))
+        self._has_lists = True
+        self.choose(name)
+        table.focus()
+
+    def action_new(self) -> None:
+        """Write a new contract, or continue the draft."""
+        self._edit(find_free_name("my_contract", self.library.own.keys()), None)
+
+    def action_edit(self) -> None:
+        """Edit a copy of the source. What has been compiled here before is replaced."""
+        artifact = self.get_artifact()
+        if artifact is None or not artifact.source:
+            self.action_new()
+            return
+        own = self.library.own
+        if detect_language(artifact.source) == "Solidity":
+            name = artifact.name
+        else:
+            name = f"my_{artifact.name.removeprefix('my_')}" if artifact.name.isidentifier() else "my_contract"
+        self._edit(name if own.get(name) is artifact else find_free_name(name, own.keys()), artifact)
+
+    @work(exclusive=True, group="contracts-edit")
+    async def _edit(self, name: str, original: Artifact | None) -> None:
+        """Edit a source. A compiled contract goes to the library; an unfinished one is kept as a draft."""
+        from app.terminal.views.contracts.editor import ContractEditor
+        from app.views.contracts.solidity.sources import SourceOrigin
+
+        def keep(text: str) -> None:
+            self._drafts[name] = text
+            self._keep("drafts", name, text)
+
+        source = self._drafts.get(name) or (original.source if original else "")
+        origin = SourceOrigin()
+        if original is not None and has_suffix(original.path, ".sol"):
+            origin = SourceOrigin(read_file_path(name), original.path, dict(original.imports))
+        replaced = self.library.own.get(name)
+        companions = list_companions(replaced, list(self.library.own.values())) if replaced else ()
+        others = self.library.own.keys() - {name, *(companion.name for companion in companions)}
+        edited = await self.app.push_screen_wait(
+            ContractEditor(source, name, keep, others, origin, ledger=self._get_target())
+        )
+        if isinstance(edited, NewContract):
+            self._drafts.pop(name, None)
+            self._keep("drafts", name, None)
+            self._take(edited)
+
+    def _keep(self, table: str, name: str, value: dict[str, Any] | str | None) -> None:
+        try:
+            write_own(table, name, value)
+        except ChainroomError as error:
+            self.app.show_notice(f"{name} was not saved and will be lost when chainroom closes: {error}", "warning")
+
+    @work(exclusive=True, group="contracts-edit")
+    async def action_load(self) -> None:
+        """Open a source file, or a contract compiled elsewhere."""
+        from app.terminal.views.contracts.editor import ArtifactDialog
+
+        opened = await self.app.push_screen_wait(ArtifactDialog(self._get_target()))
+        if opened is not None:
+            self._take(opened)
+
+    def _would_move(self) -> bool:
+        """Return whether a contract in Solidity takes the user to the workshop."""
+        return not self._has_moved and not self._deployed and is_first_network(self.app.run_shown)
+
+    def _get_target(self) -> LedgerParameters:
+        """Return the ledger to compile Solidity for."""
+        return read_shipped_scenario(WORKSHOP).ledger if self._would_move() else self.app.ledger
+
+    def _take(self, new: NewContract) -> None:
+        if has_suffix(new.artifact.path, ".sol") and self._would_move():
+            self._has_moved = True
+            self.query_one(ContractDesk).visit(WORKSHOP)
+            new = new._replace(notes=(MOVED, *new.notes))
+        name = new.artifact.name
+        for artifact in (*new.companions, new.artifact):
+            self.library.add(artifact)
+            self._keep("artifacts", artifact.name, artifact.to_json())
+        if new.file is not None or read_file_path(name) is not None:
+            self._keep("files", name, None if new.file is None else str(new.file))
+        self._compiled[name] = new
+        if new.notes or new.warnings:
+            self.show_panel("source")
+        self.show_library(self.app.ledger.gas_limit)
+        self._choose_to_deploy(name)
+        found = find_libraries(new.artifact, self.library.own, self._deployed)
+        self.app.show_notice(
+            explain_missing(new.artifact, self.library.own, found)
+            or f"{name} is in the library. Press Enter, then choose “Sign and send” to deploy it."
+        )

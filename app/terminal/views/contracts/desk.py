@@ -1,0 +1,339 @@
+"""The selected contract's form: call view functions, dry-run transactions, and send them through the wallet.
+
+View functions are free and run on the state at the cursor. Transactions are first tried on the state of the wallet's
+node; one that would fail is explained and not sent. Contract code can run long, so it takes turns with the interface.
+"""
+
+import re
+from collections.abc import Iterable, Mapping
+from functools import partial
+from typing import Any
+
+from msgspec.json import encode as encode_json
+from textual import work
+from textual.widgets import Input
+
+from app.base.commands import name_keys
+from app.base.formatting import format_coins, format_count, format_ethereum_fee
+from app.base.models import Choice, Tone
+from app.base.storage.accounts import WalletAccount
+from app.base.storage.file_names import has_suffix
+from app.base.text import clean
+from app.run.address_holders import Holders
+from app.run.advice import get_advice
+from app.run.contracts.calls import (
+    DryRun,
+    build_call,
+    build_create,
+    build_query,
+    counts_coins,
+    is_amount,
+    list_functions,
+    read_result,
+    trace_unsent,
+    try_action,
+)
+from app.run.contracts.contracts import ContractLibrary, Deployed, describe_log
+from app.run.contracts.debugger import Debugger
+from app.run.contracts.deployment_size import Misfit, find_misfit
+from app.run.contracts.failures import LARGE_BLOCKS
+from app.run.contracts.values import UNITS, Resolve, format_value, join_fields, parse_payment, parse_value
+from app.run.engine_thread import run_in_turns
+from app.run.heads import get_canonical
+from app.run.payment import FAUCET_AMOUNT
+from app.run.session import PAST
+from app.run.signing import open_state
+from app.run.starting import Source, read_shipped_scenario
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.views.contracts.form import CallRequest, ContractForm, list_fields
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.pay import review_and_send
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.views.contracts.console_log import list_logs, read_log
+from app.views.contracts.ether import WORKSHOP, explain_ether
+from app.views.contracts.linking import explain_missing, list_products
+from chain.contracts.abi import Abi, Function, Parameter
+from chain.contracts.artifact import Artifact
+from chain.errors import ChainroomError, InvalidInput
+from chain.ledger.actions import Call, Create
+from chain.ledger.parameters import LedgerParameters
+from chain.simulation.commands import PublishContract, RequestCoins
+from chain.units import COIN_DECIMALS, SECOND, Address, NodeId
+
+NO_ACCOUNT = (
+    f"A call needs an account to sign and pay for it. To get one, press {name_keys('go.wallet', 'wallet.faucet')}."
+)
+MAX_EVENTS: int = 8
+"""Maximum number of events to list for a dry run."""
+MAX_PRINTED: int = 100
+MOMENT = re.compile(r"(deadline|end|expires|until|ready)_s$")
+"""Names of arguments that are timestamps in seconds, not durations."""
+
+
+class ContractDesk(ContractForm):
+    """The functions of the selected contract: fill one in, try it, then send it."""
+
+    app: WalletProgram
+
+    def __init__(self, library: ContractLibrary, **options: Any) -> None:
+        super().__init__(**options)
+        self._library = library
+        self._artifact: Artifact | None = None
+        self._contract: Address | None = None
+        """The deployed contract; None for a library contract."""
+        self._links: Mapping[str, Address] = {}
+        """The addresses of the external libraries that the contract needs, as far as they are deployed."""
+        self.misfit: Misfit | None = None
+        """Why the library contract doesn't fit into this run's blocks."""
+        self._tried: Debugger | None = None
+        self.ether_warning = ""
+        """Why the source's amounts in ether don't suit this run."""
+
+    def show_contract(self, chosen: Deployed | None, artifact: Artifact | None, links: Mapping[str, Address]) -> None:
+        """Show the functions of a deployed contract, or the constructor of a library contract."""
+        self._artifact = artifact
+        self._links = links
+        self._contract = chosen.address if chosen is not None else None
+        functions: tuple[Function, ...]
+        if artifact is None:
+            functions = ()
+        elif chosen:
+            functions = list_functions(artifact)
+        else:
+            functions = (artifact.abi.constructor,)
+        self.show(functions, self._contract)
+        solidity = artifact.source if artifact is not None and has_suffix(artifact.path, ".sol") else ""
+        self.ether_warning = explain_ether(solidity, self.app.ledger)
+        self.misfit = None
+        if artifact is not None and chosen is None:
+            self.misfit = find_misfit(artifact.bytecode, artifact.runtime, self.app.ledger.gas_limit)
+        self.show_hindrance()
+
+    def find_hindrance(self) -> str:
+        """Return why no transaction can be sent from this form, whatever is typed. Asking is always possible."""
+        if self.misfit is not None:
+            return self.misfit.reason
+        if missing := self._explain_missing_library():
+            return missing
+        request = self.get_request()
+        if request is None or request.function.reads_only:
+            return ""
+        account = self.app.wallets.account
+        if account is None:
+            return NO_ACCOUNT
+        payments = self.app.payments
+        return payments.find_hindrance(account) or payments.find_obstacle(account) or self.ether_warning
+
+    def _explain_missing_library(self) -> str:
+        if self._artifact is None or self._contract is not None:
+            return ""
+        return explain_missing(self._artifact, self._library.own, self._links)
+
+    def _get_holders(self) -> Holders:
+        return get_holders(self.app, self.app.world)
+
+    def _parse(self, request: CallRequest) -> tuple[tuple[Any, ...], int]:
+        """Return arguments and value. Raises ChainroomError naming the invalid one."""
+        find = self._get_holders().find
+        pairs = zip(list_fields(request.function), request.texts, strict=True)
+        values = (_parse_argument(field, text, self.app.ledger, find) for field, text in pairs)
+        arguments = tuple(join_fields(parameter.type, values) for parameter in request.function.inputs)
+        return arguments, parse_payment(request.value, self.app.ledger)
+
+    def _report(self, lines: Iterable[str], tone: Tone, tried: Debugger | None) -> None:
+        """Show the outcome of a call with what it printed, and offer to step through it."""
+        outcome, *details = lines
+        logs = list_logs(tried.trace) if tried else []
+        describe = self._get_holders().describe
+        printed = [f"console: {clean(read_log(call.data, describe), 300)}" for call in logs[:MAX_PRINTED]]
+        if tried and logs and (len(logs) > MAX_PRINTED or tried.trace.truncated):
+            printed.append("Later lines of the console are not shown.")
+        self.answer("\n".join([outcome, *printed, *details]), tone)
+        self._tried = tried
+        self.query_one("#form-debug").display = tried is not None
+
+    def act(self, way: str) -> None:
+        """Call, dry-run or send the function with what is typed, or step through the latest of these."""
+        request = self.get_request()
+        if way == "debug":
+            from app.terminal.views.contracts.debugger import DebuggerScreen
+
+            self.app.push_screen(DebuggerScreen(None, 0, self._library, self._tried))
+        elif request is not None:
+            {"ask": self._ask, "try": self._try_out, "send": self._send}[way](request)
+
+    # Asking ----------------------------------------------------------------------------------------------------------
+
+    @work(exclusive=True, group="contracts-try")
+    async def _ask(self, request: CallRequest) -> None:
+        """Call a view function on the state at the cursor."""
+        artifact = self._artifact
+        contract = self._contract
+        session = self.app.run_shown
+        function = request.function
+        if artifact is None or contract is None:
+            return
+        account = self.app.wallets.account
+        sender = account.address if account is not None else None
+        tried = None
+        try:
+            arguments, _ = self._parse(request)
+            host, context = open_state(session.simulation, NodeId(0), session.cursor_us)
+            query = build_query(contract, function, arguments, sender)
+            tried = await run_in_turns(partial(trace_unsent, host, context, query, self._library))
+            values = read_result(tried.trace.result, function, artifact.abi)
+        except ChainroomError as error:
+            self._report([str(error)], "bad", tried)
+            return
+        height = get_canonical(session.simulation.world, session.cursor_us).height
+        texts = self._describe_values(function, values) or ["nothing"]
+        self._report(["\n".join(texts), "", f"after block #{height}"], "good", tried)
+
+    def _describe_values(self, function: Function, values: tuple[Any, ...]) -> list[str]:
+        """Format a function's return values, with their names if there are several."""
+        describe = self._get_holders().describe
+        is_alone = len(values) == 1
+        texts = [
+            format_value(output.type, value, describe) for output, value in zip(function.outputs, values, strict=True)
+        ]
+        names = ["" if is_alone or not output.name else f"{output.name}  " for output in function.outputs]
+        return [name + text for name, text in zip(names, texts, strict=True)]
+
+    def get_value_hint(self) -> str:
+        return "0, or 1 ether, 5 gwei" if self.app.ledger.coin == UNITS["ether"] else "0"
+
+    def get_hint(self, parameter: Parameter) -> str:
+        """Return the placeholder for an argument, with the unit of coins and the chain's current time."""
+        if is_amount(parameter) and self._artifact is not None and counts_coins(self._artifact.abi):
+            return "write 5 CR, not 5"
+        if not parameter.name.endswith("_s"):
+            return super().get_hint(parameter)
+        now_s = self.app.ledger.start_s + self.app.run_shown.cursor_us // SECOND
+        return f"in seconds; it is now {now_s}" if MOMENT.search(parameter.name) else "in seconds"
+
+    # Trying and sending ----------------------------------------------------------------------------------------------
+
+    @work(exclusive=True, group="contracts-try")
+    async def _try_out(self, request: CallRequest) -> None:
+        focused = self.screen.focused
+        has_succeeded = await self._try(request) is not None
+        is_in_field = isinstance(focused, Input) and focused is self.screen.focused
+        if is_in_field and (has_succeeded or self.app.wallets.account is None):
+            self.query_one("#form-send").focus()  # for enter, and for the keys that the answer names
+
+    @work(exclusive=True, group="contracts")
+    async def _send(self, request: CallRequest) -> None:
+        """Dry-run the call, then review, sign and send it. A call that would fail is not sent."""
+        tried = await self._try(request, "Not sent, because it would fail")
+        account = self.app.wallets.account
+        if tried is None or account is None:
+            return
+        action, trial = tried
+        note = f"gas limit {format_count(trial.gas_limit)}; unused gas is refunded"
+        try:
+            draft = self.app.payments.prepare(account, action, gas_limit=trial.gas_limit)
+            if await review_and_send(self.app, draft, note):
+                where = "in this run's list" if isinstance(action, Create) else "under Calls"
+                self.answer(f"Sent. It appears {where} once it is in a block.", "good")
+                own = next((artifact for artifact in self._library.own.values() if artifact is self._artifact), None)
+                if isinstance(action, Create) and own is not None:
+                    for artifact in (own, *list_products(own, self._library.own.values())):
+                        self.app.submit(PublishContract(self.app.payments.node, encode_json(artifact.to_json())))
+        except ChainroomError as error:
+            self.answer(str(error), "bad")
+
+    async def _try(self, request: CallRequest, failed: str = "It would fail") -> tuple[Create | Call, DryRun] | None:
+        """Show the result of a dry run, and return it if it succeeds. ``failed`` begins the message otherwise."""
+        artifact = self._artifact
+        contract = self._contract
+        session = self.app.run_shown
+        account = self.app.wallets.account
+        if artifact is None:
+            return None
+        missing = self._explain_missing_library()
+        if missing or account is None:
+            self.answer(missing or NO_ACCOUNT, "bad")
+            return None
+        try:
+            arguments, value = self._parse(request)
+            action = (
+                build_create(artifact.link(self._links), arguments, value)
+                if contract is None
+                else build_call(contract, request.function, arguments, value)
+            )
+            simulation = session.simulation
+            node = self.app.payments.node
+            at_us = session.cursor_us
+            work = partial(try_action, simulation, node, at_us, account, action, artifact.abi, self._library)
+            trial = await run_in_turns(work)
+        except ChainroomError as error:
+            self.answer(str(error), "bad")
+            return None
+        if trial.problem:
+            past = "" if session.is_live else PAST
+            outcome = f"{failed}: {trial.problem}\n{trial.location}".strip()
+            units = "" if self.ether_warning else explain_ether(request.value, self.app.ledger)
+            self._report(filter(None, (outcome, past or units or trial.advice)), "bad", trial.debugger)
+            if LARGE_BLOCKS in trial.advice:
+                self.offer_room()
+            return None
+        self._describe_success(trial, request, action, account, artifact.abi)
+        return action, trial
+
+    def offer_room(self) -> None:
+        """Offer to open a run with larger blocks, and coins to deploy the contract."""
+        self._offer_run(LARGE_BLOCKS, "The contract is too large for this run's blocks", "Its blocks have room")
+
+    def offer_ether(self) -> None:
+        """Offer to open a run whose coin is one ether."""
+        stay = Choice("stay", "stay here", "Prices in ether will be out of reach.")
+        self._offer_run(WORKSHOP, "In this run, 1 ether is a billion coins", "A coin is 1 ether", stay)
+
+    def _offer_run(self, scenario: str, title: str, merit: str, *others: Choice) -> None:
+        coins = "" if self.app.wallets.account is None else ", and the faucet sends you 100 coins there"
+        dialog = ChoiceDialog(title, [Choice("go", f"open {scenario}", f"{merit}{coins}."), *others])
+        self.app.push_screen(dialog, lambda key: self.visit(scenario) if key == "go" else None)
+
+    def visit(self, scenario: str) -> None:
+        """Open a new run, with coins for the selected account."""
+        account = self.app.wallets.account
+        amount = FAUCET_AMOUNT * read_shipped_scenario(scenario).ledger.gwei
+        orders = () if account is None else (RequestCoins(0, account.address, amount),)
+        self.app.open_run(Source("scenario", scenario, orders=orders, is_visit=True))
+
+    def _describe_success(
+        self, trial: DryRun, request: CallRequest, action: Create | Call, account: WalletAccount, abi: Abi
+    ) -> None:
+        """Show the effects of a call, and whether the account can pay for it."""
+        result = trial.result
+        assert result is not None
+        lines = [f"It would succeed with {format_count(result.gas_used)} gas (limit {format_count(trial.gas_limit)})."]
+        lines += [" ".join(describe_log(log, abi, self._get_holders())) for log in result.logs[:MAX_EVENTS]]
+        rows = self.app.contract_lookup.describe_call(action)
+        lines += [f"{label.strip()} {text}" for label, text, is_converted in rows if is_converted]
+        if isinstance(action, Call) and request.function.outputs and result.output:
+            values = request.function.decode_output(result.output)
+            lines.append(f"returns {', '.join(self._describe_values(request.function, values))}")
+        payments = self.app.payments
+        problem = "this account has no key here; select another in the wallet (3)"
+        if account.authority is not None:
+            draft = payments.prepare(account, action, gas_limit=trial.gas_limit)
+            fee, highest = (
+                format_coins(amount, self.app.ledger, COIN_DECIMALS)
+                for amount in (draft.choice.fee, draft.choice.max_fee)
+            )
+            lines.append(f"fee about {fee}, at most {highest}")
+            lines.append(f"on Ethereum {format_ethereum_fee(result.gas_used)}")
+            refusal = draft.problem
+            problem = f"{refusal.message}. {get_advice(refusal.rule)}" if refusal else payments.find_hindrance(account)
+        if problem:
+            lines.append(f"It cannot be sent: {problem}")
+        self._report(lines, "bad" if problem else "good", trial.debugger)
+
+
+def _parse_argument(parameter: Parameter, text: str, ledger: LedgerParameters, resolve: Resolve) -> Any:
+    try:
+        return parse_value(parameter.type, text, ledger, resolve)
+    except InvalidInput as error:
+        entity = f"{parameter.name}, {error.thing}" if parameter.name else error.thing
+        raise InvalidInput(entity, error.value, error.allowed) from None

@@ -1,0 +1,270 @@
+"""A contract's functions, with a typed form for the selected one.
+
+The form only posts requests: to call a view function, dry-run a transaction, or send it. Its subclass handles them.
+"""
+
+from collections import Counter
+from operator import is_
+from typing import Any, NamedTuple
+
+from textual import on
+from textual.app import ComposeResult
+from textual.containers import Horizontal, Vertical, VerticalScroll
+from textual.content import Content
+from textual.message import Message
+from textual.widgets import Button, Input, Label, OptionList, Static
+from textual.widgets.option_list import Option
+
+from app.base.commands import name_key
+from app.base.models import Tone
+from app.base.text import clean
+from app.run.contracts.values import get_placeholder, iter_fields, name_type
+from app.terminal.widgets.keys import bind
+from app.terminal.widgets.plain_input import PlainInput
+from chain.contracts.abi import Function, Parameter
+
+DEPLOY = "deploy"
+"""Label of the constructor in the list."""
+_VALUE_ID = "form-value"
+EMPTY = (
+    "The interface of this code is unknown. "
+    f"Press {name_key('contracts.load')} to open its compiled artifact (ABI and bytecode)."
+)
+
+
+class CallRequest(NamedTuple):
+    """The form's input."""
+
+    function: Function
+    texts: tuple[str, ...]
+    """One per field: see ``list_fields``."""
+    value: str
+    """Coins to send, as typed."""
+
+
+class ContractForm(Vertical):
+    """The functions of a contract: fill one in, try it, then send it."""
+
+    DEFAULT_CSS = """
+    ContractForm { layout: horizontal; }
+    ContractForm OptionList, ContractForm OptionList:focus {
+        width: 28%; max-width: 26; height: 1fr; border: none; padding: 0; background: transparent; text-wrap: nowrap;
+        text-overflow: ellipsis;
+    }
+    ContractForm VerticalScroll { width: 1fr; height: 1fr; padding: 0 1; }
+    ContractForm #form-args { height: auto; }
+    ContractForm #form-args Horizontal { height: 1; margin-bottom: 1; }
+    ContractForm #form-args Label {
+        width: 24; max-width: 60%; color: $muted; text-wrap: nowrap; text-overflow: ellipsis;
+    }
+    ContractForm Input { width: 1fr; height: 1; border: none; padding: 0 1; background: $panel; }
+    ContractForm Input:focus { background: $primary 25%; }
+    ContractForm #form-buttons { height: 1; margin-bottom: 1; }
+    ContractForm Button { height: 1; min-width: 7; width: auto; border: none; padding: 0 1; margin-right: 2; }
+    ContractForm #form-title { text-style: bold; height: auto; margin-bottom: 1; }
+    ContractForm #form-warning { display: none; height: auto; color: $warning; }
+    ContractForm #form-answer { height: auto; }
+    ContractForm #form-answer.-good { color: $success; }
+    ContractForm #form-answer.-bad { color: $error; }
+    ContractForm.-empty OptionList, ContractForm.-empty #form-buttons { display: none; }
+    """
+    BINDINGS = [
+        bind("escape", "leave", "form.leave", "Back to the list; your input is kept"),
+    ]
+
+    class Left(Message):
+        """The user left the form."""
+
+    def __init__(self, **options: Any) -> None:
+        super().__init__(**options)
+        self.functions: tuple[Function, ...] = ()
+        self._about: object = None
+        self._chosen: Function | None = None
+        self._typed: dict[Function, tuple[str, ...]] = {}
+
+    def compose(self) -> ComposeResult:
+        yield OptionList()
+        with VerticalScroll(can_focus=False):
+            yield Static(id="form-title", markup=False)
+            yield Static(id="form-warning", markup=False)
+            yield Vertical(id="form-args")
+            with Horizontal(id="form-buttons"):
+                yield Button("Ask", id="form-ask", compact=True)
+                yield Button("Try", id="form-try", compact=True)
+                yield Button("Sign and send …", id="form-send", compact=True, variant="primary")
+                yield Button("Step through", id="form-debug", compact=True)
+            yield Static(id="form-answer", markup=False)
+
+    def show(self, functions: tuple[Function, ...], subject: object = None) -> None:
+        """Show a contract's functions. The input is kept if they are the same as before; the answer is not."""
+        if subject != self._about:
+            self._about = subject
+            self.answer("")
+        if len(functions) == len(self.functions) and all(map(is_, functions, self.functions)):
+            return
+        self._keep()
+        self.functions = functions
+        self._chosen = None
+        names = Counter(function.name for function in functions)
+        options = self.query_one(OptionList)
+        options.clear_options()
+        options.add_options(
+            [Option(_name_function(function, names[function.name] > 1), str(n)) for n, function in enumerate(functions)]
+        )
+        self.set_class(not functions, "-empty")
+        if functions:
+            options.highlighted = 0
+        else:
+            self.query_one("#form-title", Static).update(EMPTY)
+            self.query_one("#form-args", Vertical).remove_children()
+
+    @on(OptionList.OptionHighlighted)
+    async def on_function_chosen(self, event: OptionList.OptionHighlighted) -> None:
+        if event.option_index < len(self.functions):  # the event may be about the previous contract
+            await self._choose(self.functions[event.option_index])
+
+    def enter(self) -> None:
+        """Focus the list of functions, or the fields if there is only one function."""
+        self.query_one(OptionList).focus()
+        if len(self.functions) == 1:
+            self.call_later(self.on_function_opened)  # in turn with the event that fills the form
+
+    @on(OptionList.OptionSelected)
+    async def on_function_opened(self) -> None:
+        """Focus the first field, which may still be missing."""
+        await self._choose(self.functions[self.query_one(OptionList).highlighted or 0])
+        next(widget for widget in self.query("#form-args Input, #form-buttons Button") if widget.display).focus()
+
+    async def _choose(self, function: Function) -> None:
+        if function is self._chosen:
+            return
+        self._keep()
+        self._chosen = function
+        typed = self._typed.get(function, ())
+        rows = [
+            _build_row(
+                parameter.name or f"argument {index + 1}",
+                name_type(parameter.type),
+                self.get_hint(parameter),
+                typed[index] if index < len(typed) else "",
+            )
+            for index, parameter in enumerate(list_fields(function))
+        ]
+        if function.mutability == "payable":
+            value = typed[-1] if len(typed) > len(rows) else ""
+            rows.append(
+                _build_row(
+                    name="coins to send",
+                    kind="value",
+                    placeholder=self.get_value_hint(),
+                    value=value,
+                    field_id=_VALUE_ID,
+                )
+            )
+        container = self.query_one("#form-args", Vertical)
+        await container.remove_children()
+        await container.mount(*rows)
+        self.query_one("#form-title", Static).update(describe_function(function))
+        self.query_one("#form-ask").display = function.reads_only
+        self.query_one("#form-try").display = self.query_one("#form-send").display = not function.reads_only
+        self.answer("")
+        self.show_hindrance()
+
+    def find_hindrance(self) -> str:
+        """Return why the selected function can't be sent, whatever is typed."""
+        return ""
+
+    def get_hint(self, parameter: Parameter) -> str:
+        """Return the placeholder for an argument."""
+        return get_placeholder(parameter.type, parameter.name)
+
+    def get_value_hint(self) -> str:
+        """Return the placeholder for the coins to send."""
+        return "0"
+
+    def _keep(self) -> None:
+        if self._chosen is not None:
+            self._typed[self._chosen] = tuple(field.value for field in self._get_inputs())
+
+    def _get_inputs(self) -> list[Input]:
+        return list(self.query("#form-args Input").results(Input))
+
+    def answer(self, text: str, tone: Tone = "text") -> None:
+        box = self.query_one("#form-answer", Static)
+        box.update("\n".join(clean(line, 400) for line in text.splitlines()))
+        box.set_class(tone == "good", "-good")
+        box.set_class(tone == "bad", "-bad")
+        self.query_one("#form-debug").display = False
+        if text:  # the fields can push it off a small screen
+            self.call_after_refresh(box.scroll_visible, animate=False)
+
+    def show_hindrance(self) -> None:
+        """Say above the fields why filling them in would be in vain."""
+        text = self.find_hindrance() if self.functions else ""
+        line = self.query_one("#form-warning", Static)
+        line.display = bool(text)
+        if text != str(line.content):
+            line.update(text)
+
+    def forget_refusal(self) -> None:
+        """Clear the answer if it is a refusal."""
+        if self.query_one("#form-answer").has_class("-bad"):
+            self.answer("")
+
+    def get_request(self) -> CallRequest | None:
+        """Return the form's input, or None if no function is selected."""
+        if self._chosen is None:
+            return None
+        fields = self._get_inputs()
+        value = next((field.value for field in fields if field.id == _VALUE_ID), "")
+        return CallRequest(self._chosen, tuple(field.value for field in fields if field.id != _VALUE_ID), value)
+
+    def act(self, way: str) -> None:
+        """Do what a button says: ``ask``, ``try``, ``send`` or ``debug``."""
+        raise NotImplementedError
+
+    @on(Button.Pressed)
+    def on_pressed(self, event: Button.Pressed) -> None:
+        self.act(str(event.button.id).removeprefix("form-"))
+
+    @on(Input.Submitted)
+    def on_submitted(self, event: Input.Submitted) -> None:
+        """Go to the next field or, from the last one, call or dry-run the function."""
+        fields = self._get_inputs()
+        index = fields.index(event.input)
+        if index + 1 < len(fields):
+            fields[index + 1].focus()
+        elif self._chosen is not None:
+            self.act("ask" if self._chosen.reads_only else "try")
+
+    def action_leave(self) -> None:
+        """Go from a field to the list, or from the list out of the form."""
+        options = self.query_one(OptionList)
+        if options.has_focus:
+            self.post_message(self.Left())
+        else:
+            options.focus()
+
+
+def list_fields(function: Function) -> list[Parameter]:
+    """Return a function's parameters, with the members of a struct in its place."""
+    return [Parameter(*field) for parameter in function.inputs for field in iter_fields(parameter.name, parameter.type)]
+
+
+def _name_function(function: Function, is_overloaded: bool = False) -> Content:
+    mark = "○" if function.reads_only else "●"
+    name = function.signature if is_overloaded else function.name
+    return Content(f"{mark} {clean(name or DEPLOY, 60)}")
+
+
+def describe_function(function: Function) -> str:
+    """Return a function's heading: parameters, return types and whether it costs gas."""
+    inputs = ", ".join(f"{parameter.name} {name_type(parameter.type)}".strip() for parameter in function.inputs)
+    outputs = ", ".join(name_type(output.type) for output in function.outputs)
+    cost = "free to call" if function.reads_only else "a transaction, which costs gas"
+    return clean(f"{function.name or DEPLOY}({inputs})" + (f" → {outputs}" if outputs else "") + f"   {cost}", 300)
+
+
+def _build_row(name: str, kind: str, placeholder: str, value: str, field_id: str | None = None) -> Horizontal:
+    label = Label(Content(clean(f"{name}  {kind}", 60)))
+    return Horizontal(label, PlainInput(value, placeholder=placeholder, id=field_id, compact=True))

@@ -1,0 +1,183 @@
+"""The panel for a story: a headline, numbers, charts, and a drawing or a figure.
+
+The drawing or figure spans the full width below the numbers. Charts appear only if there is room for them. The
+last row says what the chain can't know.
+"""
+
+from typing import Final
+
+from textual import events
+from textual.app import ComposeResult
+from textual.containers import Horizontal, Vertical
+from textual.reactive import reactive
+from textual.widgets import Static
+
+from app.base.models import Line
+from app.base.text import clean, wrap
+from app.terminal.figures.layout import import_painter
+from app.terminal.figures.view import FigureView
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.charts import LineChart
+from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.keys import bind
+from app.views.contracts.reader import Chart, Story
+
+MAX_CELLS: Final = 200
+
+
+class Drawing(CanvasWidget, can_focus=True):
+    """A text drawing."""
+
+    BINDINGS = [
+        bind("up", "scroll_lines(-1)", "drawing.up", "Scroll up"),
+        bind("down", "scroll_lines(1)", "drawing.down", "Scroll down"),
+        bind("pageup", "scroll_lines(-8)", "drawing.page-up", "Scroll up by a page"),
+        bind("pagedown", "scroll_lines(8)", "drawing.page-down", "Scroll down by a page"),
+    ]
+    lines: reactive[tuple[Line, ...]] = reactive(())
+    _top = 0
+
+    def show(self, lines: tuple[Line, ...]) -> None:
+        """Update the drawing and keep the scroll position."""
+        self.lines = lines
+
+    def draw(self, canvas: Canvas) -> None:
+        self._top = max(0, min(self._top, len(self.lines) - canvas.height))
+        for y, line in enumerate(self.lines[self._top : self._top + canvas.height]):
+            x = 1
+            for text, tone in line:
+                x = canvas.put(x, y, clean(text, MAX_CELLS), tone)
+        if self._top:
+            canvas.put(canvas.width - 1, 0, "↑", "accent")
+        if self._top + canvas.height < len(self.lines):
+            canvas.put(canvas.width - 1, canvas.height - 1, "↓", "accent")
+
+    def action_scroll_lines(self, step: int) -> None:
+        """Scroll. ``draw`` clamps the position."""
+        self._top += step
+        self.refresh()
+
+    def on_mouse_scroll_down(self) -> None:
+        self.action_scroll_lines(3)
+
+    def on_mouse_scroll_up(self) -> None:
+        self.action_scroll_lines(-3)
+
+
+MAX_CHARTS: Final = 2
+LEAST_NUMBERS: Final = 2
+"""Minimum rows of numbers beside a drawing."""
+ROWS_A_CHART: Final = 6
+"""Minimum height of a chart; shorter ones are hidden."""
+ROWS_A_WIDE_CHART: Final = 9
+"""Rows that must be left below all numbers for a single chart to move there."""
+LEAST_CELLS: Final = 70
+"""Minimum panel width for charts beside the numbers."""
+
+
+class StoryPanel(Vertical):
+    """A story: a headline, numbers, charts, and a drawing or a figure."""
+
+    DEFAULT_CSS = """
+    StoryPanel #story-headline { height: auto; max-height: 3; padding: 0 1; text-style: bold; color: $accent; }
+    StoryPanel Horizontal { height: 1fr; }
+    StoryPanel FieldList { width: 1fr; min-width: 45; max-width: 78; height: 1fr; }
+    StoryPanel #story-right { width: 1fr; height: 1fr; }
+    StoryPanel LineChart { height: 1fr; border-top: solid $line; border-title-color: $muted; }
+    StoryPanel Drawing { height: 1; border-top: solid $line; }
+    StoryPanel Drawing:focus { border-top: solid $primary; }
+    StoryPanel #story-caption { height: 1; padding: 0 1; color: $muted; }
+    StoryPanel #story-caveat { height: auto; padding: 0 1; color: $warning; }
+    StoryPanel.-stacked Horizontal { layout: vertical; }
+    StoryPanel.-plain #story-right { display: none; }
+    """
+    _story: Story | None = None
+    _value = 0
+    """Where the figure has been dragged to."""
+
+    def compose(self) -> ComposeResult:
+        yield Static(id="story-headline", markup=False)
+        with Horizontal():
+            yield FieldList(empty="No data yet")
+            with Vertical(id="story-right"):
+                for index in range(MAX_CHARTS):
+                    yield LineChart(id=f"story-chart-{index}")
+        yield Drawing(id="story-drawing")
+        yield FigureView(has_foot=False)
+        yield Static(id="story-caption", markup=False)
+        yield Static(id="story-caveat", markup=False)
+
+    def show(self, story: Story) -> None:
+        if story == self._story:
+            return
+        self._story = story
+        self.query_one("#story-headline", Static).update(clean(story.headline, 300))
+        caveat = self.query_one("#story-caveat", Static)
+        caveat.update(story.caveat)
+        caveat.display = bool(story.caveat)
+        self.query_one(FieldList).show(story.fields)
+        for index in range(MAX_CHARTS):
+            chart = self.query_one(f"#story-chart-{index}", LineChart)
+            if index < len(story.charts):
+                _show_chart(chart, story.charts[index])
+        self.query_one(Drawing).show(story.drawing)
+        self._show_figure()
+        self._divide()
+
+    def _show_figure(self) -> None:
+        figures = self._story.figures if self._story else ()
+        self._value = max(0, min(self._value, len(figures) - 1))
+        shown = figures[self._value : self._value + 1]
+        self.query_one(FigureView).show(shown)
+        self.query_one("#story-caption", Static).update(shown[0].sentence if shown else "")
+
+    def on_figure_view_touched(self, event: FigureView.Touched) -> None:
+        """Drag through the figures."""
+        event.stop()
+        self._value = int(event.value)
+        self._show_figure()
+
+    def on_resize(self, event: events.Resize) -> None:
+        self._divide()
+
+    def _divide(self) -> None:
+        """Divide the height between drawing or figure, numbers and charts."""
+        story = self._story
+        drawing = self.query_one(Drawing)
+        drawing.display = story is not None and bool(story.drawing)
+        figure = self.query_one(FigureView)
+        figure.display = self.query_one("#story-caption").display = story is not None and bool(story.figures)
+        if story is None:
+            return
+        rows = self.size.height - sum(self._count_rows(text) for text in (story.headline, story.caveat))
+        if drawing.display:
+            third = self.size.height // 3
+            others = third if story.charts else min(len(story.fields), third)
+            height = max(2, min(len(story.drawing) + 1, rows - max(others, LEAST_NUMBERS)))
+            drawing.styles.height = height
+            rows -= height
+        for first in story.figures[:1]:
+            needed = import_painter(first).count_rows(first, self.size.width)
+            spare = 0 if story.charts else rows - 1 - len(story.fields)
+            height = max(1, min(max(needed, spare), rows - 1 - LEAST_NUMBERS))
+            figure.styles.height = height
+            rows -= height + 1
+        charts = min(len(story.charts), rows // ROWS_A_CHART) if self.size.width >= LEAST_CELLS else 0
+        is_stacked = len(story.charts) == 1 and rows - len(story.fields) >= ROWS_A_WIDE_CHART
+        self.set_class(is_stacked, "-stacked")
+        self.query_one(FieldList).styles.height = len(story.fields) if is_stacked else None
+        self.set_class(charts == 0, "-plain")
+        for index, chart in enumerate(self.query(LineChart)):
+            chart.display = index < charts
+
+    def _count_rows(self, text: str) -> int:
+        return len(wrap(text, max(1, self.size.width - 2))) if text else 0
+
+
+def _show_chart(chart: LineChart, model: Chart) -> None:
+    chart.border_title = clean(model.title, 60)
+    chart.x_label = model.x_label
+    chart.y_label = model.unit
+    chart.y_range = model.y_range
+    chart.is_area = model.is_area
+    chart.show(model.series, model.markers)

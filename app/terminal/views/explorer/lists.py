@@ -1,0 +1,30 @@
+"""The choice of one of the explorer's lists."""
+
+from functools import partial
+from typing import Final
+
+from app.base.entities import Entity
+from app.base.models import Choice
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.shell.program import Program
+
+LISTS: Final = (
+    Choice("events", "Events", "everything that happened, newest first"),
+    Choice("rich", "Rich list", "all accounts, the richest first"),
+    Choice("stale", "Stale blocks", "the blocks that lost a fork"),
+    Choice("doubles", "Double spends", "same account, same nonce"),
+    Choice("contracts", "List of contracts", "the code on the chain"),
+    Choice("light", "Light client", "headers only, each of them checked"),
+    Choice("public", "Public chain", "where a hybrid network is anchored"),
+)
+
+
+def ask_list(app: Program) -> None:
+    """Ask which list to open."""
+    app.push_screen(ChoiceDialog("Lists", LISTS), partial(open_list, app))
+
+
+def open_list(app: Program, name: str | None) -> None:
+    """Open a list, if one was chosen."""
+    if name is not None:
+        app.open_entity(Entity("list", name.encode()))

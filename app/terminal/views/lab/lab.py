@@ -1,0 +1,411 @@
+"""The Lab: experiments with the run, and a comparison of its scenario under several protocols.
+
+``c`` starts a comparison of the selected protocols, and ``x`` stops it. The runs are computed in a thread, in slices of
+a few milliseconds, so that the interface stays responsive. They start from the beginning of the scenario with the same
+seed, and do not affect the run on screen.
+"""
+
+import asyncio
+import time
+import tomllib
+from collections.abc import Sequence
+from functools import cache
+from pathlib import Path
+from typing import Final
+
+from textual import events, getters, on
+from textual.actions import SkipAction
+from textual.app import ComposeResult
+from textual.containers import Horizontal, Vertical
+from textual.widgets import Button, Input, Static
+from textual.worker import Worker
+
+from app.base.background import run_beside
+from app.base.commands import name_key
+from app.base.crash_report import OUT_OF_MEMORY
+from app.base.models import Cell, Column, Explanation, Table
+from app.base.text import clean
+from app.run.protocols.presentation import find_presentation, rank_protocols
+from app.run.session import Session
+from app.run.starting import forget_chain
+from app.terminal.shell.bindings import CommandButtons, get_bindings
+from app.terminal.shell.dialogs import build_save_dialog
+from app.terminal.shell.panels import Pace, Panel, Panels
+from app.terminal.shell.view import View
+from app.terminal.widgets.charts import Histogram
+from app.terminal.widgets.gallery import Exhibit, Gallery
+from app.terminal.widgets.keys import bind
+from app.terminal.widgets.plain_input import PlainInput
+from app.terminal.widgets.virtual_table import VirtualTable
+from app.views.lab import scoreboard as present
+from app.views.lab.experiments import COMPARE, EXPERIMENTS, Experiment, summarize_scores
+from chain.errors import ChainroomError, InvalidInput, InvalidScenario
+from chain.lab.compare import Comparison
+from chain.scenario import Scenario
+from chain.units import DAY, TimeUs, parse_span
+
+SLICE_S: Final = 0.012
+"""Maximum duration of a slice, after which the interface gets its turn."""
+PAUSE_S: Final = 0.004
+SLICE_EVENTS: Final = 10
+DEFAULT_SPAN: Final = "30m"
+"""Proof of stake needs more than 20 minutes until its first blocks are final."""
+FIRST_CHOICE: Final = tuple(name for name in rank_protocols() if find_presentation(name).is_compared)
+HINT: Final = "enter: select · c: compare"
+
+
+class LabView(Panels, View):
+    """The protocols to compare on the left, the results on the right."""
+
+    BINDINGS = [
+        *get_bindings("lab"),
+        bind("escape", "leave_comparison", "lab.leave", "Go back to all experiments"),
+    ]
+    DEFAULT_CSS = """
+    LabView Horizontal { height: 1fr; width: 1fr; }
+    LabView.-comparing ExperimentMenu, LabView > Horizontal { display: none; }
+    LabView.-comparing > Horizontal { display: block; }
+    LabView #lab-choice { width: 34; }
+    LabView #lab-choice Static { height: auto; padding: 0 1; color: $foreground; }
+    LabView #lab-choice Input { height: 1; border: none; padding: 0 1; background: $panel; }
+    LabView #lab-choice VirtualTable { height: 10; }
+    LabView #lab-board { width: 1fr; }
+    LabView.-folded #lab-choice, LabView.-folded #lab-board { width: 1fr; }
+    """
+
+    _choice = getters.query_one("#lab-protocols", VirtualTable)
+    _board = getters.query_one("#lab-board", VirtualTable)
+    _chosen: Sequence[str] = FIRST_CHOICE
+    _comparison: Comparison | None = None
+    _worker: Worker[None] | None = None
+    _scores: Sequence[present.Score] = ()
+    _first = 0
+    _scenario = ""
+
+    def compose(self) -> ComposeResult:
+        """Lay out the experiments and the initially hidden comparison."""
+        yield ExperimentMenu()
+        with Horizontal():
+            with Vertical(id="lab-choice", classes="panel"):
+                yield VirtualTable((Column("protocol", 24, is_flexible=True),), id="lab-protocols")
+                yield Static("duration of each run", markup=False)
+                yield PlainInput(DEFAULT_SPAN, placeholder="20m, 2h, 1d", max_length=12, compact=True)
+                yield Static(id="lab-state", markup=False)
+                yield CommandButtons("lab")
+            yield VirtualTable((), id="lab-board", classes="panel")
+
+    def on_mount(self) -> None:
+        """Show the protocols."""
+        self._show_choice()
+        self._show_state()
+
+    def on_resize(self, event: events.Resize) -> None:
+        """Redraw the board after the layout, because the number of columns depends on its size."""
+        self.call_after_refresh(self._show_board)
+
+    # Display ---------------------------------------------------------------------------------------------------------
+
+    def show(self, session: Session) -> None:
+        """Update the progress of a comparison and the experiments."""
+        name = session.simulation.scenario.name
+        if name != self._scenario:
+            self._scenario = name
+            self.fold()
+        if self._worker is not None:
+            self._show_state()
+        if not self.has_class("-comparing"):
+            self.query_one(ExperimentMenu).show(session)
+
+    def _show_choice(self) -> None:
+        table = Table(
+            "", self._choice.columns, rank_protocols(), self._build_choice_row, explain=present.explain_protocol
+        )
+        self._choice.show_table(table)
+
+    def _build_choice_row(self, name: str) -> list[Cell]:
+        is_chosen = name in self._chosen
+        return [Cell(f"{'✓' if is_chosen else '○'} {present.name_protocol(name)}", "accent" if is_chosen else "text")]
+
+    def _show_state(self, problem: str = "") -> None:
+        comparison = self._comparison
+        state = self.query_one("#lab-state", Static)
+        if problem:
+            text = f"✗ {problem}"
+        elif comparison is not None and self._worker is not None:
+            percent = int(100 * comparison.get_progress())
+            count = len(comparison.protocols)
+            name = present.name_protocol(comparison.protocol)
+            text = f"◔ {percent} %  {name}, {min(len(comparison.scores) + 1, count)} of {count}"
+        elif self._scores:
+            text = f"✓ {len(self._scores)} compared · press {name_key('thing.why')} to explain a row"
+        else:
+            text = HINT
+        if state.content != text:
+            state.update(clean(text, 160))
+        self.query_one("#lab-compare", Button).disabled = self.is_comparing
+        self.query_one("#lab-stop", Button).disabled = not self.is_comparing
+
+    @property
+    def is_comparing(self) -> bool:
+        """Whether a comparison is running."""
+        return self._worker is not None
+
+    def _show_board(self) -> None:
+        self._first = min(self._first, self._count_positions() - 1)
+        self._board.show_table(present.build_board(self._scores, self._first, self._board.size.width))
+        self.fold()
+
+    def _count_positions(self) -> int:
+        """Return the number of scroll positions."""
+        return max(1, len(self._scores) - present.count_fitting(self._board.size.width) + 1)
+
+    def get_panels(self) -> list[Panel]:
+        """Return the selection and the scoreboard."""
+        board = f"Side by side · {self._scenario}" if self._scenario else "Side by side"
+        shown = len(self._board.columns) - 1
+        if len(self._scores) > shown:
+            board += f" · [ ] {self._first + 1}–{self._first + shown} of {len(self._scores)}"
+        return [Panel(self.query_one("#lab-choice"), "Compare"), Panel(self._board, board)]
+
+    # Actions ---------------------------------------------------------------------------------------------------------
+
+    @on(VirtualTable.RowChosen, "#lab-experiments")
+    def on_experiment_chosen(self) -> None:
+        """Show the selected experiment's latest result."""
+        self.app.show()
+
+    @on(VirtualTable.RowOpened, "#lab-experiments")
+    def on_experiment_opened(self, message: VirtualTable.RowOpened) -> None:
+        """Start an experiment."""
+        message.prevent_default()
+        self._start_experiment()
+
+    @on(Gallery.ExhibitChosen)
+    def on_sketch_chosen(self, message: Gallery.ExhibitChosen) -> None:
+        """Select the experiment of a picture."""
+        self.query_one("#lab-experiments", VirtualTable).choose(message.index)
+
+    @on(Gallery.Opened)
+    def on_sketch_opened(self, message: Gallery.Opened) -> None:
+        """Start the experiment of a picture."""
+        message.prevent_default()
+        self._start_experiment()
+
+    def _start_experiment(self) -> None:
+        if page := self.query_one(ExperimentMenu).chosen.page:
+            self.app.action_page(page)
+        else:
+            self._enter_comparison()
+
+    def _enter_comparison(self) -> None:
+        if not self.has_class("-comparing"):
+            self.add_class("-comparing")
+            self._choice.focus()
+            self.call_after_refresh(self._show_board)
+
+    def action_leave_comparison(self) -> None:
+        """Return to the experiments. A running comparison continues."""
+        if not self.has_class("-comparing"):
+            raise SkipAction
+        self.remove_class("-comparing")
+        self.query_one("#lab-experiments").focus()
+        self.app.show()
+
+    def on_hide(self) -> None:
+        """Show the experiments when the Lab is opened again."""
+        self.remove_class("-comparing")
+
+    @on(VirtualTable.RowOpened, "#lab-protocols")
+    def on_protocol_opened(self, message: VirtualTable.RowOpened) -> None:
+        """Select or deselect a protocol."""
+        message.prevent_default()
+        name = rank_protocols()[message.row]
+        self._chosen = [protocol for protocol in rank_protocols() if (protocol in self._chosen) != (protocol == name)]
+        self._show_choice()
+
+    @on(Input.Submitted)
+    def on_span_submitted(self) -> None:
+        """Start the comparison on Enter."""
+        self.action_compare()
+
+    def action_compare(self) -> None:
+        """Start a comparison of the selected protocols."""
+        self._enter_comparison()
+        session = self.app.run_shown
+        if self._worker is not None:
+            return
+        try:
+            until_us = read_span(self.query_one(Input).value)
+            scenario = session.simulation.scenario
+            if not isinstance(scenario, Scenario):
+                raise InvalidScenario("run", "this one", "a run created from a scenario")
+            if not self._chosen:
+                raise InvalidInput("protocols", "none", "one or more: select them with enter")
+        except ChainroomError as error:
+            self._show_state(str(error))
+            return
+        chosen = tuple(self._chosen)
+        seed = session.simulation.seed
+        self._worker = self.run_worker(
+            self._compare(forget_chain(scenario, seed), chosen, seed, until_us), exclusive=True
+        )
+        self._show_state()
+
+    async def _compare(self, scenario: Scenario, chosen: tuple[str, ...], seed: int, until_us: TimeUs) -> None:
+        """Run slice by slice in a thread, and show each result as soon as it is available."""
+        problem = ""
+        try:
+            comparison = await run_beside(Comparison, scenario, chosen, seed, until_us)
+            self._comparison = comparison
+            self._scores = []
+            shown = 0
+            while not await run_beside(run_slice, comparison):
+                if len(comparison.scores) > shown:
+                    shown = len(comparison.scores)
+                    self._take_scores(comparison)
+                await asyncio.sleep(PAUSE_S)
+            self._take_scores(comparison)
+        except ChainroomError as error:
+            problem = str(error)
+        except MemoryError:
+            problem = OUT_OF_MEMORY
+        finally:
+            self._worker = None
+        if not self.query("#lab-state"):  # the application is closing, and has removed the widgets
+            return
+        self._show_state(problem)
+        if not problem and self.has_class("-folded") and not self.active:
+            self.action_panel()
+        if not problem and self._choice.has_focus:
+            self._board.focus()  # where ? explains a row
+
+    def _take_scores(self, comparison: Comparison) -> None:
+        self._scores = list(comparison.scores)
+        self.app.run_shown.results[COMPARE] = summarize_scores(self._scores)
+        self._show_board()
+
+    def action_stop(self) -> None:
+        """Stop a comparison but keep its results."""
+        self._enter_comparison()
+        if self._worker is not None:
+            self._worker.cancel()
+            self._worker = None
+            self._show_state(f"stopped; press {name_key('lab.compare')} to begin again")
+
+    def action_export(self) -> None:
+        """Write the results to a file."""
+        if self._scores:
+            self.app.push_screen(build_save_dialog("comparison.csv", present.build_scores_csv(self._scores)))
+        else:
+            self.app.show_notice(f"There is nothing to save yet. Press {name_key('lab.compare')} to compare protocols.")
+
+    def action_turn(self, step: int) -> None:
+        """Scroll through the protocols in a small window."""
+        if self._scores:
+            self._first = (self._first + step) % self._count_positions()
+            self._show_board()
+
+    def action_panel(self) -> None:
+        """Switch to the other panel in a small window."""
+        if self.has_class("-comparing"):
+            super().action_panel()
+        self.call_after_refresh(self._show_board)  # the number of columns depends on the new size
+
+
+def run_slice(comparison: Comparison) -> bool:
+    """Run for a few milliseconds. Return whether the comparison is finished."""
+    deadline = time.perf_counter() + SLICE_S
+    while time.perf_counter() < deadline:
+        if comparison.advance(SLICE_EVENTS):
+            return True
+    return False
+
+
+def read_span(text: str) -> TimeUs:
+    """Parse the duration. Raises InvalidInput."""
+    span_us = parse_span(text.strip())
+    if not 0 < span_us <= DAY:
+        raise InvalidInput("duration", text, "a span up to 1d, such as 20m or 2h")
+    return TimeUs(span_us)
+
+
+# The experiments ---------------------------------------------------------------------------------------------------
+
+
+FRAMES_PER_MEASUREMENT: Final = 10
+COLUMNS: Final = (Column("", 3), Column("try", 20), Column("description", 30, is_flexible=True))
+
+
+@cache
+def read_sketches() -> tuple[Exhibit, ...]:
+    """Return a diagram of each experiment."""
+    sketches = tomllib.loads(Path(__file__).with_name("sketches.toml").read_text(encoding="utf-8"))
+    titles = (experiment.title for experiment in EXPERIMENTS)
+    return tuple(Exhibit(title, sketches[title]["picture"], sketches[title]["question"]) for title in titles)
+
+
+def _explain(experiment: Experiment) -> Explanation:
+    return Explanation(experiment.title, text=experiment.why)
+
+
+class ExperimentMenu(Vertical):
+    """The experiments. Below them is the selected one's latest result or, until there is one, what they show."""
+
+    SCOPED_CSS = False  # a rule matches classes of the screen
+    DEFAULT_CSS = """
+    ExperimentMenu #lab-experiments { height: 9; }
+    .-short.-captioned ExperimentMenu #lab-experiments { height: 6; }
+    ExperimentMenu Static { height: auto; max-height: 4; padding: 0 1; }
+    ExperimentMenu Histogram, ExperimentMenu Gallery { height: 1fr; }
+    ExperimentMenu #lab-result, ExperimentMenu.-tried Gallery { display: none; }
+    ExperimentMenu.-tried #lab-result { display: block; }
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._pace = Pace(FRAMES_PER_MEASUREMENT)
+        self._known = set[str]()
+
+    def compose(self) -> ComposeResult:
+        yield VirtualTable((), id="lab-experiments", classes="panel")
+        with Vertical(id="lab-result", classes="panel"):
+            yield Static(markup=False)
+            yield Histogram(empty="")
+        yield Gallery()
+
+    def on_mount(self) -> None:
+        table = self.query_one(VirtualTable)
+        table.show_table(Table("", COLUMNS, EXPERIMENTS, self._build_row, explain=_explain))
+        table.border_title = "Experiments with this run"
+
+    def _build_row(self, experiment: Experiment) -> tuple[Cell, ...]:
+        return Cell(experiment.key, "key"), Cell(experiment.title, "strong"), Cell(experiment.help)
+
+    @property
+    def chosen(self) -> Experiment:
+        """The selected experiment."""
+        return EXPERIMENTS[self.query_one(VirtualTable).cursor]
+
+    def show(self, session: Session) -> None:
+        """Show the latest result of the selected experiment. One started by its key is selected."""
+        if started := session.results.keys() - self._known:
+            self._known |= started
+            self.query_one(VirtualTable).cursor = next(
+                n for n, experiment in enumerate(EXPERIMENTS) if experiment.title in started
+            )
+        chosen = self.chosen
+        kept = session.results.get(self.chosen.title)
+        if not self._pace.is_due(session, chosen, kept):
+            return
+        result = kept or chosen.measure(session.simulation.world, session.cursor_us)
+        self.set_class(result is not None, "-tried")
+        if result is None:
+            self.query_one(Gallery).show(read_sketches(), EXPERIMENTS.index(chosen))
+            return
+        text, bars, unit = result
+        self.query_one("#lab-result").border_title = f"Last result · {unit or chosen.unit}" if bars else "Last result"
+        line = self.query_one(Static)
+        caption = self.screen.query_one("#caption", Static)
+        line.update(text := clean(text, 300))
+        line.display = not (bars and caption.display and text in str(caption.content))  # the bars need the room
+        self.query_one(Histogram).show(bars)

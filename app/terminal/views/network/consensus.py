@@ -1,0 +1,239 @@
+"""The consensus page: protocol values, a grid of votes or turns, and the participants.
+
+It shows the run at the cursor, from the view of one node (``[`` and ``]``) or of an observer who hears everything at
+once. Each value, cell and member has an explanation. The buttons change the selected member.
+"""
+
+from collections.abc import Callable, Sequence
+from typing import Final
+
+from textual import getters, on
+from textual.app import ComposeResult
+from textual.containers import Horizontal, Vertical
+from textual.widgets import Button, Static
+
+from app.base.commands import get_command, get_key, name_key, name_keys
+from app.base.entities import Entity
+from app.base.formatting import format_clock, name_node
+from app.base.models import Cell, Choice, Column, Explanation
+from app.run.command_words import describe_command
+from app.run.protocols.board import Board
+from app.run.protocols.events import MemberEvent, get_log
+from app.run.protocols.presentation import NodeChange
+from app.run.session import Session
+from app.run.transaction_words import YOU
+from app.terminal.shell.bindings import get_bindings
+from app.terminal.shell.dialogs import ChoiceDialog, NameDialog
+from app.terminal.shell.forms import Refused
+from app.terminal.shell.panels import Panel, Panels
+from app.terminal.shell.run_screen import RunScreen
+from app.terminal.wallet_dialogs.pay import review_and_send
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.virtual_table import Row, VirtualTable
+from app.terminal.widgets.vote_grid import VoteGrid
+from app.views.network.consensus import build_board, list_changes
+from chain.adversary.behaviours import BEHAVIOURS
+from chain.errors import ChainroomError
+from chain.ledger.actions import Action
+from chain.units import Address
+
+MAX_BUTTONS: Final = 8
+LINKS: Final = ("run.switch", "go.access", "run.new")
+"""Related commands, each with a button."""
+FEWEST_EVENT_ROWS: Final = 4
+EVENT_COLUMNS: Final = (Column("when", 8), Column("what happened", 20, is_flexible=True))
+NO_EVENTS: Final = f"Nothing yet. Press {name_key('run.moments')} for faults and commands."
+
+
+class ConsensusPage(Panels, RunScreen):
+    """Values on the left, grid and members on the right, or tabs on small screens."""
+
+    app: WalletProgram
+
+    BINDINGS = get_bindings("consensus")
+    DEFAULT_CSS = """
+    ConsensusPage #consensus-left { width: 56; height: 1fr; }
+    ConsensusPage #consensus-right { width: 1fr; height: 1fr; }
+    ConsensusPage.-wide #consensus-left { width: 76; }
+    ConsensusPage.-folded #consensus-left, ConsensusPage.-folded #consensus-right { width: 1fr; }
+    ConsensusPage .buttons { height: 1; padding: 0 1; }
+    ConsensusPage .buttons Button { margin-right: 1; min-width: 8; width: auto; }
+    ConsensusPage #consensus-chosen { width: auto; margin-right: 1; color: $muted; }
+    """
+
+    _fields = getters.query_one(FieldList)
+    _grid = getters.query_one(VoteGrid)
+    _members = getters.query_one("#consensus-members", VirtualTable)
+    _events = getters.query_one("#consensus-events", VirtualTable)
+    _node: int | None = None
+    _board: Board | None = None
+    _changes: tuple[NodeChange, ...] = ()
+    _shown_events: Sequence[MemberEvent] = ()
+
+    def compose_body(self) -> ComposeResult:
+        """Lay out the panels and a row of buttons."""
+        with Horizontal(id="consensus"):
+            with Vertical(id="consensus-left"):
+                yield FieldList(empty="Nothing has happened yet", classes="panel")
+                yield VirtualTable(EVENT_COLUMNS, empty=NO_EVENTS, id="consensus-events", classes="panel")
+            with Vertical(id="consensus-right", classes="panels"):
+                yield VoteGrid(classes="panel")
+                yield VirtualTable((), empty="No participants", id="consensus-members", classes="panel")
+        with Horizontal(id="consensus-buttons", classes="buttons"):
+            yield Static(id="consensus-chosen", markup=False)
+            for index in range(MAX_BUTTONS):
+                yield Button("", id=f"change-{index}", action=f"screen.begin({index})", compact=True)
+        with Horizontal(id="consensus-links", classes="buttons"):
+            for spec in map(get_command, LINKS):
+                name = spec.id.replace(".", "-")
+                label = f"{spec.title} ({get_key(spec)})" if spec.key else spec.title
+                yield Button(label, id=name, action=spec.action, compact=True, tooltip=spec.help)
+
+    # Display ---------------------------------------------------------------------------------------------------------
+
+    def show_body(self, session: Session) -> None:
+        """Update the panels to the cursor."""
+        world = session.simulation.world
+        at_us = session.cursor_us
+        if self.pace.is_due(session, self._node, world.kernel.steps if not session.is_playing else 0):
+            node = self.get_node()
+            self._board = board = build_board(world, at_us, self._node)
+            self._fields.show(tuple(board.fields))
+            self._grid.show(board.grid)
+            if self._members.columns != (columns := board.get_columns()):
+                self._members.columns = columns
+            self._members.show(len(board.members), lambda index: board.members[index].cells)
+            # keep the same node selected if the order has changed
+            self._members.cursor = next((index for index, member in enumerate(board.members) if member.node == node), 0)
+            self._shown_events = get_log(world).get_until(at_us)[::-1]
+            self._events.show(len(self._shown_events), self._get_event_row)
+            self._show_buttons(session)
+        self.fold()
+
+    def _get_event_row(self, index: int) -> Row:
+        event = self._shown_events[index]
+        return Cell(format_clock(event.time_us)[:-4], "muted"), Cell(event.text, event.tone)
+
+    def _show_buttons(self, session: Session) -> None:
+        self.query_one("#consensus-chosen", Static).update(f"{name_node(self.app.world, self.get_node())}:")
+        self._changes = tuple(list_changes(session.simulation.world, self.get_node(), session.cursor_us))
+        for index in range(MAX_BUTTONS):
+            button = self.query_one(f"#change-{index}", Button)
+            button.display = index < len(self._changes)
+            if button.display and button.tooltip != (change := self._changes[index]).help:
+                button.label = change.title
+                button.tooltip = change.help
+                button.refresh(layout=True)  # the width depends on the label
+
+    def get_panels(self) -> list[Panel]:
+        """Return values, grid and members, with short titles for tabs."""
+        board = self._board
+        if board is None:
+            return []
+        titles = (board.title, board.grid.title, board.members_title)
+        titles = (f"Numbers · {board.viewer}", "Grid", "Members") if self.has_class("-narrow") else titles
+        return list(map(Panel, (self._fields, self._grid, self._members), titles))
+
+    def fold(self) -> None:
+        """Show the event list below the values if there is room."""
+        super().fold()
+        if self._board is None:
+            return
+        rows = len(self._board.fields) + 2
+        self._events.display = self._fields.display and self.size.height - rows > FEWEST_EVENT_ROWS + 6
+        self._fields.styles.height = rows if self._events.display else "1fr"
+        self._events.border_title = "What blocks changed"
+        self.query_one("#consensus-left").display = self._fields.display
+        if not self.has_class("-narrow"):
+            self._fields.border_subtitle = f"seen by {self._board.viewer} · [ ]"
+
+    def action_turn(self, step: int) -> None:
+        """Switch to the next node's view. The observer's view comes between the last node and the first."""
+        index = (-1 if self._node is None else self._node) + step
+        node = (index + 1) % (self.app.world.node_count + 1) - 1
+        self._node = node if node >= 0 else None
+        self.renew()
+
+    # Selection -------------------------------------------------------------------------------------------------------
+
+    def get_node(self) -> int:
+        """Return the selected member's node, which the buttons apply to."""
+        members = self._board.members if self._board is not None else []
+        return members[self._members.cursor].node if self._members.cursor < len(members) else self._node or 0
+
+    def get_chosen(self) -> tuple[Entity | None, Explanation | None]:
+        """Return the entity and the explanation of the selected value, cell, event or member."""
+        board = self._board
+        if board is None or self._fields.has_focus:
+            return super().get_chosen()
+        if self._grid.has_focus:
+            cell = self._grid.get_chosen()
+            why = (
+                Explanation(board.grid.title, board.grid_rule, (), cell.words)
+                if cell is not None and cell.words
+                else None
+            )
+            return board.get_entity(self._grid.row, self._grid.column), why
+        if self._events.has_focus:
+            if not self._shown_events:
+                return None, None
+            event = self._shown_events[self._events.cursor]
+            numbers = (("when", format_clock(event.time_us)),)
+            return Entity("block", event.block), Explanation(event.text, "", numbers, event.why)
+        return Entity("node", self.get_node()), board.explain_member(self._members.cursor) if board.members else None
+
+    @on(VirtualTable.RowChosen)
+    def on_row_chosen(self) -> None:
+        """Update the buttons for the newly selected member."""
+        self._show_buttons(self.app.run_shown)
+
+    # What can be changed ---------------------------------------------------------------------------------------------
+
+    def action_change(self) -> None:
+        """Ask what to change about the selected member."""
+        choices = [Choice(str(index), change.title, change.help) for index, change in enumerate(self._changes)]
+        title = f"Change {name_node(self.app.world, self.get_node())}"
+        self.app.push_screen(ChoiceDialog(title, choices), lambda key: self.action_begin(int(key)) if key else None)
+
+    def action_begin(self, index: int) -> None:
+        """Make a change, after asking for its input if it needs any."""
+        change = self._changes[index]
+        title = f"{change.title}: {name_node(self.app.world, self.get_node())}"
+        if change.choices:
+            summaries = {name: behaviour.summary for name, behaviour in BEHAVIOURS.items()}
+            ways = ChoiceDialog(title, [Choice(choice, choice, summaries.get(choice, "")) for choice in change.choices])
+            self.app.push_screen(ways, lambda way: self._try(change, way) if way else None)
+        elif change.prompt:
+            lead = f"{change.help} Type {change.prompt}."
+            self.app.push_screen(NameDialog(title, lead, change.value, lambda value: self._make(change, value)))
+        else:
+            self._try(change, "")
+
+    def _try(self, change: NodeChange, value: str) -> None:
+        try:
+            self._make(change, value)
+        except ChainroomError as error:
+            self.app.show_notice(str(error), "warning")
+
+    def _make(self, change: NodeChange, value: str) -> None:
+        """Submit a change's commands or ask the user to sign. Raises ChainroomError."""
+        if change.build_action is not None:
+            self._sign(change, change.build_action, value)
+            return
+        commands = [change.build_command(value)] if change.build_command is not None else change.commands
+        are_applied = [self.app.submit(command) for command in commands]
+        if not all(are_applied):
+            refusal = self.app.last_refusal
+            raise Refused(refusal.text if refusal is not None else "The change was refused.")
+        self.renew()
+        self.app.show_notice(describe_command(self.app.world, commands[0], YOU) if value else change.help)
+
+    def _sign(self, change: NodeChange, build: Callable[[str, Address], Action], value: str) -> None:
+        """Send a vote or deposit from the user's account. Raises ChainroomError."""
+        account = self.app.wallets.account
+        payments = self.app.payments
+        if account is None or account.authority is None:
+            raise Refused(f"Voting needs an account. To get one, press {name_keys('go.wallet', 'wallet.faucet')}.")
+        draft = payments.prepare(account, build(value, account.address))
+        self.app.start(review_and_send, self.app, draft, change.help, change.title)

@@ -1,0 +1,144 @@
+"""The node page: a node's view of the chain, mempool, peers and events, with buttons to control it."""
+
+from typing import Final
+
+from textual.app import ComposeResult
+from textual.containers import Horizontal, Vertical
+from textual.widgets import Button
+
+from app.base.commands import name_key
+from app.base.entities import Entity
+from app.run.heads import get_node_finalized, get_node_head
+from app.run.session import Session
+from app.run.tree import build_tree
+from app.terminal.shell.bindings import CommandButtons, get_bindings
+from app.terminal.shell.panels import Choosing
+from app.terminal.shell.run_screen import RunScreen
+from app.terminal.widgets.block_strip import BlockStrip
+from app.terminal.widgets.node_panel import NodePanel
+from app.terminal.widgets.virtual_table import VirtualTable
+from app.views.network.map import STRIP_HEIGHTS
+from app.views.network.node import (
+    build_events,
+    build_fields,
+    build_mempool_table,
+    build_peers,
+    build_peers_table,
+    describe_node,
+    get_lag_us,
+)
+from chain.simulation import commands as c
+from chain.units import SECOND
+
+LAG_US: Final = 2 * SECOND
+"""Delay that the Lag button adds to all messages to and from the node."""
+
+
+def list_switches(session: Session, node: int) -> dict[str, tuple[str, c.Command]]:
+    """Return what each of the commands that go both ways would do to a node now, with a title."""
+    simulation = session.simulation
+    at_us = session.cursor_us
+    is_online = simulation.world.network.links.is_online(node, at_us)
+    is_cut = any(peer.state == "cut" for peer in build_peers(simulation, node, at_us))
+    is_lagged = get_lag_us(simulation, node, at_us) > 0
+    return {
+        "stop": ("Stop", c.StopNode(node)) if is_online else ("Start", c.StartNode(node)),
+        "cut": ("Reconnect", c.ReconnectNode(node)) if is_cut else ("Cut", c.CutNode(node)),
+        "lag": ("Lag off", c.SetLag(node, 0)) if is_lagged else ("Lag", c.SetLag(node, LAG_US)),
+    }
+
+
+class NodePage(Choosing, RunScreen):
+    """Status and events on the left, peers and mempool on the right, the chain below."""
+
+    BINDINGS = get_bindings("node")
+    FRAMES = 4
+    DEFAULT_CSS = """
+    NodePage #lists { width: 1fr; }
+    NodePage #node-lag { min-width: 13; }
+    NodePage #node-stop { min-width: 11; }
+    NodePage #node-cut { min-width: 15; }
+    NodePage.-wide NodePanel.panel { width: 52; }
+    """
+
+    def __init__(self, node: int) -> None:
+        super().__init__()
+        self.node = node
+        self._head: object = None
+
+    def compose_body(self) -> ComposeResult:
+        """Lay out panel, lists, strip and buttons."""
+        with Horizontal(id="upper"):
+            yield NodePanel(classes="panel")
+            with Vertical(id="lists"):
+                yield VirtualTable((), id="peers", classes="panel")
+                yield VirtualTable((), id="mempool", classes="panel")
+        strip = BlockStrip(classes="panel")
+        strip.border_title = "Its chain"
+        yield strip
+        yield CommandButtons("node", also=("do.mine",))
+
+    def start(self, node: int) -> None:
+        """Reset the page to show another node."""
+        self.node = node
+        self.pace.reset()
+        if self.is_ready:
+            for table in self.query(VirtualTable):
+                table.cursor = 0
+                table.scroll_to(y=0, animate=False)
+            self.query_one(NodePanel).focus()
+            self.show_body(self.app.run_shown)
+
+    # Display ---------------------------------------------------------------------------------------------------------
+
+    def show_body(self, session: Session) -> None:
+        """Update the node's view to the cursor."""
+        simulation = session.simulation
+        at_us = session.cursor_us
+        world = simulation.world
+        self.node = min(self.node, world.node_count - 1)
+        head = get_node_head(world, self.node, at_us)
+        final = get_node_finalized(world, self.node, at_us)
+        key = (world, self.node, head.index, final.index, world.tree.count_published(at_us))
+        if key != self._head:
+            self._head = key
+            first = head.height - STRIP_HEIGHTS
+            last = head.height + STRIP_HEIGHTS
+            self.query_one(BlockStrip).show(build_tree(world, at_us, low=first, high=last, node=self.node))
+        if self.pace.is_due(session, self.node):
+            panel = self.query_one(NodePanel)
+            panel.border_title = describe_node(world, self.node)
+            panel.show(build_fields(simulation, self.node, at_us), build_events(session, self.node, at_us))
+            peers = build_peers_table(simulation, self.node, at_us)
+            for name, table in (("peers", peers), ("mempool", build_mempool_table(world, self.node, at_us))):
+                widget = self.query_one(f"#{name}", VirtualTable)
+                widget.border_title = table.title
+                widget.show_table(table)
+            self._show_buttons(session)
+
+    def _show_buttons(self, session: Session) -> None:
+        self.query_one("#do-mine").display = self.app.offers("do.mine")
+        for name, (title, _) in list_switches(session, self.node).items():
+            self.query_one(f"#node-{name}", Button).label = f"{title} ({name_key(f'node.{name}')})"
+
+    def get_subject(self) -> Entity | None:
+        """Return the node."""
+        return Entity("node", self.node)
+
+    # Actions ---------------------------------------------------------------------------------------------------------
+
+    def action_do(self, name: str) -> None:
+        """Flip one of the node's switches."""
+        _, command = list_switches(self.app.run_shown, self.node)[name]
+        if self.app.submit(command):
+            self.renew()
+
+    def action_mine(self) -> None:
+        """Let this node propose a block, whichever peer is selected."""
+        if self.app.submit(c.MineBlock(self.node)):
+            self.renew()
+
+    def action_turn(self, step: int) -> None:
+        """Switch to the next or previous node."""
+        self.node = (self.node + step) % self.app.world.node_count
+        self.app.show()

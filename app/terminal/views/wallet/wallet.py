@@ -1,0 +1,563 @@
+"""The wallet view: accounts, address book, send form and payment history.
+
+Shows the run at the session's cursor as the wallet's node sees it. Addresses and balances are public, so they stay
+visible while the wallet is locked. Actions that need neither the form nor a selected row are in ``manage``,
+``accounts`` and ``pay``.
+"""
+
+import sys
+from functools import partial
+from typing import Any, Final
+
+from textual import getters, on
+from textual.app import ComposeResult
+from textual.containers import Horizontal, Vertical
+from textual.content import Content
+from textual.widgets import Button, Static
+
+from app.base.background import IS_POSSIBLE
+from app.base.commands import WALLET_GROUP, name_key
+from app.base.entities import Entity
+from app.base.formatting import format_amount
+from app.base.models import Cell, Explanation, Tone
+from app.base.storage.accounts import WalletAccount
+from app.base.storage.errors import StorageError
+from app.base.storage.persistence import PERSISTENCE
+from app.base.text import clean, wrap
+from app.run.address_holders import Holders, write_address
+from app.run.fee_estimates import FeeChoice
+from app.run.healing import heal
+from app.run.payment import Payment, format_signed
+from app.run.protocols.finality import get_promise
+from app.run.session import Session
+from app.run.signing_warnings import IRREVERSIBLE
+from app.terminal.shell.bindings import get_bindings
+from app.terminal.shell.dialogs import build_save_dialog
+from app.terminal.shell.forms import Dialog, Field, Form, Values
+from app.terminal.shell.panels import Panel, Panels
+from app.terminal.shell.view import View
+from app.terminal.views.wallet.accounts import get_coins
+from app.terminal.wallet_dialogs.dialogs import ContactDialog, Recipient
+from app.terminal.wallet_dialogs.holders import get_holders, get_kind, write_account
+from app.terminal.wallet_dialogs.manage import OF_LESSON, need_account
+from app.terminal.wallet_dialogs.pay import (
+    explain_no_replacement,
+    pay_later,
+    pay_many,
+    replace_payment,
+    review_and_send,
+)
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
+from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines, Span
+from app.terminal.widgets.keys import Offer, bind, build_key_link
+from app.terminal.widgets.virtual_table import VirtualTable
+from app.views.wallet.balances import AccountView
+from app.views.wallet.payment_history import (
+    ACCOUNT_COLUMNS,
+    CONTACT_COLUMNS,
+    FEE,
+    HISTORY_COLUMNS,
+    NARROW_HISTORY_COLUMNS,
+    TIGHT_HISTORY_COLUMNS,
+    abbreviate_strangers,
+    build_account_row,
+    build_csv,
+    build_history_row,
+    compute_row_key,
+    describe_keys,
+    explain_payment,
+    filter_payments,
+    round_up,
+)
+from chain.ledger.actions import Transfer
+
+NO_PAYMENTS: Final = (
+    f"No payments yet in this network. Press {name_key('wallet.faucet')} for coins, "
+    f"{name_key('run.open')} for earlier networks."
+)
+ELSEWHERE: Final = f"No payments yet in this account. Press {name_key('go.panel')} for your others."
+NONE_FOUND: Final = (
+    f"No matching payments. Press {name_key('wallet.filter')} to change the search, or clear it to show all."
+)
+NOT_SAVED: Final = "Not saved: changes are lost when this tab closes."
+CRAMPED_CELLS: Final = 60  # beside a lesson
+TIGHT_CELLS: Final = 64  # phones have 60: below this width, columns and buttons move together
+
+
+class WalletView(Panels, View):
+    """Accounts next to the send form, with the history below."""
+
+    BINDINGS = [
+        *get_bindings("wallet"),
+        bind("e", f"app.menu(None, {WALLET_GROUP!r})", "wallet.menu", "Menu of the wallet"),
+        bind(HEAL_KEY, "heal", "send.heal", "Heal the network"),
+    ]
+    BESIDE = (2, 2)
+    FRAMES = 4  # between fee estimates
+    BESIDE_FROM = 114
+    DEFAULT_CSS = """
+    WalletView { layout: vertical; }
+    WalletView > #wallet-upper { height: 13; }
+    WalletView #wallet-side { width: 42; }
+    WalletView #wallet-main { padding: 0 1; }
+    WalletView #wallet-contacts { height: 5; }
+    WalletView #wallet-card { height: 2; margin-bottom: 1; }
+    WalletView #wallet-divider { height: 1; color: $muted; margin-bottom: 1; text-wrap: nowrap; }
+    WalletView #wallet-actions, WalletView > #wallet-tools { height: 1; }
+    WalletView #wallet-actions Button, WalletView > #wallet-tools Button {
+        height: 1; min-width: 4; width: auto; border: none; padding: 0 1; margin-right: 1;
+    }
+    WalletView.-tight > #wallet-tools Button { padding: 0; margin: 0; }
+    WalletView.-cramped #do-search { display: none; }
+    WalletView #wallet-none { display: none; align: center middle; height: 1fr; padding: 0 1; }
+    WalletView #wallet-none Lines { width: 68; max-width: 100%; height: 6; }
+    WalletView #wallet-none Horizontal { width: auto; height: auto; }
+    WalletView #wallet-none Button { margin-right: 1; }
+    WalletView.-tight #wallet-none Button { margin: 0; min-width: 4; padding: 0; }
+    WalletView.-lent #wallet-divider, WalletView.-lent #wallet-send { display: none; }
+    WalletView.-none > * { display: none; }
+    WalletView.-none > #wallet-none { display: block; }
+    WalletView.-folded > #wallet-upper { height: 11; }
+    WalletView.-folded #wallet-divider { margin-bottom: 0; }
+    WalletView.-folded #wallet-card { margin-bottom: 0; }
+    WalletView.-folded #wallet-side { width: 1fr; }
+    WalletView.-folded #wallet-contacts { height: 1fr; }
+    """
+
+    app: WalletProgram
+    accounts = getters.query_one("#wallet-accounts", VirtualTable)
+    contacts = getters.query_one("#wallet-contacts", VirtualTable)
+    form = getters.query_one(SendForm)
+    history = getters.query_one("#wallet-history", VirtualTable)
+    view: AccountView | None = None
+    """The selected account at the cursor."""
+    shown: tuple[Payment, ...] = ()
+    """Its listed payments, newest first, filtered by ``words``."""
+    words = ""
+    """The search text."""
+    _title = ""
+    _fees: tuple[FeeChoice, ...] = ()
+
+    def compose(self) -> ComposeResult:
+        with Horizontal(id="wallet-upper"):
+            with Vertical(id="wallet-side", classes="panels"):
+                yield VirtualTable(ACCOUNT_COLUMNS, id="wallet-accounts", classes="panel", empty="No account")
+                yield VirtualTable(
+                    CONTACT_COLUMNS,
+                    id="wallet-contacts",
+                    classes="panel",
+                    empty=f"Press {name_key('wallet.contact')} to add one",
+                )
+                with Horizontal(id="wallet-actions"):
+                    key = name_key("wallet.add")
+                    yield _build_button(f"+ account {key}", key, tooltip=f"Add an account ({key})")
+                    yield _build_button("restore r", "r", tooltip="Restore from a recovery phrase (r)")
+                    yield _build_button("lock l", "l", id="do-lock", tooltip="Lock or unlock (l)")
+            with Vertical(id="wallet-main", classes="panel"):
+                yield Lines(id="wallet-card")
+                yield Static("── Send " + "─" * 200, id="wallet-divider")
+                yield SendForm(id="wallet-send")
+        # the entry: in a field of the form, keys such as f would be typed
+        yield VirtualTable(HISTORY_COLUMNS, id="wallet-history", classes="panel entry", empty=NO_PAYMENTS)
+        with Horizontal(id="wallet-tools"):
+            yield _build_button("speed up u", "u", id="do-speed-up", disabled=True, tooltip="Offer a higher fee (u)")
+            yield _build_button(
+                "cancel x", "x", id="do-cancel", disabled=True, tooltip="Replace it with a payment to yourself (x)"
+            )
+            yield _build_button("label n", "n", tooltip="Add a private note (n)")
+            yield Button(
+                "search",
+                compact=True,
+                action="app.press('“Search history”')",
+                id="do-search",
+                tooltip="Filter the payments",
+            )
+            yield _build_button("several +", "plus", tooltip="Pay several recipients at once (+)")
+            yield _build_button("more e", "e", tooltip="Wallets, backups, messages … (e)")
+        with Vertical(id="wallet-none"):
+            yield Lines(id="wallet-invitation")
+            with Horizontal():
+                yield _build_button("Get coins f", "f", compact=False, variant="primary")
+                yield _build_button("Make a wallet w", "w", compact=False)
+                yield _build_button("Restore r", "r", compact=False)
+                yield _build_button("More e", "e", compact=False)
+
+    def get_panels(self) -> list[Panel]:
+        """Return all panels except the history, which is always visible."""
+        form = Panel(self.query_one("#wallet-main"), self._title)
+        return [form, Panel(self.accounts, "Accounts"), Panel(self.contacts, "Address book")]
+
+    def turn_to(self, index: int) -> None:
+        """Switch to a list, or to the history below the form."""
+        super().turn_to(index)
+        if not self.active:
+            self.history.focus()
+
+    def get_payment(self) -> Payment | None:
+        return self.shown[self.history.cursor] if self.history.cursor < len(self.shown) else None
+
+    # Showing ---------------------------------------------------------------------------------------------------------
+
+    def show(self, session: Session) -> None:
+        wallets = self.app.wallets
+        payments = self.app.payments
+        wallets.poll()
+        lent = self.app.lesson_account
+        accounts = (lent,) if lent else wallets.accounts
+        account = lent or wallets.account
+        if account is not None and account not in accounts:
+            return  # a thread is replacing the wallet
+        if account is not None and self.has_class("-none"):  # there is a wallet now, and its keys work at once
+            self.call_after_refresh(self.history.focus)
+        width = self.size.width or self.screen.size.width  # a view that was hidden has no size yet
+        self.update_classes(
+            {
+                "-none": account is None,
+                "-lent": lent is not None,
+                "-tight": width < TIGHT_CELLS,
+                "-cramped": width < CRAMPED_CELLS,
+            }
+        )
+        if account is None:
+            self.query_one("#wallet-invitation", Lines).show(_build_invitation(wallets.problem))
+            return
+        views = [payments.compute_account(account.address) for account in accounts]
+        self.view = view = views[accounts.index(account)]
+        if self.pace.is_due(session, account, self.form.memo, self.form.size.width):
+            memo = self.form.memo.encode("utf-8", "replace").decode()  # replaces lone surrogates
+            example = Transfer(account.address, 1, memo)
+            self._fees = payments.get_fees(account, example)
+            self.form.show_outlook(payments.compute_outlook())
+        holders = get_holders(self.app, payments.world)
+        self._show_side(accounts, views, account, holders)
+        self._show_account(session, account, view, holders)
+        everything = [*self.app.contract_lookup.list_token_payments(account.address), *view.payments]
+        listed = view._replace(payments=tuple(sorted(everything, key=lambda payment: -payment.time_us)))
+        self._show_history(listed, holders, ELSEWHERE if any(view.payments for view in views) else NO_PAYMENTS)
+        self.fold()
+
+    def _show_side(
+        self, accounts: tuple[WalletAccount, ...], views: list[AccountView], chosen: WalletAccount, holders: Holders
+    ) -> None:
+        wallets = self.app.wallets
+        ledger = self.app.ledger
+        rows = [
+            build_account_row(account, view, ledger, is_chosen=account == chosen)
+            for account, view in zip(accounts, views, strict=True)
+        ]
+        if self.is_new("accounts", rows):
+            self.accounts.cursor = accounts.index(chosen)
+            self.accounts.show(len(rows), rows.__getitem__)
+        contacts = [
+            (Cell(contact.label), Cell(holders.shorten(contact.address), "muted")) for contact in wallets.contacts
+        ]
+        if self.is_new("contacts", contacts):
+            self.contacts.show(len(contacts), contacts.__getitem__)
+        if self.is_new("lock", wallets.is_locked):
+            self.query_one("#do-lock", Button).label = "unlock l" if wallets.is_locked else "lock l"
+            if wallets.has_timed_out:
+                self.app.show_notice(
+                    "The wallet locked itself after a time without input. "
+                    f"Press {name_key('wallet.lock')} to unlock it."
+                )
+
+    def _show_account(self, session: Session, account: WalletAccount, view: AccountView, holders: Holders) -> None:
+        if account.is_watch_only:
+            state = "watched"
+        elif self.app.wallets.is_locked:
+            state = "locked"
+        else:
+            state = "unlocked"
+        self._title = f"{clean(account.label, 24)} · {state}"
+        card = self.query_one("#wallet-card", Lines)
+        lines = self._build_card(account, view, session.is_live)
+        is_lent = self.has_class("-lent")
+        if is_lent:
+            lines.append([(OF_LESSON, "muted")])
+        card.show(lines)
+        card.styles.height = len(lines)
+        rows = len(lines) + self.form.outage_rows
+        folded_rows = 2 if is_lent else 9  # the border, and the form
+        self.query_one("#wallet-upper").styles.height = (folded_rows if self.has_class("-folded") else 11) + rows
+        names = holders.labels, holders.participants
+        if self.is_new("known", (names, self.app.wallets.accounts, account, id(session.simulation))):
+            self.form.offer(self._list_recipients(holders, account))
+        self.form.show(account, view.balance, self._fees, self.app.payments.find_hindrance(account))
+
+    def _build_card(self, account: WalletAccount, view: AccountView, is_live: bool) -> list[Line]:
+        address = write_account(account, self.app.ledger)
+        offers = ("y copy", "Q show QR") if self.size.width >= 80 else ()
+        hints: list[Span] = [(part, "muted") for offer in offers for part in ("   ", Offer(offer))]
+        balance = view.balance
+        has = "spendable " if is_live else "balance then "
+        keys = f"via n{self.app.payments.node:02d}   {describe_keys(account)}".rstrip()
+        amounts: tuple[tuple[int, Tone], ...] = (
+            (balance.incoming, "good"),
+            (-round_up(balance.held, self.app.ledger), "pending"),
+        )
+        pending = [(f"{format_signed(amount, self.app.ledger, 4)} ", tone) for amount, tone in amounts if amount]
+        tokens = " · ".join(self.app.contract_lookup.list_tokens(account.address))
+        more: list[Line] = [[("tokens    ", "muted"), (tokens, "strong")]] if tokens else []
+        if self.app.wallets.throwaway is not None and self.app.lesson_account is None:
+            when = "you quit" if IS_POSSIBLE else "this tab closes"
+            more.append([(f"This account is lost when {when}.  ", "pending"), (Offer("w keep it"), "tab")])
+        elif PERSISTENCE.problem:
+            more.append([(NOT_SAVED, "bad")])
+        return [
+            [("address " if self.size.width < CRAMPED_CELLS else "address   ", "muted"), (address, "accent"), *hints],
+            [
+                (has, "muted"),
+                (format_amount(balance.spendable, self.app.ledger, 4), "strong"),
+                ("   pending ", "muted"),
+                *(pending or [("0", "muted")]),
+                ("   nonce ", "muted"),
+                (str(balance.next_nonce), "text"),
+                (f"   {keys}", "muted"),
+            ],
+            *more,
+        ]
+
+    def _list_recipients(self, holders: Holders, account: WalletAccount) -> tuple[Recipient, ...]:
+        """Return recipients that can be paid by name, participants first."""
+        wallets = self.app.wallets
+        mine = [Recipient(contact.label, "address book", contact.address) for contact in wallets.contacts]
+        mine += [
+            Recipient(other.label, get_kind(other), other.address) for other in wallets.accounts if other != account
+        ]
+        known = {account.address, *(recipient.address for recipient in mine)}
+        people = [
+            Recipient(holder.name, holder.kind, address)
+            for address, holder in holders.search("", 200)
+            if holder.kind in ("participant", "person") and address not in known
+        ]
+        found = dict[str, Recipient]()
+        for recipient in sorted((*mine, *people), key=lambda other: other.address not in holders.participants):
+            name = (
+                f"{recipient.name} ({holders.shorten(recipient.address)})"
+                if recipient.name.casefold() in found
+                else recipient.name
+            )
+            found[name.casefold()] = recipient._replace(name=name)
+        return tuple(found.values())
+
+    def _show_history(self, view: AccountView, holders: Holders, empty: str) -> None:
+        table = self.history
+        labels = self.app.wallets.labels
+        is_narrow = self.size.width < 98
+        shown = filter_payments(view.payments, self.words, holders, labels.get_transaction_label)
+        names = holders.labels, holders.participants, labels.records
+        row_keys = [compute_row_key(payment) for payment in shown]
+        if self.is_new("history", (row_keys, empty, self.size.width, self.words, names)):
+            promise = get_promise(self.app.payments.world)
+            title = f"History · {len(shown)} of {len(view.payments)} with '{clean(self.words, 30)}'"
+            table.border_title = Content(title if self.words else "History")
+            narrow = TIGHT_HISTORY_COLUMNS if self.size.width < TIGHT_CELLS else NARROW_HISTORY_COLUMNS
+            table.columns = narrow if is_narrow else HISTORY_COLUMNS
+            table.empty = NONE_FOUND if self.words and view.payments else empty
+            if 0 < table.cursor < len(self.shown):  # keep the selected payment when new ones appear above
+                chosen = self.shown[table.cursor]
+                rows = (
+                    at for at, payment in enumerate(shown) if (payment.id, payment.part) == (chosen.id, chosen.part)
+                )
+                table.cursor = next(rows, table.cursor)
+            self.shown = shown
+            is_cramped = self.size.width < CRAMPED_CELLS
+            parts = abbreviate_strangers(shown, holders) if self.size.width < TIGHT_CELLS else {}
+            build_row = partial(
+                build_history_row,
+                holders=holders,
+                parts=parts,
+                is_narrow=is_narrow,
+                promise=promise,
+                is_cramped=is_cramped,
+            )
+            table.show(len(shown), lambda row: build_row(shown[row], label=labels.get_transaction_label(shown[row].id)))
+        payment = self.get_payment()
+        can_replace = not explain_no_replacement(payment)
+        if self.is_new("buttons", can_replace):
+            usual = (("enter open", "enter"), ("? why", "question_mark"))
+            keys = (("u speed up", "u"), ("x cancel", "x")) if can_replace else usual
+            table.border_subtitle = Content(" ").join(build_key_link(f" {text} ", key) for text, key in keys)
+            for name in ("#do-speed-up", "#do-cancel"):
+                self.query_one(name, Button).disabled = not can_replace
+
+    # Accounts and names ----------------------------------------------------------------------------------------------
+
+    def action_turn(self, step: int) -> None:
+        if self.app.wallets.accounts:
+            self._choose((self.app.wallets.chosen + step) % len(self.app.wallets.accounts))
+
+    @on(VirtualTable.RowChosen, "#wallet-accounts")
+    def on_account_chosen(self, event: VirtualTable.RowChosen) -> None:
+        self._choose(event.row)
+
+    def _choose(self, index: int) -> None:
+        if self.app.lesson_account is None:
+            self.app.wallets.chosen = index
+        self.app.show()
+
+    def action_note_contact(self, is_new: bool = False) -> None:
+        """Edit the selected contact, or add one: the other side of the selected payment, if it has no name yet."""
+        contacts = self.app.wallets.contacts
+        payment = self.get_payment()
+        label = ""
+        address = None
+        if self.contacts.has_focus and self.contacts.cursor < len(contacts) and not is_new:
+            label = contacts[self.contacts.cursor].label
+            address = contacts[self.contacts.cursor].address
+        elif self.history.has_focus and payment is not None and payment.other is not None and not is_new:
+            is_known = get_holders(self.app, self.app.payments.world).get(payment.other) is not None
+            address = None if is_known else payment.other
+        written = write_address(address, self.app.ledger) if address is not None else ""
+        self.app.push_screen(ContactDialog(self.app.wallets.address_book, label, written))
+
+    @on(VirtualTable.RowOpened, "#wallet-contacts")
+    def on_contact_opened(self, event: VirtualTable.RowOpened) -> None:
+        event.prevent_default()
+        if event.row < len(self.app.wallets.contacts):
+            contact = self.app.wallets.contacts[event.row]
+            self.form.fill(self.form.get_name(contact.address) or contact.label)
+            self.start_payment()
+            self.form.enter()
+
+    # Paying ----------------------------------------------------------------------------------------------------------
+
+    def start_payment(self) -> None:
+        """Focus the send form. Without a wallet, get coins first, and suggest a payment."""
+        if self.app.lesson_account is not None:
+            self.app.show_notice(OF_LESSON)
+            return
+        if self.app.account is None:
+            get_coins(self.app)
+            if self.app.wallets.account is not None:
+                self.form.fill(next((recipient.name for recipient in self.form.recipients), ""), "5")
+                self.call_after_refresh(self.start_payment)
+            return
+        self.active = 0
+        self.fold()
+        self.form.to_field.focus()
+        self.form.to_field.select_all()
+
+    @on(SendForm.Reviewed)
+    def on_reviewed(self, event: SendForm.Reviewed) -> None:
+        self.app.start(self._pay, event.request)
+
+    async def _pay(self, request: PaymentRequest) -> bool:
+        draft = self.app.payments.prepare(need_account(self.app), request.action, request.choice)
+        draft = draft._replace(is_max=request.is_max)
+        if is_sent := await review_and_send(self.app, draft, IRREVERSIBLE):
+            self.form.fill()
+            self.history.cursor = 0
+            self.history.focus()
+        return is_sent
+
+    @on(Button.Pressed, "#send-heal")
+    def action_heal(self) -> None:
+        if self.form.outlook.outage is None:
+            self.app.show_notice("The network is neither halted nor split.")
+        else:
+            self.app.attempt(partial(heal, self.app.run_shown))
+
+    def action_pay_many(self) -> None:
+        self.app.start(pay_many, self.app, self.form, self._pay)
+
+    def action_pay_later(self) -> None:
+        self.app.start(pay_later, self.app, self.form)
+
+    def action_replace(self, is_cancel: bool) -> None:
+        self.app.start(replace_payment, self.app, self.get_payment(), is_cancel)
+
+    # The history -----------------------------------------------------------------------------------------------------
+
+    def action_label(self) -> None:
+        payment = self.get_payment()
+        labels = self.app.wallets.labels
+        if payment is None:
+            self.app.show_notice("Select a payment in the history first.")
+            return
+
+        def keep(values: Values) -> None:
+            labels.set_transaction_label(payment.id, values["label"])
+
+        lead = "Only you see this note. It is exported with your other labels. Leave it empty to remove it."
+        field = Field("label", "label", labels.get_transaction_label(payment.id), "what this was for")
+        self.app.push_screen(
+            Dialog(Form(title="Label the payment", lead=lead, fields=[field], button="Save", act=keep))
+        )
+
+    def action_filter(self) -> None:
+        def search(values: Values) -> None:
+            self.words = values["words"]
+            self.history.cursor = 0
+
+        lead = (
+            "Shows payments that contain all these words: a state (pending, final, refused), in or out, a name, a "
+            "memo, a label, an amount or a hash."
+        )
+        field = Field("words", "words", self.words, "leave empty to show all")
+        self.app.push_screen(
+            Dialog(Form(title="Search the history", lead=lead, fields=[field], button="Search", act=search))
+        )
+
+    def action_export_csv(self) -> None:
+        payments = self.app.payments
+        address = need_account(self.app).address
+
+        def build() -> str:  # when it is written, since payments go on meanwhile
+            holders = get_holders(self.app, payments.world)
+            get_label = self.app.wallets.labels.get_transaction_label
+            found = payments.compute_account(address, sys.maxsize).payments  # the screen lists only the newest
+            return build_csv(filter_payments(found, self.words, holders, get_label), holders, get_label)
+
+        which = f"only the payments with “{clean(self.words, 30)}”. To export all, clear the search"
+        contents = which if self.words else "all payments of this account"
+        lead = f"The file contains {contents}."
+        self.app.push_screen(build_save_dialog("history.csv", build, lead=lead))
+
+    def get_chosen(self) -> tuple[Entity | None, Explanation | None]:
+        """Return the selected payment, contact or account, and an explanation: mostly of the payment."""
+        payment = self.get_payment()
+        contacts = self.app.wallets.contacts
+        account = self.app.account
+        if self.contacts.has_focus and self.contacts.cursor < len(contacts):
+            return Entity("address", contacts[self.contacts.cursor].address), None
+        entity = Entity("address", account.address) if account is not None else None
+        if self.form.fees.has_focus:
+            return entity, FEE
+        if payment is None:
+            return entity, None
+        world = self.app.payments.world
+        why = explain_payment(payment, get_holders(self.app, world), get_promise(world))
+        return Entity("transaction", payment.id) if self.history.has_focus else entity, why
+
+    def open_chosen(self) -> None:
+        """Open the selected entity. For a refused payment, show the reason."""
+        payment = self.get_payment()
+        if self.history.has_focus and payment is not None and payment.state == "refused":
+            self.screen.action_why()
+        else:
+            super().open_chosen()
+
+
+def _build_button(text: str, key: str, *, compact: bool = True, **options: Any) -> Button:
+    """Return a button that simulates a key press."""
+    return Button(text, compact=compact, action=f"app.simulate_key({key!r})", **options)
+
+
+def _build_invitation(problem: StorageError | None) -> list[Line]:
+    first = "You have no wallet yet."
+    rest = [
+        "",
+        "Get coins and pay at once, from a throwaway account",  # short enough to fit next to a lesson
+        "that you can keep later. Or make a wallet first: it",
+        "keeps the key to your coins, and takes two minutes.",
+    ]
+    if problem:
+        reasons = wrap(f"{problem.describe()}.", 66)
+        first = "This wallet file cannot be read."
+        rest = [*reasons[:3], f"Press {name_key('wallet.restore')} to restore it from its recovery phrase."]
+    lines: list[Line] = [[(text, "text")] for text in rest]
+    if PERSISTENCE.problem:
+        lines.append([(NOT_SAVED, "bad")])
+    return [[(first, "bad" if problem else "strong")], *lines]

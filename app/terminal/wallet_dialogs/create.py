@@ -1,0 +1,127 @@
+"""Create a wallet in steps: number of words, recovery phrase, check of three words, password.
+
+A throwaway account has its phrase already, so keeping it begins with the second step.
+
+Only this dialog holds the phrase until the encrypted file is written. Going back to the first step discards it.
+"""
+
+from textual.content import Content
+
+from app.base.background import run_beside
+from app.base.storage.persistence import PERSISTENCE
+from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
+from app.terminal.wallet_dialogs.steps import WordGrid, WordSuggester, build_password_form, build_words_form, unify
+from app.views.wallet.wallet import Wallets, build_new_phrase, choose_word_positions
+from chain.wallet.mnemonic import BIP39_LANGUAGES, NO_PASSPHRASE
+from chain.wallet.secret import Secret
+
+
+async def _describe_storage() -> str:
+    """Say where a new wallet is kept, once that is known."""
+    if PERSISTENCE.flush is None:
+        return "Your keys are kept on this device, encrypted."
+    await PERSISTENCE.flush()
+    if PERSISTENCE.problem:
+        return f"Your keys are not saved: {PERSISTENCE.problem}"
+    return "Your keys are in this browser's storage, encrypted. Browsers may clear it, so keep your recovery phrase."
+
+
+class CreateWallet(Dialog):
+    """Returns the account, ``restore`` if the user already has a phrase, or None if dismissed."""
+
+    def __init__(self, wallets: Wallets) -> None:
+        self._wallets = wallets
+        self._kept = wallets.throwaway
+        if self._kept is not None:
+            super().__init__(self._show_words(self._kept, "english"))
+            return
+        lead = (
+            "A wallet keeps the key to your coins. You write the key down as words: anyone who has them can take the "
+            "coins, and if you lose them, no one can help you. The coins are simulated, so 12 words are enough."
+        )
+        languages = [(name, name) for name in BIP39_LANGUAGES]
+        language = Field("language", "language", "english", choices=languages, classes="")
+        buttons = [
+            FormButton("I have a recovery phrase", lambda _: "restore"),
+            FormButton(
+                "24 words",
+                lambda values: self._show_words(build_new_phrase(24, values["language"]), values["language"]),
+                "2",
+            ),
+            FormButton(
+                "12 words",
+                lambda values: self._show_words(build_new_phrase(12, values["language"]), values["language"]),
+                "1",
+                variant="primary",
+                classes="entry",
+            ),
+        ]
+        title = self._name_step(1, "number of words")
+        way_back = "esc look around first"
+        super().__init__(Form(title, lead, [language], others=buttons, way_back=way_back))
+
+    def _name_step(self, step: int, name: str) -> str:
+        what = f"Make a wallet · step {step}/4" if self._kept is None else f"Keep this account · step {step - 1}/3"
+        return f"{what} · {name}"
+
+    def _show_words(self, phrase: Secret[str], language: str) -> Form:
+        key = "r"
+        lead = (
+            f"Make sure no one is watching, press {key}, and write these words on paper, in order. Later, you need "
+            "your password to see them again."
+        )
+        title = self._name_step(2, "your recovery phrase")
+        button = "I have written them down"
+        return build_words_form(
+            title, lead, grid=WordGrid(phrase), key=key, button=button, act=lambda _: self._ask_words(phrase, language)
+        )
+
+    def _ask_words(self, phrase: Secret[str], language: str) -> Form:
+        """Ask for three words, then for the password. Reports the first wrong word."""
+        words = phrase.reveal().split()
+        positions = choose_word_positions(len(words))
+
+        def compare(values: Values) -> Form:
+            for position in positions:
+                if unify(values[f"word-{position}"]) != unify(words[position]):
+                    what = (
+                        "is wrong. Press esc to see the words again." if values[f"word-{position}"] else "is missing."
+                    )
+                    raise Refused(f"Word {position + 1} {what}", f"word-{position}")
+            lead = (
+                "Invent a password, such as three words that are not in your recovery phrase. It unlocks the wallet on "
+                "this computer. If you forget it, your recovery phrase restores the wallet."
+            )
+            title = self._name_step(4, "a password")
+            return build_password_form(title, lead, "Encrypt and save", lambda values: self._save(phrase, values))
+
+        fields = [
+            Field(
+                f"word-{position}",
+                f"word {position + 1}",
+                max_length=24,
+                password=self.app.is_presenting,
+                suggester=WordSuggester(language),
+            )
+            for position in positions
+        ]
+        lead = "Enter three of your words from the paper."
+        title = self._name_step(3, "check your copy")
+        return Form(title=title, lead=lead, fields=fields, button="Check", act=compare, is_private=True)
+
+    async def _save(self, phrase: Secret[str], values: Values) -> Form:
+        passphrase = values.get("passphrase", NO_PASSPHRASE)
+        account = await run_beside(self._wallets.create, phrase, values["password"], passphrase, values["label"])
+        lead = Content.assemble(
+            f"{await _describe_storage()} The wallet is open, and locks itself after "
+            f"{round(self._wallets.keystore.auto_lock_s / 60)} minutes without input. This is your address, to which "
+            "others in a simulated network can pay:\n\n",
+            (account.address_text, "$accent"),
+            "\n\nTo begin with, you get 100 simulated coins (CR). Only practice networks give coins away."
+            if self._kept is None
+            else "\n\nIts coins and payments are still there.",
+        )
+        button = "Get coins, go to my wallet" if self._kept is None else "Go to my wallet"
+        return Form(
+            title="Your wallet is ready", lead=lead, fields=(), button=button, act=lambda _: account, result=account
+        )

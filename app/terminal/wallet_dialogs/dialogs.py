@@ -1,0 +1,259 @@
+"""Small dialogs of the wallet. Each returns a value through ``dismiss``, or None if the user goes back."""
+
+from collections.abc import Sequence
+from contextlib import suppress
+from typing import Any, Final, NamedTuple
+
+from textual.await_complete import AwaitComplete
+from textual.widgets import Static
+from textual.widgets.button import ButtonVariant
+
+from app.base.background import run_beside
+from app.base.commands import name_key
+from app.base.models import Choice
+from app.base.text import clean
+from app.run import reasons
+from app.run.address_holders import write_address
+from app.run.advice import get_advice
+from app.run.healing import can_heal, heal
+from app.run.outlook import Outlook
+from app.run.signing_warnings import Preview
+from app.run.transaction_words import describe_reason
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
+from app.terminal.wallet_dialogs.holders import write_account
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
+from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines
+from app.views.wallet.address_book import AddressBook
+from app.views.wallet.payments import Draft
+from app.views.wallet.wallet import Wallets
+from chain.errors import ChainroomError
+from chain.ledger.parameters import LedgerParameters
+from chain.units import Address
+from chain.wallet.address import decode_address
+
+RENEW_EVERY_S: Final = 0.25
+QUICK_GAS: Final = 2_000_000
+"""A transaction with more gas may run long: its preview takes turns with the interface, and is not renewed."""
+REVIEW_CELLS: Final = 76
+NARROWEST_REVIEW_CELLS: Final = 50
+
+
+class UnlockDialog(Dialog):
+    """Asks for the password; returns True once the wallet is unlocked, or ``restore`` if the user has forgotten it."""
+
+    def __init__(self, wallets: Wallets, why: str = "") -> None:
+        lead = why or "The password decrypts the keys until you lock the wallet or quit."
+        super().__init__(Form("Unlock the wallet", lead, button="Unlock", **_ask_password(wallets)))
+
+
+def _ask_password(wallets: Wallets) -> dict[str, Any]:
+    """Return the parts of a form that unlocks the wallet."""
+    return {
+        "last": [Field("password", "password", hint="of this wallet", is_secret=True)],
+        "act": lambda values: run_beside(wallets.unlock, values["password"]),
+        "others": [FormButton("Forgot it? Restore the wallet", lambda _: "restore")],
+    }
+
+
+class AccountDialog(Dialog):
+    """Adds the phrase's next account or a watch-only address; returns the account."""
+
+    def __init__(self, wallets: Wallets) -> None:
+        def add(values: Values) -> object:
+            label = values["label"]
+            address = values["address"]
+            return wallets.add_watched(label, address) if address else wallets.add_account(label)
+
+        lead = (
+            "Your recovery phrase also restores new accounts, so there is nothing new to write down. "
+            "If you enter an address below, the account is watch-only: you can't spend from it. An Ethereum account "
+            "has the same address and key as in MetaMask."
+        )
+        fields = [
+            Field("label", "name", hint="such as Savings", max_length=40),
+            Field("address", "address to watch", hint="leave empty for your own account", is_optional=True),
+        ]
+        other = FormButton(
+            "Add for Ethereum", lambda values: wallets.add_account(values["label"], "ethereum"), id="ethereum"
+        )
+        super().__init__(Form(title="New account", lead=lead, fields=fields, button="Add", act=add, others=[other]))
+
+
+class ContactDialog(Dialog):
+    """Adds, edits or deletes a contact; returns True."""
+
+    def __init__(self, book: AddressBook, label: str = "", address: str = "") -> None:
+        def forget(_: Values) -> bool:
+            book.remove(label)
+            return True
+
+        lead = "A name for an address. The address book is not secret and not encrypted."
+        fields = [
+            Field("label", "name", label, max_length=40),
+            Field(
+                "address", "address", address, "cr1q… or 0x…", check=lambda values: decode_address(values["address"])
+            ),
+        ]
+        others = [FormButton("Delete this contact", forget, id="remove")] if label else []
+        if label:
+            title = "Edit a contact"
+        elif address:
+            title = "Name the address of this payment"
+        else:
+            title = "Add a contact"
+        super().__init__(
+            Form(
+                title=title,
+                lead=lead,
+                fields=fields,
+                button="Save",
+                act=lambda values: book.add(values["label"], values["address"]),
+                others=others,
+            )
+        )
+
+
+class Recipient(NamedTuple):
+    """A known recipient."""
+
+    name: str
+    kind: str
+    address: Address
+
+
+class RecipientDialog(ChoiceDialog):
+    """Selects a contact, an account of the user, or a simulated user; returns a Recipient."""
+
+    def __init__(self, recipients: Sequence[Recipient], ledger: LedgerParameters) -> None:
+        lines = [
+            Choice(str(index), recipient.name, f"{recipient.kind:<16}{write_address(recipient.address, ledger)[:14]}…")
+            for index, recipient in enumerate(recipients)
+        ]
+        super().__init__("Select a recipient", lines, hint="type part of a name")
+        self._recipients = recipients
+
+    def dismiss(self, result: object = None) -> AwaitComplete:
+        """Return the selected Recipient."""
+        return super().dismiss(self._recipients[int(result)] if isinstance(result, str) else None)
+
+
+class ReviewDialog(Dialog):
+    """Shows a transaction in full before it is signed; returns True to sign and send it.
+
+    The draft is renewed while the clock runs, and ``draft`` is always the one on screen. If the wallet is locked, the
+    dialog also asks for the password, and returns what ``UnlockDialog`` does.
+    """
+
+    DEFAULT_CSS = """
+    ReviewDialog.-beside-lesson { background: $background 25%; }
+    ReviewDialog .outage { color: $warning; }
+    """
+
+    app: WalletProgram
+
+    def __init__(self, app: WalletProgram, draft: Draft, title: str, note: str, preview: Preview | None = None) -> None:
+        self.draft = draft
+        self._preview = preview or app.contract_lookup.preview(draft.account.address, draft.transaction)
+        self._previewed = _get_preview_basis(app, draft)
+        self._column_cells = _measure_lesson_column(app)
+        self._cells = min(REVIEW_CELLS, app.size.width - self._column_cells)
+        self._renewed_at: object = None
+        self._outlook = app.payments.compute_outlook()
+        self._lines = Lines(_build_draft_lines(app, draft, self._preview, self._outlook, self._cells))
+        self._note = Static(note, classes="lead", markup=False)
+        self._refusal = Static(classes="lead wrong", markup=False)
+        self._outage = Static(classes="lead outage", markup=False)
+        self._heal = FormButton("Heal", lambda _: heal(app.run_shown), HEAL_KEY, tooltip="Heal the network")
+        options = _ask_password(app.wallets) if app.wallets.is_locked else {"last": [], "others": []}
+        options["last"] = [self._refusal, self._outage, *options["last"]]  # they stay visible below a long list
+        options["others"] = [self._heal, *options["others"]]
+        super().__init__(Form(title, "", [self._lines, self._note], "Sign and send", width=self._cells, **options))
+        self.form.styles.margin = (0, self._column_cells, 0, 0)  # the task stays readable
+        self.set_class(bool(self._column_cells), "-beside-lesson")
+
+    def on_mount(self) -> None:
+        """Follow the run."""
+        self._heal.can_focus = False  # tab and the arrows go the same way in every network
+        self._show_verdict()
+        self.set_interval(RENEW_EVERY_S, self._renew)
+
+    def _renew(self) -> None:
+        """Show the fee, the wait, the nonce and the verdict as they are now, unless the user has answered."""
+        session = self.app.run_shown
+        moment = session.cursor_us, len(session.simulation.history.records)
+        if moment == self._renewed_at or self.is_busy or not self.is_current:
+            return
+        self._renewed_at = moment
+        with suppress(ChainroomError):  # signing reports it
+            self.draft = self.app.payments.renew(self.draft)
+            self._renew_preview()
+            self._outlook = self.app.payments.compute_outlook()
+            self._lines.show(_build_draft_lines(self.app, self.draft, self._preview, self._outlook, self._cells))
+            self._show_verdict()
+
+    def _renew_preview(self) -> None:
+        basis = _get_preview_basis(self.app, self.draft)
+        if basis != self._previewed and self.draft.transaction.gas_limit <= QUICK_GAS:
+            self._previewed = basis
+            self._preview = self.app.contract_lookup.preview(self.draft.account.address, self.draft.transaction)
+
+    def _show_verdict(self) -> None:
+        refusal = describe_refusal(self.draft)
+        if refusal != str(self._refusal.content):
+            self._refusal.update(refusal)
+        self._refusal.display = bool(refusal)
+        self._show_outage(None if refusal else self._outlook.outage)
+        self._note.display = not (refusal or self._outage.display)
+        button = self.form.main
+        variant: ButtonVariant = "warning" if refusal else "primary"
+        if button.variant != variant:
+            button.variant = variant
+            button.label = f"{'Send it anyway' if refusal else 'Sign and send'}  {button.key}"
+            button.refresh(layout=True)
+
+    def _show_outage(self, outage: reasons.Outage | None) -> None:
+        self._outage.display = outage is not None
+        self._heal.display = outage is not None and can_heal(self.app.run_shown)
+        self._heal.disabled = not self._heal.display
+        if outage is not None:
+            self._outage.update(f"▲ {describe_reason(outage, self.app.world)}")
+
+
+def _get_preview_basis(app: WalletProgram, draft: Draft) -> object:
+    """Return what a preview depends on: the node's head, the action, and the account's earlier transactions."""
+    head = app.payments.world.view(draft.node, app.run_shown.cursor_us).get_head()
+    return head.hash, draft.transaction.action, draft.transaction.nonce
+
+
+def _measure_lesson_column(app: WalletProgram) -> int:
+    """Return the width of a lesson's column at the right edge; 0 without one, or if a review has no room beside it."""
+    for column in app.screen_stack[0].query("#lesson"):
+        if column.display and column.region.x >= NARROWEST_REVIEW_CELLS:
+            return column.region.width
+    return 0
+
+
+def _build_draft_lines(app: WalletProgram, draft: Draft, preview: Preview, outlook: Outlook, cells: int) -> list[Line]:
+    sender = write_account(draft.account, app.ledger)
+    rows: list[Row] = [
+        ("from", [(clean(draft.account.label, 40), "strong"), (f"  {sender}", "muted")]),
+        *build_review(app, draft.transaction, draft.choice.fee),
+        ("through", [(f"n{draft.node:02d}", "text"), (f"  {outlook.describe_wait(draft.choice.blocks)}", "muted")]),
+    ]
+    return [*build_preview_lines(preview, cells), *build_lines(rows, cells)]
+
+
+def describe_refusal(draft: Draft) -> str:
+    """Return why the node would refuse a draft and what to do; empty if it would accept it."""
+    if (problem := draft.problem) is None:
+        return ""
+    if draft.waits:
+        text = f"▲ Your earlier payments come first, then {problem.message}."
+        return (
+            f"{clean(text, 400)}\nThis one waits until more coins arrive. To cancel it, select it in the history, "
+            f"and press {name_key('wallet.cancel')}."
+        )
+    refusal = f"✖ n{draft.node:02d} would refuse this: {problem.message}  (rule {problem.rule})"
+    return f"{clean(refusal, 400)}\n{get_advice(problem.rule)}"

@@ -1,0 +1,29 @@
+"""Names for the addresses in the current run. The user's own labels take precedence."""
+
+from app.base.storage.accounts import WalletAccount
+from app.run.address_holders import HolderKind, Holders, write_address
+from app.terminal.wallet_dialogs.program import WalletProgram
+from chain.ledger.parameters import LedgerParameters
+from chain.simulation.world import World
+
+
+def get_holders(app: WalletProgram, world: World) -> Holders:
+    """Return the address names for a world."""
+    kinds = {account.address: get_kind(account) for account in app.wallets.get_all()}
+    return Holders(
+        world=world,
+        labels=app.wallets.get_labels(),
+        notes=app.wallets.labels.transactions,
+        kinds=kinds,
+        name_code=app.contract_lookup.name_code,
+    )
+
+
+def get_kind(account: WalletAccount) -> HolderKind:
+    """Return whether an account is only watched or the wallet has its key."""
+    return "watched" if account.is_watch_only else "own account"
+
+
+def write_account(account: WalletAccount, ledger: LedgerParameters) -> str:
+    """Return an account's full address, on a dev chain as Ethereum's tools write it."""
+    return write_address(account.address, ledger) if ledger.is_for_tests else account.address_text

@@ -1,0 +1,334 @@
+"""Actions on wallets: create, restore, unlock, switch, protect and back up.
+
+Menus, keys and other pages start them through ``Program.action_page``, which also reports their errors.
+"""
+
+from pathlib import Path
+from typing import Final
+
+from app.base.background import run_beside
+from app.base.commands import name_key
+from app.base.formatting import plural
+from app.base.models import Choice
+from app.base.storage.accounts import WalletAccount
+from app.base.storage.atomic import make_directory
+from app.base.storage.errors import MissingFile, WeakPassword
+from app.base.storage.import_export import propose_path, read_path, read_text
+from app.base.storage.wallet_files import name_twins
+from app.base.text import clean
+from app.terminal.shell.dialogs import ChoiceDialog, TextDialog, build_save_dialog
+from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
+from app.terminal.wallet_dialogs.create import CreateWallet
+from app.terminal.wallet_dialogs.dialogs import UnlockDialog
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.wallet_dialogs.restore import RestoreWallet
+from app.terminal.wallet_dialogs.steps import WordGrid, build_words_form
+from app.views.wallet.label_exchange import export_labels, import_labels
+from app.views.wallet.paper_backup import build_paper
+from app.views.wallet.real_addresses import WHY_EMPTY, check_available, compute_real_addresses
+from app.views.wallet.wallet import Wallets
+from chain.errors import ChainroomError, InvalidInput
+from chain.wallet.mnemonic import check_phrase
+from chain.wallet.secret import Secret
+
+DELETE_WORD: Final = "delete"
+OF_LESSON: Final = "This is the lesson's account. You sign for it in the lesson."
+
+
+def need_account(app: WalletProgram) -> WalletAccount:
+    """Return the account that the Wallet screen shows. Raises MissingFile if there is none."""
+    account = app.account
+    if account is None:
+        raise MissingFile("You have no account yet. Make or restore a wallet on the Wallet page (3).")
+    return account
+
+
+def need_wallet(app: WalletProgram) -> WalletAccount:
+    """Return the selected account. Raises MissingFile if there is none, or if no wallet file has it."""
+    if app.lesson_account is not None:
+        raise MissingFile(OF_LESSON)
+    account = need_account(app)
+    if app.wallets.throwaway is not None:
+        raise MissingFile(f"Your throwaway account isn't stored. Press {name_key('wallet.make')} to keep it first.")
+    return account
+
+
+async def make_wallet(app: WalletProgram) -> None:
+    """Store the throwaway account, or create another wallet and request its first coins from the faucet."""
+    is_new = app.wallets.throwaway is None
+    if app.wallets.problem:
+        raise ChainroomError(
+            f"The wallet file can't be read. Press {name_key('wallet.restore')} to restore it from its recovery phrase."
+        )
+    account = await app.push_screen_wait(CreateWallet(app.wallets))
+    if isinstance(account, WalletAccount):
+        app.action_go("wallet")
+        if is_new and app.lesson_account is None:
+            app.payments.request_coins(account.address)
+    elif account == "restore":
+        await restore_wallet(app)
+
+
+class PartingDialog(Dialog):
+    """Asks whether to keep the throwaway account."""
+
+    def __init__(self) -> None:
+        lead = (
+            "If you give it up, its coins are lost. To keep it, you write down twelve words and choose a password, "
+            "which takes two minutes."
+        )
+        leave = FormButton("Give it up", lambda _: "leave", "x")
+        super().__init__(
+            Form(
+                title="Keep your throwaway account?",
+                lead=lead,
+                fields=(),
+                button="Keep it",
+                act=lambda _: "keep",
+                others=[leave],
+            )
+        )
+
+
+async def part_with_throwaway(app: WalletProgram) -> bool:
+    """Offer to keep the throwaway account, if there is one. Return whether it is stored or given up."""
+    if app.wallets.throwaway is None:
+        return True
+    choice = await app.push_screen_wait(PartingDialog())
+    if choice == "keep":
+        return isinstance(await app.push_screen_wait(CreateWallet(app.wallets)), WalletAccount)
+    return bool(choice == "leave")
+
+
+async def restore_wallet(app: WalletProgram) -> None:
+    """Restore a wallet from its recovery phrase."""
+    if not await part_with_throwaway(app):
+        return
+    account = await app.push_screen_wait(RestoreWallet(app.wallets))
+    if isinstance(account, WalletAccount):
+        app.action_go("wallet")
+        twins = name_twins(app.wallets.list_wallets(), app.wallets.keystore.path)
+        note = f" It shows the same coins as {clean(twins)}, because it has the same account." if twins else ""
+        app.show_notice(f"{clean(account.label, 40)} is restored, and the wallet is unlocked.{note}")
+
+
+async def unlock(app: WalletProgram, why: str = "") -> bool:
+    """Ask for the password if the wallet is locked. Return whether it is unlocked now."""
+    if app.wallets.is_locked and await app.push_screen_wait(UnlockDialog(app.wallets, why)) == "restore":
+        await restore_wallet(app)
+    return not app.wallets.is_locked
+
+
+async def lock(app: WalletProgram) -> None:
+    """Lock the wallet, or unlock it if it is locked."""
+    if not app.wallets.is_locked:
+        need_wallet(app)
+        app.wallets.lock()
+        app.show_notice("The wallet is locked.")
+    elif app.wallets.exists:
+        await unlock(app)
+
+
+async def switch_wallet(app: WalletProgram) -> None:
+    entries = app.wallets.list_wallets()
+    here = app.wallets.keystore.path
+    if len(entries) < 2:
+        raise ChainroomError(
+            f"There is only one wallet. Press {name_key('wallet.make')} to make another, "
+            f"or {name_key('wallet.restore')} to restore one."
+        )
+    items = []
+    for entry in entries:
+        twins = name_twins(entries, entry.path)
+        words = plural(len(entry.addresses), "account") + (f", the same coins as in {twins}" if twins else "")
+        mark = "●" if entry.path == here else "○"
+        items.append(Choice(str(entry.path), f"{mark} {entry.name}", entry.problem or words))
+    if (chosen := await app.push_screen_wait(ChoiceDialog("Wallets", items))) is not None:
+        app.wallets.switch(Path(chosen))
+
+
+def rename_wallet(app: WalletProgram) -> None:
+    need_wallet(app)
+    lead = "The name tells your wallets apart. It is not secret."
+    field = Field("name", "name", app.wallets.name, "such as Savings")
+    app.push_screen(
+        Dialog(
+            Form(
+                title="Rename the wallet",
+                lead=lead,
+                fields=[field],
+                button="Rename",
+                act=lambda values: app.wallets.rename_wallet(values["name"]),
+            )
+        )
+    )
+
+
+def delete_wallet(app: WalletProgram) -> None:
+    """Delete the wallet's file after a typed confirmation."""
+    wallets = app.wallets
+    if not wallets.keystore.exists():
+        raise MissingFile("There is no wallet to delete.")
+
+    def delete(values: Values) -> None:
+        if values["word"].lower() != DELETE_WORD:
+            raise InvalidInput("confirmation", values["word"], f"the word {DELETE_WORD}, or esc to keep the wallet")
+        wallets.delete_wallet()
+        app.show_notice("The wallet is deleted.")
+
+    lead = (
+        f"This deletes {clean(wallets.name, 40) or 'the wallet'} with {plural(len(wallets.get_all()), 'account')}, and "
+        "its backup file. Only the recovery phrase (and passphrase) can restore it. Do you have it on paper?"
+    )
+    field = Field("word", f"type {DELETE_WORD}")
+    app.push_screen(
+        Dialog(Form(title="Delete the wallet", lead=lead, fields=[field], button="Delete", act=delete, variant="error"))
+    )
+
+
+def change_password(app: WalletProgram) -> None:
+    need_wallet(app)
+
+    async def change(values: Values) -> None:
+        if values["new"] != values["again"]:
+            raise WeakPassword("The new passwords don't match.")
+        await run_beside(app.wallets.change_password, values["old"], values["new"])
+        app.show_notice("The password is changed.")
+
+    fields = [
+        Field("old", "old password", is_secret=True),
+        Field("new", "new password", is_secret=True, hint="at least 8 characters, hard to guess"),
+        Field("again", "repeat it", is_secret=True),
+    ]
+    lead = "Recovery phrase and addresses stay the same. Existing copies of the key file keep the old password."
+    app.push_screen(Dialog(Form(title="Change the password", lead=lead, fields=fields, button="Change", act=change)))
+
+
+def set_auto_lock(app: WalletProgram) -> None:
+    def change(values: Values) -> None:
+        if not (values["minutes"].isascii() and values["minutes"].isdecimal()):
+            raise InvalidInput("minutes", values["minutes"], "a whole number from 1 to 1440")
+        app.wallets.set_auto_lock(int(values["minutes"]))
+        app.show_notice("The auto-lock time is changed.")
+
+    lead = "Any key press or click restarts the timer. A locked wallet still shows balances."
+    field = Field("minutes", "minutes", str(round(app.wallets.keystore.auto_lock_s / 60)))
+    app.push_screen(Dialog(Form(title="Auto-lock", lead=lead, fields=[field], button="Set", act=change)))
+
+
+async def show_paper(app: WalletProgram) -> None:
+    """Show the sheet for a paper backup. Revealing the words takes the password; files never contain them."""
+    need_wallet(app)
+    sheet = build_paper(app.wallets.name or "Wallet", app.wallets.get_all())
+    lead = "Print this sheet or copy it by hand. Then reveal the words and fill them in."
+    dialog = TextDialog("Backup on paper", lead, sheet.reveal(), file_name="wallet-sheet.txt", extra="Reveal the words")
+    if await app.push_screen_wait(dialog) == "extra":
+        app.push_screen(RevealDialog(app.wallets))
+
+
+async def show_addresses(app: WalletProgram) -> None:
+    """Show the phrase's addresses on real blockchains. Hidden in presenter mode, as they link the user's wallets."""
+    need_wallet(app)
+    check_available()
+    if app.is_presenting:
+        raise ChainroomError(
+            f"Everyone sees this screen. Press {name_key('app.presenter')} to leave presenter mode, then try again."
+        )
+
+    def compute(password: Secret[str]) -> str:
+        phrase, passphrase = app.wallets.keystore.reveal_phrase(password)
+        found = compute_real_addresses(check_phrase(phrase.reveal()), passphrase)
+        return "\n".join(
+            f"{address.chain}  {address.kind}".strip() + f"  {address.path}\n  {address.address}" for address in found
+        )
+
+    title = "Addresses on real chains"
+    field = Field("password", "password", is_secret=True)
+    lead = "The same recovery phrase has an address on every blockchain. The phrase and its keys stay hidden."
+    form = Form(
+        title=title,
+        lead=lead,
+        fields=[field],
+        button="Show",
+        act=lambda values: run_beside(compute, values["password"]),
+    )
+    if (text := await app.push_screen_wait(Dialog(form))) and not app.is_presenting:
+        app.push_screen(TextDialog(title, WHY_EMPTY, text, file_name="addresses.txt"))
+
+
+def export_key_file(app: WalletProgram) -> None:
+    need_wallet(app)
+    keystore = app.wallets.keystore
+
+    def export(values: Values) -> None:
+        target = read_path(values["path"])
+        make_directory(target.parent)
+        keystore.export(target)
+        app.show_notice("The key file is copied.")
+
+    field = Field("path", "file", str(propose_path(f"{keystore.path.stem}-copy.json")))
+    lead = "The copy has the same password. It restores all accounts and their names on any computer."
+    app.push_screen(Dialog(Form(title="Copy the key file", lead=lead, fields=[field], button="Copy", act=export)))
+
+
+async def import_key_file(app: WalletProgram) -> None:
+    """Import a copied key file as another wallet."""
+    if not await part_with_throwaway(app):
+        return
+
+    def restore(values: Values) -> None:
+        app.wallets.import_file(read_path(values["path"]))
+        app.show_notice(f"The wallet is restored. Press {name_key('wallet.lock')} to unlock it with its password.")
+
+    lead = "Enter a file from 'Copy the key file' or 'chainroom wallet export'. It becomes another wallet."
+    field = Field("path", "file", "", "such as ~/wallet-copy.json")
+    app.push_screen(
+        Dialog(Form(title="Restore from a key file", lead=lead, fields=[field], button="Restore", act=restore))
+    )
+
+
+def save_labels(app: WalletProgram) -> None:
+    app.push_screen(build_save_dialog("labels.jsonl", export_labels(app.wallets), "The labels are saved as {}."))
+
+
+def read_labels(app: WalletProgram) -> None:
+    field = Field("path", "file", "", "such as ~/labels.jsonl")
+    lead = "Enter a BIP-329 file, as exported by Sparrow and other wallets. Unknown entries are kept."
+    app.push_screen(
+        Dialog(
+            Form(
+                title="Import labels",
+                lead=lead,
+                fields=[field],
+                button="Import",
+                act=lambda values: app.show_notice(import_labels(app.wallets, read_text(values["path"])).describe()),
+            )
+        )
+    )
+
+
+TITLE = "Recovery phrase"
+
+
+class RevealDialog(Dialog):
+    """Asks for the password, then shows the recovery phrase. Never opened in presenter mode."""
+
+    def __init__(self, wallets: Wallets) -> None:
+        async def open_file(values: Values) -> Form:
+            phrase, passphrase = await run_beside(wallets.keystore.reveal_phrase, values["password"])
+            has_passphrase = bool(passphrase.reveal())
+            note = "This wallet also has a passphrase, which is not shown. Without it, these words open another wallet."
+            lead = note if has_passphrase else "This wallet has no passphrase."
+            grid = WordGrid(phrase, is_revealed=True)
+            return build_words_form(TITLE, lead, grid, key="f2", button="Done", act=lambda _: True, result=True)
+
+        lead = "Anyone who sees these words can take all the coins. Make sure no one is watching."
+        super().__init__(
+            Form(
+                title=TITLE,
+                lead=lead,
+                fields=[Field("password", "password", is_secret=True)],
+                button="Reveal",
+                act=open_file,
+            )
+        )

@@ -1,0 +1,408 @@
+"""Review, sign and submit transactions, for every page that signs.
+
+``review_and_send`` shows the draft, unlocks the wallet if needed, signs or collects signatures, and submits. The other
+functions handle batches, scheduled payments, replacements and multisig payments.
+"""
+
+import asyncio
+import re
+from collections.abc import Awaitable, Callable, Iterator, Sequence
+from functools import partial
+from typing import Final
+
+from textual.widgets import Static
+
+from app.base.commands import name_entry, name_key
+from app.base.formatting import MOMENTS, format_clock, format_coins
+from app.base.models import Choice
+from app.base.storage.import_export import read_text
+from app.base.text import clean
+from app.run.address_holders import write_address
+from app.run.engine_thread import run_in_turns
+from app.run.payment import Payment
+from app.terminal.shell.clipboard import copy_text
+from app.terminal.shell.dialogs import SUBMIT_KEY, ChoiceDialog, TextDialog, build_save_dialog
+from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
+from app.terminal.shell.program import find_page
+from app.terminal.wallet_dialogs.dialogs import QUICK_GAS, Recipient, RecipientDialog, ReviewDialog, describe_refusal
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.manage import need_account, restore_wallet, unlock
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
+from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
+from app.terminal.wallet_dialogs.widgets import Lines, Span
+from app.views.wallet.batch_payments import parse_payments
+from app.views.wallet.multisig_proposals import (
+    MultisigProposal,
+    build_proposal,
+    combine,
+    finish,
+    format_proposal,
+    parse_proposal,
+)
+from app.views.wallet.payments import Draft, build_action
+from app.views.wallet.scheduled_payments import Scheduled
+from chain.errors import ChainroomError, InvalidTransaction
+from chain.ledger.actions import Transfer
+from chain.ledger.multisig import Policy
+from chain.ledger.transaction import SignedTransaction
+
+WATCH_SPEED: Final = 2.0
+"""Virtual seconds per second while the user's payment is pending in a lesson."""
+WATCH_EVERY_S: Final = 0.1
+_REPLACING: Final = {
+    True: "This sends a tiny amount to yourself, with the same nonce {nonce} and a higher fee. Only one of the two "
+    "payments can get into a block, and nodes keep the one with the higher fee.",
+    False: "This is the same payment with the same nonce {nonce} and a higher fee. Only one of the two can get into a "
+    "block, and nodes keep the one with the higher fee.",
+}
+
+
+async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: str = "Review and sign") -> bool:
+    """Show a draft in full, and sign and submit it if the user confirms. Return whether it was submitted.
+
+    Raises signing and submission errors, except for a refusal by the node, which the user is notified of.
+    """
+    if app.wallets.get_signer(draft.account) is None:
+        return await collect_signatures(app, build_proposal(draft.transaction, app.ledger), describe_refusal(draft))
+    preview = None
+    if draft.transaction.gas_limit > QUICK_GAS:
+        preview = await run_in_turns(partial(app.contract_lookup.preview, draft.account.address, draft.transaction))
+    dialog = ReviewDialog(app, app.payments.renew(draft), title, note, preview)
+    answer = await app.push_screen_wait(dialog)
+    if answer == "restore":
+        await restore_wallet(app)
+    if not answer or not await unlock(app, "Unlock the wallet to sign."):
+        return False
+    draft = dialog.draft
+    if app.payments.renew(draft).transaction.nonce != draft.transaction.nonce:  # unlocking let a scheduled one go
+        return await review_and_send(app, draft, "Another payment was sent first, so the nonce is new.", title)
+    submit(app, app.payments.sign(draft))
+    return True
+
+
+def submit(app: WalletProgram, signed: SignedTransaction) -> None:
+    """Submit a signed transaction, and follow it if it is a single payment. Raises CommandRefused."""
+    refusal = None
+    try:
+        app.payments.submit(signed)
+    except InvalidTransaction as error:
+        refusal = error
+    is_payment = isinstance(signed.transaction.action, Transfer)  # batches, calls and votes have their own pages
+    if is_payment and find_page("timeline.follow:follow_signed")(app, signed.id):
+        return
+    if refusal is not None:
+        app.show_notice(
+            f"n{app.payments.node:02d} refused it. "
+            f"Select it in the history and press {name_key('thing.why')} to see why.",
+            "warning",
+        )
+    elif not app.payments.session.is_playing:
+        app.show_notice(f"The clock is stopped, so the payment waits. Press {name_key('run.pause')} to start it.")
+    elif app.payments.session.is_lesson:
+        app.run_worker(_watch_spread(app, signed))
+
+
+async def _watch_spread(app: WalletProgram, signed: SignedTransaction) -> None:
+    """Slow the clock until a block includes a transaction."""
+    payments = app.payments
+    session = app.payments.session
+    speed = session.speed
+    if speed <= WATCH_SPEED:
+        return
+    session.speed = WATCH_SPEED
+    while session.speed == WATCH_SPEED and app.session is session:
+        mine = payments.compute_account(signed.sender).payments
+        if not any(payment.id == signed.id and payment.view.is_waiting for payment in mine):
+            session.speed = speed
+        await asyncio.sleep(WATCH_EVERY_S)
+
+
+def explain_no_replacement(payment: Payment | None) -> str:
+    """Return why a payment can't be sped up or cancelled; empty if it can."""
+    if payment is not None and payment.is_outgoing and payment.view.height is not None:
+        return (
+            f"It is too late: block {payment.view.height} includes this payment. Only the recipient can send it back."
+        )
+    if payment is None or not payment.is_outgoing or not payment.view.is_waiting:
+        return "Select one of your pending payments first."
+    return ""
+
+
+async def replace_payment(app: WalletProgram, payment: Payment | None, is_cancel: bool) -> None:
+    """Replace a pending payment with one that pays a higher fee or cancels it."""
+    if (obstacle := explain_no_replacement(payment)) or payment is None:
+        raise ChainroomError(obstacle)
+    draft = app.payments.prepare_replacement(payment.id, is_cancel=is_cancel)
+    title = "Cancel by replacing" if is_cancel else "Speed up by replacing"
+    session = app.payments.session
+    was_playing = app.payments.session.is_playing
+    session.is_playing = was_playing and bool(app.payments.world.tables.owners)  # a class does not wait for the reader
+    try:
+        await review_and_send(app, draft, _REPLACING[is_cancel].format(nonce=draft.transaction.nonce), title)
+    finally:
+        session.is_playing = was_playing
+
+
+# Batches and scheduled payments ---------------------------------------------------------------------------------------
+
+
+async def pay_many(app: WalletProgram, form: SendForm, pay: Callable[[PaymentRequest], Awaitable[bool]]) -> None:
+    """Ask for several payments, one per line, to send in one transaction. The list is kept until it is sent."""
+    account = need_account(app)
+    if hindrance := app.payments.find_hindrance(account):
+        raise ChainroomError(hindrance)
+
+    def read(text: str) -> PaymentRequest:
+        reading = parse_payments(text, lambda name: form.read_recipient(name, "f3")[0], app.ledger)
+        if reading.problems or not reading.payments:
+            if reading.bad_line:
+                dialog.area.move_cursor((reading.bad_line - 1, 0))
+            raise ChainroomError((*reading.problems, "Enter at least one line, such as: Omar, 2.5, lunch")[0])
+        if reading.notes:
+            app.show_notice("\n".join(reading.notes), "warning")
+        action = build_action(reading.payments)
+        choice = app.payments.get_fees(account, action)[form.fees.cursor]
+        return PaymentRequest(action, f"{len(reading.payments)} recipients", choice)
+
+    def pick(_: Values) -> None:
+        app.push_screen(RecipientDialog(form.recipients, app.ledger), take)
+
+    def take(chosen: Recipient | None) -> None:
+        """Replace the recipient in the cursor's line."""
+        area = dialog.area
+        row = dialog.area.cursor_location[0]
+        if chosen is not None:
+            area.replace(chosen.name, (row, 0), (row, len(re.split("[,;\t]", area.document.get_line(row))[0])))
+
+    lead = "Enter one payment per line: recipient, amount, memo. Either all are paid, or none."
+    while True:  # back in the review leads to the list
+        names = FormButton("Choose a name", pick, "f3")
+        unfinished = app.unfinished
+        dialog = TextDialog(
+            title="Pay several at once", lead=lead, text=form.several, button="Review", act=read, others=[names]
+        )
+        request: PaymentRequest | None = await app.push_screen_wait(dialog)
+        form.several = dialog.area.text
+        if request is None:
+            return
+        if await pay(request) or app.unfinished != unfinished:  # a partially signed payment is in the menu
+            form.several = ""
+            return
+
+
+async def pay_later(app: WalletProgram, form: SendForm) -> None:
+    """Schedule the payment in the form."""
+    account = need_account(app)
+    (request, problem) = form.read()
+    if request is None:
+        form.enter()
+        raise ChainroomError(problem or "Enter recipient and amount in the form first (s).")
+    if app.wallets.get_signer(account) is None:
+        raise ChainroomError("A payment that needs several signatures can't be scheduled.")
+    payments = request.action.get_payments()
+    fee = request.choice.name
+
+    def keep(values: Values) -> Scheduled:
+        return app.payments.schedule(account, payments, fee, values["when"])
+
+    amount = format_coins(request.action.amount, app.ledger)
+    whom = clean(request.name, 30) or "them"
+    lead = (
+        f"{amount} to {whom}. The wallet signs and sends it at that time or, if locked, once you unlock it. You can "
+        "cancel it until then."
+    )
+    if await app.push_screen_wait(
+        Dialog(
+            Form(
+                title="Pay later",
+                lead=lead,
+                fields=[Field("when", "when", "in 10m", MOMENTS)],
+                button="Schedule",
+                act=keep,
+            )
+        )
+    ):
+        app.show_notice(f"Scheduled. Press {name_entry('Scheduled payments')} to see them all.")
+        form.fill()
+
+
+async def list_scheduled(app: WalletProgram) -> None:
+    entries = app.payments.get_scheduled()
+    holders = get_holders(app, app.payments.world)
+    if not entries:
+        raise ChainroomError(
+            "There are no scheduled payments. To add one, fill in the form and select 'Pay later' in the menu."
+        )
+    items = []
+    for entry in entries:
+        whom = holders.describe(entry.payments[0].recipient) if len(entry.payments) == 1 else str(len(entry.payments))
+        when = f"at block {entry.height}" if entry.at_us is None else f"at {format_clock(entry.at_us)[:-4]}"
+        items.append(Choice(str(entry.number), when, f"{format_coins(entry.amount, app.ledger, 4)} to {whom}"))
+    chosen = await app.push_screen_wait(ChoiceDialog("Scheduled payments · enter cancels one", items))
+    if chosen is not None and app.wallets.schedule.remove(int(chosen)):
+        app.show_notice("The scheduled payment is cancelled.")
+
+
+# Multisig payments ----------------------------------------------------------------------------------------------------
+
+
+async def open_proposal(app: WalletProgram) -> None:
+    """Open a partially signed payment and continue collecting signatures."""
+    if (proposal := await _ask_proposal(app)) is not None:
+        await collect_signatures(app, proposal)
+
+
+async def _ask_proposal(
+    app: WalletProgram, known: MultisigProposal | None = None, *, is_file: bool = False
+) -> MultisigProposal | None:
+    """Ask for a partially signed payment as text or file, and merge its signatures into ``known``."""
+
+    def read(text: str) -> MultisigProposal:
+        proposal = parse_proposal(text, app.ledger)
+        return proposal if known is None else combine([known, proposal])
+
+    title = "Partially signed payment"
+    result = None
+    if not is_file:
+        lead = f"Paste the full text, from {{ to }}. To open a file instead, leave this empty and press {SUBMIT_KEY}."
+        text = "" if known is not None else app.unfinished
+        dialog = TextDialog(
+            title=title, lead=lead, text=text, button="Open", act=lambda text: read(text) if text.strip() else "file"
+        )
+        result = await app.push_screen_wait(dialog)
+    if is_file or result == "file":
+        field = Field("path", "file", "", "such as ~/payment-1-signed.json")
+        lead = "Enter the file that another signer sent you."
+        form = Dialog(
+            Form(
+                title=title,
+                lead=lead,
+                fields=[field],
+                button="Open",
+                act=lambda values: read(read_text(values["path"])),
+            )
+        )
+        result = await app.push_screen_wait(form)
+    return result if isinstance(result, MultisigProposal) else None
+
+
+async def collect_signatures(app: WalletProgram, proposal: MultisigProposal, problem: str = "") -> bool:
+    """Collect signatures until the payment is submitted or the user goes back. Return whether it was submitted."""
+    while True:
+        can_sign = bool(app.wallets.get_missing_signers(proposal))
+        dialog = ProposalDialog(app, proposal, _name_signers(app, proposal.policy), can_sign, problem)
+        choice = await app.push_screen_wait(dialog)
+        problem = ""
+        try:
+            if choice is None:
+                if proposal.missing_count < proposal.policy.threshold:
+                    app.unfinished = format_proposal(proposal)
+                    app.show_notice(
+                        f"This payment is not sent yet. To continue, press {name_entry('Partially signed payment')}."
+                    )
+                return False
+            if choice == "send":
+                submit(app, finish(proposal))
+                app.unfinished = ""
+                return True
+            if choice == "sign" and await unlock(app, "Unlock the wallet to sign."):
+                proposal = app.wallets.sign_proposal(proposal)
+            elif choice in ("more", "file"):
+                proposal = await _ask_proposal(app, proposal, is_file=choice == "file") or proposal
+        except ChainroomError as error:
+            problem = f"✖ {error}"
+
+
+def _name_signers(app: WalletProgram, policy: Policy) -> list[str]:
+    names = {account.public_key: f"{clean(account.label, 30)} (this wallet)" for account in app.wallets.get_all()}
+    return [f"{key.hex()[:16]}…  {names.get(key, 'another signer')}" for key in policy.public_keys]
+
+
+# The dialog for partially signed payments -----------------------------------------------------------------------------
+
+
+class ProposalDialog(Dialog):
+    """Returns ``sign``, ``more``, ``file`` or ``send``; None if dismissed."""
+
+    SIGN_KEY = "s"
+
+    def __init__(
+        self, app: WalletProgram, proposal: MultisigProposal, names: Sequence[str], can_sign: bool, problem: str = ""
+    ) -> None:
+        self.proposal = proposal
+        self._names = tuple(names)
+        self._can_sign = can_sign
+        if not proposal.missing_count:
+            next_step = "send"
+        elif can_sign:
+            next_step = "sign"
+        else:
+            next_step = "copy"
+        actions = (
+            ("Sign", self._sign, self.SIGN_KEY, "sign"),
+            ("Copy", self._copy, "y", "copy"),
+            ("File", self._write, "w", "write"),
+            ("Paste", lambda _: "more", "p", "more"),
+            ("Read", lambda _: "file", "f", "file"),
+        )
+        buttons = [
+            FormButton(title, act, key, id=name, classes="entry" if name == next_step else "")
+            for title, act, key, name in actions
+        ]
+        said = Static(problem or self._describe_next(), classes="lead wrong" if problem else "lead good", markup=False)
+        rows = [self._build_sender(app), *build_review(app, proposal.transaction), *self._build_signers()]
+        cells = min(84, app.size.width)
+        preview = app.contract_lookup.preview(proposal.policy.address, proposal.transaction)
+        fields = [Lines([*build_preview_lines(preview, cells), *build_lines(rows, cells)])]
+        super().__init__(
+            Form(
+                title="Partially signed payment",
+                lead="",
+                fields=fields,
+                button="Send",
+                act=self._send,
+                others=buttons,
+                width=84,
+                last=[said],
+            )
+        )
+
+    def _sign(self, _: Values) -> str:
+        if not self._can_sign:
+            raise Refused("This wallet has no more keys that can sign.")
+        return "sign"
+
+    def _send(self, _: Values) -> str:
+        if self.proposal.missing_count:
+            raise Refused(self._describe_next())
+        return "send"
+
+    def _copy(self, _: Values) -> None:
+        copy_text(self.app, format_proposal(self.proposal), "the partially signed payment")
+
+    def _write(self, _: Values) -> None:
+        name = f"payment-{self.proposal.transaction.nonce}-{len(self.proposal.signatures)}-signed.json"
+        self.app.push_screen(build_save_dialog(name, format_proposal(self.proposal)))
+
+    def _build_sender(self, app: WalletProgram) -> Row:
+        account = app.wallets.get_account(self.proposal.policy.address)
+        label = f"{clean(account.label, 30)}  " if account else ""
+        return "from", [(label, "strong"), (write_address(self.proposal.policy.address, app.ledger), "muted")]
+
+    def _build_signers(self) -> Iterator[Row]:
+        policy = self.proposal.policy
+        yield "needs", [(f"{policy.threshold} of {len(policy.public_keys)} signatures", "text")]
+        for key, name in zip(policy.public_keys, self._names, strict=True):
+            has_signed = key in self.proposal.signed_keys
+            mark: Span = ("✔ signed   ", "good") if has_signed else ("○ missing  ", "muted")
+            yield "", [mark, (name, "text")]
+
+    def _describe_next(self) -> str:
+        missing = self.proposal.missing_count
+        if not missing:
+            return "It has enough signatures. Send it."
+        who = "One signature is" if missing == 1 else f"{missing} signatures are"
+        if self._can_sign:
+            return f"{who} missing. Press {self.SIGN_KEY} to sign with this wallet's keys."
+        return f"{who} missing. Copy (y) or save (w) it for the next signer, then paste (p) or read (f) the result."

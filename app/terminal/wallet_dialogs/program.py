@@ -1,0 +1,113 @@
+"""The application as screens see it that know the user's wallet.
+
+Storage and the engine are imported on first use, so that they don't delay the first paint.
+"""
+
+from abc import abstractmethod
+from collections.abc import Sequence
+from contextlib import suppress
+from functools import cached_property
+from typing import TYPE_CHECKING, Final, Protocol
+
+from app.base.storage.atomic import read_whole, write_whole
+from app.base.storage.errors import StorageError
+from app.base.storage.paths import get_home
+from app.terminal.shell.program import Program
+
+if TYPE_CHECKING:
+    from app.base.storage.accounts import WalletAccount
+    from app.base.storage.keystore import Keystore
+    from app.run.payment import Payment
+    from app.run.signing_warnings import Preview
+    from app.views.wallet.payments import Payments
+    from app.views.wallet.wallet import Wallets
+    from chain.ledger.actions import Call, Create
+    from chain.ledger.transaction import Transaction
+    from chain.units import Address
+
+
+UNFINISHED_FILE: Final = "partially-signed.json"
+MAX_BYTES: Final = 1024 * 1024
+
+
+class ContractLookup(Protocol):
+    """What the wallet needs to know about contracts, which are a layer above it."""
+
+    def describe_call(self, action: "Call | Create") -> Sequence[tuple[str, str, bool]]:
+        """Return what a contract call does, for the dialogs in which it is signed."""
+
+    def preview(self, sender: "Address", transaction: "Transaction") -> "Preview":
+        """Return what a transaction would do, and the warnings about it."""
+
+    def name_code(self, action: "Call | Create") -> str:
+        """Return the name of the called or created contract; empty if unknown."""
+
+    def list_tokens(self, owner: "Address") -> tuple[str, ...]:
+        """Return what an account has of each token, at the cursor."""
+
+    def list_token_payments(self, owner: "Address") -> "list[Payment]":
+        """Return the token transfers from and to an account, as the wallet's node sees them, newest first."""
+
+
+class WalletProgram(Program):
+    """Adds the user's wallet and payments."""
+
+    _payments: "Payments | None" = None
+    _unfinished: str | None = None
+
+    @property
+    @abstractmethod
+    def contract_lookup(self) -> ContractLookup:
+        """What the wallet knows about contracts."""
+
+    @cached_property
+    def keystore(self) -> "Keystore":
+        """The selected wallet."""
+        from app.base.storage.keystore import Keystore
+        from app.base.storage.wallet_files import choose_path
+
+        auto_lock_s = 60.0 * int(self.settings["auto_lock_min"] or 15)
+        return Keystore(choose_path(get_home(), self.settings), auto_lock_s=auto_lock_s, on_notice=self.show_notice)
+
+    @cached_property
+    def wallets(self) -> "Wallets":
+        """The user's accounts, address book and labels, and the keys while the wallet is unlocked."""
+        from app.views.wallet.wallet import Wallets
+
+        return Wallets(self.keystore, lambda text: self.show_notice(text, "error"), settings=self.settings)
+
+    @property
+    def lesson_account(self) -> "WalletAccount | None":
+        """The learner's account while they play a lesson on figures. It is in no wallet file."""
+        return None
+
+    @property
+    def account(self) -> "WalletAccount | None":
+        """The account that the Wallet screen shows."""
+        return self.lesson_account or self.wallets.account
+
+    @property
+    def unfinished(self) -> str:
+        """The latest partially signed payment that the user left, as text. It is stored beside the wallets."""
+        if self._unfinished is None:
+            self._unfinished = ""
+            with suppress(StorageError, UnicodeDecodeError):
+                self._unfinished = read_whole(get_home() / UNFINISHED_FILE, MAX_BYTES).decode()
+        return self._unfinished
+
+    @unfinished.setter
+    def unfinished(self, text: str) -> None:
+        self._unfinished = text
+        try:
+            write_whole(get_home() / UNFINISHED_FILE, text.encode())
+        except StorageError as error:
+            self.show_notice(f"This payment is only remembered until you quit: {error}", "warning")
+
+    @property
+    def payments(self) -> "Payments":
+        """The user's payments in the current run, which must exist."""
+        from app.views.wallet.payments import Payments
+
+        if self._payments is None or self._payments.session is not self.run_shown:
+            self._payments = Payments(self.run_shown, self.wallets)
+        return self._payments

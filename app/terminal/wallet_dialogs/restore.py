@@ -1,0 +1,292 @@
+"""Restore a wallet from its recovery phrase, with completion and exact error messages.
+
+Each field shows whether its word is in the list. For an unknown word, the dialog gives its position and similar words,
+which a digit selects (words have no digits). If all words are known, the checksum is verified.
+"""
+
+from functools import partial
+from typing import Final
+
+from textual import events, on
+from textual.actions import SkipAction
+from textual.app import ComposeResult
+from textual.containers import Grid, Horizontal, Vertical
+from textual.widgets import Input, Label, Select, Static
+
+from app.base.background import run_beside
+from app.base.text import clean
+from app.terminal.shell.forms import Dialog, Field, Form, Refused, Values
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.wallet_dialogs.steps import WordSuggester, build_password_form, find_completions, unify
+from app.terminal.widgets.keys import bind
+from app.terminal.widgets.plain_input import PlainInput
+from app.views.wallet.paper_backup import names_passphrase
+from app.views.wallet.wallet import Wallets
+from chain.wallet.derivation import DEFAULT_PRESET, PRESETS, get_path
+from chain.wallet.mnemonic import (
+    LANGUAGES,
+    NO_PASSPHRASE,
+    WORD_COUNTS,
+    UnknownWord,
+    WrongChecksum,
+    check_phrase,
+    find_nearest_words,
+    split_words,
+)
+from chain.wallet.secret import Secret
+
+MAX_WORDS: Final = max(WORD_COUNTS)
+MAX_SUGGESTED: Final = 5
+
+
+class WordInput(PlainInput):
+    """Input for one word, which cannot contain a space."""
+
+    def check_consume_key(self, key: str, character: str | None) -> bool:
+        """Leave the space key to the binding for the next word."""
+        return key != "space" and super().check_consume_key(key, character)
+
+
+class PhraseFields(Vertical):
+    """An input for each word of a phrase, with suggestions for the focused one."""
+
+    app: WalletProgram
+    DEFAULT_CSS = """
+    PhraseFields { height: auto; }
+    PhraseFields Horizontal { height: 1; }
+    PhraseFields #count { width: 18; }
+    PhraseFields #language { width: 28; }
+    PhraseFields Grid { grid-size: 4; grid-rows: 1; height: auto; grid-gutter: 0 2; margin: 1 0; }
+    PhraseFields Label { width: 3; color: $muted; }
+    PhraseFields .-wrong Label { color: $error; text-style: bold; }
+    PhraseFields .-right Label { color: $success; }
+    PhraseFields PlainInput { width: 1fr; background: $panel; }
+    PhraseFields PlainInput:focus { background: $primary 25%; }
+    PhraseFields #suggestions { color: $accent; min-height: 1; }
+    """
+    BINDINGS = [
+        # priority: keys typed right after the space must go to the next word
+        bind("space", "next_word", "restore.next", "Move to the next word", priority=True),
+        bind("f2", "take(0)", "restore.first", "Take the nearest word"),
+    ]
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.count = 12
+        self.language = "english"
+        self.note = ""
+        """Hint for a pasted backup that mentions a passphrase."""
+        self._nearest: tuple[str, ...] = ()
+        self.words = [
+            WordInput(
+                take_paste=partial(self._take_paste, index),
+                suggester=WordSuggester("english"),
+                password=self.app.is_presenting,
+                select_on_focus=False,
+                compact=True,
+                id=f"word-{index}",
+                classes="entry",
+            )
+            for index in range(MAX_WORDS)
+        ]
+
+    def compose(self) -> ComposeResult:
+        """Yield the number of words, the language, the word inputs and the suggestions."""
+        with Horizontal():
+            counts = [(f"{count} words", count) for count in WORD_COUNTS]
+            yield Select(counts, value=12, allow_blank=False, compact=True, id="count")
+            languages = [(name, name) for name in LANGUAGES]
+            yield Select(languages, value="english", allow_blank=False, compact=True, id="language")
+        with Grid():
+            for index, word in enumerate(self.words):
+                row = Horizontal(Label(f"{index + 1:>2}"), word)
+                row.display = index < self.count
+                yield row
+        yield Static(id="suggestions", markup=False)
+
+    # What is typed ---------------------------------------------------------------------------------------------------
+
+    @on(Select.Changed)
+    def on_chosen(self) -> None:
+        """Apply the selected number of words and language."""
+        self.count = int(str(self.query_one("#count", Select).value))
+        self.language = str(self.query_one("#language", Select).value)
+        for index, word in enumerate(self.words):
+            assert word.parent is not None
+            word.parent.display = index < self.count
+            word.suggester = WordSuggester(self.language)
+        self._mark()
+
+    @on(Input.Changed)
+    def on_typing(self, event: Input.Changed) -> None:
+        """Accept a suggestion on a digit, and update the suggestions on a letter."""
+        event.stop()
+        value = event.input.value  # more may have been typed since the event
+        digits = [letter for letter in value if letter.isdecimal()]
+        if digits:
+            event.input.value = "".join(letter for letter in value if not letter.isdecimal())
+            self.action_take(int(digits[0]) - 1)
+        else:
+            self._mark()
+
+    @on(events.DescendantBlur)
+    def on_left(self, event: events.DescendantBlur) -> None:
+        """Complete and check a word once its input loses focus, when all its keys have been processed."""
+        if event.widget in self.words:
+            self._complete(event.widget)
+            self._mark(is_changed=False)
+
+    def _complete(self, word: Input) -> None:
+        found = find_completions(word.value, self.language)
+        if len(found) == 1:
+            with word.prevent(Input.Changed):
+                word.value = found[0]
+
+    def _mark(self, *, is_changed: bool = True) -> None:
+        """Mark known and unknown words, report the first unknown one, and update the suggestions.
+
+        The focused word is wrong only if no listed word begins with it.
+        """
+        problem = ""
+        self._nearest = ()
+        offer = ""
+        for index, field in enumerate(self.words[: self.count]):
+            word = unify(field.value)
+            cell = field.parent
+            assert cell is not None
+            found = find_completions(word, self.language)
+            is_right = word in found
+            is_wrong = bool(word) and not (found if field.has_focus else is_right)
+            cell.set_class(is_right, "-right")
+            cell.set_class(is_wrong, "-wrong")
+            cell.query_one(Label).update(
+                f"✖{index + 1}" if is_wrong else f"{index + 1:>2}"
+            )  # colour alone isn't accessible
+            if is_wrong and not field.has_focus:
+                problem = problem or f"✖ {self._describe_unknown(index + 1, word)}"
+            if field.has_focus and word and found != (word,) and not self.app.is_presenting:
+                self._nearest, offer = self._suggest(word, found)
+        self.query_one("#suggestions", Static).update(offer)
+        if problem or is_changed:  # keep the result of a check until the next input
+            self.query_ancestor(Form).show_message(problem)
+
+    def _describe_unknown(self, number: int, word: str) -> str:
+        """Describe an unknown word. Presenter mode omits the word itself and similar ones."""
+        near = ", ".join(map(unify, find_nearest_words(word, self.language)))
+        if self.app.is_presenting:
+            return f"Word {number} is not in the {self.language} list."
+        return f"Word {number}, '{clean(word, 24)}', is not in the {self.language} list." + (
+            near and f" Similar words: {near}"
+        )
+
+    def _suggest(self, word: str, found: tuple[str, ...]) -> tuple[tuple[str, ...], str]:
+        """Return the suggestions that a digit selects, and the line that lists them."""
+        near = (found or tuple(map(unify, find_nearest_words(word, self.language))))[:MAX_SUGGESTED]
+        choices = "  ".join(f"{number} {listed}" for number, listed in enumerate(near, 1))
+        how = "suggestions" if found else "not in the list; similar"
+        return near, f"{how}   {choices}" if choices else "no similar words in the list"
+
+    # Navigation ------------------------------------------------------------------------------------------------------
+
+    def action_take(self, index: int) -> None:
+        """Copy a suggestion into the focused field."""
+        word = self.screen.focused
+        if isinstance(word, Input) and 0 <= index < len(self._nearest):
+            word.value = self._nearest[index]
+            self.action_next_word()
+
+    def action_next_word(self) -> None:
+        """Focus the next word, or the button after the last one."""
+        if self.screen.focused not in self.words:
+            raise SkipAction
+        self.app.action_focus_next()
+
+    @on(Input.Submitted)
+    def on_entered(self, event: Input.Submitted) -> None:
+        """Move to the next word, or check the phrase if this is the last one or none is missing."""
+        event.stop()
+        self._complete(event.input)
+        words = self.words[: self.count]
+        if event.input is words[-1] or all(word.value.strip() for word in words):
+            self.query_ancestor(Form).main.press()
+        else:
+            self.action_next_word()
+
+    def _take_paste(self, index: int, text: str) -> bool:
+        """Distribute pasted words over the fields, and detect their number and language."""
+        words = split_words(text)
+        if len(words) < 2:
+            return False
+        self.note = " This backup also has a passphrase. Press the button below to enter it." * names_passphrase(text)
+        if index == 0 and len(words) in WORD_COUNTS:
+            self.query_one("#count", Select).value = self.count = len(words)
+            try:
+                self.language = check_phrase(text).language
+            except (UnknownWord, WrongChecksum) as error:
+                self.language = error.language
+            self.query_one("#language", Select).value = self.language
+        for field, word in zip(self.words[index : self.count], words, strict=False):
+            field.value = word
+        self.query_ancestor(Form).main.focus()
+        return True
+
+    def check(self) -> Secret[str]:
+        """Return the phrase. Raises Refused for a missing or unknown word, or a wrong checksum."""
+        words = [word.value.strip() for word in self.words[: self.count]]
+        for index, word in enumerate(words):
+            if not word:
+                raise Refused(f"Word {index + 1} is missing.", f"word-{index}")
+        try:
+            check_phrase(" ".join(words), self.language)
+        except UnknownWord as error:
+            problem = self._describe_unknown(error.position, error.word)
+            raise Refused(problem, f"word-{error.position - 1}") from None
+        return Secret(" ".join(words))
+
+
+class RestoreWallet(Dialog):
+    """Returns the account, or None if dismissed."""
+
+    def __init__(self, wallets: Wallets) -> None:
+        words = PhraseFields()
+
+        def ask_password(_: Values) -> Form:
+            phrase = words.check()
+            presets = [(f"{name}  {path.replace('{account}', 'n')}", name) for name, path in PRESETS.items()]
+            hint = "such as m/44'/501'/{account}'"
+            fields = [
+                Field("preset", "wallet program", DEFAULT_PRESET, choices=presets),
+                Field("path", "or its key path", hint=hint, is_optional=True, check=_check_path),
+            ]
+            lead = f"The phrase is valid. Now set a password to encrypt the file on this computer.{words.note}"
+            lead += " Leave the last two lines as they are, unless the phrase is from another wallet program."
+            return build_password_form(
+                title="Restore a wallet", lead=lead, button="Restore", save=partial(save, phrase), fields=fields
+            )
+
+        async def save(phrase: Secret[str], values: Values) -> object:
+            passphrase = values.get("passphrase", NO_PASSPHRASE)
+            preset = values["path"] or values["preset"]
+            password = values["password"]
+            label = values["label"]
+            return await run_beside(wallets.create, phrase, password, passphrase, label, preset)
+
+        lead = "Type the words in order, separated by spaces, or paste the whole phrase into the first field."
+        lead += " Coins here are simulated, so don't use the phrase of a wallet with real ones."
+        if wallets.exists:
+            lead += " Your existing wallets stay unchanged."
+        super().__init__(
+            Form(
+                title="Restore a wallet",
+                lead=lead,
+                fields=[words],
+                button="Check the words",
+                act=ask_password,
+                width=84,
+            )
+        )
+
+
+def _check_path(values: Values) -> None:
+    if values["path"]:
+        get_path(0, values["path"])

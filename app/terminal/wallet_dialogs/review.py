@@ -1,0 +1,116 @@
+"""Describes a transaction in full for every dialog that signs. Long values are wrapped, never cut.
+
+Contract calls are decoded from the bytes to be signed, not from the input.
+"""
+
+from typing import Final
+
+from rich.cells import cell_len
+from rich.console import Console
+from rich.text import Text
+
+from app.base.formatting import format_coins, format_count, group_address
+from app.base.models import Tone
+from app.base.text import clean
+from app.run.action_words import describe_action
+from app.run.signing_warnings import Preview
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.wallet_dialogs.widgets import Line, Span
+from chain.ledger.actions import Call, Create
+from chain.ledger.transaction import Transaction
+from chain.units import Address
+from chain.wallet.address import encode_address, encode_ethereum_address
+
+Row = tuple[str, list[Span]]
+"""A label and its value."""
+_LABEL_CELLS: Final = 11
+_FRAME_CELLS: Final = 7
+"""Cells of a dialog that no text can have: its frame, its padding and its scroll bar."""
+
+
+def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | None = None) -> list[Row]:
+    """Return rows for recipients and amounts, or the contract call, and the fee."""
+    holders = get_holders(app, app.payments.world)
+    action = transaction.action
+    ledger = holders.ledger
+    payments = action.get_payments()
+
+    def name(label: str, address: Address) -> list[Row]:
+        holder = holders.get(address)
+        named: list[Row] = [(label, [(holder.name, "strong"), (f"  {holder.kind}", "muted")])] if holder else []
+        written = holders.write(address) if ledger.is_for_tests else group_address(encode_address(address))
+        rows = [*named, *_build_row("" if holder else label, written, "accent")]
+        if not ledger.is_for_tests and (transaction.is_ethereum or ledger.gwei > 1):  # to compare with the input
+            rows.append(("", [(encode_ethereum_address(address), "accent")]))
+        return rows
+
+    is_many = len(payments) > 1
+    rows: list[Row] = [("pays", [(f"{len(payments)} recipients, all or none", "strong")])] if is_many else []
+    for payment in payments:
+        rows += name("to", payment.recipient)
+        if is_many:
+            rows.append(("", [(format_coins(payment.amount, ledger), "strong")]))
+        rows += _build_row("memo", payment.memo or "none", "text" if payment.memo else "muted")
+    if isinstance(action, Call | Create):
+        for label, value, _ in app.contract_lookup.describe_call(action):
+            rows += _build_row(label, value)
+    elif not payments:
+        phrase = describe_action(action, holders)
+        rows += _build_row("does", f"{phrase.verb} {phrase.object}", "strong") + _build_row("", phrase.note)
+    highest = format_coins(transaction.gas_limit * transaction.max_fee_per_gas, ledger, 9)
+    fee: list[Span] = [(f"at most {highest}", "text")]
+    if usual_fee is not None:
+        fee = [(f"about {format_coins(usual_fee, ledger, 9)}", "text"), (f", at most {highest}", "muted")]
+    if not payments:
+        fee.append((f"  {format_count(transaction.gas_limit)} gas", "muted"))
+    amount = format_coins(action.amount, ledger)
+    return [
+        *rows,
+        ("amount" if payments else "coins", [(amount, "strong"), ("  in total" if is_many else "", "muted")]),
+        ("fee", fee),
+        ("nonce", [(str(transaction.nonce), "text"), ("  numbers your payments in order", "muted")]),
+    ]
+
+
+def build_preview_lines(preview: Preview, dialog_cells: int) -> list[Line]:
+    """Return the warnings and the effects. They stand above the fields, so that nobody has to scroll to them."""
+    paragraphs: list[tuple[str, str, Tone]] = []
+    for warning in preview.warnings:
+        tone: Tone = "warning" if warning.is_serious else "text"
+        paragraphs.append(("▲", warning.text, tone))
+        paragraphs += [("", detail, tone) for detail in warning.details]
+    paragraphs += [("→", effect, "strong") for effect in preview.effects]
+    lines: list[Line] = []
+    for mark, text, tone in paragraphs:
+        for index, line in enumerate(_fill([(text, tone)], max(_LABEL_CELLS, dialog_cells - _FRAME_CELLS - 2))):
+            lines.append([(f"{'' if index else mark:<2}", tone), *line])
+    return lines
+
+
+def build_lines(rows: list[Row], dialog_cells: int) -> list[Line]:
+    """Return rows with aligned labels, wrapped for a dialog of this width."""
+    width = max(_LABEL_CELLS, *(len(label) + 2 for label, _ in rows))
+    cells = max(_LABEL_CELLS, dialog_cells - _FRAME_CELLS - width)
+    lines: list[Line] = []
+    for label, spans in rows:
+        for index, line in enumerate(_fill(spans, cells)):
+            lines.append([(f"{'' if index else label:<{width}}", "muted"), *line])
+    return lines
+
+
+def _fill(spans: list[Span], cells: int) -> list[list[Span]]:
+    """Break a value into lines: between its spans, and within one only if it is longer than a line."""
+    lines: list[list[Span]] = [[]]
+    for text, tone in spans:
+        if sum(cell_len(earlier) for earlier, _ in lines[-1]) + cell_len(text) <= cells:
+            lines[-1].append((text, tone))
+            continue
+        rest = text.removeprefix(", ").strip() if lines[-1] else text
+        parts = Text(rest).wrap(Console(), cells, overflow="fold")  # counts cells, unlike textwrap
+        lines = [*filter(None, lines), *([(part.plain.rstrip(), tone)] for part in parts)]
+    return lines
+
+
+def _build_row(label: str, text: str, tone: Tone = "text") -> list[Row]:
+    return [(label, [(clean(text, 100_000), tone)])] if text else []

@@ -1,0 +1,148 @@
+"""Shared steps for creating, restoring and revealing a wallet: word grid, word completion and password form.
+
+A phrase is drawn only while it is revealed, and never in presenter mode. Completion stores no input.
+"""
+
+import unicodedata
+from collections.abc import Sequence
+from typing import Any, Final
+
+from textual.suggester import Suggester
+from textual.widgets import Static
+
+from app.base.commands import name_key
+from app.base.storage.accounts import check_label
+from app.base.storage.errors import WeakPassword
+from app.base.storage.passwords import check_password
+from app.terminal.shell.forms import Act, Field, Form, FormButton, Refused, Values
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from chain.wallet.mnemonic import complete_word
+from chain.wallet.secret import Secret
+
+MASK: Final = "•••••••"
+PASSPHRASE: Final = (
+    "▲ A passphrase is an optional extra word that you make up. Without it, the other words can't open this wallet. "
+    "If you forget or mistype it, they open a different, empty wallet without any warning."
+)
+
+
+def unify(word: str) -> str:
+    """Normalize a word for display: lower case, composed accents, no surrounding spaces."""
+    return unicodedata.normalize("NFC", word.strip().lower())
+
+
+def find_completions(word: str, language: str) -> tuple[str, ...]:
+    """Return the listed words that begin with the input, ignoring accents."""
+    return tuple(unify(listed) for listed in complete_word(word, language)) if word.strip() else ()
+
+
+class WordSuggester(Suggester):
+    """Completes words of a language without caching the input."""
+
+    def __init__(self, language: str) -> None:
+        super().__init__(use_cache=False, case_sensitive=False)
+        self.language = language
+
+    async def get_suggestion(self, value: str) -> str | None:
+        """Return the first matching word once two letters are typed."""
+        found = find_completions(value, self.language) if len(value.strip()) > 1 else ()
+        return found[0] if found and found[0].startswith(value) else None
+
+
+class WordGrid(CanvasWidget):
+    """The numbered words of a phrase, masked until revealed."""
+
+    app: WalletProgram
+    DEFAULT_CSS = "WordGrid { height: 6; margin: 1 0; }"
+
+    def __init__(self, phrase: Secret[str], *, is_revealed: bool = False) -> None:
+        super().__init__()
+        self._phrase = phrase
+        self.is_revealed = is_revealed
+        self.was_revealed = is_revealed
+
+    def toggle(self, _: Values) -> None:
+        """Reveal or mask the words. Raises Refused in presenter mode."""
+        if self.app.is_presenting:
+            raise Refused(f"Presenter mode hides secrets. Press {name_key('app.presenter')} to leave it.")
+        self.reveal(is_revealed=not self.is_revealed)
+
+    def reveal(self, *, is_revealed: bool) -> None:
+        """Reveal or mask the words."""
+        self.is_revealed = is_revealed
+        self.was_revealed = self.was_revealed or is_revealed
+        self.refresh()
+
+    def draw(self, canvas: Canvas) -> None:
+        """Draw three or four columns, numbered row by row."""
+        words = self._phrase.reveal().split()
+        columns = 4 if len(words) > 18 else 3
+        width = canvas.width // columns
+        is_shown = self.is_revealed and not self.app.is_presenting
+        for index, word in enumerate(words):
+            row, column = divmod(index, columns)
+            x = canvas.put(column * width, row, f"{index + 1:>2} ", "muted")
+            canvas.put(x, row, word if is_shown else MASK, "strong" if is_shown else "muted")
+
+
+def build_words_form(title: str, lead: str, grid: WordGrid, key: str, button: str, act: Act, **options: Any) -> Form:
+    """Return a form that reveals a phrase when a key is pressed, and continues only after that."""
+
+    def go_on(values: Values) -> object:
+        if not grid.was_revealed:
+            raise Refused(f"Press {key} to show the words, and write them down first.")
+        grid.reveal(is_revealed=False)
+        return act(values)
+
+    def toggle(values: Values) -> None:
+        grid.toggle(values)
+        form.main.focus()
+
+    others = [FormButton("Reveal or mask", toggle, key, classes="" if grid.was_revealed else "entry")]
+    form = Form(
+        title=title, lead=lead, fields=[grid], button=button, act=go_on, others=others, is_private=True, **options
+    )
+    return form
+
+
+def build_password_form(title: str, lead: str, button: str, save: Act, fields: Sequence[Field] = ()) -> Form:
+    """Return a form with the fields ``password`` and ``label``, and optionally ``passphrase``."""
+
+    def check_again(values: Values) -> None:
+        if values["password"] != values["again"]:
+            raise WeakPassword("The passwords don't match.")
+
+    def check_passphrase(values: Values) -> None:
+        if not values["passphrase"].reveal():
+            raise Refused("Enter a passphrase, or press the button again to do without.")
+
+    def check_passphrase_again(values: Values) -> None:
+        if values["passphrase"] != values["passphrase-again"]:
+            raise Refused("The passphrases don't match.")
+
+    def toggle_passphrase(_: Values) -> None:
+        if lines := form.query(".passphrase"):
+            lines.remove()
+            return
+        first = Field("passphrase", "passphrase", is_secret=True, check=check_passphrase)
+        again = Field("passphrase-again", "repeat it", is_secret=True, check=check_passphrase_again)
+        for line in (Static(PASSPHRASE, classes="wrong"), first, again):
+            form.mount(line.add_class("passphrase"), before="_Foot")
+        first.control.focus()
+
+    own = (
+        Field("password", "password", is_secret=True, check=lambda values: check_password(values["password"])),
+        Field("again", "repeat it", is_secret=True, check=check_again),
+        Field("label", "account name", "Main", max_length=40, check=lambda values: check_label(values["label"])),
+    )
+    form = Form(
+        title=title,
+        lead=lead,
+        fields=(*own, *fields),
+        button=button,
+        act=save,
+        others=[FormButton("Optional: passphrase", toggle_passphrase)],
+    )
+    form.watch(own[0].control, "value", own[1].control.clear, init=False)  # repeat the whole password after a change
+    return form

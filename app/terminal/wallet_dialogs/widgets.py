@@ -1,0 +1,101 @@
+"""Small widgets of the wallet: styled lines and the fee picker."""
+
+from collections.abc import Sequence
+from typing import Any, Final
+
+from textual.message import Message
+from textual.reactive import reactive
+
+from app.base.formatting import format_amount
+from app.base.models import Tone
+from app.base.text import clean, cut
+from app.run.fee_estimates import FeeChoice
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
+from app.terminal.widgets.keys import Offer, bind
+
+Span = tuple[str, Tone]
+"""A text and its tone."""
+Line = Sequence[Span]
+HEAL_KEY: Final = "f4"
+"""Not a letter, which a field would take."""
+
+
+class Lines(CanvasWidget):
+    """Styled lines, truncated at the right and redrawn only when they change."""
+
+    DEFAULT_CSS = "Lines { height: auto; }"
+    lines: reactive[tuple[Line, ...]] = reactive(())
+
+    def show(self, lines: Sequence[Line]) -> None:
+        """Replace the lines."""
+        self.lines = tuple(lines)
+
+    def get_content_height(self, *_: Any) -> int:
+        """Return one row per line."""
+        return len(self.lines)
+
+    def draw(self, canvas: Canvas) -> None:
+        """Draw one line per row."""
+        for y, line in enumerate(self.lines[: canvas.height]):
+            x = 0
+            for text, tone in line:
+                shown = cut(clean(text, 400), max(0, canvas.width - x))
+                offer = text if isinstance(text, Offer) else None
+                x = canvas.put(x, y, shown, tone, offer)
+
+    def get_text(self) -> str:
+        """Return the lines as plain text."""
+        return "\n".join("".join(text for text, _ in line) for line in self.lines)
+
+
+class FeePicker(LinesWidget, CanvasWidget, can_focus=True):
+    """Selects the slow, normal or fast fee with the arrow keys or a click."""
+
+    BINDINGS = [
+        bind("left", "move(-1)", "fee.cheaper", "Choose the next lower fee", show=True),
+        bind("right", "move(1)", "fee.faster", "Choose the next higher fee", show=True),
+        bind("enter", "take", "fee.take", "Continue with this fee", show=True),
+    ]
+    choices: reactive[tuple[FeeChoice, ...]] = reactive(())
+    cursor: reactive[int] = reactive(1)
+
+    class FeeChosen(Message):
+        """The selected fee has changed."""
+
+    class FeeTaken(Message):
+        """The user has confirmed the selected fee."""
+
+    app: WalletProgram
+
+    @property
+    def count(self) -> int:
+        return len(self.choices)
+
+    @property
+    def choice(self) -> FeeChoice | None:
+        """The selected fee; None while there are no choices."""
+        return self.choices[self.cursor] if self.choices else None
+
+    def show(self, choices: tuple[FeeChoice, ...]) -> None:
+        """Update the fees and keep the selection."""
+        self.choices = choices
+
+    def draw(self, canvas: Canvas) -> None:
+        """Draw the three fees in one row; in a narrow one, only the amount of the selected fee."""
+        x = 0
+        for index, choice in enumerate(self.choices):
+            is_chosen = index == self.cursor
+            pen = "muted"
+            if is_chosen:
+                pen = "cursor" if self.has_focus else "strong"
+            amount = f" {format_amount(choice.fee, self.app.ledger, 4)}" if is_chosen or canvas.width > 40 else ""
+            mark = "●" if is_chosen else "○"
+            x = canvas.put(x, 0, f"{mark} {choice.name}{amount}", pen, index) + 2
+
+    def choose(self, entity: int) -> bool:
+        return super().choose(entity) and self.post_message(self.FeeChosen())
+
+    def action_take(self) -> None:
+        """Confirm the selected fee."""
+        self.post_message(self.FeeTaken())

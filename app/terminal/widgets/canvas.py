@@ -1,0 +1,292 @@
+"""A character grid for widgets to draw on, with a pen and an optional entity per cell.
+
+A widget draws its canvas on refresh and renders its rows as strips; ``entities`` maps clicks to what was drawn. Wide
+characters take two cells. Text outside is clipped.
+"""
+
+import re
+from collections.abc import Sequence
+from typing import Any, Final, Self
+
+from rich.cells import cell_len
+from rich.segment import Segment
+from rich.style import Style
+from textual import events
+from textual.geometry import Region
+from textual.message import Message
+from textual.reactive import reactive
+from textual.strip import Strip
+from textual.widget import Widget
+
+from app.base.glyphs import to_ascii
+from app.terminal.widgets.internals import get_dirty_lines, has_cached_lines
+from app.terminal.widgets.keys import Offer
+from app.terminal.widgets.pens import PEN, build_pens
+
+_FINGER: Final = ((0, 0), (0, -1), (0, 1), (-1, 0), (1, 0), (-2, 0), (2, 0))
+"""The cells that a finger can mean, relative to the one it touches."""
+_SURELY_NARROW: Final = re.compile("[ -~·×─-▟●◆⠀-⣿]+")
+_EQUAL_PENS: Final = re.compile(rb"(.)\1*", re.DOTALL)
+
+
+def is_narrow(text: str) -> bool:
+    """Return whether every character takes one cell."""
+    return text.isascii() or all(cell_len(char) == 1 for char in set(_SURELY_NARROW.sub("", text)))
+
+
+def build_absorbing_runs(plain_pens: int) -> re.Pattern[bytes]:
+    """Return a pattern for runs in which empty cells (pen 0) join a pen from 1 to ``plain_pens`` on their left.
+
+    This saves most segments of a map. It requires that those pens have no background.
+    """
+    return re.compile(rb"([\x01-\x%02x])(?:\1|\0)*|(.)\2*" % plain_pens, re.DOTALL)
+
+
+def build_strip(
+    cells: Sequence[str],
+    pens: bytes | bytearray,
+    styles: list[Style],
+    runs: re.Pattern[bytes] = _EQUAL_PENS,
+    *,
+    ascii_only: bool = False,
+) -> Strip:
+    """Build a strip from a row, with one segment per run."""
+    spans = (match.span() for match in runs.finditer(pens))
+    convert = to_ascii if ascii_only else str
+    return Strip([Segment(convert("".join(cells[x:end])), styles[pens[x]]) for x, end in spans], len(pens))
+
+
+class Canvas:
+    """A grid of ``width`` × ``height`` cells."""
+
+    def __init__(self, width: int, height: int) -> None:
+        self.width, self.height = width, height
+        self.rows: list[list[str]] = [[" "] * width for _ in range(height)]
+        self.pens: list[bytearray] = [bytearray(width) for _ in range(height)]
+        self.entities: dict[tuple[int, int], Any] = {}
+
+    def put(self, x: int, y: int, text: str, pen: str = "text", entity: Any = None) -> int:
+        """Write ``text`` from cell (x, y) to the right, clipped; return the column after it."""
+        if not 0 <= y < self.height:
+            return x + cell_len(text)
+        row = self.rows[y]
+        pens = self.pens[y]
+        number = PEN[pen]
+        if entity is None and x >= 0 and is_narrow(text):
+            shown = text[: max(0, self.width - x)]
+            row[x : x + len(shown)] = shown
+            pens[x : x + len(shown)] = bytes((number,)) * len(shown)
+            return x + len(text)
+        for char in text:
+            size = 1 if char.isascii() else cell_len(char)
+            if size == 0:
+                if 0 < x <= self.width:
+                    row[x - 1] += char
+                continue
+            if x >= 0 and x + size <= self.width:
+                row[x] = char
+                pens[x] = number
+                if size == 2:
+                    row[x + 1] = ""
+                    pens[x + 1] = number
+                if entity is not None:
+                    self.entities[x, y] = self.entities[x + size - 1, y] = entity
+            x += size
+        return x
+
+    def paint(self, x: int, y: int, width: int, pen: str | None, entity: Any = None) -> None:
+        """Change the pen or the entity of cells without changing their text."""
+        for column in range(max(0, x), min(self.width, x + width)) if 0 <= y < self.height else ():
+            if pen is not None:
+                self.pens[y][column] = PEN[pen]
+            if entity is not None:
+                self.entities[column, y] = entity
+
+
+class PaintedWidget(Widget):
+    """Renders lines of cells that can be clicked: once to select, again to open."""
+
+    empty = ""
+    """Text to show if there is no content."""
+    hovered: reactive[Any] = reactive(None, repaint=False)
+    """The entity under the mouse."""
+    canvas = Canvas(0, 0)
+    """The last drawing."""
+    pens = [Style.null()] * len(PEN)
+    """Styles by pen number, from the last paint. A click can come before the first one."""
+    _pen_key: Any = None
+    _lines: list[Strip] | None = None
+    """All lines with their edges, as last painted."""
+
+    def __init__(self, *, empty: str | None = None, **options: Any) -> None:
+        super().__init__(**options)
+        self.empty = self.empty if empty is None else empty
+
+    def render_lines(self, crop: Region) -> list[Strip]:
+        """Render changed rows between their old edges. Textual would compute edges, effects and filters again."""
+        edge = self.gutter.top
+        lines = self._lines
+        is_whole = crop == self.outer_size.region
+        if not (has_cached_lines(self) and lines and is_whole and edge <= 1 and self.gutter == (edge,) * 4):
+            self._choose_pens()  # a change of style empties the cache
+            lines = super().render_lines(crop)
+            self._lines = lines if is_whole else None
+            return lines
+        dirty_lines = get_dirty_lines(self)
+        for y in dirty_lines.intersection(range(edge, crop.height - edge)):
+            line = self.render_line(y - edge).adjust_cell_length(crop.width - 2 * edge, self.pens[0])
+            old = list(lines[y]) if edge else []
+            lines[y] = Strip([*old[:1], *line, *old[-1:]], crop.width)
+        dirty_lines.clear()
+        return lines
+
+    def _choose_pens(self) -> None:
+        key = (self.app.theme_variables, self.background_colors[1], self.text_style)
+        if key != self._pen_key:
+            self._pen_key = key
+            pens = build_pens(tuple(key[0].items()), *key[1:], has_colour=not self.app.no_color)
+            samples = [Segment("", pen) for pen in pens]
+            for line_filter in self.get_line_filters():
+                samples = line_filter.apply(samples, key[1])
+            self.pens = [sample.style or Style.null() for sample in samples]
+
+    def notify_style_update(self) -> None:
+        """Repaint after a change of theme."""
+        super().notify_style_update()
+        if self._pen_key is not None and self._pen_key[0] is not self.app.theme_variables:
+            self.refresh()
+
+    @property
+    def is_ascii(self) -> bool:
+        """Whether to use ASCII glyphs (``app.ascii_glyphs``)."""
+        return getattr(self.app, "ascii_glyphs", False)
+
+    def get_strip(self, canvas: Canvas, y: int = 0) -> Strip:
+        if y >= canvas.height:
+            return Strip.blank(canvas.width, self.pens[0])
+        return build_strip(canvas.rows[y], canvas.pens[y], self.pens, ascii_only=self.is_ascii)
+
+    @property
+    def cursor_pen(self) -> str:
+        return "cursor" if self.has_focus else "cursor-dim"
+
+    def get_entity(self, x: int, y: int) -> Any:
+        """Return the entity in a cell, or None."""
+        raise NotImplementedError
+
+    def choose(self, entity: Any) -> bool:
+        """Select an entity and post a message. Return False if it was already selected."""
+        return True
+
+    def action_open(self) -> None:
+        """Open the selected entity."""
+
+    def get_entity_at(self, event: events.MouseEvent) -> Any:
+        """Return the entity under the mouse, or None."""
+        offset = event.get_content_offset(self)
+        return None if offset is None else self.get_entity(offset.x, offset.y)
+
+    def on_click(self, event: events.Click) -> None:
+        entity = self.get_entity_at(event)
+        if isinstance(entity, Offer):
+            self.app.call_later(self.app.run_action, f"press({entity[0]!r})")
+        elif entity is not None and not self.choose(entity):
+            self.action_open()
+
+    def on_mouse_move(self, event: events.MouseMove) -> None:
+        self.hovered = self.get_entity_at(event)
+
+    def on_leave(self) -> None:
+        self.hovered = None
+
+
+class CanvasWidget(PaintedWidget):
+    """A widget that is drawn as a whole. Implement ``draw`` and ``show``, which takes the content."""
+
+    _is_old = True
+
+    class Opened(Message):
+        """The user opened the selected entity."""
+
+    def __init__(self, *shown: Any, **options: Any) -> None:
+        super().__init__(**options)
+        if shown:
+            self.show(*shown)
+
+    def show(self, *shown: Any) -> None:
+        """Change the content."""
+
+    def draw(self, canvas: Canvas) -> None:
+        """Draw everything on a blank canvas of the content's size."""
+        raise NotImplementedError
+
+    def paint_on(self, canvas: Canvas) -> None:
+        """Draw, unless there is no room at all. So ``draw`` can count on a row and a column."""
+        if canvas.width and canvas.height:
+            self.draw(canvas)
+
+    def refresh(self, *regions: Region, **options: Any) -> Self:
+        """Redraw with the next paint."""
+        self._is_old = True
+        return super().refresh(*regions, **options)
+
+    def redraw(self) -> None:
+        """Draw the new content, and repaint only the rows that differ."""
+        old = self.canvas
+        size = self.scrollable_content_region.size
+        if self._is_old or size != (old.width, old.height):
+            self.refresh()
+            return
+        new = self.canvas = Canvas(*size)
+        self.paint_on(new)
+        changed = [y for y in range(size.height) if (old.rows[y], old.pens[y]) != (new.rows[y], new.pens[y])]
+        if changed:
+            super().refresh(*(Region(0, y, size.width, 1) for y in changed))
+
+    def render_lines(self, crop: Region) -> list[Strip]:
+        """Redraw if necessary."""
+        size = self.scrollable_content_region.size
+        if self._is_old or size != (self.canvas.width, self.canvas.height):
+            self._is_old = False
+            self.canvas = Canvas(*size)
+            self.paint_on(self.canvas)
+        return super().render_lines(crop)
+
+    def render_line(self, y: int) -> Strip:
+        return self.get_strip(self.canvas, y)
+
+    def get_entity(self, x: int, y: int) -> Any:
+        """Return the entity in a cell, or for fingers, also one beside it."""
+        offsets = _FINGER if self.app.has_class("-touched") else _FINGER[:1]
+        for right, down in offsets:
+            cell = (x + right, y + down)
+            if cell in self.canvas.entities:
+                return self.canvas.entities[cell]
+        return None
+
+
+class LinesWidget(PaintedWidget):
+    """A list of lines with a cursor."""
+
+    cursor: reactive[int] = reactive(0)
+
+    @property
+    def count(self) -> int:
+        """The number of lines."""
+        raise NotImplementedError
+
+    def choose(self, entity: int) -> bool:
+        """Move the cursor to a line, clamped to the list. Return whether it moved."""
+        index = max(0, min(entity, self.count - 1))
+        if not self.count or index == self.cursor:
+            return False
+        self.cursor = index
+        return True
+
+    def action_move(self, step: int) -> None:
+        self.choose(self.cursor + step)
+
+
+def get_first_line(first: int, cursor: int, count: int, rows: int) -> int:
+    """Return the first visible line, scrolling as little as possible to keep the cursor in view."""
+    return max(0, min(first, cursor, count - rows), cursor - rows + 1)

@@ -1,0 +1,264 @@
+"""The only module that uses private names of Textual and Rich, or changes how they behave.
+
+Any release of these libraries may change such names. ``tests/app/widgets/test_internals.py`` fails when one does, and
+when another module uses one. Prefer the public API, and add something here only if there is none.
+"""
+
+import asyncio
+import re
+import sys
+from abc import abstractmethod
+from collections.abc import Iterable
+from typing import Any, Final
+
+import rich._wrap
+from rich.color import ColorSystem
+from rich.console import Console
+from rich.text import Text
+from textual._ansi_sequences import SYNC_END, SYNC_START
+from textual._compositor import ChopsUpdate, Compositor, CompositorUpdate
+from textual._context import active_message_pump
+from textual._xterm_parser import XTermParser
+from textual.app import App
+from textual.binding import Binding
+from textual.containers import Vertical
+from textual.content import Content
+from textual.css.model import RuleSet
+from textual.dom import DOMNode
+from textual.geometry import Region
+from textual.keys import _character_to_key
+from textual.notifications import Notification
+from textual.screen import Screen
+from textual.strip import Strip
+from textual.widget import Widget
+from textual.widgets import OptionList
+from textual.widgets._toggle_button import ToggleButton
+
+from app.base.text import SPACE_IN_NUMBER, clean_lines
+
+__all__ = ["SYNC_END", "SYNC_START", "ChopsUpdate", "CompositorUpdate", "ToggleButton", "XTermParser"]
+"""Names that other modules import from here, besides those defined below."""
+MAX_STYLE_SHEETS: Final = 1024
+
+# Text -----------------------------------------------------------------------------------------------------------------
+
+
+def disable_markup() -> None:
+    """Make every widget of this process show a ``str`` as it is, without control and direction characters.
+
+    Textual reads a ``str`` as markup in border titles, tooltips, notifications, labels, buttons, options, tabs and the
+    palette. Most of these have no switch, but all of them call ``Content.from_markup``. The program itself has no
+    markup: it builds styled text from ``Content`` and ``Style``.
+    """
+    Content.from_markup = staticmethod(_read_as_text)  # type: ignore[method-assign, assignment]
+
+
+def _read_as_text(markup: str | Content) -> Content:
+    return markup if isinstance(markup, Content) else Content(clean_lines(markup))
+
+
+def keep_numbers_on_one_line() -> None:
+    """Make this process treat a number such as ``5 000 CR`` as one word when it wraps text."""
+    rich._wrap.re_word = re.compile(rf"\s*\S+(?:{SPACE_IN_NUMBER}\S+)*\s*")
+
+
+def get_border_title(node: DOMNode) -> str:
+    """Return a border title as plain text. The public property returns markup."""
+    title: Content | None = getattr(node, "_border_title", None)
+    return title.plain if title else ""
+
+
+# Keys and focus -------------------------------------------------------------------------------------------------------
+
+
+def list_bindings(node: DOMNode) -> list[Binding]:
+    """Return a node's bindings, including the inherited ones."""
+    return [binding for bindings in node._bindings.key_to_bindings.values() for binding in bindings]
+
+
+def get_key_bindings(node: DOMNode, key: str) -> list[Binding]:
+    """Return a node's bindings for one key."""
+    return node._bindings.key_to_bindings.get(key, [])
+
+
+def get_key_name(character: str) -> str:
+    """Return Textual's name for the key of a character, such as ``question_mark``."""
+    return _character_to_key(character)
+
+
+def get_highlighted_line(options: OptionList) -> int:
+    """Return the first line of the highlighted option. An option can have several lines."""
+    return options._index_to_line.get(options.highlighted or 0, 0)
+
+
+class FocusedLast(Vertical):
+    """A container that tab reaches after its siblings, wherever it is on the screen."""
+
+    @property
+    def _focus_sort_key(self) -> tuple[int, int]:
+        return sys.maxsize, 0
+
+
+# Painting -------------------------------------------------------------------------------------------------------------
+
+
+def has_cached_lines(widget: Widget) -> bool:
+    """Return whether Textual still has a widget's painted lines. A change of style discards them."""
+    return bool(widget._styles_cache._cache)
+
+
+def get_dirty_lines(widget: Widget) -> set[int]:
+    """Return Textual's own set of the lines to repaint. A caller that repaints them clears it."""
+    return widget._styles_cache._dirty_lines
+
+
+def get_colour_system(console: Console) -> ColorSystem:
+    """Return the colour system in which a console writes."""
+    return console._color_system or ColorSystem.TRUECOLOR
+
+
+def render_screen(screen: Screen[Any]) -> list[Strip]:
+    """Return all lines of a screen."""
+    return screen._compositor.render_strips()
+
+
+class AreaCompositor(Compositor):
+    """Asks only the widgets that are visible in a changed area to repaint their lines.
+
+    Textual asks all between the first and the last area, which is everything if the clock moves at the top and bottom.
+    """
+
+    _areas: tuple[Region, ...] = ()
+
+    def render_partial_update(self) -> ChopsUpdate | None:
+        """Remember the changed areas."""
+        self._areas = tuple(self._dirty_regions)
+        try:
+            return super().render_partial_update()
+        finally:
+            self._areas = ()
+
+    def _get_renders(self, crop: Region | None = None) -> Iterable[tuple[Region, Region, list[Strip]]]:
+        shown = self.visible_widgets
+        if crop:
+            self._visible_widgets = {}
+            areas = self._areas or (crop,)
+            for widget, (region, clip) in shown.items():  # from front to back
+                seen = region.intersection(clip)
+                if any(map(seen.overlaps, areas)):
+                    self._visible_widgets[widget] = region, clip
+                    areas = tuple(area for area in areas if not seen.contains_region(area))
+        renders = list(super()._get_renders(crop))
+        self._visible_widgets = shown
+        return renders
+
+
+class BaseScreen(Screen[None]):
+    """A screen that paints only what has changed and will be shown."""
+
+    def __init__(self, **options: Any) -> None:
+        super().__init__(**options)
+        self._compositor = AreaCompositor()
+
+    def _compositor_refresh(self) -> None:
+        if not self.app._batch_count:  # Textual would draw everything, but not show it
+            super()._compositor_refresh()
+
+
+# The application ------------------------------------------------------------------------------------------------------
+
+
+class BaseApp(App[None]):
+    """An application whose subclass decides what is written to the terminal, and how a crash is reported."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        # Textual keeps 64 parsed style sheets. With more, it parses all of them again for each new kind of widget.
+        self.stylesheet._parse_cache.grow(MAX_STYLE_SHEETS)
+        # Styling a widget hashes every rule of the program. This is Textual's hash by identity, without a Python call.
+        RuleSet.__hash__ = object.__hash__  # type: ignore[method-assign]
+
+    def update_styles(self, node: DOMNode, animate: bool = True) -> None:
+        """Leave a widget that is still being built alone. It is styled when it is mounted."""
+        if node is self or node.parent is not None:
+            super().update_styles(node, animate)
+
+    @abstractmethod
+    def reduce_update(self, update: ChopsUpdate, *, is_synced: bool) -> CompositorUpdate:
+        """Return what to write instead of a partial update. With ``is_synced``, it includes the marks for that."""
+
+    @abstractmethod
+    def forget_output(self) -> None:
+        """Called before the whole screen is written."""
+
+    @abstractmethod
+    def describe_crash(self, error: Exception | None) -> str:
+        """Return what to print instead of Textual's traceback, which shows local variables."""
+
+    def _display(self, screen: Screen[Any], renderable: Any) -> None:
+        is_synced = self._sync_available
+        if isinstance(renderable, ChopsUpdate):
+            renderable = self.reduce_update(renderable, is_synced=is_synced)
+            self._sync_available = False
+        elif renderable is not None:
+            self.forget_output()
+        super()._display(screen, renderable)
+        self._sync_available = is_synced
+
+    def _handle_exception(self, error: Exception) -> None:
+        """Ignore errors of a page or a program that was closed while it was still loading."""
+        node = active_message_pump.get(self)
+        is_closed = isinstance(node, DOMNode) and any(ancestor._pruning for ancestor in node.ancestors_with_self)
+        if not self._exit and not is_closed:
+            super()._handle_exception(error)
+
+    def _fatal_error(self) -> None:
+        self.bell()
+        self._exit_renderables.append(Text(self.describe_crash(self._exception)))
+        self._close_messages_no_wait()
+
+
+def report_crash(app: App[Any], error: Exception) -> None:
+    """End the program as Textual does when a message handler raises."""
+    app._handle_exception(error)
+
+
+def mount_installed_screen(app: App[Any], name: str) -> Screen[Any]:
+    """Return an installed screen. On first use, mount it without showing it."""
+    screen, _ = app._get_screen(name)
+    return screen
+
+
+def list_notifications(app: App[Any]) -> list[Notification]:
+    """Return the notifications that haven't expired."""
+    return list(app._notifications)
+
+
+def remove_notification(app: App[Any], notification: Notification) -> None:
+    """Remove one notification. The public method removes all."""
+    app._unnotify(notification)
+
+
+def is_loop_idle() -> bool:
+    """Return whether asyncio's event loop has nothing to run but the caller."""
+    return not getattr(asyncio.get_running_loop(), "_ready", None)
+
+
+# The terminal ---------------------------------------------------------------------------------------------------------
+
+
+def suspend_process(app: App[Any]) -> None:
+    """Give the terminal back to the shell, and stop the process."""
+    driver = app._driver
+    if driver is not None and driver.can_suspend and not app._exit:
+        driver._sigtstp_application()  # type: ignore[attr-defined]
+
+
+def resume_terminal(app: App[Any]) -> None:
+    """Take the terminal back after a pause. Textual would also do so while the program ends, and never end it."""
+    driver = app._driver
+    if driver is None or not driver.can_suspend or app._exit:
+        return
+    if not getattr(driver, "_must_signal_resume", False):  # it was stopped without notice
+        driver.suspend_application_mode()
+    driver.resume_application_mode()

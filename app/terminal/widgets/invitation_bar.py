@@ -1,0 +1,52 @@
+"""The tour's line: what has happened, and a button for what comes next."""
+
+from textual.app import ComposeResult
+from textual.containers import Horizontal, Vertical
+from textual.content import Content
+from textual.widgets import Button, Static
+
+from app.base.models import Invitation
+from app.terminal.widgets.keys import build_way_back
+
+
+class InvitationBar(Horizontal):
+    """Takes no focus, so that the page keeps its keys. The application hands enter and escape to the tour."""
+
+    DEFAULT_CSS = """
+    InvitationBar { height: auto; padding: 0 1; background: $surface; border-left: thick $primary; }
+    InvitationBar > Static { width: 1fr; height: auto; margin-right: 2; color: $foreground; }
+    InvitationBar > Vertical { width: auto; height: auto; }
+    InvitationBar Button { width: auto; min-width: 18; padding: 0 1; text-style: bold; }
+    InvitationBar Vertical Static { width: auto; padding: 0 2; link-color: $muted; link-style: none; }
+    """
+
+    def __init__(self, invitation: Invitation) -> None:
+        super().__init__()
+        self.invitation = invitation
+
+    def compose(self) -> ComposeResult:
+        """Yield the text beside the button and the way out."""
+        yield Static(id="invitation-text", markup=False)
+        with Vertical():
+            button = Button(variant="primary", compact=True, action="app.tour('take')")
+            button.can_focus = False
+            yield button
+            yield Static(build_way_back("esc leave tour", "app.tour('leave')"))
+
+    def on_mount(self) -> None:
+        """Show the first invitation."""
+        self._fill()
+
+    def show(self, invitation: Invitation) -> None:
+        """Show a text and its button."""
+        if invitation != self.invitation:
+            self.invitation = invitation
+            self.call_later(self._fill)
+
+    def _fill(self) -> None:
+        invitation = self.invitation
+        self.query_one("#invitation-text", Static).update(invitation.text)
+        button = self.query_one(Button)
+        button.label = Content(f"{invitation.button}  ↵")
+        button.display = bool(invitation.button)
+        button.refresh(layout=True)

@@ -1,0 +1,266 @@
+"""Widgets that show the journey of a transaction: a rail of stages, a caption, and a row of blocks."""
+
+import re
+from dataclasses import dataclass
+from typing import Final
+
+from rich.cells import cell_len
+from textual.message import Message
+
+from app.base.glyphs import EIGHTHS, FINAL, PAYMENT
+from app.base.journey_models import Caption, Conveyor, Crate, Gauge, Heading, RailStop
+from app.base.text import clean, cut, set_in, wrap
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.keys import bind
+
+# The rail ------------------------------------------------------------------------------------------------------------
+
+_STOPS: Final = {
+    "done": ("●", "fill", "text"),
+    "current": (PAYMENT, "payment", "brand"),
+    "ahead": ("○", "muted", "muted"),
+    "failed": ("✗", "bad", "bad"),
+    "final": (FINAL, "key", "chip-final"),
+}
+"""Glyph, its pen and the name's pen, by state."""
+
+
+class StageRail(CanvasWidget, can_focus=True):
+    """Who pays whom, and the stages from signature to finality."""
+
+    BINDINGS = [
+        bind("left", "turn(-1)", "stages.earlier", "Go to the previous stage"),
+        bind("right", "turn(1)", "stages.skip", "Go to the next stage", show=True),
+    ]
+    heading = Heading()
+    stops: tuple[RailStop, ...] = ()
+
+    @dataclass
+    class Turned(Message):
+        """The user wants to see the stage before (-1) or after (1) this one."""
+
+        step: int
+
+    @dataclass
+    class StageChosen(Message):
+        """The user has clicked a stage."""
+
+        stage: int
+
+    def show(self, heading: Heading, stops: tuple[RailStop, ...]) -> None:
+        if (heading, stops) != (self.heading, self.stops):
+            self.heading = heading
+            self.stops = stops
+            self.redraw()
+
+    def draw(self, canvas: Canvas) -> None:
+        """Draw the heading, and the rail with names and times in the last three rows."""
+        if not self.stops:
+            return
+        self._draw_heading(canvas)
+        y = canvas.height - 3
+        step = canvas.width / len(self.stops)
+        centres = [int(step * (index + 0.5)) for index in range(len(self.stops))]
+        for index, (stop, x) in enumerate(zip(self.stops, centres, strict=True)):
+            glyph, pen, name_pen = _STOPS[stop.state]
+            if index:
+                line, line_pen = ("┄", "border") if stop.state == "ahead" else ("━", "fill")
+                canvas.put(centres[index - 1] + 2, y, line * (x - centres[index - 1] - 3), line_pen)
+            canvas.put(x, y, glyph, pen, index)
+            name = f" {stop.name} " if len(stop.name) + 2 <= step else cut(stop.name, int(step))
+            canvas.put(min(x - len(name) // 2, canvas.width - len(name)), y + 1, name, name_pen, index)
+            time = cut(stop.time, int(step))
+            canvas.put(x - len(time) // 2, y + 2, time, "muted", index)
+
+    def _draw_heading(self, canvas: Canvas) -> None:
+        heading = self.heading
+        x = canvas.put(1, 0, f"{PAYMENT} ", "payment")
+        x = canvas.put(x, 0, clean(heading.sender, canvas.width // 4), "strong")
+        x = canvas.put(x, 0, " → ", "muted")
+        x = canvas.put(x, 0, clean(heading.target, canvas.width // (3 if heading.amount else 2)), "strong") + 2
+        x = canvas.put(x, 0, heading.amount, "payment") + 2
+        if heading.memo and canvas.width - x > 8:
+            x = canvas.put(x, 0, f"“{clean(heading.memo, min(30, canvas.width - x - 3))}”", "muted") + 2
+        for digest in (heading.digest, f"{heading.digest[:4]}…{heading.digest[-4:]}"):
+            if x + len(digest) < canvas.width:
+                canvas.put(canvas.width - len(digest) - 1, 0, digest, "muted")
+                break
+
+    def choose(self, entity: int) -> bool:
+        return self.post_message(self.StageChosen(entity))
+
+    def action_turn(self, step: int) -> None:
+        self.post_message(self.Turned(step))
+
+
+# The caption ---------------------------------------------------------------------------------------------------------
+
+
+_AIRY_ROWS: Final = 10
+"""Height from which empty rows separate the parts of a caption."""
+
+
+class CaptionCard(CanvasWidget):
+    """What is happening to the transaction, and why."""
+
+    caption = Caption()
+    prompt = ""
+
+    def show(self, caption: Caption, prompt: str = "") -> None:
+        """``prompt`` says what the user can do, if the journey waits for that."""
+        if (caption, prompt) != (self.caption, self.prompt):
+            self.caption = caption
+            self.prompt = prompt
+            self.redraw()
+
+    def draw(self, canvas: Canvas) -> None:
+        """Draw title and news, then what there is room for: gauges, the lesson, and empty rows between them."""
+        caption = self.caption
+        width = max(1, canvas.width - 3)
+        news = wrap(clean(caption.news, 600), width)
+        prompt = wrap(self.prompt, width)
+        room = canvas.height - 1 - len(news) - len(prompt)
+        gauges = caption.gauges[: max(0, room)]
+        room -= len(gauges)
+        gaps = bool(gauges) + bool(prompt) + 1
+        gap = int(room >= gaps and canvas.height >= _AIRY_ROWS)
+        lesson = _fit_sentences(caption.lesson, width, room - gap * gaps)
+        canvas.put(2, 0, clean(caption.title, width), f"loud-{caption.tone}")
+        y = _put_lines(canvas, 1, news, "text") + gap
+        label_cells = max((cell_len(gauge.label) for gauge in gauges), default=0) + 2
+        for gauge in gauges:
+            self._draw_gauge(canvas, y, gauge, label_cells)
+            y += 1
+        if lesson:
+            y = _put_lines(canvas, y + (gap if gauges else 0), lesson, "muted")
+        if prompt:
+            y = _put_lines(canvas, y + gap, prompt, "key")
+        for row in range(min(y, canvas.height)):
+            canvas.put(0, row, "▎", caption.tone)
+
+    def _draw_gauge(self, canvas: Canvas, y: int, gauge: Gauge, label_cells: int) -> None:
+        canvas.put(2, y, gauge.label, "muted")
+        x = 2 + label_cells
+        text = gauge.value.rstrip(EIGHTHS)
+        x = canvas.put(x, y, clean(text, canvas.width - x), "strong")
+        canvas.put(x, y, gauge.value[len(text) :], self.caption.tone)  # a bar that is part of the value
+        if gauge.fraction is None:
+            return
+        cells = min(12, canvas.width - x - 2)
+        if cells >= 4:
+            start = min(canvas.width - cells - 1, x + 4)
+            canvas.put(start, y, "━" * cells, "unfilled")
+            canvas.put(start, y, "━" * round(cells * min(1.0, gauge.fraction)), self.caption.tone)
+
+
+def _put_lines(canvas: Canvas, y: int, lines: list[str], pen: str) -> int:
+    for line in lines:
+        canvas.put(2, y, line, pen)
+        y += 1
+    return y
+
+
+def _fit_sentences(text: str, width: int, rows: int) -> list[str]:
+    """Return the lines of as many whole sentences as fit. A question is not shown without its answer."""
+    sentences = re.split(r"(?<=[.!]) ", clean(text, 600))
+    for count in range(len(sentences), 0, -1):
+        lines = wrap(" ".join(sentences[:count]), width)
+        if len(lines) <= rows:
+            return lines
+    return []
+
+
+# The blocks ----------------------------------------------------------------------------------------------------------
+
+_EDGES: Final = {"canonical": "╭─╮│╰╯", "final": "┏━┓┃┗┛", "stale": "╭┄╮┆╰╯", "pending": "╭┄╮┆╰╯"}
+_ROOMY_CELLS: Final = 114
+"""Width from which larger boxes still leave room for six confirmations and the next block."""
+
+
+class ConveyorBelt(CanvasWidget):
+    """The mempool, and the blocks that take the transaction and bury it. ◆ is the transaction, dots are others."""
+
+    conveyor: Conveyor | None = None
+
+    @dataclass
+    class BlockOpened(Message):
+        """The user has clicked a block."""
+
+        block: bytes
+
+    def show(self, conveyor: Conveyor | None) -> None:
+        if conveyor != self.conveyor:
+            self.conveyor = conveyor
+            self.redraw()
+
+    def draw(self, canvas: Canvas) -> None:
+        """Draw the mempool on the right, and the chain that grows towards it."""
+        conveyor = self.conveyor
+        if conveyor is None:
+            return
+        middle = (canvas.height - 1) // 2
+        is_roomy = canvas.width >= _ROOMY_CELLS
+        pool_cells, cells = (24, 11) if is_roomy else (18, 8)
+        end = canvas.width - pool_cells - 1
+        is_waiting = conveyor.mempool.marked is not None
+        _draw_crate(canvas, conveyor.mempool, end, pool_cells, "pending" if is_waiting else "muted")
+        canvas.put(end - 2, middle, "◀", "payment" if is_waiting else "border")
+        crates = _choose_crates(conveyor, slots=(end - 3) // (cells + 1))
+        x = end - 3 - len(crates) * (cells + 1)
+        for crate in crates:
+            if isinstance(crate, int):
+                x = canvas.put(x, middle, set_in(f"+{crate}", cells + 1, "┄"), "muted")
+                continue
+            pen = _choose_pen(crate)
+            if crate.height and crate.state != "stale":
+                canvas.put(x, middle, "┄" if crate.state == "pending" else "━", pen)
+            x = _draw_crate(canvas, crate, x + 1, cells, pen)
+
+    def choose(self, entity: bytes) -> bool:
+        return self.post_message(self.BlockOpened(entity))
+
+
+def _choose_crates(conveyor: Conveyor, slots: int) -> list[Crate | int]:
+    """Return the newest blocks that fit, and always the transaction's. A number stands for blocks in between."""
+    blocks = list(conveyor.blocks)
+    own = next((index for index, crate in enumerate(blocks) if crate.marked is not None), len(blocks))
+    if conveyor.next is not None and len(blocks) - own < slots:
+        blocks.append(conveyor.next)
+    latest = blocks[max(0, len(blocks) - slots) :]
+    if own >= len(blocks) - slots or slots < 3:
+        return [*latest]
+    return [blocks[own], latest[2].height - blocks[own].height - 1, *latest[2:]]
+
+
+def _choose_pen(crate: Crate) -> str:
+    """Return the colour of a block's state. Blocks that don't matter to the transaction stay in the background."""
+    return crate.state if crate.is_involved else "border"
+
+
+def _draw_crate(canvas: Canvas, crate: Crate, x: int, width: int, pen: str) -> int:
+    """Draw a box with its transactions, and return the column after it."""
+    left, flat, right, side, low_left, low_right = tuple(_EDGES[crate.state])
+    inner = width - 2
+    note = "stale" if crate.state == "stale" else clean(crate.note, inner)
+    top = set_in(clean(crate.title, inner), inner, flat) if crate.title else flat * inner
+    bottom = set_in(note, inner, flat) if note else flat * inner
+    rows = canvas.height - 2
+    canvas.put(x, 0, left + top + right, pen, crate.block)
+    for y in range(1, rows + 1):
+        canvas.put(x, y, side + " " * inner + side, pen, crate.block)
+    canvas.put(x, rows + 1, low_left + bottom + low_right, pen, crate.block)
+    if pen == "border":  # too faint for text
+        for y, edge in ((0, top), (rows + 1, bottom)):
+            text = edge.strip(flat)
+            canvas.put(x + 1 + edge.index(text), y, text, "muted", crate.block)
+    columns = (inner - 1) // 2 if inner > 8 else inner
+    spacing = 2 if inner > 8 else 1
+    shown = min(crate.transactions, columns * rows)
+    marked = (
+        None if crate.marked is None else crate.marked * shown // crate.transactions
+    )  # dots stand for several if need be
+    for index in range(shown):
+        row, column = divmod(index, columns)
+        glyph, dot_pen = (PAYMENT, "payment") if index == marked else ("•", "stale")
+        canvas.put(x + spacing * (column + 1), 1 + row, glyph, dot_pen, crate.block)
+    return x + width

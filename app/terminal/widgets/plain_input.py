@@ -1,0 +1,110 @@
+"""Fields that show whatever is pasted into them harmlessly, and take it once.
+
+What a person pastes may hold control characters that move the cursor, marks that reverse other text, or halves of
+characters no terminal can write. The fields keep the text as it came, so that a check can say what is wrong with it and
+a signature over it stays one, and draw a replacement character in its place.
+Source: "Trojan Source" (CVE-2021-42574).
+"""
+
+import unicodedata
+from collections.abc import Callable
+from typing import Any, Final
+
+from rich.segment import Segment
+from textual import events
+from textual.binding import Binding
+from textual.strip import Strip
+from textual.widgets import Input, TextArea
+
+from app.terminal.widgets.internals import get_key_bindings
+
+SELECT_ALL: Final = Binding("ctrl+a", "select_all", "Select the text", show=False)
+"""As in browsers and editors. Terminals go to the beginning, which the home key does, too."""
+_DANGEROUS: Final = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
+REPLACEMENT: Final = "\ufffd"
+
+
+def make_visible(text: str) -> str:
+    """Return a text in which every character that could do something else than stand there is replaced."""
+    if text.isascii() and text.isprintable():
+        return text
+    return "".join(REPLACEMENT if unicodedata.category(letter) in _DANGEROUS else letter for letter in text)
+
+
+def make_strip_visible(strip: Strip) -> Strip:
+    """Return a row of cells in which nothing can move the cursor or turn text around."""
+    if all(make_visible(segment.text) is segment.text for segment in strip):
+        return strip
+    return Strip([Segment(make_visible(segment.text), segment.style, segment.control) for segment in strip])
+
+
+class PlainInput(Input):
+    """A line to type or paste into."""
+
+    BINDINGS = [SELECT_ALL, Binding("alt+delete", "delete_right_word", "Delete the next word", show=False)]
+    DEFAULT_CSS = "PlainInput > .input--placeholder { text-style: italic; }"
+
+    def __init__(self, value: str = "", take_paste: Callable[[str], bool] | None = None, **options: Any) -> None:
+        """``take_paste`` may deal with a pasted text itself; it returns whether it did."""
+        super().__init__(value, **options)
+        self._take_paste = take_paste
+        self._is_entered = False
+        """Whether the field has just got the focus."""
+
+    def on_focus(self, _: events.Focus) -> None:
+        self._is_entered = True
+
+    async def on_mouse_up(self, _: events.MouseUp) -> None:
+        """Select the text with the first click, as the tab key does. The next one moves the cursor."""
+        if self._is_entered and self.select_on_focus and self.selection.is_empty:
+            self.select_all()
+        self._is_entered = False
+
+    async def on_key(self, event: events.Key) -> None:
+        """Run the keys of the field here: if the app ran them, letters typed later would overtake them."""
+        self._is_entered = False
+        for binding in get_key_bindings(self, event.key):
+            if await self.app.run_action(binding.action, self):
+                event.stop()
+                event.prevent_default()
+                return
+
+    def on_paste(self, event: events.Paste) -> None:
+        """Offer the text to ``take_paste``. Otherwise Textual's handler, which runs next, inserts it."""
+        event.stop()
+        if self._take_paste is not None and self._take_paste(event.text):
+            event.prevent_default()
+        else:
+            event.text = " ".join(event.text.splitlines())  # Textual takes only the first line
+
+    def render_line(self, y: int) -> Strip:
+        """Draw the line without anything dangerous."""
+        return make_strip_visible(super().render_line(y))
+
+
+class PlainArea(TextArea):
+    """Several lines to type or paste into."""
+
+    BINDINGS = [SELECT_ALL]
+    DEFAULT_CSS = """
+    PlainArea { border: tall $line; padding: 0 1; background: $panel; }
+    PlainArea:focus { border: tall $primary; }
+    """
+
+    def __init__(self, text: str = "", **options: Any) -> None:
+        super().__init__(text, tab_behavior="focus", **options)
+
+    def watch_virtual_size(self) -> None:
+        self.call_after_refresh(self._show_overflow)
+
+    def watch_scroll_y(self, old_value: float, new_value: float) -> None:
+        super().watch_scroll_y(old_value, new_value)
+        self._show_overflow()
+
+    def _show_overflow(self) -> None:
+        """Say at the lower border that there is more, since a scrollbar is easily overlooked."""
+        self.border_subtitle = "↓ more" if self.scroll_y < self.max_scroll_y else ""
+
+    def render_line(self, y: int) -> Strip:
+        """Draw a row without anything dangerous."""
+        return make_strip_visible(super().render_line(y))

@@ -1,0 +1,192 @@
+"""A table that builds only its visible rows, by calling ``get_row(index)``. Messages identify rows by index."""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from textual import events
+from textual.actions import SkipAction
+from textual.geometry import Region, Size
+from textual.message import Message
+from textual.reactive import reactive
+from textual.scroll_view import ScrollView
+from textual.strip import Strip
+
+from app.base.models import Cell, Column, Table
+from app.base.text import clean, cut, fit, wrap
+from app.terminal.widgets.canvas import Canvas, LinesWidget
+from app.terminal.widgets.keys import bind, find_offer
+
+Row = Sequence[Cell | str]
+HEADER_ROWS = 1
+_GAP = 2
+
+
+class VirtualTable(LinesWidget, ScrollView, can_focus=True):
+    """A table with a selectable row."""
+
+    DEFAULT_CSS = """
+    VirtualTable {
+        height: 1fr; overflow-x: hidden; overflow-y: auto;
+        scrollbar-size-vertical: 1; scrollbar-color: $line; scrollbar-background: $background;
+    }
+    """
+    BINDINGS = [
+        bind("up", "move(-1)", "table.up", "Choose the row above"),
+        bind("down", "move(1)", "table.down", "Choose the row below"),
+        bind("pageup", "page(-1)", "table.pageup", "Go one page up"),
+        bind("pagedown", "page(1)", "table.pagedown", "Go one page down"),
+        bind("home", "go(0)", "table.first", "Choose the first row"),
+        bind("end", "go(-1)", "table.last", "Choose the last row"),
+        bind("enter", "open", "table.open", "Open the selected row", show=True),
+    ]
+    empty = "Nothing here yet"
+    count = 0
+    cursor: reactive[int] = reactive(0, repaint=False)
+
+    @dataclass
+    class RowChosen(Message):
+        """The cursor moved to another row."""
+
+        table: "VirtualTable"
+        row: int
+
+        @property
+        def control(self) -> "VirtualTable":
+            """The table, for ``@on(..., selector)``."""
+            return self.table
+
+    class RowOpened(RowChosen):
+        """The user opened a row."""
+
+    def __init__(
+        self,
+        columns: Sequence[Column],
+        count: int = 0,
+        get_row: Callable[[int], Row] = lambda _: (),
+        **options: Any,
+    ) -> None:
+        super().__init__(**options)
+        self.columns = tuple(columns)
+        self.count = count
+        self.get_row = get_row
+        self.model: Table[Any] = Table("", self.columns, (), list)
+
+    def show(self, count: int, get_row: Callable[[int], Row] | None = None) -> None:
+        """Update the rows and repaint."""
+        self.count = count
+        self.get_row = get_row or self.get_row
+        self.cursor = max(0, min(self.cursor, count - 1))
+        self.virtual_size = Size(1, count + HEADER_ROWS)  # only the height matters: rows are as wide as the table
+        self.refresh()
+
+    def show_table(self, table: Table[Any]) -> None:
+        """Show a table model, whose rows have entities and explanations."""
+        self.model = table
+        self.columns = table.columns
+        self.empty = table.empty
+        self.show(table.count, table.get_row)
+
+    def refresh_row(self, index: int | None) -> None:
+        """Repaint a row if it is visible."""
+        y = HEADER_ROWS - 1 if index is None else index - self.scroll_offset.y + HEADER_ROWS
+        if HEADER_ROWS <= y < self.size.height:
+            self.refresh(Region(0, y, self.size.width, 1))
+
+    def watch_cursor(self, old: int, new: int) -> None:
+        """Repaint only the two affected rows."""
+        self.refresh_row(old)
+        self.refresh_row(new)
+
+    watch_hovered = watch_cursor
+
+    def on_mount(self) -> None:
+        """Set the scrollable size."""
+        self.show(self.count)
+
+    def get_widths(self, width: int) -> list[int]:
+        """Return column widths: 0 for columns that don't fit. Flexible columns share the remaining space."""
+        widths = []
+        left = width - 2
+        for column in self.columns:
+            taken = min(column.width, left) if left >= min(column.width, 4) else 0
+            widths.append(taken)
+            left -= taken + _GAP
+        flexible = [index for index, column in enumerate(self.columns) if column.is_flexible and widths[index]]
+        for number, index in enumerate(flexible):
+            if left + _GAP > 0:
+                share, rest = divmod(left + _GAP, len(flexible))
+                widths[index] += share + (1 if number < rest else 0)
+        return widths
+
+    def render_line(self, y: int) -> Strip:
+        """Render the header or a row at the scroll position."""
+        canvas = Canvas(self.size.width, 1)
+        index = y - HEADER_ROWS + self.scroll_offset.y
+        if y < HEADER_ROWS:
+            self._draw_row(canvas, [column.title for column in self.columns], "title")
+        elif self.count == 0:
+            lines = self._wrap_empty()
+            if 0 <= (line := y - HEADER_ROWS - 1) < len(lines):
+                canvas.put(2, 0, cut(lines[line], canvas.width - 3), "muted")
+        elif index < self.count:
+            pen = None
+            if index == self.cursor:
+                pen = self.cursor_pen
+            elif index == self.hovered:
+                pen = "hover"
+            self._draw_row(canvas, self.get_row(index), pen)
+        return self.get_strip(canvas)
+
+    def _wrap_empty(self) -> list[str]:
+        return wrap(clean(self.empty, 1000), max(8, self.size.width - 4))
+
+    def _draw_row(self, canvas: Canvas, row: Row, pen: str | None) -> None:
+        x = 1
+        for column, width, cell in zip(self.columns, self.get_widths(canvas.width), row, strict=False):
+            if width:
+                text, tone = (cell.text, cell.tone) if isinstance(cell, Cell) else (cell, "text")
+                canvas.put(x, 0, fit(clean(text, width), width, column.justify), tone)
+                x += width + _GAP
+        canvas.paint(0, 0, canvas.width, pen)
+
+    def choose(self, entity: int) -> bool:
+        """Move the cursor, scroll to it, and post a message."""
+        if not super().choose(entity):
+            return False
+        top = self.scroll_offset.y
+        page = self._get_page()
+        if not top <= self.cursor < top + page:
+            top = self.cursor if self.cursor < top else self.cursor - page + 1
+            self.scroll_to(y=top, animate=False, force=True, immediate=True)
+        return self.post_message(self.RowChosen(self, self.cursor))
+
+    def _get_page(self) -> int:
+        return max(1, self.size.height - HEADER_ROWS)
+
+    def action_page(self, step: int) -> None:
+        """Move by a page."""
+        self.choose(self.cursor + step * self._get_page())
+
+    def action_go(self, row: int) -> None:
+        """Go to a row; -1 is the last. If already at the last one, pass the key on: it then goes to now."""
+        if not self.choose(row % max(1, self.count)) and row:
+            raise SkipAction
+
+    def action_open(self) -> None:
+        if self.count:
+            self.post_message(self.RowOpened(self, self.cursor))
+
+    def get_entity_at(self, event: events.MouseEvent) -> Any:
+        """Return the row under the mouse, or for a click on the text of an empty table, the key that it offers."""
+        offset = event.get_content_offset(self)
+        if self.count or offset is None or offset.y < HEADER_ROWS or not isinstance(event, events.Click):
+            return super().get_entity_at(event)
+        lines = self._wrap_empty()
+        above = lines[: max(0, offset.y - HEADER_ROWS - 1)]
+        return find_offer(" ".join(lines), sum(len(line) + 1 for line in above) + offset.x - 2)
+
+    def get_entity(self, x: int, y: int) -> int | None:
+        """Return the index of the row at a screen position."""
+        index = y - HEADER_ROWS + self.scroll_offset.y
+        return index if y >= HEADER_ROWS and index < self.count else None

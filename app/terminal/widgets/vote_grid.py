@@ -1,0 +1,136 @@
+"""A grid with selectable cells, for votes by validator and round, attestations by slot, or blocks by signer.
+
+The cursor keeps its position while the content changes.
+"""
+
+from itertools import groupby
+from typing import Final
+
+from rich.cells import cell_len
+from textual.actions import SkipAction
+from textual.reactive import reactive
+
+from app.base.models import Grid, GridCell
+from app.base.text import clean, cut, fit, wrap
+from app.terminal.widgets.canvas import Canvas, CanvasWidget, get_first_line
+from app.terminal.widgets.keys import bind
+
+MAX_LABEL_CELLS: Final = 16
+_JOINED: Final = "\xa0"
+
+
+class VoteGrid(CanvasWidget, can_focus=True):
+    """What each node did, one action per cell."""
+
+    BINDINGS = [
+        bind("up", "move(-1, 0)", "grid.up", "Choose the cell above"),
+        bind("down", "move(1, 0)", "grid.down", "Choose the cell below"),
+        bind("left", "move(0, -1)", "grid.left", "Choose the cell to the left"),
+        bind("right", "move(0, 1)", "grid.right", "Choose the cell to the right"),
+        bind("enter", "open", "grid.open", "Open what the cell stands for", show=True),
+    ]
+    grid: reactive[Grid] = reactive(Grid())
+    row: reactive[int] = reactive(0)
+    column: reactive[int] = reactive(0)
+    _top = _left = 0
+
+    def show(self, grid: Grid) -> None:
+        """Update the grid. The cursor keeps its position, clamped to the new size."""
+        if grid.is_newest_last and not (self.grid.rows and self.grid.is_newest_last):
+            self.column = max((len(row.cells) for row in grid.rows), default=1) - 1
+        self.grid = grid
+        self.choose((self.row, self.column))
+
+    def get_chosen(self) -> GridCell | None:
+        """Return the cell under the cursor."""
+        rows = self.grid.rows
+        cells = rows[self.row].cells if self.row < len(rows) else ()
+        return cells[self.column] if self.column < len(cells) else None
+
+    def draw(self, canvas: Canvas) -> None:
+        """Draw the headings, the rows that fit, and the legend."""
+        grid = self.grid
+        if not grid.rows:
+            canvas.put(1, 0, clean(grid.empty, canvas.width - 2), "muted")
+            return
+        label = min(MAX_LABEL_CELLS, max(cell_len(row.label) for row in grid.rows))
+        widths = self._compute_widths()
+        first_y = 1 if any(grid.columns) else 0
+        legend = self._wrap_legend(canvas.width - 2, canvas.height - first_y - 1)
+        height = max(1, canvas.height - first_y - len(legend))
+        self._top = get_first_line(self._top, self.row, len(grid.rows), height)
+        self._scroll_columns(widths, canvas.width - label - 3)
+        if first_y:
+            self._draw_cells(
+                canvas,
+                y=0,
+                x=label + 3,
+                widths=widths,
+                cells=[GridCell(text, "muted") for text in grid.columns],
+                row=None,
+            )
+        for y, index in enumerate(range(self._top, min(self._top + height, len(grid.rows))), start=first_y):
+            row = grid.rows[index]
+            canvas.put(1, y, fit(clean(row.label, label), label), "strong" if row.is_current else "muted")
+            self._draw_cells(canvas, y, x=label + 3, widths=widths, cells=list(row.cells), row=index)
+        if self._top:
+            canvas.put(0, first_y, "↑", "muted")
+        if self._top + height < len(grid.rows):
+            canvas.put(0, first_y + height - 1, "↓", "muted")
+        for number, line in enumerate(legend):
+            canvas.put(1, canvas.height - len(legend) + number, line, "muted")
+
+    def _compute_widths(self) -> list[int]:
+        distinct = (cells for cells, _ in groupby(row.cells for row in self.grid.rows))  # idle nodes look alike
+        rows = [self.grid.columns, *([cell.text for cell in cells] for cells in distinct)]
+        widths = [1] * max(len(row) for row in rows)
+        for row in rows:
+            for column, text in enumerate(row):
+                widths[column] = max(widths[column], cell_len(text))
+        return widths
+
+    def _wrap_legend(self, width: int, room: int) -> list[str]:
+        """Wrap the legend to at most two lines, depending on the room."""
+        if not self.grid.legend or room < 3:
+            return []
+        parts = self.grid.legend.replace(" ", _JOINED).replace(_JOINED * 2, "  ")  # no breaks within entries
+        lines = wrap(parts, width, break_long_words=False, break_on_hyphens=False)
+        count = 2 if room > 6 else 1
+        return [cut(line.replace(_JOINED, " "), width) for line in lines[:count]]
+
+    def _scroll_columns(self, widths: list[int], room: int) -> None:
+        self._left = min(self._left, self.column)
+        while self._left < self.column and sum(width + 1 for width in widths[self._left : self.column + 1]) > room:
+            self._left += 1
+
+    def _draw_cells(
+        self, canvas: Canvas, y: int, x: int, widths: list[int], cells: list[GridCell], row: int | None
+    ) -> None:
+        chosen = (self.row, self.column)
+        if self._left:
+            canvas.put(x - 2, y, "‥" if row is None else " ", "muted")
+        for column, cell in list(enumerate(cells))[self._left :]:
+            if x + widths[column] > canvas.width:
+                canvas.put(canvas.width - 1, y, "→", "muted")
+                return
+            entity = None if row is None else (row, column)
+            pen = self.cursor_pen if entity == chosen else cell.tone
+            canvas.put(x, y, fit(clean(cell.text, widths[column]), widths[column]), pen, entity)
+            x += widths[column] + 1
+
+    def choose(self, entity: tuple[int, int]) -> bool:
+        """Select a cell, clamped to the grid. Return whether the selection changed."""
+        before = (self.row, self.column)
+        rows = self.grid.rows
+        self.row = max(0, min(entity[0], len(rows) - 1))
+        self.column = max(0, min(entity[1], len(rows[self.row].cells) - 1 if rows else 0))
+        return (self.row, self.column) != before
+
+    def action_move(self, down: int, right: int) -> None:
+        """Select a neighbouring cell. At the edge, pass the key on."""
+        if not self.choose((self.row + down, self.column + right)):
+            raise SkipAction
+
+    def action_open(self) -> None:
+        if self.get_chosen() is not None:
+            self.post_message(self.Opened())

@@ -1,0 +1,201 @@
+"""The tour of a new user: pay, see a payment undone, race it under another protocol, and watch the replay.
+
+The step is read from the run whenever it is needed, so the tour goes on after a restart, and after whatever else the
+user has done. Only what a run doesn't record is a setting: whether the tour is on, and the save with its story.
+"""
+
+from enum import Enum, auto
+from fractions import Fraction
+from typing import Final, NamedTuple
+
+from app.base.formatting import join_names, name_node, plural
+from app.run import reasons
+from app.run.heads import get_canonical, get_node_head
+from app.run.index import get_index
+from app.run.protocols.presentation import rank_protocols
+from app.run.session import Session
+from app.run.starting import DEFAULT_SCENARIO
+from app.run.transaction_view import TransactionView, TransactionViews
+from app.run.transaction_words import describe_reason
+from app.views.wallet.balances import compute_account
+from chain.consensus.mining import HashingAgent
+from chain.simulation.commands import Partition
+from chain.simulation.fault_base import find_faults
+from chain.simulation.fault_record import ActiveFault
+from chain.simulation.world import World
+from chain.units import COIN, Address, Hash, NodeId, TimeUs
+
+MINING, VOTING = rank_protocols()[:2]
+"""The two protocols that a newcomer is offered first."""
+SUGGESTED_COINS: Final = 5
+SIDE_SHARE: Final = Fraction(1, 5)
+MAX_SIDE_SHARE: Final = Fraction(1, 3)
+"""Hash rate of the side that is cut off: enough to find a block soon, and too little to keep up."""
+SAFE_LEAD: Final = 3
+"""Blocks by which the others are ahead before the network heals. Nobody finds as many while the news spreads."""
+
+
+class Step(Enum):
+    """Where the tour is."""
+
+    WALLET = auto()
+    COINS = auto()
+    AWAIT_COINS = auto()
+    PAY = auto()
+    AWAIT_FINALITY = auto()
+    MEND = auto()
+    CUT = auto()
+    PAY_AGAIN = auto()
+    AWAIT_BLOCK = auto()
+    AWAIT_LEAD = auto()
+    HEAL = auto()
+    AWAIT_REORG = auto()
+    UNDONE = auto()
+    RACE = auto()
+    WATCH = auto()
+    WATCHING = auto()
+    SHARE = auto()
+
+
+class Scene(NamedTuple):
+    """A step, and what the user is told and offered in it."""
+
+    step: Step
+    text: str
+    button: str = ""
+    """Empty while the tour waits for the run."""
+    payment: Hash | None = None
+
+
+def fits(session: Session) -> bool:
+    """Return whether the tour can go on in a run: the user's sandbox, or its replay."""
+    is_shared = bool(session.simulation.world.tables.owners or session.notes) or session.send is not None
+    if is_shared or session.is_copy or session.simulation.scenario.name != DEFAULT_SCENARIO:
+        return False
+    return session.replay is None or session.own_from < len(session.replay.document.commands)
+
+
+def choose_rival(world: World) -> str:
+    """Return the protocol to race against."""
+    return VOTING if world.consensus.name == MINING else MINING
+
+
+def choose_cut(world: World, node: NodeId) -> Partition | None:
+    """Return a partition that leaves a node and some neighbours with a minority of the hash rate, if there is one."""
+    miners = {other: world.consensus.find(HashingAgent, NodeId(other)) for other in range(world.node_count)}
+    rates = {other: miner.get_hash_rate(world.now_us) if miner else 0 for other, miner in miners.items()}
+    total = sum(rates.values())
+    side = [int(node)]
+    held = rates[node]
+    for member in side:  # it grows meanwhile
+        for neighbour in world.network.topology.get_neighbors(member):
+            is_wanted = held < SIDE_SHARE * total and neighbour not in side
+            if is_wanted and held + rates[neighbour] <= MAX_SIDE_SHARE * total:
+                side.append(neighbour)
+                held += rates[neighbour]
+    return Partition(groups=(tuple(sorted(side)),)) if 0 < held <= MAX_SIDE_SHARE * total else None
+
+
+def find_scene(session: Session, address: Address | None, node: NodeId, *, has_raced: bool) -> Scene | None:
+    """Return the scene at the cursor, for an account that pays through a node. None if the run has no part in it."""
+    if not fits(session) or (session.replay is not None and not has_raced):
+        return None
+    if session.is_over:
+        return Scene(Step.SHARE, "That was your story. One line of text holds all of it.", "Share it")
+    if session.replay is not None:
+        return Scene(Step.WATCHING, "Your story, computed again from what you did.")
+    if has_raced:
+        return Scene(
+            Step.WATCH, "The run in which you paid is saved. Its replay takes about half a minute.", "Watch your story"
+        )
+    if address is None:
+        return Scene(Step.WALLET, "To pay, you need a key. A wallet keeps it.", "Make a wallet")
+    return _Reader(session.simulation.world, session.cursor_us, address, node).read()
+
+
+class _Reader:
+    """Finds the scene in a run, as the wallet's node sees it."""
+
+    def __init__(self, world: World, at_us: TimeUs, address: Address, node: NodeId) -> None:
+        self.world = world
+        self.at_us = at_us
+        self.address = address
+        self.node = node
+
+    def read(self) -> Scene:
+        records = get_index(self.world).get_payments(self.address, self.at_us)
+        sent = [record for record in records if record.signed.sender == self.address]
+        views = TransactionViews(self.world, self.at_us, self.node)
+        standing = [view for view in map(views.get, sent) if not view.is_void]
+        first = next((view for view in standing if self._find_cut(view.submission.submitted_us) is None), None)
+        if first is None and self._find_cut(self.at_us) is not None:
+            return Scene(Step.MEND, "The network is cut. A first payment needs a whole one.", "Heal the network")
+        if first is None:
+            return self._offer_payment(Scene(Step.PAY, "Your coins have arrived.", "Pay someone"))
+        if isinstance(first.obstacle, reasons.Outage) and first.standing != "final":
+            return Scene(Step.MEND, describe_reason(first.obstacle, self.world), "Heal the network", first.id)
+        if first.standing != "final":
+            return Scene(Step.AWAIT_FINALITY, "Your payment is on its way. Watch it become final.", payment=first.id)
+        for record in reversed(sent):
+            cut = self._find_cut(record.submitted_us)
+            if cut is not None and record.submitted_us >= first.submission.submitted_us:
+                return self._follow_second(views.get(record), cut)
+        return self._offer_cut()
+
+    def _find_cut(self, at_us: TimeUs) -> ActiveFault | None:
+        """Return the partition of a network of miners at a time."""
+        if self.world.consensus.name != MINING:
+            return None
+        return next((fault for fault in find_faults(self.world, at_us) if isinstance(fault.command, Partition)), None)
+
+    def _offer_payment(self, scene: Scene) -> Scene:
+        """Return a scene that leads to a payment, once there are coins for it."""
+        balance = compute_account(self.world, self.node, self.at_us, self.address, 1).balance
+        needed = (SUGGESTED_COINS + 1) * COIN
+        if balance.spendable >= needed:
+            return scene
+        if balance.spendable + balance.incoming >= needed:
+            return Scene(Step.AWAIT_COINS, "The faucet has sent you coins. They arrive with the next block.")
+        return Scene(Step.COINS, "You need coins to pay. In this network, a faucet gives them away.", "Get coins")
+
+    def _offer_cut(self) -> Scene:
+        if (cut := self._find_cut(self.at_us)) is not None:
+            side = [other for other in range(self.world.node_count) if cut.sides[other] == cut.sides[self.node]]
+            names = join_names([name_node(self.world, other) for other in side])
+            return self._offer_payment(Scene(Step.PAY_AGAIN, f"The network is cut. Your side: {names}.", "Pay again"))
+        if self.world.consensus.name != MINING or choose_cut(self.world, self.node) is None:
+            return self._offer_race("Your payment is final.", None)
+        text = "Your payment is final. Is every payment in a block that safe?"
+        return self._offer_payment(Scene(Step.CUT, text, "Cut the network and pay again"))
+
+    def _follow_second(self, view: TransactionView, cut: ActiveFault) -> Scene:
+        if cut.until_us > self.at_us:
+            return self._await_lead(view)
+        paid_in = TransactionViews(self.world, TimeUs(cut.until_us), self.node).get(view.submission).block
+        if paid_in is None or paid_in is TransactionViews(self.world, self.at_us).get(view.submission).block:
+            return self._offer_race("The network healed too early to undo your payment.", view.id)
+        if view.block is paid_in:
+            return Scene(Step.AWAIT_REORG, "The links are open. Now one chain has to give way.", payment=view.id)
+        undone = f"Block #{paid_in.height}′ went stale, which undid your payment."
+        if view.is_waiting:
+            # Another node may have mined it again already, which the page above shows.
+            return Scene(Step.UNDONE, f"{undone} It is back in your node's mempool.", "See what happens next", view.id)
+        end = "No other block took it." if view.block is None else f"Block #{view.height} has included it again."
+        return self._offer_race(f"{undone} {end}", view.id)
+
+    def _await_lead(self, view: TransactionView) -> Scene:
+        if view.is_void:
+            return Scene(Step.HEAL, "This payment can no longer get into a block.", "Heal the network", view.id)
+        if view.block is None:
+            return Scene(Step.AWAIT_BLOCK, "Only your side has this payment. Its miners look for a block.", "", view.id)
+        own = get_node_head(self.world, self.node, self.at_us)
+        lead = get_canonical(self.world, self.at_us).height - own.height
+        paid = f"On your side, it is paid: block #{view.height} has it."
+        if lead < SAFE_LEAD:
+            return Scene(Step.AWAIT_LEAD, f"{paid} But the others mine, too.", payment=view.id)
+        text = f"{paid} But the others' chain is {plural(lead, 'block')} longer."
+        return Scene(Step.HEAL, text, "Heal the network", view.id)
+
+    def _offer_race(self, text: str, payment: Hash | None) -> Scene:
+        rival = "Tendermint" if choose_rival(self.world) == VOTING else "proof of work"
+        return Scene(Step.RACE, text, f"Race it under {rival}", payment)

@@ -1,0 +1,159 @@
+"""The table of grades and metrics, and what its rows open."""
+
+import re
+from collections.abc import Collection, Iterable
+from typing import Final, NamedTuple
+
+from app.base.formatting import format_clock, format_value, plural
+from app.base.glyphs import RISING
+from app.base.models import Cell, Choice, Column, Explanation, Table
+from app.base.text import wrap
+from app.run.csv_export import build_csv
+from app.views.analytics.readings import Readings
+from app.views.analytics.verdict import describe_weakest, get_mark, get_tone
+from chain.analytics.analysis import Analysis
+from chain.analytics.market import Signal
+from chain.consensus.block_tree import BlockRecord
+
+GRADES: Final = {
+    "decentralisation": "How many owners could control the chain together, and how evenly its coins are spread.",
+    "security": "How hard it is to undo a payment, and whether the nodes agree on one chain.",
+    "service": "Whether payments get into blocks and become final in time.",
+    "use": "How many people pay, and how often.",
+}
+"""What the grades say. Users' own weights may define others."""
+TREND_CELLS: Final = 12
+MAX_BLOCKS: Final = 500
+COLUMNS: Final = (
+    Column("", 29, is_flexible=True),
+    Column("now", 10, "right"),
+    Column("unit", 12),
+    Column("trend", TREND_CELLS),
+)
+_TERM: Final = r"(?:^|(?<=[(/·+−] )|(?<=\())({})(?=$|\)| [/·+−])"  # matches complete terms only
+
+
+class MetricGroup(NamedTuple):
+    """A heading of the table."""
+
+    name: str
+
+
+GRADE_GROUP: Final = MetricGroup("grades")
+Item = MetricGroup | str
+
+
+def build_table(readings: Readings, unfolded: Collection[MetricGroup]) -> Table[Item]:
+    """Return the groups of grades and metrics, with the rows of the unfolded ones that have a value."""
+    groups = {GRADE_GROUP: list(readings.grades)}
+    for name, metric in readings.analysis.metrics.items():
+        if not isinstance(readings.now.get(name, ""), str):
+            groups.setdefault(MetricGroup(metric.group), []).append(name)
+    items = [item for group, names in groups.items() for item in (group, *(names if group in unfolded else ()))]
+    grades = readings.grades
+    now = readings.now
+
+    def build_row(item: Item) -> tuple[Cell | str, ...]:
+        if isinstance(item, MetricGroup):
+            mark = "▼" if item in unfolded else "▸"
+            count = plural(len(groups[item]), "grade" if item == GRADE_GROUP else "metric")
+            return Cell(f"{mark} {item.name}", "accent"), "", Cell(count, "muted")
+        if grade := grades.get(item):
+            trend = Cell(draw_trend(readings, item, TREND_CELLS), get_tone(grade))
+            return f"  {item}", Cell(f"{get_mark(grade)} {grade.points:3}", get_tone(grade)), "of 100", trend
+        trend = Cell(draw_trend(readings, item, TREND_CELLS), "muted")
+        return f"  {item.replace('_', ' ')}", format_value(now[item]), readings.analysis.metrics[item].unit, trend
+
+    return Table("Metrics", COLUMNS, items, build_row, explain=lambda item: explain(readings, item))
+
+
+def list_points(readings: Readings, name: str) -> list[tuple[int, float]]:
+    """Return the values of a grade or metric by time."""
+    values = ((at_us, sample.get(name, "")) for at_us, sample in readings.history.items())
+    return [(at_us, value) for at_us, value in values if not isinstance(value, str)]
+
+
+def draw_trend(readings: Readings, name: str, width: int) -> str:
+    """Return a sparkline over the whole run. A grade's goes from 0 to 100, with each stretch's worst value."""
+    points = list_points(readings, name)
+    if not points or width < 1:
+        return ""
+    is_grade = name in readings.grades
+    low = 0 if is_grade else min(0, *(value for _, value in points))
+    high = 100 if is_grade else max(value for _, value in points)
+    stretches = dict[int, list[float]]()
+    for at_us, value in points:
+        stretches.setdefault(at_us * width // (points[-1][0] + 1), []).append(value)
+    line = ""
+    glyph = " "
+    for cell in range(width):
+        if values := stretches.get(cell):
+            shown = min(values) if is_grade and cell < width - 1 else values[-1]
+            glyph = RISING[1 + round(7 * (shown - low) / (high - low or 1))]
+        line += glyph
+    return line
+
+
+def explain(readings: Readings, item: Item) -> Explanation | None:
+    """Return what a grade consists of, or a metric's formula."""
+    if isinstance(item, MetricGroup):
+        return None
+    if (grade := readings.grades.get(item)) is None:
+        metric = readings.analysis.metrics[item]
+        text = f"{metric.formula}. {metric.caveat} {_describe_old_value(readings.analysis, item)}"
+        return Explanation(item.replace("_", " "), text=text.strip())
+    sentences = [GRADES.get(item, "")]
+    if weakest := describe_weakest(readings, grade):
+        lead = "The grade is capped, because" if grade.is_capped else "Its weakest part:"
+        sentences.append(f"{lead} {weakest}.")
+    sentences.append(f"Below are its points, and their change since block {readings.half}.")
+    numbers = [(part.name.replace("_", " "), str(part)) for part in grade.parts]
+    numbers += [(name.replace("_", " "), f"not counted: {readings.now[name]}") for name in grade.unmeasured]
+    return Explanation(item, numbers=tuple(numbers), text=" ".join(sentences).strip())
+
+
+def _describe_old_value(analysis: Analysis, name: str) -> str:
+    before = analysis.before.get(name, "")
+    return (
+        "" if isinstance(before, str) else f"On the last branch that the network left, it was {format_value(before)}."
+    )
+
+
+def list_block_choices(blocks: Iterable[BlockRecord]) -> list[Choice]:
+    """Return the latest of some blocks, newest first."""
+    latest = sorted(blocks, key=lambda block: -block.index)[:MAX_BLOCKS]
+    return [Choice(block.hash.hex(), f"#{block.height}", format_clock(block.published_us)) for block in latest]
+
+
+def build_values_csv(readings: Readings) -> str:
+    """Return the grades and metrics after each sampled block, oldest first."""
+    names = [name for name, value in readings.now.items() if not isinstance(value, str)]
+    rows = []
+    for height, sample in sorted(readings.samples.items()):
+        values = (sample.get(name, "") for name in names)
+        rows.append([height, *("" if isinstance(value, str) else value for value in values)])
+    return build_csv(["block", *names], [[str(cell) for cell in row] for row in rows])
+
+
+def _describe_signal(signal: Signal) -> str:
+    value = f"{signal.value:+d}" if signal.value else "0"
+    return f"{signal.name} {value}: {signal.verdict}"
+
+
+def build_choices(analysis: Analysis, name: str, signals: Iterable[Signal] = ()) -> list[Choice]:
+    """Return a metric's formula, the formula with values filled in, its signals and the latest blocks behind it."""
+    metric = analysis.metrics[name]
+    blocks = analysis.find_blocks(name)
+    values = {term.replace("_", " "): format_value(value) for term, value in analysis.compute(metric.window).items()}
+    terms = _TERM.format("|".join(sorted(values, key=len, reverse=True)))
+
+    def fill_in(term: re.Match[str]) -> str:
+        is_within_sum = "Σ" in metric.formula[: term.start()]
+        return term[1] if is_within_sum else values[term[1]]
+
+    filled = re.sub(terms, fill_in, metric.formula)
+    result = f"{values[name.replace('_', ' ')]} {metric.unit}"
+    lines = dict.fromkeys((metric.formula, filled, f"= {result}", f"blocks behind it: {len(blocks)}", metric.caveat))
+    lines[_describe_old_value(analysis, name)] = None
+    lines |= dict.fromkeys(_describe_signal(signal) for signal in signals if signal.is_tested)
+    return [*(Choice("", part) for line in lines for part in wrap(line, 66)), *list_block_choices(blocks)]

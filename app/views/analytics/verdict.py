@@ -1,0 +1,154 @@
+"""One sentence on the state of a network, with the reasons for it."""
+
+from typing import Final, NamedTuple
+
+from app.base.formatting import format_value
+from app.base.models import Tone
+from app.views.analytics.readings import Readings
+from chain.analytics.design import BY_DESIGN, HEALTH_GRADES, QUIET
+from chain.analytics.diagnosis import Diagnosis
+from chain.analytics.diagnosis.model import HEALTHY
+from chain.analytics.grades import Grade, read_weights
+from chain.consensus.block_tree import BlockRecord
+from chain.units import Hash
+
+BREAKDOWNS: Final = {
+    "conflicting_nodes": "Final blocks conflict",
+    "time_since_block": "The chain has halted",
+    "finality_overdue": "Finality is stuck",
+    "quorum_margin": "Finality is stuck",
+}
+TONES: Final[dict[str, Tone]] = {"A": "good", "B": "good", "C": "warning", "D": "bad", "F": "bad"}
+
+
+class Finding(NamedTuple):
+    """A sentence, and the blocks that it speaks of."""
+
+    sentence: str
+    blocks: tuple[BlockRecord, ...] = ()
+
+
+UNHARMED: Final = Finding("The grades show little harm so far.")
+
+
+class NetworkVerdict(NamedTuple):
+    """The main finding, and further ones."""
+
+    main: Finding
+    tone: Tone
+    others: tuple[Finding, ...] = ()
+
+
+def get_tone(grade: Grade) -> Tone:
+    """Return a grade's colour. One that is low without anything being wrong raises no alarm."""
+    return "muted" if grade.note else TONES[grade.letter]
+
+
+def get_mark(grade: Grade) -> str:
+    """Return the letter to show. A quiet network has not failed at anything, so its use gets a dash."""
+    return "–" if grade.note == QUIET else grade.letter
+
+
+def describe_weakest(readings: Readings, grade: Grade) -> str:
+    """Return what costs a grade the most points, as a clause; empty if nothing does."""
+    if not grade.weakest:
+        return ""
+    metric = readings.analysis.metrics[grade.weakest]
+    value = float(readings.now[grade.weakest])
+    is_default = (
+        readings.weights.get(grade.weakest) == read_weights().get(grade.weakest)
+        or grade.weakest not in readings.weights
+    )
+    if metric.finding and is_default:  # another scale may call the opposite values bad
+        template = metric.finding if value else metric.finding_for_zero or metric.finding
+        return template.format(format_roughly(value))
+    return f"{grade.weakest.replace('_', ' ')} is {format_value(value)} {metric.unit}".rstrip()
+
+
+def format_roughly(value: float) -> str:
+    """Format a number with two significant digits, or as a whole number if it has more."""
+    return f"{value:.0f}" if abs(value) >= 10 else f"{value:.2g}"
+
+
+def build_verdict(readings: Readings, node: int | None = None) -> NetworkVerdict:
+    """Return the verdict on the present: a node's diagnosis, unless the grades, which see all nodes, know better.
+
+    What is so by design doesn't set the tone.
+    """
+    if not readings.now["height"]:
+        return _judge_empty_chain(readings)
+    diagnosis = readings.diagnose(node)
+    troubles = _list_troubles(readings)
+    graded = [_explain(readings, grade) for grade in troubles]
+    designed = [
+        Finding(f"By design, {grade.name} is {grade.letter}: {describe_weakest(readings, grade)}.")
+        for grade in readings.grades.values()
+        if grade.name in HEALTH_GRADES and grade.note == BY_DESIGN
+    ]
+    is_answered = diagnosis.probability is not None or bool(diagnosis.reasons)
+    diagnosed = _list_diagnosed(readings, diagnosis) if is_answered else []
+    unanswered = [] if is_answered else [Finding(diagnosis.sentence)]
+    is_healthy = diagnosis.cause == HEALTHY
+    tone: Tone = "bad" if any(TONES[grade.letter] == "bad" for grade in troubles) else "warning"
+    if is_answered and not is_healthy and not any(map(_is_breakdown, troubles)):
+        findings = diagnosed + (graded or [UNHARMED])
+    elif is_healthy and all(grade.letter == "B" for grade in troubles):
+        findings = diagnosed + graded
+        tone = "good"
+    elif is_healthy:
+        unaware = f"The learned diagnosis doesn't notice this from node n{diagnosis.node:02d} alone."
+        findings = [*graded, Finding(unaware)]
+    elif troubles:
+        findings = [graded[0], *diagnosed, *graded[1:]]
+    else:
+        lead = "The network works as designed." if designed else "Security and service are good."
+        findings = [Finding(lead)]
+        tone = "good"
+    return NetworkVerdict(findings[0], tone, (*findings[1:], *designed, *unanswered))
+
+
+def _judge_empty_chain(readings: Readings) -> NetworkVerdict:
+    silence = readings.now["time_since_block"]
+    if isinstance(silence, str) or silence < read_weights()["time_since_block"].worst:
+        return NetworkVerdict(Finding("There is no block yet."), "muted")
+    sentence = f"The chain has not started: there has been no block for {format_roughly(silence)} block intervals."
+    return NetworkVerdict(Finding(sentence), "bad")
+
+
+def _list_diagnosed(readings: Readings, diagnosis: Diagnosis) -> list[Finding]:
+    """Return the diagnosis, whose sentence includes the first reason, and the other reasons."""
+    tree = readings.analysis.simulation.world.tree
+    reasons = [
+        Finding(reason.sentence, tuple(tree[Hash(bytes.fromhex(block.hash))] for block in reason.blocks))
+        for reason in diagnosis.reasons
+    ]
+    return [Finding(diagnosis.sentence, reasons[0].blocks if reasons else ()), *reasons[1:]]
+
+
+def _list_troubles(readings: Readings) -> list[Grade]:
+    """Return the grades of security and service that are low, and not by design, the most urgent first.
+
+    Those by the default weights count too, since a user's own may not cover a halt.
+    """
+    grades = [*readings.design.list_troubles(readings.now, read_weights()), *readings.troubles.values()]
+    troubles = dict[str, Grade]()
+    for grade in sorted(grades, key=lambda grade: (not _is_breakdown(grade), grade.points)):
+        troubles.setdefault(grade.name, grade)
+    return list(troubles.values())
+
+
+def _is_breakdown(grade: Grade) -> bool:
+    return grade.letter == "F" and grade.weakest in BREAKDOWNS
+
+
+def _explain(readings: Readings, grade: Grade) -> Finding:
+    if _is_breakdown(grade):
+        lead = BREAKDOWNS[grade.weakest]
+    elif readings.troubles.get(grade.name) != grade:
+        lead = f"By the default weights, {grade.name} is {grade.letter}"
+    elif readings.grades[grade.name].weakest == grade.weakest:
+        lead = f"{grade.name.capitalize()} is {readings.grades[grade.name].letter}"
+    else:  # the letter is due to the design
+        lead = f"{grade.name.capitalize()} has weakened"
+    blocks = tuple(readings.analysis.find_blocks(grade.weakest))
+    return Finding(f"{lead}: {describe_weakest(readings, grade)}.", blocks)

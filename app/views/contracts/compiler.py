@@ -1,0 +1,111 @@
+"""Compile Vyper in a subprocess with time and memory limits, so that no source can hang the program.
+
+Only the subprocess imports the compiler. Its search path is empty, so a source can't read files.
+"""
+
+import importlib.util
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from app.base.background import IS_POSSIBLE
+from app.base.storage.installation import name_install
+from app.run.contracts.compiler_problem import CompilerProblem
+from chain.contracts.artifact import Artifact, read_artifact
+from chain.errors import ChainroomError, InvalidInput
+
+MAX_SOURCE_BYTES: Final = 100_000
+TIMEOUT_S: Final = 30
+"""An ERC-20 token compiles in about a second."""
+MEMORY_BYTES: Final = 2 << 30
+NOT_INSTALLED: Final = (
+    "Vyper doesn't run in a browser: install chainroom for it"
+    if sys.platform == "emscripten"
+    else f"Vyper is not installed: {name_install('vyper~=0.4.3')} (on Python 3.14 with a C compiler)"
+)
+KILLED: Final = "the compiler was ended from outside, perhaps by the system for lack of memory; compile again"
+OUT_OF_MEMORY: Final = "the compiler ran out of memory; close other programs, or shorten the source"
+_WORKER: Final = Path(__file__).with_name("compiler_worker.py")
+
+
+class _Failure(msgspec.Struct):
+    problems: tuple[CompilerProblem, ...] = ()
+
+
+class CompileFailed(ChainroomError):
+    """Compilation failed. ``problems`` lists the errors with their positions."""
+
+    def __init__(self, problems: tuple[CompilerProblem, ...]) -> None:
+        self.problems = problems
+        super().__init__("; ".join(problem.describe() for problem in problems))
+
+
+def fail(message: str) -> CompileFailed:
+    """Return the error for a failure without a position."""
+    return CompileFailed((CompilerProblem(message),))
+
+
+def is_compiler_installed() -> bool:
+    """Check for Vyper without importing it, which is slow."""
+    return importlib.util.find_spec("vyper") is not None
+
+
+def compile_vyper(source: str, name: str = "contract", python: str = sys.executable) -> Artifact:
+    """Compile a source. Raises CompileFailed, also when a limit is exceeded.
+
+    Raises InvalidInput if the source is too long or the name is not an identifier.
+    """
+    if len(source.encode()) > MAX_SOURCE_BYTES:
+        raise InvalidInput("size of the source", len(source.encode()), f"at most {MAX_SOURCE_BYTES} bytes")
+    if not name.isidentifier():
+        raise InvalidInput("name of the contract", name, "letters, digits and _")
+    answer = _run(source, name, python)
+    try:
+        failure = msgspec.json.decode(answer, type=_Failure)
+    except (msgspec.DecodeError, RecursionError) as error:
+        raise fail(f"the compiler's output cannot be read: {error}") from None
+    if any(problem.message.startswith("MemoryError") for problem in failure.problems):
+        raise fail(OUT_OF_MEMORY)
+    if failure.problems:
+        raise CompileFailed(failure.problems)
+    return read_artifact(answer.encode(), source=source)
+
+
+def _run(source: str, name: str, python: str) -> str:
+    if not IS_POSSIBLE:
+        raise fail(NOT_INSTALLED)
+    command = [python, "-I", "-X", "utf8", str(_WORKER), name, str(TIMEOUT_S), str(MEMORY_BYTES)]
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            done = subprocess.run(
+                command,
+                input=source,
+                capture_output=True,
+                encoding="utf-8",
+                timeout=TIMEOUT_S,
+                cwd=folder,
+                check=False,
+            )
+        except subprocess.TimeoutExpired:
+            raise fail(f"the compiler took more than {TIMEOUT_S} seconds") from None
+        except OSError as error:
+            raise fail(f"the compiler could not be started: {error.strerror}") from None
+    if done.returncode:
+        raise fail(explain_exit(done.returncode, done.stderr))
+    return done.stdout
+
+
+def explain_exit(status: int, errors: str) -> str:
+    """Return why a compiler's process has failed."""
+    last_line = errors.strip().rpartition("\n")[2]
+    if "No module named 'vyper'" in last_line:
+        return NOT_INSTALLED
+    if last_line.startswith("MemoryError"):
+        return OUT_OF_MEMORY
+    if status < 0 or not last_line:  # a signal; on Windows, a killed process has an ordinary status
+        return KILLED
+    return f"the compiler stopped: {last_line[:200]}"

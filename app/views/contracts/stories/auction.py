@@ -1,0 +1,140 @@
+"""Auctions: the open auction's price over time, and the sealed bids as envelopes."""
+
+from itertools import pairwise
+from typing import Final
+
+from app.base.models import Line, NamedValue, Tone
+from app.base.text import fit
+from app.views.contracts.picture import draw_bar
+from app.views.contracts.reader import Chart, ContractReader, EmittedEvent, Story, build_stairs
+from chain.units import COIN, SECOND
+
+OPENING: Final = "The registrar is deploying deeds (NFTs) and two kinds of auction."
+CAVEAT: Final = "The chain can't know whether a deed stands for a real thing."
+PHASES: Final = ("bids are sealed", "bids are opened", "to be settled", "settled")
+BAR: Final = 16
+SENTENCES: Final = {
+    "Started": "{seller} puts “{text}” up for {how} bids.",
+    "Settled": "{winner} wins “{text}” for {price:coins}.",
+    "Bid": "{bidder} bids {amount:coins} in the open auction; others have at least five minutes to bid more.",
+    "Committed": "{bidder} submits a sealed bid with a deposit of {deposit:coins}.",
+    "Revealed": "{bidder} reveals a bid of {amount:coins}.",
+    "Forfeited": "{bidder} did not reveal the bid and loses the deposit to the seller.",
+}
+
+
+def build_story(reader: ContractReader) -> Story:
+    offered, sealed = (
+        next(reversed(reader.group_events(label, "auction").values()), []) for label in ("auction", "sealed_auction")
+    )
+    fields = (*_build_open_fields(reader, offered), *_build_sealed_fields(reader, sealed))
+    charts = (_build_chart(reader, offered),) if offered else ()
+    return Story(_build_headline(reader), fields, charts, _draw_envelopes(reader, sealed) if sealed else ())
+
+
+def _get_text(reader: ContractReader, deed: int) -> str:
+    return str(reader.read("deed", "tokenURI", deed))
+
+
+def _build_headline(reader: ContractReader) -> str:
+    last = reader.find_last("auction", "sealed_auction", names=SENTENCES)
+    if last is None:
+        return "The auctions are open; nothing is for sale yet."
+    started = reader.group_events(last.label, "auction")[last.values["auction"]][0].values
+    text = _get_text(reader, started["deed"])
+    if last.name == "Settled" and not last.values["price"] and last.values["winner"] == started["seller"]:
+        return reader.fill_template("“{text}” found no buyer, and returns to {winner}.", last, text=text)
+    how = "open" if last.label == "auction" else "sealed"
+    return reader.fill_template(SENTENCES[last.name], last, text=text, how=how)
+
+
+# Open auction -------------------------------------------------------------------------------------------------------
+
+
+def _build_open_fields(reader: ContractReader, events: list[EmittedEvent]) -> tuple[NamedValue, ...]:
+    if not events:
+        return (NamedValue("open", "in the open", "no auction yet", "muted"),)
+    started = events[0].values
+    bids = [event.values for event in events if event.name == "Bid"]
+    leader = f"{reader.name(bids[-1]['bidder'])}, {reader.coins(bids[-1]['amount'])}" if bids else "no bids yet"
+    is_sold = events[-1].name == "Settled"
+    left = "sold" if is_sold else reader.format_left((bids or [started])[-1]["end_s"], "to be settled")
+    owed = sum(reader.read("auction", "owed", signer.address) for signer in reader.application.signers)
+    return (
+        NamedValue("open", "in the open", _get_text(reader, started["deed"]), "strong"),
+        NamedValue("leader", "leads", leader, "accent", note=f"{len(bids)} bids"),
+        NamedValue(
+            "least",
+            "next bid",
+            reader.coins(reader.read("auction", "get_least_bid", started["auction"])),
+            note="a twentieth more",
+        ),
+        NamedValue("left", "time", left, "good" if is_sold else "pending", note="each bid prolongs it" if bids else ""),
+        NamedValue("owed", "owed", reader.coins(owed), note="to the outbid"),
+    )
+
+
+def _build_chart(reader: ContractReader, events: list[EmittedEvent]) -> Chart:
+    prices = [(events[0].time_us, events[0].values["minimum"] / COIN)]
+    prices += [(event.time_us, event.values["amount"] / COIN) for event in events if event.name == "Bid"]
+    return Chart("Price in the open", (build_stairs("highest bid", prices, reader.time_us),), "CR")
+
+
+# Sealed -------------------------------------------------------------------------------------------------------------
+
+
+def _find_phase(reader: ContractReader, events: list[EmittedEvent]) -> tuple[int, list[int]]:
+    """Return the phase, and the start of bidding, the start of revealing and the end of revealing, in seconds."""
+    bounds_s = [events[0].time_us // SECOND, events[0].values["commit_end_s"], events[0].values["reveal_end_s"]]
+    return 3 if events[-1].name == "Settled" else sum(reader.time_s >= bound_s for bound_s in bounds_s[1:]), bounds_s
+
+
+def _build_sealed_fields(reader: ContractReader, events: list[EmittedEvent]) -> tuple[NamedValue, ...]:
+    if not events:
+        return (NamedValue("sealed", "sealed", "no auction yet", "muted"),)
+    phase, bounds_s = _find_phase(reader, events)
+    left = reader.format_left(bounds_s[phase + 1]) if phase < 2 else ""
+    return (
+        NamedValue("sealed", "sealed", _get_text(reader, events[0].values["deed"]), "strong"),
+        NamedValue("phase", "phase", PHASES[phase], "good" if phase == 3 else "pending", note=left),
+    )
+
+
+def _draw_envelopes(reader: ContractReader, events: list[EmittedEvent]) -> tuple[Line, ...]:
+    """Draw the phases as bars, and an envelope per bidder: sealed, revealed or forfeited."""
+    phase, bounds_s = _find_phase(reader, events)
+    parts = [(reader.time_us / SECOND - start) / (end - start) for start, end in pairwise(bounds_s)]
+    lines: list[Line] = [
+        tuple(
+            (f"{PHASES[index]} {draw_bar(part, BAR)}  ", "accent" if phase == index else "muted")
+            for index, part in enumerate(parts)
+        )
+    ]
+    revealed = {event.values["bidder"]: event.values["amount"] for event in events if event.name == "Revealed"}
+    forfeited = [event.values["bidder"] for event in events if event.name == "Forfeited"]
+    ranking = sorted(revealed.values(), reverse=True)
+    for commitment in (event.values for event in events if event.name == "Committed"):
+        bidder = commitment["bidder"]
+        amount = revealed.get(commitment["bidder"])
+        start = f"{fit(reader.name(bidder), 11)} deposit {reader.coins(commitment['deposit']):>9}  "
+        envelope: tuple[str, Tone] = ("[▒▒ sealed ▒▒]", "pending")
+        if amount is not None:
+            if amount == ranking[0]:
+                rank = "highest"
+            elif amount == ranking[1]:
+                rank = "second"
+            else:
+                rank = ""
+            envelope = f"└╴{reader.coins(amount):>9} ╶┘  {rank}", "good" if rank == "highest" else "text"
+        elif bidder in forfeited:
+            envelope = "[ forfeited  ]  not revealed", "bad"
+        lines.append(((start, "text"), envelope))
+    if phase == 3:
+        end = events[-1]
+        highest = revealed.get(events[-1].values["winner"])
+        basis = "the second bid" if end.values["price"] in ranking[1:2] else "the reserve"
+        won = f"{{winner}} bid {reader.coins(highest or 0)} and pays {basis}, {{price:coins}}"
+        lines.append(
+            ((reader.fill_template(won if highest is not None else "No bid reached the reserve", end), "good"),)
+        )
+    return tuple(lines)

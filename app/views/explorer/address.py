@@ -1,0 +1,298 @@
+"""The address page: holder, balance, transactions and proposed blocks."""
+
+from bisect import bisect_right
+from collections.abc import Sequence
+from typing import Any, Final, NamedTuple
+
+from app.base.commands import name_key
+from app.base.entities import Entity
+from app.base.formatting import format_amount, format_bytes, format_clock, format_coins, name_node, plural, shorten_hash
+from app.base.models import Cell, Column, Explanation, NamedValue, Table, Tone
+from app.base.text import clean
+from app.run.action_words import describe_action
+from app.run.address_holders import HolderKind, Holders
+from app.run.contracts.contracts import Deployed, get_deployed, get_library
+from app.run.contracts.tokens import get_token
+from app.run.heads import get_canonical
+from app.run.index import Selection, get_index
+from app.run.payment import Payment, format_change, read_payment
+from app.run.transaction_view import TransactionViews
+from app.run.transaction_words import STATE_MARKS
+from app.views.explorer.contract_tables import build_contract_fields, build_contract_tables
+from app.views.explorer.model import Page
+from app.views.explorer.status import get_block_status
+from chain.consensus.block_tree import BlockRecord
+from chain.node.transaction_records import TransactionRecord
+from chain.simulation.simulation import Simulation
+from chain.simulation.world import World
+from chain.units import Address, TimeUs
+from chain.wallet.address import encode_ethereum_address
+
+KIND_WORDS: Final[dict[HolderKind, str]] = {
+    "own account": "one of your accounts",
+    "address book": "in your address book",
+    "watched": "a watch-only address; your wallet has no key for it",
+    "participant": "a participant of this class",
+    "person": "a simulated person who sends and receives payments",
+    "miner": "receives a node's rewards",
+    "member": "a member of this network, who signs for its node",
+    "contract": "an account controlled by its code",
+    "faucet": "gives away the simulated coins with which the network began",
+}
+
+
+def build_address_page(simulation: Simulation, holders: Holders, address: Address, at_us: TimeUs) -> Page:
+    """Return the page of an address, even if it was never used."""
+    world = simulation.world
+    index = get_index(world)
+    holder = holders.get(address)
+    payments = index.get_payments(address, at_us)
+    blocks = index.get_proposed(address, at_us)
+    is_used = bool(payments or blocks or world.setup.allocations.get(address))
+    contract = get_deployed(world, address, at_us, get_library(), holders)
+    known = contract if contract and contract.artifact else holder
+    name = known.name if known else holders.shorten(address)
+    kind: HolderKind | None = None
+    if holder:
+        kind = holder.kind
+    elif contract:
+        kind = "contract"
+    meaning = KIND_WORDS[kind] if kind else "Neither your address book nor the simulation has a name for it."
+    tables: list[Table[Any]] = list(build_contract_tables(world, holders, contract, at_us)) if contract else []
+    tables.append(_build_history(world, holders, address, payments, at_us))
+    if blocks:
+        tables.append(_build_mined(world, blocks, at_us))
+    return Page(
+        title=f"{'Contract' if contract else 'Address'} {name}",
+        state=f"● {kind or 'unknown holder'}" + ("" if is_used else " · never used"),
+        tone="accent" if holder else "muted",
+        meaning=meaning[0].upper() + meaning[1:],
+        fields=tuple(
+            _build_fields(world, holders, address, payments=payments, blocks=blocks, at_us=at_us, contract=contract)
+        ),
+        tables=tuple(tables),
+        copy=(holders.write(address), f"the address of {name}"),
+        explain=lambda: _explain_balance(world, address, at_us),
+    )
+
+
+def _build_fields(
+    world: World,
+    holders: Holders,
+    address: Address,
+    payments: Sequence[TransactionRecord],
+    blocks: list[BlockRecord],
+    at_us: TimeUs,
+    contract: Deployed | None,
+) -> list[NamedValue]:
+    ledger = world.setup.ledger
+    index = get_index(world)
+    head = get_canonical(world, at_us)
+    allocation = world.setup.allocations.get(address, 0)
+    account = world.ledger.state(head.hash).get_account(address)
+    after = f"after block #{head.height}"
+    fields = [
+        NamedValue("balance", "balance", format_coins(account.balance, ledger), "strong", note=after, has_why=True),
+        NamedValue("nonce", "nonce", str(account.nonce), note="sent so far", why=_NONCE),
+    ]
+    if waiting := _count_waiting(world, payments, at_us):
+        words = plural(waiting, "transaction")
+        note = "not in a block yet"
+        fields.append(NamedValue("waiting", "waiting", words, "pending", note=note, why=_WAITING))
+    fields.append(NamedValue("address", "address", holders.write(address), "accent", why=_ADDRESS))
+    if allocation:
+        genesis = Entity("block", world.tree.records[0].hash)
+        fields.append(NamedValue("allocation", "at genesis", format_coins(allocation, ledger), entity=genesis))
+    if address in (proposers := world.setup.proposers + world.tables.proposers):  # initial and current proposers
+        node = proposers.index(address) % world.node_count
+        city = world.network.places[node].city
+        entity = Entity("node", node)
+        fields.append(NamedValue("node", "node", name_node(world, node), "accent", note=city, entity=entity))
+    if blocks:
+        count, units = index.get_earnings(address, head)
+        note = plural(count, "block") + (f", {len(blocks) - count} lost" if len(blocks) > count else "")
+        fields.append(NamedValue("rewards", "rewards", format_coins(units, ledger), "good", note=note, why=_REWARDS))
+    creation = index.contracts.get(address)
+    if contract is not None and creation is not None:
+        size = format_bytes(len(contract.code))
+        since = f"since block #{creation.height}"
+        made = Entity("block", creation.hash)
+        fields.append(NamedValue("code", "contract", f"{size} of code", "accent", note=since, entity=made))
+        fields += build_contract_fields(contract)
+        if (token := get_token(world, address, at_us)) is not None:
+            fields.append(NamedValue("token", "calls itself", token.title, "accent", note="its own words"))
+    return [
+        *fields,
+        NamedValue(
+            "payments", "payments", plural(len(payments), "transaction"), note="sent and received", why=_PAYMENTS
+        ),
+        NamedValue("bytes", "20 bytes", encode_ethereum_address(address), "muted", why=_BYTES),
+    ]
+
+
+_NONCE: Final = Explanation(
+    "The nonce of an account",
+    "ledger/nonce",
+    (),
+    "The number of its transactions in the chain. The next one must carry this number, so none can be executed twice "
+    "or out of order.",
+)
+_WAITING: Final = Explanation(
+    "Waiting transactions",
+    "",
+    (),
+    "Submitted transactions that are not in a canonical block and have not expired. They do not affect balances yet.",
+)
+_ADDRESS: Final = Explanation(
+    "The address",
+    "",
+    (),
+    "The last 20 bytes of a hash of the public key, policy or contract, encoded with a checksum that detects typos "
+    "(bech32m).",
+)
+_REWARDS: Final = Explanation(
+    "Rewards",
+    "ledger/subsidy",
+    (),
+    "Subsidies and tips from its blocks on the canonical branch. Stale blocks pay nothing.",
+)
+_PAYMENTS: Final = Explanation(
+    "Payments", "", (), "All transactions that involve the address and were submitted by this moment."
+)
+_BYTES: Final = Explanation(
+    "The bytes",
+    "",
+    (),
+    "The address as stored on the chain, in Ethereum's notation. Its capital letters are a checksum (EIP-55).",
+)
+
+
+def _explain_balance(world: World, address: Address, at_us: TimeUs) -> Explanation:
+    head = get_canonical(world, at_us)
+    account = world.ledger.state(head.hash).get_account(address)
+    numbers = (
+        ("balance", format_coins(account.balance, world.setup.ledger)),
+        ("next nonce", str(account.nonce)),
+        ("after", f"block #{head.height}"),
+        ("state root", f"{head.block.header.state_root.hex()[:32]}…"),
+    )
+    text = (
+        f"The account's balance after block #{head.height}, the canonical head at {format_clock(at_us)}. Pending "
+        "payments do not count, and those in the newest blocks can still be undone. "
+        f"Press {name_key('page.proof')} for a proof."
+    )
+    return Explanation("Balance", "ledger/account", numbers, text)
+
+
+def _count_waiting(world: World, payments: Sequence[TransactionRecord], at_us: TimeUs) -> int:
+    """Return the number of unexpired payments that are not in a block."""
+    oldest_us = at_us - world.ledger.parameters.expiry_us
+    recent = payments[bisect_right(payments, oldest_us, key=lambda record: record.submitted_us) :]
+    views = TransactionViews(world, at_us)
+    return sum(views.get(record).is_waiting for record in recent)
+
+
+# History ---------------------------------------------------------------------------------------------------------
+
+_HISTORY_COLUMNS: Final = (
+    Column("", 1),
+    Column("when", 12),
+    Column("", 2),
+    Column("other side", 10, is_flexible=True),
+    Column("amount", 13, "right"),
+    Column("block", 9, "right"),
+    Column("memo", 8, is_flexible=True),
+)
+
+
+def _build_history(
+    world: World, holders: Holders, address: Address, payments: Selection, at_us: TimeUs
+) -> Table[TransactionRecord]:
+    """Return the address's transactions, newest first."""
+
+    views = TransactionViews(world, at_us)
+
+    def build_row(record: TransactionRecord) -> tuple[Cell, ...]:
+        view = views.get(record)
+        mark, tone = STATE_MARKS[view.state]
+        side = _get_side(holders, read_payment(view, address))
+        outside = "waiting" if view.is_waiting else view.state
+        return (
+            Cell(mark, tone),
+            Cell(format_clock(record.submitted_us), "muted"),
+            Cell(side.arrow),
+            Cell(side.other),
+            Cell(side.amount, "muted" if view.ending else side.tone),
+            Cell(outside if view.block is None else f"#{view.height}", tone),
+            Cell(side.note, "muted"),
+        )
+
+    title = f"History {len(payments)}"
+    empty = "No payments yet. Send coins to this address, or use the faucet"
+    return Table(
+        title=title,
+        columns=_HISTORY_COLUMNS,
+        items=payments.get_reversed(),
+        build_row=build_row,
+        name_entity=lambda payment: Entity("transaction", payment.id),
+        empty=empty,
+    )
+
+
+class _Side(NamedTuple):
+    """A transaction from the perspective of one address."""
+
+    arrow: str
+    other: str
+    amount: str
+    tone: Tone
+    note: str
+
+
+def _get_side(holders: Holders, payment: Payment) -> _Side:
+    phrase = describe_action(payment.action, holders)
+    is_payment = bool(payment.action.get_payments())
+    note = clean(payment.memo if is_payment else phrase.note, 60)
+    amount = format_change(payment, holders.ledger, 4)
+    if payment.is_own:
+        return _Side("↻", "itself", amount, "text", note)
+    if not payment.is_outgoing:
+        return _Side("←", holders.describe(payment.other), amount, "good" if payment.amount >= 0 else "text", note)
+    return _Side("→", phrase.object if is_payment else f"{phrase.verb} {phrase.object}", amount, "text", note)
+
+
+_MINED_COLUMNS: Final = (
+    Column("", 1),
+    Column("height", 8, "right"),
+    Column("hash", 9),
+    Column("when", 12),
+    Column("reward", 13, "right"),
+    Column("state", 12, is_flexible=True),
+)
+
+
+def _build_mined(world: World, blocks: list[BlockRecord], at_us: TimeUs) -> Table[BlockRecord]:
+    """Return the address's blocks, newest first."""
+
+    def build_row(record: BlockRecord) -> tuple[Cell, ...]:
+        status = get_block_status(world, record, at_us)
+        execution = world.ledger.execution(record.hash)
+        earned = format_amount(execution.subsidy + execution.tips, world.setup.ledger, 4)
+        reward = earned if status.confirmations else "–"
+        return (
+            Cell(status.glyph, status.tone),
+            Cell(f"#{record.height}"),
+            Cell(shorten_hash(record.hash)),
+            Cell(format_clock(record.published_us), "muted"),
+            Cell(reward, "good" if status.confirmations else "stale"),
+            Cell(status.words, status.tone),
+        )
+
+    title = f"Blocks {len(blocks)}"
+    return Table(
+        title=title,
+        columns=_MINED_COLUMNS,
+        items=blocks[::-1],
+        build_row=build_row,
+        name_entity=lambda record: Entity("block", record.hash),
+    )

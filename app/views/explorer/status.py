@@ -1,0 +1,164 @@
+"""Status of blocks and transactions at a point in time.
+
+The canonical branch is the one that the fork choice selects for an observer who hears everything at once. Node pages
+show what a single node follows. Final blocks always have the kind of finality added (app/run/protocols/finality.py).
+"""
+
+from typing import Final, NamedTuple
+
+from app.base.formatting import plural, shorten_hash
+from app.base.models import BlockState, Tone
+from app.run.heads import get_canonical, get_finalized
+from app.run.index import get_index
+from app.run.protocols.finality import get_promise
+from app.run.protocols.presentation import get_presentation
+from app.run.transaction_view import TransactionView, TransactionViews
+from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_reason
+from app.run.tree import get_conflicting, get_rivals
+from chain.consensus.block_tree import BlockRecord
+from chain.node.transaction_records import TransactionRecord
+from chain.simulation.world import World
+from chain.units import TimeUs
+
+# Blocks ----------------------------------------------------------------------------------------------------------
+
+_BLOCK_LOOKS: Final[dict[BlockState, tuple[str, Tone]]] = {
+    "canonical": ("■", "good"),
+    "final": ("▣", "final"),
+    "pending": ("◌", "pending"),
+    "stale": ("□", "stale"),
+}
+
+
+class BlockStatus(NamedTuple):
+    """Status of a block."""
+
+    state: BlockState
+    confirmations: int
+    """Canonical blocks from this one on, including itself; 0 if it is not canonical."""
+    words: str
+    """Short description of the status."""
+    meaning: str
+    """Explanation of the status and its guarantees."""
+    is_conflicting: bool = False
+    """Whether some nodes consider the block final, although it is not canonical."""
+
+    @property
+    def glyph(self) -> str:
+        return _BLOCK_LOOKS["final" if self.is_conflicting else self.state][0]
+
+    @property
+    def tone(self) -> Tone:
+        return "bad" if self.is_conflicting else _BLOCK_LOOKS[self.state][1]
+
+
+def get_block_status(world: World, record: BlockRecord, at_us: TimeUs) -> BlockStatus:
+    """Return the status of a block."""
+    head = get_canonical(world, at_us)
+    if not get_index(world).is_on_branch(record, head):
+        return _get_side_status(world, record, at_us)
+    confirmations = head.height - record.height + 1
+    if record.parent is None:
+        meaning = "All nodes start from this block, which is agreed on in advance."
+        return BlockStatus("final", confirmations, "genesis", meaning)
+    promise = get_promise(world)
+    presentation = get_presentation(world)
+    cost = presentation.describe_cost(world, record, head)
+    if record.height <= get_finalized(world, at_us).height:
+        meaning = f"{promise.keeps} {cost}".strip()
+        return BlockStatus("final", confirmations, promise.describe_final(confirmations), meaning)
+    words = promise.describe_progress(confirmations)
+    if promise.depth > confirmations:
+        missing = plural(promise.depth - confirmations, "more block")
+        return BlockStatus("canonical", confirmations, words, f"Final by depth after {missing}. {cost}".strip())
+    if reached := presentation.describe_progress(record, head):
+        words += f" · {reached}"
+    return BlockStatus("canonical", confirmations, words, f"{promise.waits} {cost}".strip())
+
+
+def _get_side_status(world: World, record: BlockRecord, at_us: TimeUs) -> BlockStatus:
+    head = get_canonical(world, at_us)
+    index = get_index(world)
+    if record.index in get_conflicting(world, at_us):
+        meaning = (
+            "Some nodes consider this block final, and others a different one. Neither side gives way, so finality "
+            "has failed: only people can decide which chain counts."
+        )
+        return BlockStatus("pending", 0, "conflict: final for some nodes", meaning, is_conflicting=True)
+    if record.index in get_rivals(world, head, at_us):
+        if record.height > head.height:
+            return BlockStatus("pending", 0, "proposed", get_promise(world).waits)
+        meaning = f"Some nodes follow it, others #{head.height} {shorten_hash(head.hash)}. The next blocks decide."
+        return BlockStatus("pending", 0, "undecided fork", meaning)
+    fork = record  # walk down from the stale block, because the head may be far above
+    while fork.parent is not None and not index.is_on_branch(fork, head):
+        fork = fork.parent
+    winner = index.get_branch(head)[fork.height + 1] if fork.height < head.height else head
+    meaning = (
+        f"The network continued with #{winner.height} {shorten_hash(winner.hash)}. The mark ′ stands for a block that "
+        "does not count, and moves if the other one loses. This block earns no reward, and its "
+        "transactions returned to the mempools unless the other branch includes them."
+    )
+    return BlockStatus("stale", 0, "stale", meaning)
+
+
+def format_title(record: BlockRecord, status: BlockStatus) -> str:
+    """Return a block's label: ``#812``, or ``#812′`` if it is not canonical."""
+    return f"#{record.height}" + ("" if status.confirmations else "′")
+
+
+# Transactions ----------------------------------------------------------------------------------------------------
+
+_IN_THE_MEMPOOLS: Final = "Anyone can read it in the mempools, but a real chain shows only addresses, not names."
+
+
+class Status(NamedTuple):
+    """A transaction's view, in the explorer's words."""
+
+    view: TransactionView
+
+    @property
+    def tone(self) -> Tone:
+        return STATE_MARKS[self.view.state][1] if self.view.obstacle is None else "warning"
+
+    @property
+    def rule(self) -> str:
+        return "consensus/finality" if self.view.reason is None else self.view.reason.rule
+
+    @property
+    def words(self) -> str:
+        """Its state in a line."""
+        view = self.view
+        world = view.observer.world
+        if view.block is not None:
+            where = "failed in block" if view.has_failed else "in block"
+            parts = [f"{where} #{view.height}", get_block_status(world, view.block, view.observer.at_us).words]
+        elif view.state == "pending":
+            parts = ["pending", f"seen by {view.nodes_reached} of {plural(world.node_count, 'node')}"]
+        elif view.state == "replaced":
+            parts = ["replaced: another transaction has its nonce"]
+        else:
+            parts = [view.state]
+        if view.obstacle is not None:
+            parts.append(name_reason(view.obstacle))
+        if view.is_waiting and view.lost_block is not None:
+            parts.append(f"was in #{view.lost_block.height}′, which went stale")
+        return " · ".join(parts)
+
+    @property
+    def meaning(self) -> str:
+        """Why it is in its state, and what that guarantees."""
+        view = self.view
+        world = view.observer.world
+        if view.block is not None:
+            guarantees = get_block_status(world, view.block, view.observer.at_us).meaning
+            return f"{describe_reason(view.trouble, world)} {guarantees}".strip()
+        return f"{describe_why(view)} {_IN_THE_MEMPOOLS}" if view.state == "pending" else describe_why(view)
+
+    def __str__(self) -> str:
+        return f"{STATE_MARKS[self.view.state][0]} {self.words}"
+
+
+def get_status(world: World, record: TransactionRecord, at_us: TimeUs) -> Status:
+    """Return the status of a transaction on the canonical branch."""
+    return Status(TransactionViews(world, at_us).get(record))

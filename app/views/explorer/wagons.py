@@ -1,0 +1,96 @@
+"""A tampered copy of the chain as the wagons of the figure ``blocks``."""
+
+from collections.abc import Sequence
+from typing import Final
+
+from app.base.formatting import format_amount, plural
+from app.figures.blocks import Wagon
+from app.run.address_holders import Holders
+from chain.consensus.block_tree import BlockRecord
+from chain.ledger.actions import Transfer
+from chain.ledger.block import Block
+from chain.simulation.tampering import StoredCopy
+from chain.simulation.world import World
+from chain.wallet.address import encode_address
+
+HASH_DIGITS: Final = 4
+VERDICTS: Final = {
+    "ledger/parent": "names another parent",
+    "ledger/transactions-root": "not as its header says",
+    "ledger/state-root": "wrong balances",
+    "ledger/signature": "wrong signature",
+    "proof-of-work/target": "hash misses the target",
+    "consensus/parent": "its parent was refused",
+}
+"""Why a block is refused, in a few words."""
+
+
+def build_edited_copy(world: World, branch: Sequence[BlockRecord], edit: str, mined: int) -> StoredCopy:
+    """Return a copy of a branch after an edit of its very first payment, and mining some blocks again.
+
+    The edit is ``amount``, ``recipient`` or ``remove``.
+    """
+    first, *later = branch
+    copy = StoredCopy(world, first, later)
+    if edit == "remove":
+        copy.drop(0)
+    else:
+        values = {"amount": "0.01", "recipient": encode_address(first.block.transactions[0].sender)}
+        copy.edit(f"{edit}-0", values[edit])
+    for index in range(min(mined, len(copy.blocks))):
+        copy.mine_again(index)
+    return copy
+
+
+def abbreviate(digest: bytes) -> str:
+    """Return the end of a block's hash. Its beginning may be only zeros."""
+    return digest.hex()[-HASH_DIGITS:]
+
+
+def build_wagon(record: BlockRecord, holders: Holders) -> Wagon:
+    """Return a block as all nodes have it."""
+    return Wagon(
+        f"block-{record.height}",
+        str(record.height),
+        "holds",
+        parent=abbreviate(record.block.header.parent),
+        hash=abbreviate(record.hash),
+        original=abbreviate(record.hash),
+        is_coupled=True,
+        content=_describe_content(record.block, holders),
+        verdict="valid",
+    )
+
+
+def build_copied_wagon(copy: StoredCopy, position: int, holders: Holders) -> Wagon:
+    """Return a block of a copy, with the verdict of other nodes."""
+    record = copy.records[position]
+    block = copy.blocks[position]
+    opinion = copy.get_opinion(position)
+    is_struck = len(block.transactions) < len(record.block.transactions)
+    change = "" if block is record.block else "edited"
+    return Wagon(
+        f"block-{record.height}",
+        str(record.height),
+        "broken" if opinion.rule else "holds",
+        parent=abbreviate(block.header.parent),
+        hash=abbreviate(block.hash),
+        original=abbreviate(record.hash),
+        is_coupled=opinion.is_linked,
+        content=_describe_content(record.block if is_struck else block, holders),
+        is_struck=is_struck,
+        change="mined again" if position in copy.mined else change,
+        verdict=VERDICTS.get(opinion.rule, opinion.message),
+    )
+
+
+def _describe_content(block: Block, holders: Holders) -> str:
+    """Return the first payment, which is the one that gets edited."""
+    if not block.transactions:
+        return "no payments"
+    first = block.transactions[0]
+    action = first.transaction.action
+    if not isinstance(action, Transfer):
+        return plural(len(block.transactions), "transaction")
+    amount = format_amount(action.amount, holders.ledger)
+    return f"{holders.describe(first.sender)} pays {holders.describe(action.recipient)} {amount}"

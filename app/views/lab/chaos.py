@@ -1,0 +1,112 @@
+"""A batch of random runs under the checkers of chain/lab/chaos, and its report as plain values."""
+
+from collections import Counter
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, suppress
+from typing import Any, Final
+
+import msgspec
+
+from app.run.command_words import describe_command
+from app.run.sharing import write_line
+from app.run.switching import ProtocolSwitch
+from app.views.lab.watchdog import stop_endless_calls
+from chain.consensus.protocol_file import find_file_name
+from chain.errors import ChainroomError, InvalidInput
+from chain.lab.chaos.plans import Plan, draw_plan
+from chain.lab.chaos.protocol_plans import draw_protocol_plan
+from chain.lab.chaos.trials import ChaosFailure, TrialOutcome, build_failed_run, run_trial, shrink
+from chain.lab.compare import check_protocols
+from chain.simulation.simulation import Simulation
+from chain.units import SECOND
+from chain.work import WORK_PER_S, limit_work
+
+MAX_FAILURES: Final = 5
+"""A batch of all protocols ends after this many, because shrinking takes long and one bug fails many runs."""
+RUN_WORK: Final = 100 * WORK_PER_S
+"""What one run of a user's protocol may cost, with its search."""
+
+
+def check_protocol(protocol: str, runs: int = 100, seed: int = 1) -> dict[str, Any]:
+    """Test a shipped protocol, or one from ``load_protocol``. Return what ``check --chaos --json`` prints."""
+    check_protocols([protocol])
+    if runs < 1:
+        raise InvalidInput("runs", runs, "1 or more")
+    with stop_endless_calls():
+        return run_batch(runs, seed, protocol)
+
+
+def run_batch(
+    count: int, seed: int, protocol: str = "", advance: Callable[[int], None] = lambda _: None
+) -> dict[str, Any]:
+    """Test all shipped protocols in turn, or one protocol until its first failure."""
+    outcomes: dict[str, list[TrialOutcome]] = {}
+    failures: list[dict[str, Any]] = []
+    for number in range(count):
+        with ExitStack() as limits:
+            if name := find_file_name(protocol):
+                refusal = f"{name} sends too many messages or sets too many timers in run {number + 1}"
+                limits.enter_context(limit_work(RUN_WORK, refusal))
+            plan = draw_protocol_plan(seed, number, protocol) if protocol else draw_plan(seed, number)
+            outcome = run_trial(plan, switch_protocol)
+        outcomes.setdefault(plan.protocol, []).append(outcome)
+        if outcome.failure is not None:
+            failures.append({"run": number + 1} | _describe_failure(*shrink(plan, outcome.failure, switch_protocol)))
+        advance(number + 1)
+        if len(failures) == (1 if protocol else MAX_FAILURES):
+            break
+    rows = [_summarize(name, found) for name, found in outcomes.items()]
+    return {"seed": seed, "runs": sum(row["runs"] for row in rows), "protocols": rows, "failures": failures}
+
+
+def switch_protocol(original: Simulation, protocol: str) -> Iterator[Simulation]:
+    """Repeat a run as "Try another consensus" does, and yield the new run before and after each step."""
+    switch = ProtocolSwitch(original, protocol)
+    yield switch.simulation
+    try:
+        for _ in switch.iter_steps():
+            yield switch.simulation
+    except ChainroomError as error:
+        if type(error) is not ChainroomError:  # a plain one declines the switch, as after a hard fork
+            raise
+
+
+def _summarize(protocol: str, outcomes: list[TrialOutcome]) -> dict[str, Any]:
+    return {
+        "protocol": protocol,
+        "promise": outcomes[0].promise,
+        "runs": len(outcomes),
+        "failed": sum(outcome.failure is not None for outcome in outcomes),
+        "finality_held": sum(outcome.is_finality_checked for outcome in outcomes),
+        "progressed": sum(outcome.failure is None and not outcome.halt_reason for outcome in outcomes),
+        "halted": dict(Counter(outcome.halt_reason for outcome in outcomes if outcome.halt_reason)),
+    }
+
+
+def _describe_failure(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
+    report = {
+        "protocol": plan.protocol,
+        "nodes": plan.table["network"]["nodes"],
+        "check": failure.check,
+        "message": failure.message,
+        "seconds": failure.at_us / SECOND,
+        "commands": [{"seconds": step.at_us / SECOND} | msgspec.to_builtins(step.command) for step in failure.causes],
+        "story": [],
+        "moment": None,
+    }
+    with suppress(Exception):  # a run that fails while it is built has no moment
+        simulation = build_failed_run(plan, failure)
+        report["moment"] = write_line(simulation, simulation.now_us)
+    if report["moment"]:
+        report["story"] = list(_describe_causes(simulation, failure))
+    return report
+
+
+def _describe_causes(simulation: Simulation, failure: ChaosFailure) -> Iterator[str]:
+    """Yield a sentence for each command that the failure needs."""
+    accepted = list(simulation.history.commands.values())
+    for step in failure.causes:
+        if step.command in accepted:
+            yield describe_command(simulation.world, step.command)
+        else:  # its values may make no sense
+            yield f"The command {step.command.__struct_config__.tag} was given."

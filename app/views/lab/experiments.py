@@ -1,0 +1,206 @@
+"""The Lab's experiments with the open run, and their latest results."""
+
+from collections.abc import Callable, Sequence
+from itertools import islice
+from statistics import fmean
+from typing import Any, Final, NamedTuple
+
+import numpy as np
+
+from app.base.commands import name_key
+from app.base.formatting import format_bytes, name_node, plural
+from app.base.models import Bar, ComparedBar, ExperimentResult
+from app.run.address_holders import get_person_name
+from app.run.attacks import describe_attack, get_beginning
+from app.run.attacks.base import AttackStatus, get_share
+from app.run.byzantine import list_dishonest
+from app.run.faults import write_fault
+from app.views.lab.scoreboard import Score, name_protocol
+from chain.simulation.commands import DoubleSpend
+from chain.simulation.facts import compute_heads, compute_reward_shares
+from chain.simulation.world import World
+from chain.units import SECOND, TimeUs
+
+MAX_BARS: Final = 8
+RECENT_BLOCKS: Final = 100
+
+
+class Experiment(NamedTuple):
+    """An experiment with a run."""
+
+    title: str
+    key: str
+    """Key that starts it on any screen."""
+    help: str
+    page: str
+    """Page or function that starts it; empty for the comparison, which is part of the Lab."""
+    unit: str
+    """Unit of the bars."""
+    measure: Callable[[World, TimeUs], ExperimentResult | None] = lambda *_: None
+    """Reads the latest result from the run, if it is recorded there."""
+    why: str = ""
+    """What it shows, for ``?``."""
+
+
+def measure_attack(world: World, at_us: TimeUs) -> ExperimentResult | None:
+    """Return the status of the latest attack, or how it was when it was ended, and a chart of its effect."""
+    for moment_us in (at_us, *_list_attack_ends(world, at_us)):
+        attack = describe_attack(world, moment_us)
+        if attack.censors:
+            bars = _build_payment_bars(world, attack, moment_us)
+            return ExperimentResult(attack.text, bars, "payments per block")
+        if attack.text:
+            return ExperimentResult(attack.text, _build_reward_bars(world, attack.since_us, moment_us))
+    return None
+
+
+def _list_attack_ends(world: World, at_us: TimeUs) -> list[TimeUs]:
+    """Return the last moment of each attack that has been ended, latest first."""
+    moments = []
+    for index, command in reversed(world.history.commands.items()):
+        if get_beginning(command) != "honest":
+            continue
+        end_us = world.history.records[index].time_us
+        if end_us <= at_us:
+            moments.append(TimeUs(end_us - 1))
+    return moments
+
+
+def _build_payment_bars(world: World, attack: AttackStatus, at_us: TimeUs) -> tuple[Bar, ...]:
+    """Return the mean number of payments in the latest blocks: before the attack, by censors, and by the others."""
+    groups: dict[str, list[int]] = {"before": [], "censors": [], "others": []}
+    for record in islice(world.tree.iter_branch(world.get_canonical(at_us)), RECENT_BLOCKS):
+        count = len(record.block.transactions)
+        if record.published_us > attack.since_us:
+            groups["censors" if record.origin in attack.censors else "others"].append(count)
+        elif record.height:
+            groups["before"].append(count)
+    return tuple(Bar(name, (fmean(counts),), f"{fmean(counts):.1f}") for name, counts in groups.items() if counts)
+
+
+def _build_reward_bars(world: World, since_us: TimeUs, at_us: TimeUs) -> tuple[Bar, ...]:
+    """Return each node's share of the rewards, starting with the nodes that are involved in the attack."""
+    earned = compute_reward_shares(world, at_us, since_us)
+    commands = reversed(world.history.commands.values())
+    spent = next((command for command in commands if isinstance(command, DoubleSpend)), None)
+    people = []
+    if spent is not None:
+        people = [spent.node] if spent.account else [spent.node, spent.victim]
+    notes = {person % world.node_count: get_person_name(person) for person in people}
+    attackers = [*map(int, list_dishonest(world, at_us))]
+    notes |= dict.fromkeys(attackers, "attacker")
+    shares = sorted(earned.items(), key=lambda entry: (entry[0] not in notes, -entry[1], entry[0]))[:MAX_BARS]
+    bars = []
+    for node, share in shares:
+        bar = Bar(name_node(world, node), (100 * share,), notes.get(node, ""))
+        if attackers == [node] and (power := 100 * get_share(world, node, at_us)):
+            meaning = f"the attacker's {power:.0f} % of the hash rate"
+            bar = ComparedBar(bar.label, bar.parts, bar.note, reference=power, meaning=meaning)
+        if share or node in notes:
+            bars.append(bar)
+    return tuple(bars)
+
+
+def measure_fault(world: World, at_us: TimeUs) -> ExperimentResult | None:
+    """Return how many nodes have agreed on a head since the latest fault began."""
+    fault = next((fault for fault in reversed(world.faults) if fault.since_us < at_us), None)
+    if fault is None:
+        return None
+    bars = []
+    for number in range(1, MAX_BARS + 1):
+        span_us = (min(at_us, 2 * fault.until_us - fault.since_us) - fault.since_us) * number // MAX_BARS
+        _, counts = np.unique(compute_heads(world, TimeUs(fault.since_us + span_us)), return_counts=True)
+        most = int(counts.max())
+        bars.append(Bar(f"{span_us / SECOND:.0f} s", (most, world.node_count - most), str(most)))
+    return ExperimentResult(f"The last fault was: {write_fault(fault.command)}.", tuple(bars))
+
+
+def summarize_futures(summary: dict[str, Any]) -> ExperimentResult:
+    """Return the result of simulated futures, with the frequency of each event."""
+    bars = tuple(Bar(name, (count,), str(count)) for name, count in summary["facts"].items())
+    return ExperimentResult(f"{summary['answer'].capitalize()}.", bars)
+
+
+BAR_CELLS: Final = 10
+"""Room for the name below a bar."""
+
+
+def summarize_scores(scores: Sequence[Score]) -> ExperimentResult:
+    """Return the time to finality under each protocol."""
+    waits = [(name_protocol(score["protocol"], BAR_CELLS), score["finality_seconds_mean"]) for score in scores]
+    bars = tuple(Bar(name, (wait or 0,), f"{wait:.3g} s" if wait else "not yet") for name, wait in waits)
+    return ExperimentResult(f"{plural(len(scores), 'protocol')} compared. Press enter for all figures.", bars)
+
+
+def summarize_sizes(rows: list[dict[str, Any]], network: str) -> ExperimentResult:
+    """Return the share of stale blocks by block size, and in which network."""
+    sizes = sorted((int(row[SIZE_KEY]), 100 * row["stale_rate"], row["capacity_per_s"]) for row in rows)
+    bars = tuple(Bar(format_bytes(size), (stale,), f"{stale:.2g} %") for size, stale, _ in sizes)
+    size, stale, capacity = sizes[-1]
+    text = f"blocks of {format_bytes(size)} have room for {capacity:.0f} payments a second. {stale:.2g} % are stale."
+    return ExperimentResult(f"{network}: {text}", bars)
+
+
+SIZE_KEY: Final = "network.block_bytes"
+COMPARE = "Compare protocols"
+FUTURES = "See its futures"
+SIZES = "Make blocks larger"
+SPIES: Final = "Find out who paid"
+EXPERIMENTS: Final = (
+    Experiment(
+        title="Attack it",
+        key=name_key("go.attack"),
+        help="Undo a payment, or mine selfishly.",
+        page="views.lab.attack_picker:ask_attack",
+        unit="share of the rewards since it began, %",
+        measure=measure_attack,
+        why="One miner gets most of the hash rate, or breaks the rules in another way, and the others don't know. "
+        "The bars show who earns the new coins or, under censorship, whose blocks have payments.",
+    ),
+    Experiment(
+        title="Break it",
+        key=name_key("do.fault"),
+        help="Cut links, stop nodes, slow them down.",
+        page="views.network.strikes:ask_fault",
+        unit="nodes that agreed on a block",
+        measure=measure_fault,
+        why="Networks fail: cables break, and computers are switched off. The bars show how many nodes had the same "
+        "latest block while the fault lasted and afterwards.",
+    ),
+    Experiment(
+        title=FUTURES,
+        key=name_key("run.ahead"),
+        help="Continue it a hundred times from here.",
+        page="timeline.futures:sample_futures",
+        unit="futures in which it happens",
+        why="The same past, continued with other luck each time. Counting the futures in which something "
+        "happens shows how likely it is. The run itself doesn't change.",
+    ),
+    Experiment(
+        title=COMPARE,
+        key=name_key("lab.compare"),
+        help="Run it under several protocols.",
+        page="",
+        unit="seconds until a payment is final",
+        why="The same scenario, from its beginning and with the same seed, once under each protocol.",
+    ),
+    Experiment(
+        title=SIZES,
+        key="",
+        help="See how many go stale.",
+        page="timeline.futures:enlarge_blocks",
+        unit="stale blocks, %",
+        why="Larger blocks have room for more payments, but take longer to reach everyone. Meanwhile others "
+        "find blocks that compete with them, and one of the two goes stale.",
+    ),
+    Experiment(
+        title=SPIES,
+        key="",
+        help="Let nodes spy on where payments come from.",
+        page="timeline.futures:trace_payers",
+        unit="payments whose sender is found, %",
+        why="A payment names an address, not a person. But it starts at its payer's computer. Among 200 nodes, "
+        "spies take the first node that sends them a payment for that computer, and often know who owns it. "
+        "(The names on the other screens belong to simulated people; a real chain has none.)",
+    ),
+)

@@ -1,0 +1,104 @@
+"""The CSV file of a sweep. Other programs may have saved it again, in their encoding and with their separator."""
+
+import codecs
+import csv
+import re
+from collections.abc import Iterable
+from contextlib import suppress
+from io import StringIO
+from pathlib import Path
+from typing import Final
+
+from app.base.storage.atomic import SHARED_MODE, write_whole
+from app.base.storage.file_names import choose_free
+from app.base.storage.texts import fold_heading
+from chain.errors import ChainroomError, InvalidInput
+from chain.lab.sweep import PROVENANCE, Row
+from chain.scenario import Scenario
+
+SEPARATORS: Final = ",;\t"
+
+
+def read_table(path: Path, columns: list[str], key: Row) -> tuple[list[str], list[Row]]:
+    """Return the heading and rows of a sweep's table. ``key`` is that of one of the sweep's trials.
+
+    The table may have ``columns`` in any order and case, and others that someone has added.
+    Raises ChainroomError for any other file, and for a table whose values were changed.
+    """
+    content = path.read_bytes() if path.exists() else b""
+    if not content:
+        return columns, []
+    text = _decode(content)
+    lines = _split(text, columns, needed={*key} - {*PROVENANCE})
+    if not lines or any(_is_setting(name) and name not in columns for name in lines[0]):
+        raise InvalidInput("--csv", str(path), "a new file, or one from the same sweep")
+    head, *body = lines
+    if body and not text.endswith(("\n", "\r")) and not _is_whole(body[-1], head, key):
+        body.pop()  # a killed sweep may have left half a row
+    for number, cells in enumerate(body, 2):
+        if len(cells) != len(head) or not _is_written_by_python(cells[head.index("virtual_seconds")]):
+            raise ChainroomError(
+                f"{path} can't be continued: another program, such as a spreadsheet, has changed its row {number}. "
+                "Name a new file with --csv."
+            )
+    rows: list[Row] = [{name: cell for name, cell in zip(head, cells, strict=True) if name} for cells in body]
+    return [name for name in head if name], rows
+
+
+def _decode(content: bytes) -> str:
+    if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+        return content.decode("utf-16", errors="replace")
+    try:
+        return codecs.getincrementaldecoder("utf-8-sig")().decode(content)  # half a row may end in half a letter
+    except UnicodeDecodeError:
+        return content.decode("cp1252", errors="replace")
+
+
+def _split(text: str, columns: list[str], needed: set[str]) -> list[list[str]]:
+    """Return the cells of each line that has any; nothing if the text is not a table with the needed columns."""
+    for separator in SEPARATORS:
+        with suppress(csv.Error):
+            reader = csv.reader(StringIO(text, newline=""), delimiter=separator, skipinitialspace=True)
+            lines = [cells for cells in reader if any(cells)]
+            if lines and needed <= {*(head := _name_columns(lines, columns))}:
+                return [head, *lines[1:]]
+    return []
+
+
+def _name_columns(lines: list[list[str]], columns: list[str]) -> list[str]:
+    """Return the headings as the sweep spells them. Each is unique, except that an empty column has none."""
+    spellings = {fold_heading(name): name for name in columns}
+    names: list[str] = []
+    for index, heading in enumerate(lines[0]):
+        is_empty = not any("".join(cells[index : index + 1]) for cells in lines)
+        name = heading if heading in columns else spellings.get(fold_heading(heading), heading or "column")
+        names.append("" if is_empty else choose_free(name, names))
+    return names
+
+
+def _is_setting(heading: str) -> bool:
+    """Return whether a column is a key that was varied, such as ``network.degree``."""
+    table = re.match(r"(\w+)[.\[]\w", heading.strip().lower())
+    return table is not None and table[1] in Scenario.__struct_fields__
+
+
+def _is_whole(cells: list[str], head: list[str], key: Row) -> bool:
+    last = PROVENANCE[-1]  # of the columns that a sweep fills
+    return len(cells) == len(head) and dict(zip(head, cells, strict=True)).get(last) == str(key[last])
+
+
+def _is_written_by_python(seconds: str) -> bool:
+    """Spreadsheets turn ``60.0`` into ``60`` or ``60,0``. They also round the results, which can't be seen."""
+    try:
+        return str(float(seconds)) == seconds
+    except ValueError:
+        return False
+
+
+def write_table(path: Path, columns: list[str], rows: Iterable[Row], keep_as: Path | None = None) -> None:
+    """Replace the file with a table of these rows."""
+    text = StringIO()
+    writer = csv.DictWriter(text, columns, lineterminator="\n")
+    writer.writeheader()
+    writer.writerows(rows)
+    write_whole(path.resolve(), text.getvalue().encode(), keep_as=keep_as, mode=SHARED_MODE)

@@ -1,0 +1,357 @@
+"""Table rows of the wallet, explanations of payment states, and the history for searching and export.
+
+"Final" always comes with what it means under the run's protocol (app/run/protocols/finality.py).
+"""
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Final
+
+from app.base.commands import name_key
+from app.base.formatting import format_amount, format_clock, plural
+from app.base.glyphs import get_bar
+from app.base.models import Cell, Column, Explanation, Tone
+from app.base.storage.accounts import WalletAccount
+from app.base.text import clean
+from app.run import csv_export
+from app.run.action_words import describe_action
+from app.run.address_holders import NO_LABELS, Holders
+from app.run.advice import get_advice
+from app.run.csv_export import format_number, make_harmless
+from app.run.lookalikes import find_distinct_parts
+from app.run.payment import Payment, format_change, format_signed
+from app.run.protocols.finality import Promise
+from app.run.transaction_view import State, TransactionView
+from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_approval, name_reason
+from app.views.wallet.balances import AccountView
+from chain.ledger.parameters import LedgerParameters
+from chain.units import Address
+
+ACCOUNT_COLUMNS: Final = (
+    Column("account", 8, is_flexible=True),
+    Column("coins", 12, "right"),
+    Column("pending", 9, "right"),
+)
+CONTACT_COLUMNS: Final = (Column("name", 8, is_flexible=True), Column("address", 15))
+HISTORY_COLUMNS: Final = (
+    Column("state", 11),
+    Column("when", 8),
+    Column("who", 18),
+    Column("amount", 12, "right"),
+    Column("fee", 7, "right"),
+    Column("", 34, is_flexible=True),
+)
+NARROW_HISTORY_COLUMNS: Final = (
+    Column("state", 11),
+    Column("who", 14),
+    Column("amount", 11, "right"),
+    Column("", 20, is_flexible=True),
+)
+TIGHT_HISTORY_COLUMNS: Final = (
+    Column("state", 11),
+    Column("who", 8),
+    Column("amount", 8, "right"),
+    Column("", 17, is_flexible=True),
+)
+"""For the room beside a lesson."""
+
+
+def build_account_row(
+    account: WalletAccount, view: AccountView, ledger: LedgerParameters, *, is_chosen: bool
+) -> tuple[Cell, ...]:
+    """Return label, balance and pending amount."""
+    balance = view.balance
+    under_way = balance.incoming - round_up(balance.held, ledger)
+    mark = "▸ " if is_chosen else "  "
+    label = clean(account.label, 24) + _describe_kind(account)
+    pending = format_signed(under_way, ledger, 4) if under_way else ""
+    return (
+        Cell(mark + label, "strong" if is_chosen else "text"),
+        Cell(format_amount(balance.confirmed, ledger, 4), "text"),
+        Cell(pending, "pending"),
+    )
+
+
+def round_up(amount: int, ledger: LedgerParameters) -> int:
+    """Round what is paid up to four decimals, because balances are rounded down: so the numbers add up."""
+    step: int = 10 ** (ledger.decimals - 4)
+    return -(-amount // step) * step
+
+
+def _describe_kind(account: WalletAccount) -> str:
+    if account.policy is None:
+        if account.is_watch_only:
+            return " (watch)"
+        return " (0x)" if account.is_ethereum else ""
+    count = len(account.policy.public_keys)
+    return f" ({account.policy.threshold} of {count})" if count > 1 else " (locked)"
+
+
+def describe_keys(account: WalletAccount) -> str:
+    """Return how an account signs if that is unusual: its multisig threshold, its time lock, or no key."""
+    policy = account.policy
+    if policy is None:
+        return "no key" if account.is_watch_only else ""
+    count = len(policy.public_keys)
+    lock = f"locked until {format_clock(policy.not_before_us)[:-4]}" if policy.not_before_us else ""
+    return ", ".join(filter(None, (f"{policy.threshold} of {count} keys" if count > 1 else "", lock))) or "1 key"
+
+
+def abbreviate_strangers(payments: Sequence[Payment], holders: Holders) -> dict[Address, str]:
+    """Return a few characters that distinguish the unnamed addresses, for a column that would cut off the rest."""
+    others = {payment.other for payment in payments if payment.other is not None}
+    texts = {other: holders.write(other) for other in others if holders.get(other) is None}
+    parts = find_distinct_parts(texts.values())
+    return {other: parts[text] for other, text in texts.items()}
+
+
+def build_history_row(
+    payment: Payment,
+    holders: Holders,
+    label: str = "",
+    *,
+    is_narrow: bool,
+    promise: Promise,
+    is_cramped: bool = False,
+    parts: Mapping[Address, str] = NO_LABELS,
+) -> tuple[Cell, ...]:
+    """Return a row of ``HISTORY_COLUMNS`` or ``NARROW_HISTORY_COLUMNS``. A cramped one has only the progress."""
+    glyph, tone = STATE_MARKS[payment.state]
+    state = Cell(f"{glyph} {payment.state}", tone)
+    other = describe_other(payment, holders)
+    label = label or ("" if payment.memo and other.endswith(payment.memo) else payment.memo)  # "← faucet"
+    if _is_deed(payment):  # the verb would leave no room for the contract's name
+        phrase = describe_action(payment.action, holders)
+        other = f"⇢ {phrase.object}"
+        label = label or name_approval(payment.view, holders) or phrase.verb
+    elif payment.other is not None and payment.other in parts and not payment.is_own:
+        other = f"{other[0]} {parts[payment.other]}"
+    who = Cell(other, "text")
+    change = format_change(payment, holders.ledger, 2 if is_narrow else 4)
+    is_unpaid = payment.view.ending is not None
+    amount_tone: Tone = "text" if payment.is_outgoing else "good"
+    amount = Cell(change, "muted" if is_unpaid else amount_tone)
+    detail_tone: Tone = "muted" if payment.view.obstacle is None else "warning"
+    if is_cramped:
+        progress = _summarize_progress(payment.view, promise)
+    else:
+        progress = describe_progress(payment.view, promise, label, is_narrow=is_narrow)
+    detail = Cell(progress, tone if tone == "bad" else detail_tone)
+    if is_narrow:
+        return state, who, amount, detail
+    fee = format_amount(round_up(payment.own_fee, holders.ledger), holders.ledger, 4) if payment.own_fee else ""
+    return state, Cell(format_clock(payment.time_us).split(".")[0], "muted"), who, amount, Cell(fee, "muted"), detail
+
+
+def _is_deed(payment: Payment) -> bool:
+    """Return whether the account does something other than paying, such as calling a contract."""
+    return payment.is_outgoing and not payment.tokens and not payment.action.get_payments()
+
+
+def describe_other(payment: Payment, holders: Holders) -> str:
+    """Return direction and counterparty: ``→ Omar``, ``← faucet``."""
+    if payment.is_own:
+        return "↺ yourself"
+    if _is_deed(payment):
+        phrase = describe_action(payment.action, holders)
+        return f"⇢ {phrase.verb} {phrase.object}"
+    arrow = "→" if payment.is_outgoing else "←"
+    return f"{arrow} {holders.describe(payment.other)}"
+
+
+def describe_payment(payment: Payment, holders: Holders) -> str:
+    """Return amount, counterparty and state: ``−5 → Omar: final``."""
+    return f"{format_change(payment, holders.ledger)} {describe_other(payment, holders)}: {payment.state}"
+
+
+def compute_row_key(payment: Payment) -> object:
+    """Return all that can change in a payment's row, so that an unchanged history need not be drawn again."""
+    view = payment.view
+    reached = view.nodes_reached if view.is_waiting else 0
+    return view.id, view.block, view.standing, view.confirmations, payment.fee, reached, view.trouble
+
+
+def describe_progress(view: TransactionView, promise: Promise, label: str = "", *, is_narrow: bool = False) -> str:
+    """Return a payment's progress, after a label. A reason that a narrow line would cut off is left to ``?``."""
+    note = clean(label, 16 if is_narrow else 80)
+    parts = [] if view.trouble else [note]
+    if view.block is not None:
+        parts.append(f"block {view.height}")
+    if view.is_void:
+        parts.append("not paid")
+    world = view.observer.world
+    if view.trouble is not None and not is_narrow:
+        parts.append(describe_reason(view.trouble, world))
+    elif view.state == "pending" and view.trouble is None:
+        bar = "" if is_narrow else " " + get_bar(view.nodes_reached / world.node_count, 6)
+        parts.append(f"seen by {_summarize_progress(view, promise)}{bar}")
+        if view.lost_block is not None:
+            parts.append(f"block {view.lost_block.height} became stale")
+    elif view.state == "confirmed" and not is_narrow:
+        parts.append(promise.describe_progress(view.confirmations))
+    else:
+        parts.append(_summarize_progress(view, promise))
+    return " · ".join(filter(None, parts))
+
+
+def _summarize_progress(view: TransactionView, promise: Promise) -> str:
+    if view.trouble is not None:
+        return "? says why" if view.is_void else name_reason(view.trouble)
+    if view.block is None:
+        return f"{view.nodes_reached}/{view.observer.world.node_count} nodes"
+    if view.state == "final":
+        return f"{plural(view.confirmations, 'block')} deep" if promise.depth else promise.word
+    return f"{view.confirmations} of {promise.depth} deep" if promise.depth else "not final yet"
+
+
+def explain_payment(payment: Payment, holders: Holders, promise: Promise) -> Explanation:
+    """Explain a payment's state, for the ``?`` key. The recipient first reads whether to hand the goods over."""
+    view = payment.view
+    holder = None if payment.other is None else holders.get(payment.other)
+    is_sale = not (payment.is_outgoing or payment.tokens) and (holder is None or holder.kind != "faucet")
+    missing = plural(max(1, promise.depth - view.confirmations), "more block")
+    wait = f"wait for {missing}" if promise.depth else "wait until it is final"
+    if not promise.word:
+        wait = "the more they are worth, the more blocks to wait for"
+    world = view.observer.world
+    facts = {
+        "view": view,
+        "nodes": world.node_count,
+        "promise": promise,
+        "progress": promise.describe_progress(view.confirmations),
+        "wait": wait,
+        "why": describe_why(view),
+        "outlook": promise.waits if view.obstacle is None else describe_reason(view.obstacle, world),
+    }
+    to_others = {} if view.obstacle else _TO_OTHERS
+    before, after = (_TO_SELLERS, {}) if is_sale else ({}, to_others)
+    text = f"{before.get(payment.state, '')} {_EXPLAIN[payment.state]} {after.get(payment.state, '')}"
+    rule = "" if view.trouble is None else view.trouble.rule
+    advice = get_advice(rule) if payment.state == "refused" else ""
+    return Explanation(describe_payment(payment, holders), rule, (), f"{text.format(**facts)} {advice}".strip())
+
+
+_TO_SELLERS: Final[dict[State, str]] = {
+    "final": "Yes, hand the goods over.",
+    "confirmed": "Don't hand the goods over yet: {wait}. At worst, a rival chain replaces the block, the sender spends "
+    "the coins elsewhere, and you get nothing.",
+    "failed": "Don't hand the goods over: you have received nothing.",
+    "pending": "Don't hand the goods over yet: until a block has the payment, its sender can simply cancel it.",
+    "queued": "Don't hand the goods over yet: this payment may never arrive.",
+    "replaced": "Don't hand the goods over: the sender cancelled this payment and kept the coins, unless your history "
+    "shows another one instead.",
+    "expired": "Don't hand the goods over: you have received nothing.",
+}
+_TO_OTHERS: Final[dict[State, str]] = {
+    "confirmed": "If a rival chain replaces its block, the payment waits again.",
+    "pending": (
+        f"Press {name_key('wallet.speed-up')} to offer a higher tip, or {name_key('wallet.cancel')} to cancel."
+    ),
+}
+_EXPLAIN: Final[dict[State, str]] = {
+    "final": "Block {view.height} includes it, and is {promise.final}: {view.confirmations} confirmations, including "
+    "the block itself. {promise.keeps}",
+    "confirmed": "Block {view.height} includes it: {progress}. {outlook}",
+    "failed": "Block {view.height} includes it. {why} The nodes did the work all the same.",
+    "pending": "{view.nodes_reached} of {nodes} nodes have received it and checked signature, nonce, balance and fee. "
+    "{why}",
+    "queued": "The node has it, but it cannot be in the next block. {why}",
+    "replaced": "{why} A nonce can be used only once, so neither its amount nor its fee was paid.",
+    "expired": "{why} No coins moved. Try again with a higher fee.",
+    "refused": "The node refused it, so it never reached the network and nothing was paid. {why}",
+}
+FEE: Final = Explanation(
+    "The fee",
+    "ledger/base-fee",
+    text="The payer pays it, and it is the same for 5 coins as for 5000: it pays for room in a block. "
+    "It rises while blocks are full, and falls while they have room. Payments with a higher fee go first.",
+)
+
+
+# The history: search and export ------------------------------------------------------------------------------------
+
+
+CSV_COLUMNS: Final = (
+    "time",
+    "time_us",
+    "state",
+    "direction",
+    "name",
+    "address",
+    "amount",
+    "fee",
+    "memo",
+    "label",
+    "block",
+    "confirmations",
+    "nonce",
+    "transaction",
+    "change",
+)
+
+SHORTEST_CODE: Final = 6
+"""Shorter words, such as the number of an invoice, are not searched for in hashes and addresses."""
+GetLabel = Callable[[bytes], str]
+"""Transaction id → the user's label."""
+
+
+def filter_payments(
+    payments: Sequence[Payment], text: str, holders: Holders, get_label: GetLabel
+) -> tuple[Payment, ...]:
+    """Return the payments that contain every word in their state, direction, names, memo, label or hash."""
+    words = text.casefold().split()
+    if not words:
+        return tuple(payments)
+    return tuple(payment for payment in payments if all(_has_word(payment, word, holders, get_label) for word in words))
+
+
+def _has_word(payment: Payment, word: str, holders: Holders, get_label: GetLabel) -> bool:
+    parties = [party for party in (payment.other, payment.view.sender) if party is not None]
+    texts = [
+        payment.state,
+        "out sent" if payment.is_outgoing else "in received",
+        describe_other(payment, holders),
+        *(holders.describe(party) for party in parties),
+        payment.memo,
+        payment.tokens,
+        name_approval(payment.view, holders),
+        get_label(payment.id),
+        f"block {payment.view.height}" if payment.view.block is not None else "",
+        format_number(payment.amount, holders.ledger),
+    ]
+    if len(word) >= SHORTEST_CODE:
+        texts += [payment.id.hex(), *(holders.write(party) for party in parties)]
+    return word in " ".join(texts).casefold()
+
+
+def build_csv(payments: Sequence[Payment], holders: Holders, get_label: GetLabel) -> str:
+    """Return the payments as CSV, oldest first. Amounts are in coins; outgoing ones are negative.
+
+    ``amount`` is also there if nothing was paid. ``change`` is what the balance has changed by, including the fee.
+    """
+    return csv_export.build_csv(
+        CSV_COLUMNS, (_build_csv_row(payment, holders, get_label(payment.id)) for payment in reversed(payments))
+    )
+
+
+def _build_csv_row(payment: Payment, holders: Holders, label: str) -> list[str]:
+    phrase = describe_action(payment.action, holders)
+    name = f"{phrase.verb} {phrase.object}" if _is_deed(payment) else holders.describe(payment.other)
+    view = payment.view
+    change = 0 if view.block is None else payment.shown_amount - payment.own_fee
+    return [
+        format_clock(payment.time_us),
+        str(payment.time_us),
+        payment.state,
+        "out" if payment.is_outgoing else "in",
+        make_harmless(name),
+        holders.write(payment.other) if payment.other is not None else "",
+        format_number(payment.signed_amount, holders.ledger),
+        format_number(payment.own_fee, holders.ledger),
+        make_harmless(payment.memo),
+        make_harmless(label),
+        "" if view.block is None else str(view.height),
+        str(view.confirmations),
+        str(view.signed.transaction.nonce),
+        payment.id.hex(),
+        format_number(change, holders.ledger),
+    ]

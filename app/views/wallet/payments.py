@@ -1,0 +1,338 @@
+"""Prepare, sign, submit, replace and schedule the payments of one wallet in one run.
+
+Shared by the screens and the command line. A payment is a ``Draft`` until a key signs it (signing.py). A draft that the
+node would refuse can still be submitted; the refusal names the rule.
+"""
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from typing import Final, NamedTuple
+
+from msgspec.structs import replace
+
+from app.base.commands import name_key, name_keys
+from app.base.formatting import format_coins, parse_moment, to_sentence
+from app.base.storage.accounts import WalletAccount
+from app.base.storage.errors import WalletLocked
+from app.run.advice import get_advice
+from app.run.fee_estimates import FeeChoice, compute_fees
+from app.run.outlook import Outlook, compute_outlook
+from app.run.payment import FAUCET_AMOUNT
+from app.run.refusals import describe_shortfall
+from app.run.session import PAST, Session
+from app.run.signing import SPARE_PERCENT, open_state, sign, sign_action
+from app.views.wallet.balances import MAX_SHOWN, AccountView, compute_account
+from app.views.wallet.scheduled_payments import Scheduled
+from app.views.wallet.wallet import Wallets
+from chain.contracts.evm.gas import MAX_TRANSACTION_GAS
+from chain.contracts.evm.message import Message
+from chain.contracts.gas_estimate import estimate_gas
+from chain.errors import ChainroomError, InvalidInput, InvalidTransaction
+from chain.ledger.actions import Action, Batch, Transfer
+from chain.ledger.fees import compute_intrinsic_gas, compute_replacement_fee
+from chain.ledger.parameters import LedgerParameters
+from chain.ledger.transaction import SignedTransaction, Transaction, check_form, encode_transaction
+from chain.ledger.transaction_validation import check_balance, check_fee_cap, check_nonce_unused, check_unlocked
+from chain.simulation.commands import RequestCoins, SubmitTransaction
+from chain.simulation.double_spend_attack import get_people
+from chain.simulation.world import World
+from chain.units import Address, Hash, NodeId, TimeUs
+
+CANCEL_MEMO: Final = "cancelled"
+
+
+class NotSent(ChainroomError):
+    """A scheduled payment failed and was removed from the schedule."""
+
+
+class Draft(NamedTuple):
+    """An unsigned transaction, with what the user should know before signing it."""
+
+    account: WalletAccount
+    node: NodeId
+    """The node that it will be submitted to."""
+    transaction: Transaction
+    choice: FeeChoice
+    problem: InvalidTransaction | None
+    """Why the node would refuse it now; None if it would accept it."""
+    waits: bool = False
+    """Whether the node would keep it nevertheless, until the account has more coins."""
+    is_max: bool = False
+    """Whether the amount is whatever the fee leaves of the balance."""
+    is_replacement: bool = False
+
+
+class Payments:
+    """The payments of one wallet in one run, at the session's cursor."""
+
+    def __init__(self, session: Session, wallets: Wallets, node: int | None = None) -> None:
+        self.session = session
+        self.wallets = wallets
+        self._node = None if node is None else NodeId(node)
+
+    @property
+    def world(self) -> World:
+        return self.session.simulation.world
+
+    # Looking ---------------------------------------------------------------------------------------------------------
+
+    @property
+    def node(self) -> NodeId:
+        """The wallet's node: the one passed to the constructor, or the first one online."""
+        if self._node is not None:
+            return self._node
+        world = self.world
+        at_us = self.session.cursor_us
+        running = (node for node in range(world.node_count) if world.network.links.is_online(node, at_us))
+        return NodeId(next(running, 0))
+
+    def compute_account(self, address: Address, most: int = MAX_SHOWN) -> AccountView:
+        """Return an address's balance and newest payments as the wallet's node sees them."""
+        return compute_account(self.world, self.node, self.session.cursor_us, address, most)
+
+    def compute_outlook(self) -> Outlook:
+        """Return what a payment that is sent now can expect of the network."""
+        return compute_outlook(self.world, self.node, self.session.cursor_us)
+
+    def get_fees(
+        self,
+        account: WalletAccount,
+        action: Action,
+        gas_limit: int | None = None,
+        tips: Mapping[str, int] | None = None,
+    ) -> tuple[FeeChoice, ...]:
+        """Return the slow, normal and fast fee for an action, or those for custom tips.
+
+        Contract calls pass their own gas limit.
+        """
+        gas = gas_limit or self._compute_gas(account, action)
+        return compute_fees(self.world, self.node, at_us=self.session.cursor_us, gas_limit=gas, tips=tips)
+
+    def _compute_gas(self, account: WalletAccount, action: Action) -> int:
+        """Return the gas that an action needs. A payment from an Ethereum account also runs the recipient's code."""
+        least = compute_intrinsic_gas(action, account.authority or b"")
+        if account.is_ethereum and isinstance(action, Transfer):
+            host, context = open_state(self.session.simulation, self.node, self.session.cursor_us)
+            most = min(context.gas_limit, MAX_TRANSACTION_GAS)
+            message = Message(account.address, action.recipient, most, action.amount)
+            with suppress(InvalidTransaction):  # the draft reports that it cannot be paid
+                gas, result = estimate_gas(host, context, message)
+                gas = gas if result.success else result.gas_before_refund  # enough for the contract to revert
+                return gas + (gas - least) * SPARE_PERCENT // 100 if gas < most else least
+        return least
+
+    def find_hindrance(self, account: WalletAccount) -> str:
+        """Return why an account cannot pay at the moment; empty if it can."""
+        if account.is_watch_only:
+            return "This account is watch-only: the wallet has no key for it."
+        if account.is_ethereum and self.world.setup.rules_version < 3:
+            return "This run's rules don't support Ethereum accounts. Start a new run."
+        if self.session.replay is not None:
+            return f"This is a replay. Press {name_key('run.branch')} to continue from here in a run of your own."
+        return "" if self.session.is_live else PAST
+
+    def find_obstacle(self, account: WalletAccount) -> str:
+        """Return why the node would refuse any transaction of an account, and what to do; empty if it wouldn't."""
+        head = self.world.view(self.node, self.session.cursor_us).get_head()
+        try:
+            self.world.access.check_sender(account.address, head.height + 1)
+        except InvalidTransaction as error:
+            return f"{to_sentence(error.message)} {get_advice(error.rule)}"
+        balance = self.compute_account(account.address).balance
+        if balance.confirmed:
+            return ""
+        if balance.incoming:
+            return "Your coins for the fee arrive with the next block."
+        return f"This account has no coins for the fee. To get some, press {name_keys('go.wallet', 'wallet.faucet')}."
+
+    # Preparing -------------------------------------------------------------------------------------------------------
+
+    def prepare(
+        self, account: WalletAccount, action: Action, choice: FeeChoice | None = None, gas_limit: int | None = None
+    ) -> Draft:
+        """Return an account's next transaction, by default with the normal fee.
+
+        Raises InvalidInput for a watch-only account.
+        """
+        choice = choice or self.get_fees(account, action, gas_limit)[1]
+        balance = self.compute_account(account.address).balance
+        return self._draft(account, action, choice, balance.next_nonce, balance.committed)
+
+    def renew(self, draft: Draft) -> Draft:
+        """Return a draft as it would be prepared now. A replacement keeps its nonce and fees."""
+        account = draft.account
+        action = draft.transaction.action
+        if draft.is_replacement:
+            return draft._replace(problem=self._find_problem(draft.transaction, account.address, 0))
+        fees = self.get_fees(account, action, draft.transaction.gas_limit)
+        choice = next((fee for fee in fees if fee.name == draft.choice.name), draft.choice)
+        if draft.is_max and isinstance(action, Transfer):
+            spendable = self.compute_account(account.address).balance.spendable
+            action = replace(action, amount=max(1, spendable - choice.max_fee))
+        return self.prepare(account, action, choice)._replace(is_max=draft.is_max)
+
+    def prepare_replacement(self, transaction: Hash, *, is_cancel: bool) -> Draft:
+        """Return a draft that replaces a pending payment: the same nonce, with fees high enough.
+
+        Cancelling uses up the nonce with a payment of one unit to the sender. Raises InvalidInput if this wallet has no
+        such pending payment.
+        """
+        world = self.world
+        record = world.transactions.get(transaction)
+        account = None if record is None else self.wallets.get_account(record.signed.sender)
+        if record is None or account is None:
+            raise InvalidInput("payment", transaction.hex()[:16], "one of this wallet that is still pending")
+        old = record.signed.transaction
+        percent = world.ledger.parameters.replacement_bump_percent
+        memo = "" if account.is_ethereum else CANCEL_MEMO
+        action = Transfer(account.address, 1, memo) if is_cancel else old.action
+        fast = self.get_fees(account, action, None if is_cancel else old.gas_limit)[-1]
+        tip = max(fast.tip_per_gas, compute_replacement_fee(old.max_tip_per_gas, percent))
+        cap = max(fast.max_fee_per_gas, compute_replacement_fee(old.max_fee_per_gas, percent), tip)
+        choice = replace(fast, tip_per_gas=tip, max_fee_per_gas=cap)
+        return self._draft(account, action, choice, nonce=old.nonce, committed=0)._replace(is_replacement=True)
+
+    def _draft(self, account: WalletAccount, action: Action, choice: FeeChoice, nonce: int, committed: int) -> Draft:
+        """Return a draft; ``committed`` is the maximum cost of the account's pending payments."""
+        if account.authority is None:
+            raise InvalidInput("account", account.label, "one with a key; this one is watch-only")
+        self.wallets.check_action(action)
+        least = self._compute_gas(account, action)
+        if choice.gas_limit < least:  # the fee estimate assumed a shorter memo or a recipient without code
+            choice = replace(choice, gas_limit=least)
+        transaction = choice.build_transaction(self.world, account.authority, nonce, action)
+        problem = self._find_problem(transaction, account.address, committed)
+        waits = problem is not None and self._find_problem(transaction, account.address, 0) is None
+        return Draft(
+            account=account, node=self.node, transaction=transaction, choice=choice, problem=problem, waits=waits
+        )
+
+    def _find_problem(self, transaction: Transaction, sender: Address, committed: int) -> InvalidTransaction | None:
+        world = self.world
+        at_us = self.session.cursor_us
+        view = world.view(self.node, at_us)
+        head = view.get_head()
+        account = view.get_account_state(head).get_account(sender)
+        try:
+            check_form(transaction, world.ledger.parameters)
+            world.access.check_sender(sender, head.height + 1)
+            check_nonce_unused(transaction, account)
+            check_fee_cap(transaction, world.ledger.next_base_fee(head.hash))
+            _check_balance(transaction, account.balance - committed, world.ledger.parameters)
+            check_unlocked(transaction, at_us)
+        except InvalidTransaction as error:
+            return error
+        return None
+
+    # Signing and submitting ------------------------------------------------------------------------------------------
+
+    def sign(self, draft: Draft) -> SignedTransaction:
+        """Sign a draft. Raises WalletLocked, DamagedFile, and InvalidInput if it needs more than one signature."""
+        signer = self.wallets.get_signer(draft.account)
+        if signer is None:
+            raise InvalidInput("account", draft.account.label, "one that needs a single signature")
+        self.wallets.check_action(draft.transaction.action)  # again: a locked wallet didn't recognize its password
+        return sign(draft.transaction, self.wallets.get_key(signer).private_key.reveal())
+
+    def submit(self, signed: SignedTransaction) -> None:
+        """Submit a signed transaction to the node.
+
+        Raises CommandRefused if the run accepts no commands at the moment, and InvalidTransaction if the node refuses
+        it. The run records that refusal.
+        """
+        self.session.submit(SubmitTransaction(self.node, encode_transaction(signed)))
+
+    def request_coins(self, recipient: Address, amount: int | None = None) -> SignedTransaction:
+        """Request coins from the faucet, by default 100, and return its payment. Raises the errors of ``submit``."""
+        amount = FAUCET_AMOUNT * self.world.ledger.parameters.gwei if amount is None else amount
+        self.session.submit(RequestCoins(self.node, recipient, amount))
+        return self.world.transactions.records[-1].signed
+
+    def find_customer(self, payment: Transfer) -> Address:
+        """Let the richest simulated person pay, and return their address. Raises ChainroomError."""
+        if self.world.tables.owners:
+            raise ChainroomError("In a class, the others are your customers. Copy the link and send it to one of them.")
+        state = self.world.view(self.node).get_account_state()
+        people = {state.get_account(person.address).balance: person for person in reversed(get_people(self.world))}
+        most = max(people, default=0)
+        if most <= payment.amount:
+            has = format_coins(most, self.world.setup.ledger, 2)
+            raise ChainroomError(f"Nobody here can pay this: the richest has {has}. Pay it from another account.")
+        self.submit(sign_action(self.world, self.node, payment, people[most]))
+        return people[most].address
+
+    # Later -----------------------------------------------------------------------------------------------------------
+
+    @property
+    def chain_name(self) -> str:
+        """Identifies the run of a scheduled payment: the hash of the genesis block."""
+        return self.world.tree.records[0].hash.hex()
+
+    def schedule(self, account: WalletAccount, payments: tuple[Transfer, ...], fee: str, moment: str) -> Scheduled:
+        """Schedule a payment for a time or height as typed. Raises InvalidInput, InvalidTransaction, StorageError."""
+        if self.wallets.get_signer(account) is None:
+            raise InvalidInput("account", account.label, "one that needs a single signature")
+        at_us, height = parse_moment(moment, self.session.now_us)
+        if at_us is not None and at_us <= self.session.now_us:
+            raise InvalidInput("moment", moment, "in the future")
+        for payment in payments:
+            self.wallets.check_action(payment)
+            payment.check(self.world.setup.ledger)
+        return self.wallets.schedule.add(self.chain_name, account.address, payments, fee, at_us, height)
+
+    def get_scheduled(self) -> tuple[Scheduled, ...]:
+        """Return this wallet's scheduled payments in this run, the next one first."""
+        return self.wallets.schedule.get_entries(
+            self.chain_name, [account.address for account in self.wallets.get_all()]
+        )
+
+    def get_next_due_us(self) -> TimeUs | None:
+        """Return when the next payment is due, so that the clock stops there."""
+        if not self.session.is_at_work:
+            return None
+        moments = (payment.at_us for payment in self.get_scheduled() if payment.at_us is not None)
+        return min((TimeUs(moment) for moment in moments if moment > self.session.now_us), default=None)
+
+    def send_due(self) -> Scheduled | None:
+        """Sign, submit and return the next payment that is due; None if there is none.
+
+        Raises WalletLocked or StorageError if the payment stays scheduled, NotSent if it failed and was removed.
+        """
+        session = self.session
+        entries = self.get_scheduled()
+        if not entries or not session.is_at_work:
+            return None
+        height = session.simulation.world.view(self.node, session.now_us).get_head().height
+        entry = next((entry for entry in entries if entry.is_due(session.now_us, height)), None)
+        if entry is None:
+            return None
+        if self.wallets.is_locked:
+            raise WalletLocked("A scheduled payment is due. Unlock the wallet to send it.")
+        if not self.wallets.schedule.remove(entry.number):
+            return None  # another process is sending it
+        try:
+            self._send_scheduled(entry)
+        except ChainroomError as error:
+            amount = format_coins(entry.amount, self.world.setup.ledger, 4)
+            raise NotSent(f"The scheduled payment of {amount} failed and was removed: {error}") from error
+        return entry
+
+    def _send_scheduled(self, entry: Scheduled) -> None:
+        account = self.wallets.get_account(entry.sender)
+        assert account is not None, "only the wallet's own accounts are listed"
+        action = build_action(entry.payments)
+        choice = next(fee for fee in self.get_fees(account, action) if fee.name == entry.fee)
+        self.submit(self.sign(self.prepare(account, action, choice)))
+
+
+def _check_balance(transaction: Transaction, balance: int, ledger: LedgerParameters) -> None:
+    try:
+        check_balance(transaction, balance, ledger)
+    except InvalidTransaction as error:
+        message = describe_shortfall(transaction.compute_max_cost(), balance, ledger)
+        raise InvalidTransaction(error.rule, message) from None
+
+
+def build_action(payments: Sequence[Transfer]) -> Transfer | Batch:
+    """Return a transfer for one payment, or an atomic batch for several."""
+    return payments[0] if len(payments) == 1 else Batch(tuple(payments))

@@ -1,0 +1,429 @@
+"""The user's wallet: accounts, lock state and contacts.
+
+Sits between the encrypted file (``app.base.storage.keystore``) and the screens. Accounts and address book are read at
+the start and after each change, never while drawing a frame. Keys are available only between ``unlock`` and ``lock``,
+and the wallet locks itself after a period without input. Passwords and phrases arrive as ``Secret`` and are not kept.
+
+A user can have several wallets, each in its own file. They share the address book, labels and scheduled payments.
+"""
+
+import math
+import secrets
+import time
+from collections.abc import Callable, Mapping, Sequence
+from difflib import get_close_matches
+from functools import partial
+from pathlib import Path
+from typing import Final
+
+from app.base.storage.accounts import WalletAccount, check_label
+from app.base.storage.auto_lock import Unlocked
+from app.base.storage.database import Notice, log_notice
+from app.base.storage.errors import StorageError, WalletLocked
+from app.base.storage.keystore import Keystore
+from app.base.storage.passwords import PasswordMark, check_password
+from app.base.storage.settings import Settings
+from app.base.storage.wallet_files import WalletSummary, check_name_is_free, get_free_path, list_wallets
+from app.run.address_holders import fold_name
+from app.views.wallet.address_book import CONTACTS_FILE, AddressBook, Contact
+from app.views.wallet.labels import LABELS_FILE, LabelBook
+from app.views.wallet.multisig_proposals import MultisigProposal, sign_proposal
+from app.views.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
+from chain.errors import ChainroomError, InvalidInput
+from chain.ledger.actions import Action
+from chain.ledger.multisig import Policy, build_policy
+from chain.units import Address
+from chain.wallet.address import decode_address, encode_address, is_address
+from chain.wallet.derivation import DEFAULT_PRESET, DerivedKey, get_path
+from chain.wallet.mnemonic import NO_PASSPHRASE, build_phrase, check_phrase, contains_phrase, to_seed
+from chain.wallet.secret import Secret
+
+PUBLIC: Final = "Everyone can read this text, and it contains"
+
+
+class Wallets:
+    """The model behind the wallet screen."""
+
+    def __init__(
+        self,
+        keystore: Keystore,
+        on_notice: Notice = log_notice,
+        clock: Callable[[], float] = time.monotonic,
+        settings: Settings | None = None,
+    ) -> None:
+        self.keystore = keystore
+        self.settings = settings
+        self._clock = clock
+        self._on_notice = self._report_once
+        self._given_notice = on_notice
+        self._reported = set[str]()
+        folder = keystore.path.parent
+        self.address_book = AddressBook(folder / CONTACTS_FILE, self._on_notice)
+        self.labels = LabelBook(folder / LABELS_FILE, self._on_notice)
+        self.schedule = Schedule(folder / SCHEDULE_FILE, self._on_notice)
+        self._all: tuple[WalletAccount, ...] = ()
+        self.name = ""
+        self.chosen = 0
+        """Index of the selected account in ``accounts``."""
+        self.problem: StorageError | None = None
+        """Why the wallet file cannot be read; empty if it can, or if there is no file."""
+        self.has_timed_out = False
+        """Whether the auto-lock timer locked the wallet."""
+        self._unlocked: Unlocked | None = None
+        self._password: PasswordMark | None = None
+        self.throwaway: Secret[str] | None = None
+        """The recovery phrase of an account that exists only in memory."""
+        self._state: tuple[object, ...] = ()
+        self.reload()
+
+    def _report_once(self, text: str) -> None:
+        """Report each problem only once, since every change reads the files again."""
+        if text not in self._reported:
+            self._reported.add(text)
+            self._given_notice(text)
+
+    # Reading ---------------------------------------------------------------------------------------------------------
+
+    @property
+    def exists(self) -> bool:
+        return bool(self.accounts) or bool(self.problem)
+
+    @property
+    def accounts(self) -> tuple[WalletAccount, ...]:
+        """Visible accounts, by number."""
+        return tuple(account for account in self._all if not account.is_hidden)
+
+    @property
+    def account(self) -> WalletAccount | None:
+        """The selected account."""
+        accounts = self.accounts  # once, since a thread may replace them
+        return accounts[min(self.chosen, len(accounts) - 1)] if accounts else None
+
+    @property
+    def contacts(self) -> tuple[Contact, ...]:
+        """The address book, by label."""
+        return self.address_book.contacts
+
+    @property
+    def is_locked(self) -> bool:
+        """Whether the keys are unavailable."""
+        if self._unlocked is not None and self._unlocked.is_locked:
+            self._unlocked = None
+            self._password = None
+            self.has_timed_out = True
+        return self._unlocked is None
+
+    def reload(self, number: int | None = None) -> None:
+        """Reload all files and select an account by number, by default the same one. Sets ``problem`` on failure."""
+        if number is None:
+            number = self.account.number if self.account is not None else 0
+        found: Sequence[WalletAccount] = ()
+        self.problem = None
+        self.name = ""
+        self._state = self._get_state()
+        try:
+            if self.throwaway is not None:
+                found = self._all
+            elif self.keystore.exists():
+                self.name, found = self.keystore.get_public()
+        except StorageError as error:
+            self.problem = error
+        self._all = tuple(found)
+        self.chosen = next((index for index, account in enumerate(self.accounts) if account.number == number), 0)
+        self.address_book.reload()
+        self.labels.reload()
+        self.schedule.reload()
+
+    def poll(self) -> None:
+        """Reload if another process has changed the files."""
+        if self._state != self._get_state():
+            self.reload()
+
+    def _get_state(self) -> tuple[object, ...]:
+        folder = self.keystore.path.parent
+        paths = (self.keystore.path, *(folder / name for name in (CONTACTS_FILE, LABELS_FILE, SCHEDULE_FILE)))
+        return tuple(_get_stamp(path) for path in paths)
+
+    def get_all(self) -> tuple[WalletAccount, ...]:
+        """Return all accounts by number, including hidden ones."""
+        return self._all
+
+    def get_labels(self) -> Mapping[Address, str]:
+        """Return the names of all known addresses. The user's accounts take precedence over the address book."""
+        labels = {contact.address: contact.label for contact in self.contacts}
+        return labels | {account.address: account.label for account in self.get_all()}
+
+    def find_address(self, text: str, find_in_run: Callable[[str], Address | None] = lambda _: None) -> Address:
+        """Resolve an address, an account's name or number, a contact's name, or else a name in a run.
+
+        Raises InvalidAddress, StorageError, ChainroomError. No message repeats the text, which may be a secret.
+        """
+        if is_address(text):
+            return decode_address(text)
+        if self.problem:
+            raise StorageError(self.problem.reason, self.problem.where)
+        known = [(account.label, account.address) for account in self.get_all()]
+        known += [(contact.label, contact.address) for contact in self.contacts]
+        numbers = [(str(account.number), account.address) for account in self.get_all()]
+        for fold in str.strip, partial(fold_name, form="NFC"), fold_name:
+            found = {address: name for name, address in (*known, *numbers) if fold(name) == fold(text)}
+            if len(found) > 1:
+                choices = " or ".join(f"{encode_address(address)} ({name})" for address, name in found.items())
+                raise ChainroomError(f"Several addresses have this name. Enter the address instead: {choices}.")
+            if found:
+                return next(iter(found))
+        if address := find_in_run(text):
+            return address
+        names = {fold_name(name): name for name, _ in known}
+        begun = [name for name in names if name.startswith(fold_name(text))]
+        near = [names[name] for name in begun[:5] or get_close_matches(fold_name(text), names)]
+        hint = f"Did you mean {', '.join(near)}?" if near else "Enter an address, or add the name to the address book."
+        raise ChainroomError(f"Nobody has this name. {hint}")
+
+    def take_account(self, phrase: Secret[str] | None = None) -> WalletAccount:
+        """Return the selected account. Without a wallet, make a throwaway account, which `create` can store later.
+
+        Raises StorageError if the wallet file cannot be read.
+        """
+        if self.problem:
+            raise StorageError(self.problem.reason, self.problem.where)
+        account = self.account
+        if account is None:
+            language = None if phrase else "english"  # detecting it loads every word list
+            phrase = phrase or build_new_phrase(12, "english")
+            self._unlocked = Unlocked(to_seed(check_phrase(phrase.reveal(), language)), self._clock, math.inf)
+            key = self._unlocked.derive(get_path(0, DEFAULT_PRESET))
+            account = WalletAccount(
+                number=0, label="Throwaway", address=key.address, path=key.path, public_key=key.public_key
+            )
+            self._all = (account,)
+            self.throwaway = phrase
+        return account
+
+    def get_account(self, address: Address) -> WalletAccount | None:
+        return next((account for account in self.get_all() if account.address == address), None)
+
+    # Opening and closing ---------------------------------------------------------------------------------------------
+
+    def create(
+        self,
+        phrase: Secret[str],
+        password: Secret[str],
+        passphrase: Secret[str] = NO_PASSPHRASE,
+        label: str = "Main",
+        preset: str = DEFAULT_PRESET,
+        name: str = "",
+    ) -> WalletAccount:
+        """Create another wallet from a phrase, then select and unlock it.
+
+        An unreadable file is renamed, never deleted. Slow on purpose (Argon2id). Raises InvalidMnemonic, WeakPassword,
+        InvalidInput, ExistingFile, StorageError.
+        """
+        check_password(password)
+        check_label(label)
+        if self.problem:
+            self.keystore.set_aside()
+        keystore = self._get_free_keystore()
+        if name:
+            check_name_is_free(keystore, name)
+        account = keystore.create(phrase, password, passphrase, label=label, preset=preset, name=name)
+        seed = to_seed(check_phrase(phrase.reveal()), passphrase)  # avoids a second Argon2id run
+        self._open_keystore(keystore)
+        self._unlocked = Unlocked(seed, self._clock, self.keystore.auto_lock_s)
+        self._password = PasswordMark(password)
+        return account
+
+    # Several wallets -------------------------------------------------------------------------------------------------
+
+    def list_wallets(self) -> tuple[WalletSummary, ...]:
+        return list_wallets(self.keystore)
+
+    def switch(self, path: Path) -> None:
+        """Lock this wallet and switch to another."""
+        if path != self.keystore.path:
+            self._open_keystore(self.keystore.at(path))
+
+    def rename_wallet(self, name: str) -> None:
+        """Rename the wallet. Raises InvalidInput, StorageError."""
+        check_name_is_free(self.keystore, name)
+        self.keystore.rename(name)
+        self.reload()
+
+    def delete_wallet(self) -> None:
+        """Delete the wallet's file and backup, then switch to another wallet if there is one. Raises StorageError."""
+        self.keystore.delete()
+        rest = self.list_wallets()
+        self._open_keystore(self.keystore.at(rest[0].path if rest else get_free_path(self.keystore)))
+
+    def import_file(self, source: Path) -> int:
+        """Import an exported copy as another wallet, switch to it and return its number of accounts.
+
+        Raises the errors of `Keystore.import_file`.
+        """
+        keystore = self._get_free_keystore()
+        count = len(keystore.import_file(source))
+        self._open_keystore(keystore)
+        return count
+
+    def _get_free_keystore(self) -> Keystore:
+        return self.keystore.at(get_free_path(self.keystore)) if self.keystore.exists() else self.keystore
+
+    def _open_keystore(self, keystore: Keystore) -> None:
+        self.lock()
+        self.keystore = keystore
+        if self.settings is not None:
+            try:
+                self.settings.change("wallet", keystore.path.name)
+            except StorageError as error:  # the wallet is open even if the choice cannot be saved
+                self._on_notice(f"The selected wallet could not be saved; another one may open next time: {error}")
+        self.reload(0)
+
+    def unlock(self, password: Secret[str]) -> None:
+        """Unlock the wallet. Slow on purpose. Raises WrongPassword, MissingFile, DamagedFile, StorageError."""
+        self._unlocked = self.keystore.unlock(password)
+        self._password = PasswordMark(password)
+
+    def lock(self) -> None:
+        """Forget the keys, and a throwaway account altogether."""
+        if self._unlocked is not None:
+            self._unlocked.lock()
+        self._unlocked = None
+        self._password = None
+        self.throwaway = None
+        self.has_timed_out = False
+
+    def change_password(self, old: Secret[str], new: Secret[str]) -> None:
+        """Re-encrypt the wallet with a new password. Slow on purpose. Raises WrongPassword, WeakPassword, …"""
+        self.keystore.change_password(old, new)
+        self._password = None if self.is_locked else PasswordMark(new)
+        self._state = self._get_state()
+
+    def set_auto_lock(self, minutes: int) -> None:
+        """Set the minutes without input after which the wallet locks. Raises InvalidInput, StorageError."""
+        if self.settings is not None:
+            self.settings.change("auto_lock_min", minutes)
+        self.keystore.auto_lock_s = 60.0 * minutes
+        if self._unlocked is not None and self.throwaway is None:
+            self._unlocked.set_auto_lock(self.keystore.auto_lock_s)
+
+    def touch(self) -> None:
+        """Restart the auto-lock timer."""
+        if not self.is_locked:
+            self._get_unlocked().touch()
+
+    # Using keys ------------------------------------------------------------------------------------------------------
+
+    def add_account(self, label: str, preset: str = "") -> WalletAccount:
+        """Derive the phrase's next account and select it. Raises WalletLocked, InvalidInput, StorageError."""
+        return self._choose(self.keystore.add_account(self._get_unlocked(), label, preset=preset))
+
+    def add_watched(self, label: str, address: str) -> WalletAccount:
+        """Add a watch-only account. Raises InvalidAddress, InvalidInput, ExistingFile, StorageError."""
+        return self._choose(self.keystore.add_watch_only(address, label))
+
+    def rename_account(self, number: int, label: str) -> None:
+        """Rename an account. Raises InvalidInput, StorageError."""
+        self.keystore.rename_account(number, label)
+        self.reload(number)
+
+    def hide_account(self, number: int, *, is_hidden: bool) -> None:
+        """Hide an account, or show it again. Raises InvalidInput, StorageError."""
+        self.keystore.hide_account(number, is_hidden=is_hidden)
+        self.reload(number)
+
+    def add_policy(self, policy: Policy, label: str) -> WalletAccount:
+        """Add a multisig or time-locked account. Raises InvalidTransaction, …"""
+        return self._choose(self.keystore.add_policy(policy, label))
+
+    def _choose(self, account: WalletAccount) -> WalletAccount:
+        self.reload(account.number)
+        return account
+
+    def get_signers(self, policy: Policy) -> tuple[WalletAccount, ...]:
+        """Return this wallet's accounts whose keys are in the policy."""
+        return tuple(account for account in self.get_all() if account.public_key in policy.public_keys)
+
+    def get_signer(self, account: WalletAccount) -> WalletAccount | None:
+        """Return the account whose key can sign alone; None if more signatures are needed or the key is elsewhere."""
+        if account.policy is None:
+            return account if account.path is not None else None
+        signers = self.get_signers(account.policy)
+        return signers[0] if account.policy.threshold == 1 and signers else None
+
+    def sign_proposal(self, proposal: MultisigProposal) -> MultisigProposal:
+        """Add the missing signatures that this wallet can make. Raises WalletLocked, DamagedFile."""
+        self.check_action(proposal.transaction.action)
+        for account in self.get_missing_signers(proposal):
+            proposal = sign_proposal(proposal, self.get_key(account))
+        return proposal
+
+    def get_missing_signers(self, proposal: MultisigProposal) -> tuple[WalletAccount, ...]:
+        """Return this wallet's accounts that still have to sign a payment."""
+        mine = [signer for signer in self.get_signers(proposal.policy) if signer.public_key not in proposal.signed_keys]
+        return tuple(mine[: proposal.missing_count])
+
+    def find_key(self, text: str) -> bytes:
+        """Resolve a hexadecimal public key, or an account of this wallet, to a public key. Raises InvalidInput."""
+        for account in self.get_all():
+            if account.public_key is not None and text in (str(account.number), account.label, account.address_text):
+                return account.public_key
+        try:
+            key = bytes.fromhex(text)
+        except ValueError:
+            key = b""
+        if len(key) != 32:
+            raise InvalidInput("public key", text, "64 hexadecimal digits, or the name of an account with a key")
+        return key
+
+    def build_policy(self, threshold: int, keys: Sequence[str], not_before_us: int = 0) -> Policy:
+        """Build a policy from public keys or accounts as typed. Raises InvalidInput, InvalidTransaction."""
+        found: dict[bytes, str] = {}
+        for text in keys:
+            if (key := self.find_key(text)) in found:
+                raise InvalidInput("keys", text, f"listed once; it is the same key as {found[key]}")
+            found[key] = text
+        return build_policy(threshold, tuple(found), not_before_us)
+
+    def check_action(self, action: Action) -> None:
+        """Refuse to publish a phrase or the password in a memo or a contract's arguments. Raises ChainroomError."""
+        data = action.data.decode("utf-8", "ignore").replace("\0", " ")
+        for text in (*(payment.memo for payment in action.get_payments()), data):
+            self.check_public(text)
+
+    def check_public(self, text: str) -> None:
+        """Refuse a public text that contains a phrase or the password. Raises ChainroomError.
+
+        The password is recognized only while the wallet is unlocked.
+        """
+        if contains_phrase(text):
+            raise ChainroomError(f"{PUBLIC} a recovery phrase: anyone could take its coins.")
+        if not self.is_locked and self._password is not None and self._password.is_in(text):
+            raise ChainroomError(f"{PUBLIC} your password. Remove it.")
+
+    def get_key(self, account: WalletAccount) -> DerivedKey:
+        """Return an account's key. Raises WalletLocked, InvalidInput, DamagedFile."""
+        self.touch()
+        return self._get_unlocked().get_key(account)
+
+    def _get_unlocked(self) -> Unlocked:
+        if self.is_locked or self._unlocked is None:
+            raise WalletLocked("The wallet is locked. Unlock it with its password.")
+        return self._unlocked
+
+
+def build_new_phrase(word_count: int, language: str) -> Secret[str]:
+    """Generate a phrase with entropy from the operating system. Raises InvalidInput."""
+    return build_phrase(secrets.token_bytes(word_count * 4 // 3), language)
+
+
+def choose_word_positions(word_count: int, count: int = 3) -> tuple[int, ...]:
+    """Return random word positions to ask for, from 0, in ascending order."""
+    return tuple(sorted(secrets.SystemRandom().sample(range(word_count), count)))
+
+
+def _get_stamp(path: Path) -> tuple[int, int] | None:
+    try:
+        status = path.stat()
+    except OSError:
+        return None
+    return status.st_mtime_ns, status.st_ino
