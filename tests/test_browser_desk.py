@@ -10,7 +10,7 @@ from playwright.async_api import Page, expect
 from app.course.catalogue import find_lesson
 from app.course.homework.assignment import choose_seed
 from app.course.lesson import roll_lesson
-from tests.app.homework.homework_files import pack, play_homework
+from tests.app.course.homework.homework_files import pack, play_homework
 from tests.test_browser import KEPT
 from tests.web_host import serve_folder
 from tests.web_player import Player

@@ -11,8 +11,8 @@ from app.course.homework.links import write_homework_link
 from app.run.sharing import write_line
 from app.run.starting import build_session
 from chain.units import HOUR
-from tests.app.homework.test_unjudged import LESSON as SILENT
-from tests.app.homework.test_unjudged import play
+from tests.app.course.homework.test_unjudged import LESSON as SILENT
+from tests.app.course.homework.test_unjudged import play
 from tests.test_browser import see
 from tests.test_browser_desk import drop
 from tests.test_browser_storage import run_python

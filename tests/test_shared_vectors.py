@@ -9,7 +9,7 @@ import pytest
 
 ROOT = Path(__file__).parents[1]
 PARAMETRIZED = "tests/ledger/test_fees.py::test_base_fee_matches_known_vectors"
-PLAIN = "tests/app/wallet/test_labels.py::test_the_whole_vector_of_bip_329_round_trips"
+PLAIN = "tests/app/views/wallet/test_labels.py::test_the_whole_vector_of_bip_329_round_trips"
 
 
 def run_in_ci(folder: Path) -> str:

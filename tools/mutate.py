@@ -56,21 +56,26 @@ INSPECTOR_RULES = (
 )
 SUBJECTS = {
     "ledger": Subject(("chain/ledger/*.py",), ("tests/ledger",)),
-    "warnings": Subject(("app/run/signing_warnings.py",), ("tests/app/wallet/test_warning_rules.py",)),
-    "claims": Subject(("app/course/claims.py", "app/course/checking.py"), ("tests/app/lessons/test_claim_rules.py",)),
+    "warnings": Subject(("app/run/signing_warnings.py",), ("tests/app/run/test_warning_rules.py",)),
+    "claims": Subject(("app/course/claims.py", "app/course/checking.py"), ("tests/app/course/test_claim_rules.py",)),
     "grading": Subject(
         ("app/course/homework/grading.py", "app/course/homework/submissions.py", "app/course/points.py"),
         (
-            "tests/app/homework/test_grading_limits.py",
-            "tests/app/homework/test_submissions.py",
-            "tests/app/lessons/test_scores.py",
+            "tests/app/course/homework/test_grading_limits.py",
+            "tests/app/course/homework/test_submissions.py",
+            "tests/app/course/test_scores.py",
         ),
     ),
     "inspector": Subject(
         tuple(f"app/views/explorer/inspector/{name}.py" for name in INSPECTOR_RULES),
-        tuple(f"tests/app/inspector/test_{name}.py" for name in ("*limits", "networks_and_rules", "ethereum", "forms")),
+        tuple(
+            f"tests/app/views/explorer/inspector/test_{name}.py"
+            for name in ("*limits", "networks_and_rules", "ethereum", "forms")
+        ),
     ),
-    "locks": Subject(("app/views/explorer/inspector/script_paths.py",), ("tests/app/inspector/test_script_paths.py",)),
+    "locks": Subject(
+        ("app/views/explorer/inspector/script_paths.py",), ("tests/app/views/explorer/inspector/test_script_paths.py",)
+    ),
 }
 NEAR_MISSES = re.compile(
     r"core/(ReplaceComparisonOperator_(Lt_LtE|LtE_Lt|Gt_GtE|GtE_Gt|Eq_NotEq|NotEq_Eq|Is_IsNot|IsNot_Is)"

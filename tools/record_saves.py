@@ -4,7 +4,7 @@
 
 Every run in saves/ is also a golden test (tests/test_shipped_saves.py). Runs of earlier rules versions are kept, to
 show that old runs still verify. Only their texts are updated. Runs of the current version are recorded again, as
-its rules can change until release. tests/app/lab/test_recorded_captions.py checks every caption against its run.
+its rules can change until release. tests/app/timeline/test_recorded_captions.py checks every caption against its run.
 To add a run, add an entry to RUNS.
 """
 

@@ -31,7 +31,7 @@ from chain.simulation import commands
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, SECOND, Address, Hash, TimeUs
 
-GOLDEN_FOLDER = Path(__file__).parent / "golden"
+GOLDEN_FOLDER = Path(__file__).parent / "terminal" / "golden"
 sys.path.insert(0, str(Path(__file__).parent))  # lets these tests import the modules beside them
 
 

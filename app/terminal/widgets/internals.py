@@ -1,7 +1,7 @@
 """The only module that uses private names of Textual and Rich, or changes how they behave.
 
-Any release of these libraries may change such names. ``tests/app/widgets/test_internals.py`` fails when one does, and
-when another module uses one. Prefer the public API, and add something here only if there is none.
+Any release of these libraries may change such names. ``tests/app/terminal/widgets/test_internals.py`` fails when one
+does, and when another module uses one. Prefer the public API, and add something here only if there is none.
 """
 
 import asyncio

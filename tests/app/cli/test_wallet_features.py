@@ -17,7 +17,7 @@ from chain.ledger.transaction import Transaction
 from chain.units import Address
 from chain.wallet.derivation import derive_key
 from chain.wallet.mnemonic import check_phrase, to_seed
-from tests.app.wallet.published_labels import PUBLISHED_LABELS
+from tests.app.views.wallet.published_labels import PUBLISHED_LABELS
 
 Chainroom = Callable[..., Result]
 CheckFailure = Callable[..., None]

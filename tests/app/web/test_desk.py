@@ -10,7 +10,7 @@ from app.course.catalogue import adopt_text, get_own, read_units
 from app.course.homework.assignment import Assignment
 from app.web.desk import Choices, Desk
 from chain.replay import record
-from tests.app.homework.homework_files import pack, play_homework, run_grade, write_save
+from tests.app.course.homework.homework_files import pack, play_homework, run_grade, write_save
 from tests.web_lessons import LESSON
 
 CLASS = b"Name,Grade,Maximum grade\nAna,,20\nBen,,20\n"

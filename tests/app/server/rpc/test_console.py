@@ -18,8 +18,8 @@ from app.server.rpc.console import Console
 from app.views.contracts.captured_call import CapturedCall
 from app.views.contracts.project import BuiltProject
 from chain.scenario import build
-from tests.app.contracts.built_projects import CREATION, REVERT_LINE, build_with_foundry, encode_call, write
 from tests.app.server.rpc.conftest import meet
+from tests.app.views.contracts.built_projects import CREATION, REVERT_LINE, build_with_foundry, encode_call, write
 
 Call = Callable[..., Awaitable[Any]]
 ADA = "0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266"

@@ -1,0 +1,86 @@
+"""The debugger names the variables of every kind of scope, also from an artifact that a run has carried."""
+
+import json
+from pathlib import Path
+
+import pytest
+
+from app.run.address_holders import Holders
+from app.run.contracts.calls import build_create, trace_unsent
+from app.run.contracts.contracts import ContractLibrary
+from app.run.signing import open_state
+from app.run.starting import build_session
+from app.views.contracts.console_log import list_logs, read_log
+from app.views.contracts.debugger_variables import build_variable_table
+from chain.contracts.artifact import read_artifact
+from chain.contracts.evm.host import MemoryHost
+from chain.contracts.evm.message import Message
+from chain.contracts.evm.transaction import execute_message
+from tests.app.views.contracts.solidity.building import build
+
+pytestmark = pytest.mark.usefixtures("solidity")
+SOURCE = (Path(__file__).parents[4] / "contracts/material/Scopes.sol").read_text(encoding="utf-8")
+SENDER = b"\x11" * 20
+
+
+class Deployment:
+    def __init__(self, document):
+        simulation = build_session("quiet", 1, None).simulation
+        self.artifact = read_artifact(json.dumps(document).encode())
+        self.holders = Holders(simulation.world)
+        self.library = ContractLibrary({"Scopes": self.artifact})
+        self.context = open_state(simulation, 0, 0)[1]
+        self.host = MemoryHost()
+        message = Message(SENDER, None, 5_000_000, data=build_create(self.artifact, [3]).code)
+        self.creation = trace_unsent(MemoryHost(), self.context, message, self.library)
+        self.address = execute_message(self.host, self.context, message).created
+
+    def debug(self, name, *arguments):
+        data = self.artifact.abi.get_function(name).encode_call(arguments)
+        return trace_unsent(self.host, self.context, Message(SENDER, self.address, 5_000_000, data=data), self.library)
+
+    def read(self, debugger):
+        *rows, sender, value = build_variable_table(debugger, self.holders).items
+        assert (sender.value, value.value) == (self.holders.describe(SENDER), "0")
+        return " ".join(f"{row.name.strip()}={row.value}" for row in rows)
+
+    def iter_arrivals(self, debugger, line):
+        debugger.go(0)
+        while True:
+            before = debugger.index
+            debugger.move_to_line(line)
+            if debugger.index <= before:
+                return
+            yield self.read(debugger)
+
+
+async def test_shows_what_the_comments_in_the_source_expect(tmp_path):
+    deployment = Deployment((await build(tmp_path, SOURCE)).offered[0].to_json())
+    run = deployment.debug("run", "né", [-1, 2])
+    lines = enumerate(SOURCE.splitlines(), 1)
+    expected = {number: line.split("// sees ")[1].split(" | ") for number, line in lines if "// sees " in line}
+    assert len(expected) == 10
+    assert expected == {
+        line: [*deployment.iter_arrivals(deployment.creation, line), *deployment.iter_arrivals(run, line)]
+        for line in expected
+    }
+    assert [read_log(call.data) for call in list_logs(run.trace)] == ["12.5% of 0xff", "signed -1"]
+
+    add = deployment.debug("add", 4)
+    add.begin()
+    assert deployment.read(add) == "a=4"
+    add.move_end(1)
+    assert deployment.read(add) == "a=4 sum=5"
+
+    damaged = Deployment(deployment.artifact.to_json() | {"scopes": {"0": [{"variables": 1}]}})
+    assert damaged.read(damaged.debug("add", 4)) == "a=4"
+
+
+async def test_shows_only_the_arguments_of_a_call_into_optimized_code(tmp_path):
+    built = await build(tmp_path, SOURCE, gas_limit=900_000)
+    assert "Optimized, because the code was too large" in built.notes[0]
+    deployment = Deployment(built.offered[0].to_json())
+    add = deployment.debug("add", 4)
+    add.move_end(1)
+    assert build_variable_table(add, deployment.holders).title == "Call arguments"
+    assert deployment.read(add) == "a=4"

@@ -1,0 +1,273 @@
+"""A user's own contract, from pasting its source to the debugger. Each step is checked on the chain."""
+
+import json
+from pathlib import Path
+
+from textual import events
+from textual.widgets import Button, Input, OptionList
+
+from app.base.entities import Entity
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from app.base.storage.paths import get_wallet_file
+from app.cli.sources import read_scenario
+from app.run.address_holders import Holders
+from app.run.contracts.calls import build_call, describe_call
+from app.run.contracts.contracts import ContractLibrary, list_deployed
+from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.views.contracts.contracts import ContractsView
+from app.terminal.views.contracts.debugger import DebuggerScreen
+from app.terminal.views.contracts.desk import ContractDesk
+from app.terminal.views.contracts.editor import ArtifactDialog
+from app.terminal.views.explorer.entity import EntityPage
+from app.terminal.wallet_dialogs.dialogs import ReviewDialog
+from app.terminal.widgets.virtual_table import VirtualTable
+from chain.scenario import build
+from chain.simulation.commands import RequestCoins
+from chain.units import COIN, SECOND, TimeUs
+from chain.wallet.secret import Secret
+
+VIEWS = ("contracts",)
+LEDGER = json.loads((Path(__file__).parents[4] / "contracts" / "material" / "Ledger.json").read_text())
+TWO = {"contracts": {"Ledger.sol": {"Ledger": LEDGER, "Twin": LEDGER}}}
+
+
+class Person:
+    """A user on the contracts screen."""
+
+    def __init__(self, app, pilot):
+        self.app = app
+        self.pilot = pilot
+
+    @property
+    def view(self):
+        return self.app.home.query_one(ContractsView)
+
+    @property
+    def desk(self):
+        return self.app.home.query_one(ContractDesk)
+
+    async def settle(self):
+        for _ in range(4):
+            self.app.show()
+        await self.pilot.pause()
+
+    async def make_wallet(self, coins):
+        account = Keystore(get_wallet_file(), cost=CHEAPEST).create(
+            Secret("abandon " * 11 + "about"), Secret("violet tractor 81"), label="Maya"
+        )
+        wallets = self.app.wallets
+        wallets.reload()
+        wallets.unlock(Secret("violet tractor 81"))
+        self.app.submit(RequestCoins(0, account.address, coins))
+        self.app.play(60)
+        await self.pilot.pause()
+
+    async def paste_artifact(self, document, choose):
+        await self.pilot.press("L")
+        await self.app.wait_until(lambda: isinstance(self.app.screen, ArtifactDialog))
+        self.app.screen.query_one(Input).post_message(events.Paste(json.dumps(document, indent=2)))
+        dialog = self.app.screen
+        await self.app.wait_until(
+            lambda: isinstance(self.app.screen, ChoiceDialog) and self.app.screen.query(OptionList)
+        )
+        assert dialog.query_one(Input).value == ""  # it never went through the field
+        self.app.screen.query_one(OptionList).highlighted = choose
+        await self.pilot.press("enter")
+        await self.app.wait_until(lambda: self.app.screen is self.app.home and bool(self.view.library.own))
+        await self.settle()
+
+    async def choose(self, name):
+        """Select a function; an empty name is the constructor."""
+        options = self.desk.query_one(OptionList)
+        options.highlighted = next(
+            index for index, function in enumerate(self.desk.functions) if name in (function.name, function.signature)
+        )
+        await self.app.wait_until(lambda: self.desk._chosen is self.desk.functions[options.highlighted])
+        await self.pilot.pause()
+
+    async def press(self, button, *texts):
+        """Fill in the form, press one of its buttons, and return the answer."""
+        fields = list(self.desk.query("#form-args Input").results(Input))
+        for field, text in zip(fields, texts, strict=True):
+            field.value = text
+        self.desk.answer("")
+        self.desk.query_one(f"#form-{button}", Button).press()
+        await self.app.wait_until(lambda: self.read() or isinstance(self.app.screen, ReviewDialog))
+        return self.read()
+
+    async def send(self, *texts):
+        """Fill in the form, review, sign, and wait for a block."""
+        await self.press("send", *texts)
+        await self.app.wait_until(lambda: isinstance(self.app.screen, ReviewDialog))
+        await self.pilot.pause()
+        review = self.app.get_text()
+        await self.pilot.press("enter")
+        await self.app.wait_until(lambda: self.app.screen is self.app.home and "Sent" in self.read())
+        self.app.play(120)
+        await self.settle()
+        return review
+
+    def read(self):
+        return str(self.desk.query_one("#form-answer").content)
+
+    async def inspect_step(self, panel):
+        """Show a panel of the selected contract, and return its table."""
+        self.view.show_panel(panel)
+        await self.settle()
+        table = self.view.query_one(f"#panel-{panel}", VirtualTable)
+        return [" | ".join(cell.text for cell in table.get_row(row)) for row in range(table.count)]
+
+
+async def test_a_pasted_contract_is_deployed_called_and_debugged(start_still):
+    """Paste, select, deploy, try, call, sign, mine; then check storage, events, the explorer and the debugger."""
+    async with start_still(scenario="token-launch", seconds=30) as (app, pilot):
+        person = Person(app, pilot)
+        await person.make_wallet(100 * COIN)
+        await pilot.press("5")
+        await person.settle()
+
+        await person.paste_artifact(TWO, choose=0)
+        assert "Ledger (not deployed)" in app.get_text()
+        person.view.show_panel("use")
+        await person.choose("")
+        answer = await person.press("try", "[/x] book", "3")
+        assert "It would succeed" in answer
+        assert "fee about 0." in answer
+        assert "ETH × today's gas price in gwei" in answer
+        await person.send("[/x] book", "3")
+        deployed = person.view.query_one("#contracts-deployed", VirtualTable)
+        deployed.choose(deployed.count - 1)
+        await person.settle()
+        contract = person.view.get_deployed()
+        assert contract.artifact.name == "Ledger"  # although the creator's address is part of the code
+        assert any(row.startswith('title | short text | "[/x] book"') for row in await person.inspect_step("storage"))
+        assert not any("balances[" in row for row in await person.inspect_step("storage"))
+
+        person.view.show_panel("use")
+        await person.settle()
+        await person.choose("put")
+        review = await person.send("5", "2.5")
+        assert all(phrase in " ".join(review.split()) for phrase in ("contract Ledger", "calls put", "2.5 CR"))
+        rows = await person.inspect_step("storage")
+        assert "balances[Maya] | uint256 | 2 500 000 000" in rows
+        assert "entries[Maya][5].owner | address | Maya" in rows
+        assert "list[0] | uint256 | 2 500 000 000" in rows
+        assert "three[1] | address | Maya" in rows
+        assert any("Put | owner Maya, amount 2 500 000 000" in row for row in await person.inspect_step("events"))
+        assert "put(5)" in (await person.inspect_step("calls"))[0]
+        person.view.show_panel("use")
+        await person.choose("balances")
+        assert (await person.press("ask", "Maya")).startswith("2 500 000 000")
+
+        call = person.view.get_deployed().interactions[-1]
+        app.open_entity(Entity("address", contract.address))
+        await app.wait_until(lambda: isinstance(app.screen, EntityPage) and app.screen._page is not None)
+        assert "Callers 1" in [table.title for table in app.screen._page.tables]
+        assert [table.count for table in app.screen._page.tables if table.title.startswith("Events")] == [1]
+        app.screen.go_to(Entity("transaction", call.signed.id))
+        await pilot.pause()
+        facts = {field.key: field.value for field in app.screen._page.fields}
+        assert facts["call"] == "put(5)"
+        assert "failed" not in facts
+        events = next(table for table in app.screen._page.tables if table.title.startswith("Events"))
+        assert [cell.text for cell in events.get_row(0)][1:] == ["Put", "owner Maya, amount 2 500 000 000"]
+        await pilot.press("d")
+        await app.wait_until(lambda: isinstance(app.screen, DebuggerScreen))
+        await app.wait_until(lambda: "in block #" in app.get_text() and "succeeded" in app.get_text())
+        writes = app.screen.query_one("#debugger-writes", VirtualTable)
+        names = [writes.get_row(row)[1].text for row in range(writes.count)]
+        assert names[0].startswith("balances[Maya] · ")
+        assert any(name.startswith('byName["gold"] · ') for name in names)
+
+
+async def test_a_failing_call_shows_its_reason_and_advice_before_sending(start_still):
+    """A custom error, a panic, an overflow, too little money for the amount or the fee, and a call in the past."""
+    async with start_still(scenario="token-launch", seconds=30) as (app, pilot):
+        person = Person(app, pilot)
+        await pilot.press("5")
+        await person.settle()
+        await person.paste_artifact(TWO, choose=0)
+        person.view.show_panel("use")
+        await person.choose("")
+        assert "press 3, then f" in await person.press("try", "book", "3")
+        await person.make_wallet(3 * COIN)
+        await person.settle()
+        await person.choose("")
+        assert "small_, value of type uint128" in await person.press("try", "book", "many")
+        await person.send("book", "3")
+        deployed = person.view.query_one("#contracts-deployed", VirtualTable)
+        deployed.choose(deployed.count - 1)
+        await person.settle()
+
+        await person.choose("take")
+        answer = await person.press("send", "7")
+        assert "Not sent, because it would fail: Poor(" in answer
+        assert "What to do: " in answer
+        assert app.screen is app.home  # and no signature was requested
+        person.desk.query_one("#form-debug", Button).press()  # it can be stepped through all the same
+        await app.wait_until(lambda: "this call, which was not sent · " in app.get_text())
+        await pilot.press("escape")
+        await person.choose("less(uint256,uint256)")
+        assert "arithmetic overflow or underflow" in await person.press("try", "1", "2")
+        await person.choose("half")
+        assert "assertion failed" in await person.press("ask", "3")
+        await person.choose("put")
+        answer = await person.press("try", "1", "50")
+        assert "you are sending 50 CR" in answer
+        assert "press 3, then f" in answer
+        has = app.run_shown.simulation.world.ledger.state(
+            app.run_shown.simulation.world.get_canonical().hash
+        ).get_account(app.wallets.account.address)
+        answer = await person.press("try", "1", f"{has.balance / COIN:.9f}")
+        assert "It would succeed" in answer
+        assert "It cannot be sent" in answer  # leaves nothing for the fee
+        assert "press 3, then f" in answer
+        app.run_shown.seek(app.run_shown.now_us - 1_000_000)
+        await person.settle()
+        assert "You are looking at the past" in await person.press("try", "1", "1")
+
+
+async def test_reports_an_invalid_contract_file_and_allows_a_retry(start_still, tmp_path):
+    (tmp_path / "abi.json").write_text(json.dumps(LEDGER["abi"]))
+    nameless = {"abi": LEDGER["abi"], "bytecode": LEDGER["evm"]["bytecode"]["object"]}
+    (tmp_path / "My-Book (2).JSON.txt").write_text(json.dumps(nameless))
+    async with start_still(scenario="token-launch", seconds=0) as (app, pilot):
+        person = Person(app, pilot)
+        await pilot.press("5", "L")
+        await app.wait_until(lambda: isinstance(app.screen, ArtifactDialog))
+        field = app.screen.query_one(Input)
+        for text, problem in (
+            (str(tmp_path / "no.json"), "no.json: there"),
+            (str(tmp_path), "cannot be read"),
+            ("a\0b", "embedded null byte"),
+            (str(tmp_path / "abi.json"), "an ABI alone is not enough"),
+        ):
+            field.value = text
+            await pilot.press("enter")
+            await pilot.pause()
+            assert problem in app.get_text()
+        field.value = str(tmp_path / "My-Book (2).JSON.txt")
+        await pilot.press("enter")
+        await app.wait_until(lambda: app.screen is app.home and bool(person.view.library.own))
+        assert list(person.view.library.own) == ["MyBook2"]
+        await pilot.press("L")
+        await app.wait_until(lambda: isinstance(app.screen, ArtifactDialog))
+        app.screen.query_one(Input).post_message(events.Paste(json.dumps(TWO)))
+        await app.wait_until(lambda: isinstance(app.screen, ChoiceDialog))
+        await pilot.press("escape")  # return to the field
+        assert isinstance(app.screen, ArtifactDialog)
+        await pilot.press("escape")
+        assert app.screen is app.home
+
+
+def test_an_amount_without_a_unit_is_reviewed_in_coins():
+    """Someone who types 5 into a vault's form sends 5 units, not 5 coins."""
+    simulation = build(read_scenario("vault"))
+    simulation.run_until(TimeUs(60 * SECOND))
+    world = simulation.world
+    library = ContractLibrary()
+    vault, *_ = list_deployed(world, world.now_us, library, Holders(world))
+    call = build_call(vault.address, vault.abi.get_function("propose"), (bytes(20), 5, b""))
+    rows = {row.label: row.text for row in describe_call(call, world, world.now_us, library, Holders(world))}
+    assert rows["  amount"] == "0.000000005 CR, if it means coins (5 units)"

@@ -1,0 +1,144 @@
+"""The mempool screen: projected blocks, the effect of fees, differences between nodes, and past moments."""
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from app.run.address_holders import Holders
+from app.run.index import get_index
+from app.views.mempool.fee_statistics import build_fee_history, build_histogram, quote
+from app.views.mempool.mempool import Mempool, build_fields, find_oldest, get_arrival_us, get_mempool
+from app.views.mempool.next_blocks import build_block_bars, build_waiting_table, get_band, project_blocks
+from app.views.mempool.nodes import compare_nodes
+from chain.crypto.signatures import get_public_key
+from chain.ledger.actions import Transfer
+from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
+from chain.ledger.signing import sign_transaction
+from chain.ledger.transaction import SignedTransaction, Transaction
+from chain.node.mempool import NodeMempool
+from chain.scenario import build, load_scenario
+from chain.simulation.simulation import Simulation
+from chain.units import COIN, MINUTE, Address, NodeId, TimeUs
+from tests.app.payer import PAYEE, Payer
+
+
+def sign(person: int, nonce: int, tip: int, cap: int = 10_000) -> SignedTransaction:
+    """A simulated payment that needs the gas of a transfer."""
+    seed = bytes([person]) * 32
+    action = Transfer(Address(bytes(20)), 1)
+    return sign_transaction(Transaction(1, get_public_key(seed), nonce, 21_000, cap, tip, action), seed)
+
+
+def build_mempool(story: Any, *pending: SignedTransaction, gas_limit: int = 42_000) -> Mempool:
+    """A mempool with a base fee of 100 and room for two payments per block."""
+    head = story.simulation.world.tree.records[0]
+    return Mempool(NodeId(0), TimeUs(0), head, 100, LedgerParameters(gas_limit=gas_limit), NodeMempool(pending, (), ()))
+
+
+@pytest.fixture(scope="module")
+def classroom() -> Simulation:
+    """Ten minutes with simulated payments."""
+    path = Path(__file__).parents[4] / "chain" / "scenarios" / "classroom.toml"
+    simulation = build(load_scenario(path.read_text(encoding="utf-8"), "classroom"), 3)
+    simulation.run_until(TimeUs(10 * MINUTE))
+    return simulation
+
+
+def test_blocks_are_filled_in_mempool_order(story: Any) -> None:
+    waiting = [sign(1, 0, 300), sign(2, 0, 200), sign(3, 0, 60), sign(4, 0, 20), sign(5, 0, 5)]
+    blocks = project_blocks(build_mempool(story, *waiting))
+    assert [list(block.tips) for block in blocks] == [[300, 200], [60, 20], [5]]
+    assert [block.height for block in blocks] == [1, 2, 3]
+    assert [block.base_fee for block in blocks] == [100, 112, 126], "full blocks raise the base fee by an eighth"
+    assert blocks[0].gas_by_band == (0, 0, 0, 21_000, 21_000)
+    bars = build_block_bars(blocks)
+    assert bars[0].label == "next #1"
+    assert sum(bars[0].parts) == pytest.approx(1.0)
+    assert bars[2].note == "1 tx · 50 %"
+
+
+def test_a_transaction_that_cannot_pay_the_base_fee_holds_up_its_sender_only(story: Any) -> None:
+    waiting = [sign(1, 0, 50, cap=99), sign(1, 1, 50), sign(2, 0, 40)]
+    first = project_blocks(build_mempool(story, *waiting))[0]
+    assert [signed.sender for signed in first.transactions] == [waiting[2].sender]
+
+
+def test_a_queued_transaction_shows_why_its_predecessor_waits() -> None:
+    payer = Payer("tendermint")
+    for coins in (70, 70, 1):
+        last = payer.send(Transfer(PAYEE, coins * COIN))
+    mempool = get_mempool(payer.world, NodeId(0), payer.simulation.now_us)
+    table = build_waiting_table(payer.world, Holders(payer.world), mempool, ())
+    why = table.explain(next(entry for entry in table.items if entry.signed.id == last))
+    assert why.text.startswith("Its nonce 2 waits for nonce 1, which is held up. It may cost 70.0")
+
+
+def test_a_quote_counts_the_transactions_ahead(story: Any) -> None:
+    mempool = build_mempool(story, sign(1, 0, 300), sign(2, 0, 200), sign(3, 0, 60), sign(4, 0, 20))
+    low, high = quote(mempool, 10, 1_000), quote(mempool, 250, 1_000)
+    assert (low.ahead, low.blocks, low.wait_us) == (4, 3, 3_000)
+    assert (high.ahead, high.blocks, high.fee) == (1, 1, 21_000 * 350)
+
+
+@pytest.mark.parametrize(("tip", "band"), [(0, 0), (29, 0), (30, 1), (80, 2), (150, 3), (300, 4), (10**6, 4)])
+def test_assigns_tips_to_fee_bands(tip: int, band: int) -> None:
+    assert get_band(tip, NINE_DECIMALS) == band
+
+
+def test_the_histogram_counts_every_pending_transaction_once(story: Any) -> None:
+    bars = build_histogram(build_mempool(story, sign(1, 0, 300), sign(2, 0, 200), sign(3, 0, 60), sign(4, 0, 0)))
+    counts = {bar.label: bar.parts[0] for bar in bars if bar.parts[0]}
+    assert counts == {"<10": 1, "50": 1, "200": 2}
+
+
+def test_mempools_diverge_in_a_partition_and_converge_after_it(story: Any) -> None:
+    world = story.simulation.world
+    apart = compare_nodes(world, NodeId(0), story.moments["asked"])
+    assert [difference.waiting for difference in apart] == [0, 0, 0, 1, 1, 1]
+    assert [(difference.missing, difference.extra) for difference in apart] == [(0, 0)] * 3 + [(0, 1)] * 3
+    seen_from_the_other_side = compare_nodes(world, NodeId(4), story.moments["asked"])
+    assert [(difference.missing, difference.extra) for difference in seen_from_the_other_side] == [(1, 0)] * 3 + [
+        (0, 0)
+    ] * 3
+    healed = compare_nodes(world, NodeId(0), story.moments["healed"])
+    assert [difference.waiting for difference in healed] == [1] * 6, (
+        "the stale block's transaction waits again, everywhere"
+    )
+    assert all(difference.waiting == 0 for difference in compare_nodes(world, NodeId(0), story.moments["included"]))
+
+
+def test_counts_match_each_node_s_mempool(classroom: Simulation) -> None:
+    world = classroom.world
+    for at_us in (TimeUs(3 * MINUTE), TimeUs(7 * MINUTE), world.now_us):
+        for difference in compare_nodes(world, NodeId(2), at_us):
+            view = get_mempool(world, difference.node, at_us).view
+            assert difference.waiting == len(view.pending) + len(view.queued) + len(view.refused)
+
+
+def test_a_past_mempool_is_unchanged_by_later_events(classroom: Simulation) -> None:
+    at_us = TimeUs(4 * MINUTE)
+    path = Path(__file__).parents[4] / "chain" / "scenarios" / "classroom.toml"
+    then = build(load_scenario(path.read_text(encoding="utf-8"), "classroom"), 3)
+    then.run_until(at_us)
+    for node in (NodeId(0), NodeId(5)):
+        assert get_mempool(classroom.world, node, at_us).view == get_mempool(then.world, node, at_us).view
+
+
+def test_the_oldest_transaction_is_the_first_to_arrive(classroom: Simulation) -> None:
+    world = classroom.world
+    mempool = get_mempool(world, NodeId(1), TimeUs(5 * MINUTE))
+    oldest = find_oldest(world, mempool)
+    assert oldest is not None
+    arrivals = [get_arrival_us(world, signed.id, NodeId(1)) for signed in mempool.view.pending]
+    assert oldest[1] == mempool.at_us - min(arrivals)
+    fields = {field.key: field for field in build_fields(world, get_index(world), mempool)}
+    assert fields["oldest"].entity.key == oldest[0].id
+
+
+def test_base_fee_history_ends_at_the_head(classroom: Simulation) -> None:
+    world = classroom.world
+    head = world.tree.get_best(world.now_us)
+    points = build_fee_history(get_index(world), get_mempool(world, NodeId(0), world.now_us), 10).points
+    assert points[-1] == (head.height, head.block.header.base_fee_per_gas)
+    assert [x for x, _ in points] == list(range(head.height - 9, head.height + 1))
