@@ -35,6 +35,7 @@ from app.run.contracts.contracts import ContractLibrary, get_library
 from chain.consensus import mining
 from chain.consensus.registry import PROTOCOLS
 from chain.crypto import signatures
+from tests import watchdog
 
 if TYPE_CHECKING:
     from playwright.async_api import Page
@@ -122,6 +123,20 @@ def pytest_make_collect_report() -> Generator[None, pytest.CollectReport, pytest
     report = yield
     fail_unexpected_skip(report)
     return report
+
+
+STDERR = pytest.StashKey[int]()
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Keep a way to the terminal that pytest doesn't capture."""
+    config.stash[STDERR] = os.dup(sys.__stderr__.fileno())
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
+    with watchdog.watch(item.nodeid, item.config.stash[STDERR]):
+        return (yield)
 
 
 def pytest_collection_finish() -> None:
