@@ -130,7 +130,7 @@ class StillApp(ChainroomApp):
 
     def play_replay(self, elapsed_s: float) -> None:
         """Let real time pass in a replay, at its own pace."""
-        self.run_shown.tick(self._direct_replay(self.run_shown, elapsed_s))
+        self.run_shown.tick(self.clock.pace_replay(self.run_shown, elapsed_s))
         self.follow_run()
         self.show()
 
@@ -226,7 +226,7 @@ async def record() -> Film:
     """Take the tour, from the first payment to the end of its replay."""
     app = StillApp(scenario="sandbox", seed=SEED)
     async with app.run_test(size=TERMINAL) as pilot:
-        while app.input_queue.is_starting:
+        while app.life_cycle.is_starting:
             await asyncio.sleep(0.01)
         session = app.run_shown
         session.clock = lambda: 0.0  # no tick is cut short on a slow machine

@@ -160,13 +160,13 @@ async def take(shot: Shot) -> str:
     from chain.units import TimeUs
 
     class StillApp(ChainroomApp):
-        def _tick(self) -> None:
+        def start_clock(self) -> None:
             """Keep the clock stopped."""
 
     moment_us = find_moment(shot)
     app = StillApp(scenario=read_scenario(shot), seed=shot.seed)
     async with app.run_test(size=shot.size) as pilot:
-        while app.input_queue.is_starting:
+        while app.life_cycle.is_starting:
             await asyncio.sleep(0.01)
         app.apply_theme(shot.theme, is_kept=False)
         assert app.session is not None

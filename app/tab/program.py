@@ -27,7 +27,7 @@ from app.run.sharing import is_line, is_reproduced, write_line
 from app.tab.bridge import open_saves, send, send_file
 from app.tab.merge import POSITION_FILE
 from app.terminal.application import ChainroomApp
-from app.terminal.run_app import PAY
+from app.terminal.entry import PAY
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.timeline.bookmarks import name_open_page
 from app.terminal.views.wallet.wallet import WalletView
@@ -165,7 +165,7 @@ async def report_state(start: ProgramStart, opening: Opening) -> None:
         session = app.run_shown
         if commands != len(session.simulation.log):
             commands = len(session.simulation.log)
-            await app.autosave.write_changes()
+            await app.write_journal()
         if position != name_open_page(app):
             position = name_open_page(app)
             write_whole(get_home() / POSITION_FILE, position.encode())

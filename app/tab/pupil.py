@@ -90,11 +90,11 @@ class Pupil(Joined):
         kept = get_home() / f"class-{self._entry['name'].encode().hex()[:200]}"  # students may share a browser
         token = kept.read_text("utf-8") if kept.exists() else ""
         if (await ask("class/me", token))[0] != 200:
-            self.input_queue.is_starting = False  # the wallet's dialogs need keys
+            self.life_cycle.is_starting = False  # the wallet's dialogs need keys
             token = await self._join()
             write_whole(kept, token.encode())
         if token:
-            self.input_queue.is_starting = True  # until every view exists
+            self.life_cycle.is_starting = True  # until every view exists
             self.own_node = int(token.split(".")[1].partition("-")[0])
             self._listening = asyncio.create_task(self._tab_connection.run(token))
             while not self._tab_connection.lines:

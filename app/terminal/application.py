@@ -1,19 +1,17 @@
-"""The interactive program: startup and shutdown, pages and dialogs, and the command palette.
+"""The interactive program, put together from its members: startup and shutdown, and the actions that work everywhere.
 
 The first paint needs no engine: a skeleton is drawn, then the engine is imported and the run built in the background.
-``shell/program.py`` handles settings and saved runs, ``wallet_dialogs/program.py`` the wallet, ``run_app.py`` the run,
-and ``switching_app.py`` its exchange for another.
+The clock, the switcher and the autosave need the engine, so they are made on first use, when there is a run.
 """
 
 import asyncio
-import gc
 import os
 import re
 import time
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from rich.text import Text
 from textual import events
@@ -26,44 +24,53 @@ from textual.screen import Screen
 from app.base.background import IS_POSSIBLE, run_beside
 from app.base.commands import COMMANDS, EVERYWHERE, GLOBAL, format_key, get_command, get_key, iter_commands, name_key
 from app.base.entities import Entity
-from app.base.models import Explanation
+from app.base.models import Explanation, WorkView
 from app.base.storage.errors import StorageError
+from app.terminal.delivery import Delivery
+from app.terminal.entry import show_entry
+from app.terminal.first_run import FirstRun
 from app.terminal.main_screen import MainScreen
 from app.terminal.obstacles import OBSTACLES, Situation
 from app.terminal.palette import Commands, Palette
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.clipboard import copy_text
+from app.terminal.shell.garbage_collection import calm_collector
 from app.terminal.shell.keys_in_force import find_key, list_available, list_nodes
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
 from app.terminal.shell.themes import DEFAULT_THEME
-from app.terminal.shell.waiting import Cancelled
-from app.terminal.switching_app import SwitchingApp
-from app.terminal.widgets.internals import list_bindings, mount_installed_screen
-from chain.errors import ChainroomError
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.internals import list_bindings
 from chain.units import TimeUs
 
 if TYPE_CHECKING:
+    from app.base.storage.accounts import WalletAccount
     from app.base.storage.saves import SaveDocument, Saves
     from app.run.address_holders import Holders
     from app.run.session import Session
+    from app.run.starting import Source
+    from app.terminal.autosave import Autosave
+    from app.terminal.clock import Clock
+    from app.terminal.course.attempt import Attempt
+    from app.terminal.shell.view import View
+    from app.terminal.switcher import Switcher
+    from app.terminal.timeline.guide import TourGuide
     from app.terminal.wallet_dialogs.program import ContractLookup
     from chain.scenario import Scenario
     from chain.simulation.simulation import Simulation
 
 W = TypeVar("W")
-P = TypeVar("P", bound=Screen[None])
 PROJECTOR: Final = "projector"
 """The theme of presenter mode."""
-OFFER_AFTER_S = 1.0
-"""Time after which a new run is offered instead of resuming the last one."""
+NOTE_EVERY_S: Final = 2.0
+"""Interval between journal lines, which is the most that a crash can lose."""
 REST_AFTER_S: Final = 0.3
 """Delay after the first view before the others are mounted. Keys wait for them."""
 PREPARE_AFTER_S: Final = 1.5
 """Delay after startup, and after the latest key, before the explorer's pages are mounted in the background."""
 
 
-class ChainroomApp(SwitchingApp):
+class ChainroomApp(WalletProgram):
     """The interface. ``scenario`` is a scenario, the name of a shipped one, or None for the default."""
 
     TITLE = "chainroom"
@@ -101,12 +108,41 @@ class ChainroomApp(SwitchingApp):
         super().__init__(saves, ascii_glyphs)
         self._own_theme = DEFAULT_THEME
         """Theme to restore after presenter mode."""
-        self._source: tuple[Any, ...] = (scenario, seed, document)
-        self._is_first_run_wanted = scenario is None and document is None
+        self._first_run = FirstRun(self, scenario, seed, document)
+        self.delivery = Delivery(self, self._draw_bars)
         self.first_page: tuple[Any, ...] = ()
         """The arguments of ``action_page`` for a dialog that opens above the first run."""
-        self._is_new_offered = self._is_new_wanted = False
-        """Whether the user can begin a new run instead of waiting for the last one, and has done so."""
+        self.tour: TourGuide | None = None
+        """None unless the tour has been on since the program started."""
+        self.input_queue.intercept = self._intercept
+
+    @property
+    def home(self) -> MainScreen:
+        """The screen at the bottom of the stack."""
+        screen = self.screen_stack[0]
+        assert isinstance(screen, MainScreen)
+        return screen
+
+    @cached_property
+    def autosave(self) -> "Autosave":
+        """What keeps the run on disk."""
+        from app.terminal.autosave import Autosave
+
+        return Autosave(self)
+
+    @cached_property
+    def clock(self) -> "Clock":
+        """What moves the run."""
+        from app.terminal.clock import Clock
+
+        return Clock(self, self.delivery, self.autosave)
+
+    @cached_property
+    def switcher(self) -> "Switcher":
+        """What exchanges the run for another."""
+        from app.terminal.switcher import Switcher
+
+        return Switcher(self, self.home, self.clock, self.autosave)
 
     # Starting and ending ----------------------------------------------------------------------------------------------
 
@@ -115,13 +151,14 @@ class ChainroomApp(SwitchingApp):
         return MainScreen()
 
     async def on_event(self, event: events.Event) -> None:
-        """Reset the wallet's auto-lock timer on user input."""
+        """Hand the user's input to the delivery. It also resets the timer that locks the wallet."""
+        if not isinstance(event, events.InputEvent | events.Paste) or event.is_forwarded:
+            await super().on_event(event)
+            return
         if self.session is not None and isinstance(event, events.Key | events.MouseDown | events.Paste):
             self.wallets.touch()
-        if self._is_new_offered and isinstance(event, events.Key) and event.key == get_command("run.new").key:
-            self._is_new_wanted = True
-            return
-        await super().on_event(event)
+        if not (isinstance(event, events.Key) and self._first_run.take_key(event.key)):
+            self.delivery.send_input(event)
 
     def on_load(self) -> None:
         """Choose the theme before any style is computed."""
@@ -130,23 +167,24 @@ class ChainroomApp(SwitchingApp):
     def on_mount(self) -> None:
         """Paint first, then start."""
         self.app_resume_signal.subscribe(self, lambda _: self.refresh(layout=True))
-        if IS_POSSIBLE and not (self._is_first_run_wanted or self.is_headless):
+        if IS_POSSIBLE and not (self._first_run.is_default or self.is_headless):
             self.delay_update(0.1)  # the engine has been imported, so a small network needs no skeleton before it
         self.call_after_refresh(lambda: self.run_worker(self._start()))
 
     async def _start(self) -> None:
         follow_signals(self, self._leave)
         session = await run_beside(self._build_session)
+        from app.run.index import get_index
         from app.run.journal import find_journal
 
-        await self.prepare_run(session.simulation)
+        await run_beside(get_index, session.simulation.world)
         self.session = session
         self.futures = [session]
         self.follow_run()
         await self.home.mount_views("network", session.first_view, *(["contracts"] if session.has_story else []))
         self.home.begin()
         self.arrange_lesson()
-        self.run_worker(self.enter())
+        self.run_worker(show_entry(self, self.home))
         if self.first_page:
             self.action_page(*self.first_page)
         else:
@@ -160,59 +198,35 @@ class ChainroomApp(SwitchingApp):
         await asyncio.sleep(REST_AFTER_S)
         await self.home.mount_views()
         self.read_themes()
-        self.input_queue.is_starting = False
+        self.life_cycle.is_starting = False
         self.set_timer(PREPARE_AFTER_S, self._prepare_pages)
 
     def _build_session(self) -> "Session":
-        """Build the requested run. By default, continue the last one."""
-        from app.run.journal import take_abandoned
-        from app.run.last_run import continue_run, keep_last, keep_run, report_percent
-        from app.run.starting import build_session
+        """Build the first run, in a thread."""
+        return self._first_run.build(self.home)
 
-        if not gc.isenabled():  # what has been imported is not garbage
-            gc.freeze()
-            gc.enable()
-        unsaved = [
-            journal
-            for journal in take_abandoned(self.saves.directory, partial(keep_run, self.saves))
-            if journal.problem
-        ]
-        for message in dict.fromkeys(journal.describe() for journal in unsaved):
-            self.call_from_thread(self.show_notice, message, "warning")
-        if self._is_first_run_wanted:
-            try:
-                session = continue_run(self.saves, partial(self._follow_resuming, time.monotonic()), unsaved)
-            except Cancelled:
-                self.call_from_thread(self.show_notice, keep_last(self.saves))
-            except ChainroomError as error:
-                self.call_from_thread(self.show_notice, f"The last run could not be continued: {error}", "warning")
-            else:
-                if session is not None:
-                    return session
-            finally:
-                self._is_new_offered = False
-        if isinstance(self._source[0], str):
-            self.call_from_thread(self.warn_of_memory, self._source[0])
-        scenario, seed, document = self._source
-        return build_session(scenario, seed, document, report_percent(self._follow_opening))
+    def start_clock(self) -> None:
+        """Start the clock and the journal."""
+        calm_collector(self)
+        self.clock.start()
+        self.set_interval(NOTE_EVERY_S, lambda: self.run_worker(self.write_journal()))
 
-    def _follow_opening(self, percent: int) -> None:
-        offer = f"\n\nPress {name_key('app.quit')} to quit."
-        self.call_from_thread(self.home.show_progress, "opening the run", percent, offer)
+    async def write_journal(self) -> None:
+        """Append the run's latest changes to its journal."""
+        await self.delivery.write(self.autosave.write_changes)
 
-    def _follow_resuming(self, began_s: float, percent: int) -> None:
-        """Show the progress, and offer a new run if resuming takes long. Raises Cancelled if the user wants one."""
-        if self._is_new_wanted:
-            raise Cancelled
-        offer = ""
-        if time.monotonic() - began_s >= OFFER_AFTER_S:
-            offer = f"\n\nPress {name_key('run.new')} to begin a new run instead. This one stays saved."
-        self._is_new_offered = bool(offer)  # before it is shown, because the answer may come at once
-        self.call_from_thread(self.home.show_progress, "resuming your last run", percent, offer)
+    def _prepare_pages(self) -> None:
+        """Mount the explorer's pages in a pause of the user."""
+        if time.perf_counter() - self.delivery.input_s < PREPARE_AFTER_S:
+            self.set_timer(PREPARE_AFTER_S, self._prepare_pages)
+            return
+        from app.terminal.kept_pages import prepare_pages
+
+        prepare_pages(self)
 
     def _offer_first_run(self) -> None:
         """Go on with the tour, or welcome new users, unless they opened a specific run or continue their last one."""
-        if not self._is_first_run_wanted:
+        if not self._first_run.is_default:
             return
         if self.settings["tour"] == "on":
             self.action_tour("follow_run")
@@ -253,11 +267,12 @@ class ChainroomApp(SwitchingApp):
     async def _quit(self, return_code: int) -> None:
         """Quit. If the run can't be saved, ask first, or print the error after a signal."""
         problem = ""
+        has_run = self.session is not None and self.clock.is_started
 
         async def leave() -> None:
             from multiprocessing import active_children
 
-            if self._clock is not None:
+            if has_run:
                 await self.autosave.end_journal()
             if return_code > 128 and not (self.is_headless or os.isatty(0)):
                 os._exit(return_code)  # the window is closed, and Textual would wait until it can write to it
@@ -268,61 +283,174 @@ class ChainroomApp(SwitchingApp):
             for child in active_children():  # experiments, whose next result Python would wait for
                 child.terminate()
 
-        if self._clock is not None:
-            self._clock.pause()
-            problem = await self.autosave.save_run()
-            if not return_code and self.autosave.ask_to_leave(problem, lambda: self.run_worker(leave())):
-                self._last_tick_s = time.perf_counter()
-                self._clock.resume()
-                return
-        await leave()
+        with self.life_cycle.closing():
+            if has_run:
+                problem = await self.autosave.save_run()
+            may_ask = has_run and not return_code
+            if not (may_ask and self.autosave.ask_to_leave(problem, lambda: self.run_worker(leave()))):
+                await leave()
+
+    async def on_unmount(self) -> None:
+        """Keep the last changes after a crash."""
+        if self.return_code == 1 and self.session is not None:
+            await self.autosave.rescue()
+
+    # The run ----------------------------------------------------------------------------------------------------------
+
+    def show(self) -> None:
+        """Update the top screen, or the one below a dialog. Changes neither the run nor files; see ``follow_run``."""
+        self.delivery.draw(has_bars=True)
+
+    def show_hints(self) -> None:
+        """Update only the key line."""
+        self.delivery.draw_hints()
+
+    def _draw_bars(self, screen: RunScreen, session: "Session") -> None:
+        from app.timeline.timeline import build_bars
+
+        lesson = reminder = None
+        if session.is_lesson or session.asked:
+            from app.terminal.course.column import build_column, build_reminder
+
+            lesson = build_column(self)
+            reminder = build_reminder(session)
+        bars = build_bars(session, is_presenting=self.is_presenting, is_taught=lesson is not None)
+        screen.show_invitation(None if self.tour is None else self.tour.build_invitation())
+        screen.show_bars(bars, lesson, reminder)
+
+    def follow_run(self) -> None:
+        """Process new events: node names, attacks on contracts, steps of a lesson.
+
+        The explorer's index is updated every frame, because indexing a long run at once takes seconds.
+        """
+        if self.session is None:
+            return
+        from app.run.index import get_index
+
+        get_index(self.session.simulation.world)
+        if self.session.has_applications:
+            from app.views.contracts.exploits import mark_attacks
+
+            mark_attacks(self.session)
+        if self.session.is_lesson:
+            from app.terminal.course.attempt import follow_lesson
+
+            follow_lesson(self)
+        if self.tour is not None:
+            self.tour.follow_run()
+
+    def find_work(self) -> WorkView | None:
+        """Return the work of a thread, or else the way to a moment that is still being computed."""
+        work = super().find_work()
+        if work is not None or self.session is None or self.session.awaited_us is None:
+            return work
+        return self.switcher.describe_computing(self.session.awaited_us)
+
+    def open_run(self, source: "Source") -> None:
+        """Open another run in place of this one."""
+        self.switcher.open_run(source)
+
+    async def branch(self) -> None:
+        """Start another future from the cursor."""
+        if self.session is not None:
+            await self.switcher.branch()
+
+    async def switch_future(self, session: "Session") -> None:
+        """Switch to another future and pause this one."""
+        await self.switcher.switch_future(session)
+
+    # Lessons and the tour ---------------------------------------------------------------------------------------------
+
+    @property
+    def lesson_account(self) -> "WalletAccount | None":
+        """The learner's account while they play a lesson on figures. It is in no wallet file."""
+        attempt = self.find_attempt()
+        return None if attempt is None else attempt.find_account()
+
+    @property
+    def is_lesson_complete(self) -> bool:
+        """Whether the run is a lesson that the learner has finished."""
+        attempt = self.find_attempt()
+        return attempt is not None and attempt.is_complete
+
+    def find_attempt(self) -> "Attempt | None":
+        """Return the lesson that is being taken. Without one, its modules aren't imported."""
+        if self.session is None or not self.session.is_lesson:
+            return None
+        from app.terminal.course.attempt import get_attempt
+
+        return get_attempt(self.session)
+
+    def describe_lesson(self) -> object:
+        """Return what a second screen needs to show the lesson's own screen; None if that isn't open."""
+        attempt = self.find_attempt()
+        return attempt.describe_position() if attempt is not None and self.is_in_lesson else None
+
+    def is_enter_for_lesson(self) -> bool:
+        """Return whether enter presses the button of a lesson's column."""
+        if (attempt := self.find_attempt()) is None:
+            return False
+        from app.terminal.course.column import takes_enter
+
+        return takes_enter(self, attempt)
+
+    def _intercept(self, key: str) -> bool:
+        """Offer a key to the tour and to a lesson before the screen gets it. Return whether it is used up."""
+        if key == "escape" and self.session is not None and self.switcher.can_stop_computing():
+            self.switcher.stop_computing()
+            return True
+        if self.tour is not None and self.tour.handle_key(key):
+            return True
+        if self.find_attempt() is None:
+            return False
+        from app.terminal.course.enter_key import handle_key
+
+        return handle_key(self, key)
+
+    def arrange_lesson(self) -> None:
+        """Open or close the screen that a lesson with figures has to itself. A link may name a view instead."""
+        attempt = self.find_attempt()
+        if attempt is not None and self.entry:
+            attempt.is_screen_due = False
+        elif self.is_in_lesson or (attempt is not None and attempt.is_on_figures):
+            from app.terminal.course.whole_screen import arrange
+
+            arrange(self, attempt)
+
+    def action_tour(self, what: str) -> None:
+        """Call ``begin``, ``follow_run``, ``take`` or ``leave`` of the tour's guide."""
+        from app.terminal.timeline.guide import TourGuide
+
+        if self.tour is None:
+            self.tour = TourGuide(self)
+        getattr(self.tour, what)()
 
     # Pages ------------------------------------------------------------------------------------------------------------
 
+    def get_view(self, name: str = "") -> "View | None":
+        """Return a numbered view; by default, the visible one."""
+        return self.home.get_view(name)
+
+    def action_go(self, name: str) -> None:
+        """Show a numbered view."""
+        self.last_refusal = None
+        while len(self.screen_stack) > 1:
+            self.pop_screen()
+        self.home.go(name)
+
+    def action_send(self) -> None:
+        """Go to the wallet's payment form."""
+        from app.terminal.views.wallet.wallet import WalletView
+
+        self.action_go("wallet")
+        for view in self.home.query(WalletView):  # none while the program starts
+            view.start_payment()
+
     def open_entity(self, entity: Entity) -> None:
         """Open an entity's page."""
-        if entity.kind == "node":
-            from app.terminal.views.network.node import NodePage
+        from app.terminal.kept_pages import open_entity
 
-            page = self._get_kept("node", NodePage, entity.key)
-            page.start(entity.key)
-            self.push_screen(page)
-        else:
-            self._open_page(entity)
-
-    def _open_page(self, entity: Entity) -> None:
-        """Show an entity on the top page, the preloaded page, or a new one."""
-        from app.terminal.views.explorer.entity import EntityPage
-
-        if isinstance(self.screen, EntityPage):
-            self.screen.go_to(entity)
-            return
-        page = self._get_kept("page", EntityPage, entity)
-        page.start(entity)
-        self.push_screen(page)
-
-    def _prepare_pages(self) -> None:
-        """Preload the explorer's pages in a pause of the user, since mounting is the slowest part of opening one."""
-        if time.perf_counter() - self._last_input_s < PREPARE_AFTER_S:
-            self.set_timer(PREPARE_AFTER_S, self._prepare_pages)
-            return
-        from app.terminal.views.explorer.entity import EntityPage
-        from app.terminal.views.explorer.search import SearchScreen
-        from app.terminal.views.network.node import NodePage
-
-        for page in (
-            self._get_kept("page", EntityPage, Entity("list", b"stale")),
-            self._get_kept("node", NodePage, 0),
-            self._get_kept("search", SearchScreen, ""),
-        ):
-            page.post_message(events.Resize(self.size, self.size))  # lays the page out before it is shown
-
-    def _get_kept(self, name: str, build: Callable[[W], P], what: W) -> P:
-        """Return the preloaded page, or a new one if that is already open."""
-        if not self.is_screen_installed(name):
-            self.install_screen(build(what), name)
-        page = mount_installed_screen(self, name)
-        return build(what) if page in self.screen_stack else cast("P", page)
+        open_entity(self, entity)
 
     def explain_entity(self, entity: Entity | None) -> Explanation | None:
         """Return an entity's explanation."""
@@ -362,12 +490,10 @@ class ChainroomApp(SwitchingApp):
 
     def action_find(self) -> None:
         """Open the search."""
-        from app.terminal.views.explorer.search import SearchScreen
+        from app.terminal.kept_pages import open_search
 
         if self.session is not None:
-            page = self._get_kept("search", SearchScreen, "")
-            page.start()
-            self.push_screen(page)
+            open_search(self)
 
     def action_menu(self, pointer: Offset | None = None, group: str = "") -> None:
         """Open the menu of the selected item, or one of its groups; near a click if there was one."""

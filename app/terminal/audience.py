@@ -157,6 +157,3 @@ class Audience(ChainroomApp):
     async def branch(self) -> None:
         """Branching isn't possible either."""
         self.show_notice("This terminal only watches. Use the other one to change the run.")
-
-    def _pay_due(self) -> None:
-        """Scheduled payments are up to the other program."""

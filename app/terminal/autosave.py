@@ -1,8 +1,8 @@
 """Saves the open run: its journal while it is open, then itself, and the futures that are left open beside it.
 
 The lock serializes journal lines, saves and changes of the run, so that no line is written after the journal has ended
-and no change is missing from a save. Once a run is saved, the application must open the next one at once, since later
-lines start another journal.
+and no change is missing from a save. A run that is saved to be left is closing meanwhile, since a later line would
+start another journal.
 """
 
 import asyncio
@@ -75,10 +75,9 @@ class Autosave:
 
     # The journal -----------------------------------------------------------------------------------------------------
 
-    async def write_changes(self) -> None:
-        """Append the run's latest changes to its journal."""
-        session = self._app.session
-        if session is None or not self.is_on or self._lock.locked() or not self._app.screen_stack:  # when it is ending
+    async def write_changes(self, session: Session) -> None:
+        """Append the run's latest changes to its journal, unless something else is being written."""
+        if not self.is_on or self._lock.locked():
             return
         async with self._lock:
             try:

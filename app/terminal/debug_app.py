@@ -45,7 +45,7 @@ class DebugApp(ChainroomApp):
         screen.call_title = self._captured.title
         await self.push_screen(screen)
         self.read_themes()
-        self.input_queue.is_starting = False
+        self.life_cycle.is_starting = False
         self.show()
 
     def _write_note(self) -> str:

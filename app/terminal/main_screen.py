@@ -118,7 +118,7 @@ class MainScreen(RunScreen):
     def show_body(self, session: "Session") -> None:
         """Update the visible view."""
         view = self.get_view()
-        if view is not None and view.is_built:
+        if view is not None and view.is_ready:
             view.show(session)
 
     def action_panel(self) -> None:

@@ -22,7 +22,6 @@ from app.base.formatting import name_node, shorten_hash, to_sentence
 from app.base.text import cut
 from app.run.address_holders import write_short_address
 from app.run.index import get_block
-from app.terminal.run_app import RunApp
 from app.terminal.shell.forms import Dialog, FormButton
 from app.terminal.shell.keys_in_force import Available, list_available, list_nodes
 from app.terminal.shell.menu import MenuEntry
@@ -30,6 +29,7 @@ from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.explorer.lists import LISTS, open_list
 from app.terminal.views.network.node import NodePage, list_switches
 from app.terminal.views.wallet import menu as wallet
+from app.terminal.wallet_dialogs.program import WalletProgram
 
 LENGTH: Final = 8
 """Entries before “All commands”."""
@@ -44,7 +44,7 @@ Entries = dict[str, MenuEntry]
 """By the id of the command."""
 
 
-def build_menu(app: RunApp) -> MenuEntry:
+def build_menu(app: WalletProgram) -> MenuEntry:
     """Return the menu of the top screen."""
     screen = app.screen
     if isinstance(screen, Dialog):
@@ -92,7 +92,7 @@ def _iter_buttons(dialog: Dialog) -> Iterator[MenuEntry]:
             yield MenuEntry(button.title, str(button.tooltip or ""), button.press, key=button.key)
 
 
-def _build_entry(app: RunApp, command: Available) -> MenuEntry:
+def _build_entry(app: WalletProgram, command: Available) -> MenuEntry:
     return MenuEntry(
         command.title,
         command.help,
@@ -133,7 +133,7 @@ def _choose_first(entries: Entries, own_ids: list[str]) -> list[str]:
     return [*own, *(command_id for command_id in MENU_MAIN if command_id in entries)][:LENGTH]
 
 
-def _build_page_entries(app: RunApp, entity: Entity, available: list[Available]) -> Entries:
+def _build_page_entries(app: WalletProgram, entity: Entity, available: list[Available]) -> Entries:
     """Return what the selected item's own page can do with it, unless that page is open."""
     scopes = {command.scope for command in available}
     titles = {command.title for command in available}
@@ -150,12 +150,12 @@ def _build_page_entries(app: RunApp, entity: Entity, available: list[Available])
     }
 
 
-def _run_on_page(app: RunApp, entity: Entity, command_id: str) -> None:
+def _run_on_page(app: WalletProgram, entity: Entity, command_id: str) -> None:
     app.open_entity(entity)
     app.input_queue.call(partial(app.run_command, command_id))
 
 
-def _name_switches(app: RunApp, screen: RunScreen, entity: Entity, entries: Entries) -> Entries:
+def _name_switches(app: WalletProgram, screen: RunScreen, entity: Entity, entries: Entries) -> Entries:
     """Return the commands of a node that go both ways, each called what it would do now."""
     node = screen.get_subject() if isinstance(screen, NodePage) else entity
     if node is None or node.kind != "node":
@@ -164,7 +164,7 @@ def _name_switches(app: RunApp, screen: RunScreen, entity: Entity, entries: Entr
     return {name: entries[name]._replace(title=title) for name, title in titles.items() if name in entries}
 
 
-def _name(app: RunApp, entity: Entity) -> str:
+def _name(app: WalletProgram, entity: Entity) -> str:
     if entity.kind == "node":
         return f"Node {name_node(app.world, entity.key)}"
     if entity.kind == "block" and (block := get_block(app.world, entity.key, app.run_shown.cursor_us)):
@@ -184,7 +184,7 @@ def _build_group(title: str, entries: list[MenuEntry]) -> MenuEntry:
     return MenuEntry(title, cut(summary, SUMMARY_CELLS), group=tuple(entries))
 
 
-def _iter_wallet_entries(app: RunApp) -> Iterator[MenuEntry]:
+def _iter_wallet_entries(app: WalletProgram) -> Iterator[MenuEntry]:
     """Yield the wallet's entries under their headings. They work from every page."""
     if app.get_view("wallet") is None:
         return
@@ -200,7 +200,7 @@ def _iter_wallet_entries(app: RunApp) -> Iterator[MenuEntry]:
         )
 
 
-def _iter_groups(app: RunApp, general: Entries) -> Iterator[MenuEntry]:
+def _iter_groups(app: WalletProgram, general: Entries) -> Iterator[MenuEntry]:
     groups: dict[str, list[MenuEntry]] = {title: [] for title in MENU_GROUPS}
     for command_id, entry in general.items():
         groups[_find_group(command_id)].append(entry)
@@ -209,7 +209,7 @@ def _iter_groups(app: RunApp, general: Entries) -> Iterator[MenuEntry]:
     return (_build_group(title, entries) for title, entries in groups.items())
 
 
-def _iter_lists(app: RunApp) -> Iterator[MenuEntry]:
+def _iter_lists(app: WalletProgram) -> Iterator[MenuEntry]:
     for choice in LISTS:
         yield MenuEntry(choice.title, to_sentence(choice.note), partial(open_list, app, choice.key))
 

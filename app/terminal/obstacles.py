@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 from textual.screen import Screen
 
 from app.base.entities import Entity
-from app.terminal.run_app import RunApp
+from app.terminal.wallet_dialogs.program import WalletProgram
 
 if TYPE_CHECKING:
     from app.run.payment import Payment
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 class Situation(NamedTuple):
     """Where a command would be run."""
 
-    app: RunApp
+    app: WalletProgram
     screen: Screen[Any]
     item: Entity | None
     """What it would act on, if it needs a certain kind of item."""
@@ -30,7 +30,7 @@ class Situation(NamedTuple):
 
 def _get_payment(now: Situation) -> "Payment | None":
     wallet = cast("WalletView", now.app.get_view("wallet"))
-    return wallet.get_payment() if wallet.is_built else None
+    return wallet.get_payment() if wallet.is_ready else None
 
 
 def _explain_replacing(now: Situation) -> str:

@@ -10,7 +10,7 @@ from textual.command import CommandPalette, DiscoveryHit, Hit, Hits, Provider
 
 from app.base.commands import COMMANDS, PALETTE, get_command
 from app.base.models import Choice
-from app.terminal.run_app import RunApp
+from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.modal import Modal
 
 WORDS = {get_command(command_id).title: words for command_id, words in PALETTE.items()}
@@ -56,7 +56,7 @@ class Commands(Provider):
             PaletteEntry(command.title, command.callback, command.help, WORDS.get(command.title, ""))
             for command in commands
         ]
-        if isinstance(app, RunApp) and app.session is not None:
+        if isinstance(app, WalletProgram) and app.session is not None:
             offers.extend(iter_choices(app))
         return offers
 
@@ -98,7 +98,7 @@ class Commands(Provider):
                 yield Hit(score, matcher.highlight(name), callback, help=about)
 
 
-def iter_choices(app: RunApp) -> Iterator[PaletteEntry]:
+def iter_choices(app: WalletProgram) -> Iterator[PaletteEntry]:
     """Yield the faults, the attacks, the protocols, the lists, the scenarios, and the wallet's entries of the menu."""
     from app.run.protocols.presentation import find_presentation
     from app.run.starting import list_scenario_choices, parse_choice

@@ -43,7 +43,7 @@ def _on_stage(draw: _Draw) -> Callable[[SaveDocument], str]:
     async def run(document: SaveDocument) -> str:
         app = _Stage(document=document)
         async with app.run_test(size=SIZE) as pilot:
-            while app.input_queue.is_starting:
+            while app.life_cycle.is_starting:
                 await pilot.pause(0.05)
             session = app.run_shown
             session.is_playing = False

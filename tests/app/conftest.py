@@ -38,15 +38,15 @@ sys.path.insert(0, str(Path(__file__).parent))  # lets these tests import the mo
 from quiet_pilot import get_text, install, mount_only, wait_until  # noqa: E402
 
 LATE = (
-    "app.terminal.application.OFFER_AFTER_S",
+    "app.terminal.first_run.OFFER_AFTER_S",
     "app.terminal.application.PREPARE_AFTER_S",  # tests that need these pages mount them
     "app.views.contracts.compiler.TIMEOUT_S",
     "app.views.contracts.solidity.toolchain.TIMEOUT_S",
     "app.terminal.views.contracts.debugger.FIRST_TURN_S",
-    "app.terminal.run_app.BUSY_NOTICE_S",
-    "app.terminal.switching_app.NOTICE_AFTER_S",
-    "app.terminal.switching_app.PROGRESS_EVERY_S",
-    "app.terminal.run_app.NOTE_EVERY_S",  # a program that is not quit leaves its journal to the next one
+    "app.terminal.clock.BUSY_NOTICE_S",
+    "app.terminal.switcher.NOTICE_AFTER_S",
+    "app.terminal.switcher.PROGRESS_EVERY_S",
+    "app.terminal.application.NOTE_EVERY_S",  # a program that is not quit leaves its journal to the next one
     "app.terminal.shell.waiting.SHOW_EVERY_S",
     "app.terminal.shell.panels.SLOW_S",
     "app.terminal.shell.input_queue.PATIENCE_S",
@@ -78,8 +78,6 @@ def quiet_pilot() -> Iterator[None]:
             monkeypatch.setattr(name, 3600)
         monkeypatch.setattr("app.terminal.views.contracts.desk.run_in_turns", run_at_once)
         monkeypatch.setattr("app.terminal.application.REST_AFTER_S", 0.0)
-        monkeypatch.setattr("app.terminal.shell.input_queue.MOMENT_S", 0.0)  # tests press keys faster than people
-        monkeypatch.setattr("app.terminal.figures.view.HELD_S", 0.0)
         monkeypatch.setattr("app.terminal.figures.motion.MOTION_S", 0.0)
         monkeypatch.setattr("app.terminal.serve.EVERYWHERE", "127.0.0.1")
         yield
@@ -194,11 +192,9 @@ class StillApp(ChainroomApp):
     views: tuple[str, ...] = ()
 
     def start_clock(self) -> None:
+        self.clock.pause()
         super().start_clock()
         mount_only(self.home, self.views)
-
-    def _tick(self) -> None:
-        pass
 
     def play(self, seconds: float) -> None:
         """Advance virtual time, and show the result."""
@@ -229,7 +225,7 @@ class StillApp(ChainroomApp):
 
     async def wait_for_run(self) -> None:
         """Run the application until the run has been built."""
-        await self.wait_until(lambda: not self.input_queue.is_starting)
+        await self.wait_until(lambda: not self.life_cycle.is_starting)
 
 
 Opened = Callable[..., AbstractAsyncContextManager[tuple[StillApp, Pilot[None]]]]

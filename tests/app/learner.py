@@ -1,10 +1,8 @@
 """A learner at a terminal of 80×24, who reads the screen, follows printed instructions, and takes time for each key."""
 
 import re
-import time
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
-from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -32,14 +30,9 @@ KEYS = {"Enter": "enter", "Tab": "tab", "Esc": "escape", "←": "left", "→": "
 
 
 class Learner:
-    def __init__(self, app: Any, pilot: Pilot[None], monkeypatch: pytest.MonkeyPatch) -> None:
+    def __init__(self, app: Any, pilot: Pilot[None]) -> None:
         self.app = app
         self.pilot = pilot
-        self.spent_s = 0.0
-        """Time that has passed for the learner, but not for the test."""
-        clock = SimpleNamespace(get_time=lambda: time.monotonic() + self.spent_s)
-        monkeypatch.setattr("textual.message._time", clock)
-        monkeypatch.setattr("app.terminal.shell.input_queue.MOMENT_S", 0.5)
 
     @property
     def attempt(self) -> Attempt:
@@ -60,7 +53,6 @@ class Learner:
         for _ in range(round(seconds / FRAME_S)):
             if until():
                 break
-            self.spent_s += FRAME_S
             session = self.app.run_shown
             session.clock = lambda: 0.0  # a busy machine gets as far as an idle one
             session.tick(FRAME_S)
@@ -229,7 +221,7 @@ async def begin_lesson(
         await app.wait_for_run()
         while app.run_shown.catch_up_us is not None:
             app.run_shown.tick(0.1)
-        learner = Learner(app, pilot, monkeypatch)
+        learner = Learner(app, pilot)
         if learner.attempt.has_screen:
             app.show()
             await pilot.pause()

@@ -7,20 +7,28 @@ Here, the program is at rest if the event loop has nothing to run, every message
 nothing is left to lay out or paint.
 If the clock ticks faster than the machine can paint, this never happens. Then it is enough that every pump has emptied
 its queue several times. Work outside the messages (workers, timers, threads) needs a condition in the test.
+
+The guard against double presses is always on. It goes by the time of Textual's events, which here is the user's own
+(``UserTime``), so that its verdicts don't depend on how busy the machine is.
 """
 
 import asyncio
 import os
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import pytest
+from textual import events
 from textual._context import visible_screen_stack
 from textual.app import App, ReturnType
+from textual.drivers.headless_driver import HeadlessDriver
+from textual.message import Message
 from textual.message_pump import MessagePump
-from textual.pilot import Pilot
+from textual.pilot import OutOfBounds, Pilot
 from textual.screen import Screen
+from textual.widget import Widget
 
 from app.terminal.main_screen import MainScreen
 from app.terminal.shell.program import Program
@@ -35,6 +43,45 @@ _ROUNDS = 4
 _GENERATIONS = 5
 """Number of times that the queues are emptied: a click presses, asks, answers, opens, paints."""
 _TEXTUALS_PILOT: Any = Pilot
+READING_S = 1.0
+"""Time for which the user looks at the screen between two presses."""
+
+
+class UserTime:
+    """The clock of Textual's events. It moves only when a test has waited for something, or a pilot presses.
+
+    So keys that a test posts together come at the same instant, as if typed ahead, and a pilot's never come too early.
+    """
+
+    def __init__(self) -> None:
+        self._now_s = 0.0
+        self._pressed_s = 0.0
+        self._step_s = READING_S
+
+    def get_time(self) -> float:
+        return self._now_s
+
+    def look(self) -> None:
+        """Let the user look at the screen."""
+        self._now_s = max(self._now_s, self._pressed_s) + self._step_s
+
+    def stamp(self, press: Message) -> None:
+        """Date a press after everything that the program does until the user looks again."""
+        self._pressed_s = press.time = max(self._now_s, self._pressed_s) + self._step_s
+
+    @contextmanager
+    def hurry(self) -> Iterator[None]:
+        """Let everything in a block happen at one instant, which comes after a look."""
+        self.look()
+        self._step_s = 0.0
+        try:
+            yield
+        finally:
+            self._step_s = READING_S
+            self.look()
+
+
+USER_TIME = UserTime()
 
 
 def _is_at_work(pump: MessagePump) -> bool:
@@ -56,7 +103,9 @@ def _is_to_paint(screen: Screen[Any]) -> bool:
 
 async def _wait_for_keys(app: App[Any]) -> None:
     """Wait until queued keys have taken effect, which the program recognizes by its idle event loop."""
-    while isinstance(app, Program) and app._running and not app.input_queue.is_starting and app.input_queue.is_at_work:
+    end_s = time.monotonic() + PATIENCE_S
+    while isinstance(app, Program) and app._running and not app.life_cycle.is_starting and app.input_queue.is_at_work:
+        assert time.monotonic() < end_s, f"the keys never took effect:\n{get_text(app)}"
         await asyncio.sleep(0.001)
 
 
@@ -75,7 +124,12 @@ def get_text(app: App[Any]) -> str:
 
 
 async def wait_for_rest(app: App[Any]) -> None:
-    """Run the program until it waits for input."""
+    """Run the program until it waits for input, and look at it."""
+    await _wait_until_idle(app)
+    USER_TIME.look()
+
+
+async def _wait_until_idle(app: App[Any]) -> None:
     busy_s = time.process_time() + BUSY_S
     is_at_rest = False
     while not is_at_rest:
@@ -126,6 +180,7 @@ async def wait_until(holds: Callable[[], object], what: Callable[[], str] = lamb
         if waited_s > PATIENCE_S:
             raise AssertionError(f"{what()} never came in {PATIENCE_S:.0f} s")
         await asyncio.sleep(0.01 + min(0.1, waited_s / 10))  # on a busy machine, leave time for what is awaited
+    USER_TIME.look()
 
 
 async def wait_for_posted(app: Program) -> None:
@@ -154,6 +209,27 @@ class QuietPilot(Pilot[ReturnType]):
         for _ in range(_ROUNDS):
             await asyncio.sleep(0)
         await wait_for_rest(self.app)
+
+    async def _post_mouse_events(
+        self, kinds: list[Any], widget: Any = None, offset: Any = (0, 0), *, times: int = 1, **buttons: Any
+    ) -> bool:
+        """Report the mouse as a terminal does. Textual's pilot would pass its events to the screen, past the guard."""
+        app = self.app
+        await self.pause()
+        target = widget if isinstance(widget, Widget) else app.screen.query_one(widget) if widget else app.screen
+        cell = target.region.offset + offset
+        if cell not in app.screen.size.region:
+            raise OutOfBounds(f"{cell} is outside the screen")
+        is_hit = widget is None or app.get_widget_at(*cell)[0] is target
+        modifiers = [buttons.get(name, False) for name in ("shift", "meta", "control")]
+        reported = [kind for kind in kinds if kind is not events.Click] * times  # the program makes the click of these
+        moves = [kind(None, *cell, 0, 0, buttons.get("button", 0), *modifiers, *cell) for kind in reported]
+        USER_TIME.stamp(moves[0])
+        for move in moves:
+            move.time = moves[0].time
+            app.post_message(move)
+        await self.pause()
+        return is_hit
 
     async def pause(self, delay: float | None = None) -> None:
         """Optionally let some time pass, then wait until the program is at rest."""
@@ -184,7 +260,15 @@ def keep_messages(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def install(monkeypatch: pytest.MonkeyPatch) -> None:
     """Use this pilot in every ``run_test``."""
+    send_message = HeadlessDriver.send_message
+
+    def send_in_time(driver: HeadlessDriver, message: Message) -> None:
+        USER_TIME.stamp(message)
+        send_message(driver, message)
+
     keep_messages(monkeypatch)
+    monkeypatch.setattr("textual.message._time", USER_TIME)
+    monkeypatch.setattr(HeadlessDriver, "send_message", send_in_time)
     monkeypatch.setattr("textual.pilot.Pilot", QuietPilot)
     monkeypatch.setattr("textual.app.wait_for_idle", _go_on)
 

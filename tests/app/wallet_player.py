@@ -196,7 +196,7 @@ async def play(
     app.animation_level = "none"
     async with app.run_test(size=size, notifications=True) as pilot:
         player = Player(app, pilot)
-        await player.until(lambda: not app.input_queue.is_starting, "started")
+        await player.until(lambda: not app.life_cycle.is_starting, "started")
         yield player
 
 

@@ -119,10 +119,10 @@ async def bench_screen(simulation: Simulation) -> None:
     app.run.starting.build_session = lambda *_: Session(simulation, is_playing=False)
     program = ChainroomApp("quiet")
     async with program.run_test(size=(120, 36)) as pilot:
-        while program.input_queue.is_starting or not program.is_screen_installed("node"):
+        while program.life_cycle.is_starting or not program.is_screen_installed("node"):
             await pilot.pause(0.01)
         await pilot.pause(0.5)  # the pages are mounted by now, as they are before users open one
-        program._clock.stop()
+        program.clock.pause()
         program.session.go_live()  # type: ignore[union-attr]
         world = simulation.world
         entities = [

@@ -148,7 +148,7 @@ async def _take_pictures(name: str, size: tuple[int, int], options: Namespace) -
     app = StillApp(write_line(start, start.now_us), ascii_glyphs=options.ascii)
     app.animation_level = "none"
     async with app.run_test(size=size) as pilot:
-        while app.input_queue.is_starting:
+        while app.life_cycle.is_starting:
             await asyncio.sleep(0.01)
         if options.light:
             app.apply_theme("chainroom-light", is_kept=False)

@@ -56,8 +56,6 @@ class Attempt(LessonRun):
         """Whether the save has all completed steps. Finished homework may come from a journal or a moment."""
         self.tried_s = -math.inf
         """When saving was last tried."""
-        self.ended_s = 0.0
-        """When the last step was completed, if that has just happened."""
         self.noticed = self.count_results()
         self.is_screen_due = True
         """Whether the lesson's own screen opens as soon as there is something for it to show."""
@@ -197,8 +195,6 @@ def _keep_results(app: Program, attempt: Attempt) -> None:
     results = attempt.count_results()
     is_new = results > attempt.noticed
     attempt.noticed = results
-    if is_new:
-        attempt.ended_s = time.monotonic()
     if is_new and attempt.session.replay is None:
         attempt.is_saved = False
         app.attempt(lambda: _save(app, attempt))

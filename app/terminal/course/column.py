@@ -1,6 +1,5 @@
 """The narrow column of a lesson beside the live view. It is built from the run and its bookmarks alone."""
 
-import time
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Final
@@ -23,8 +22,6 @@ from app.terminal.shell.program import Program
 from app.terminal.views.explorer.tampering import TamperPage
 from app.terminal.widgets.keys import build_key_link
 
-FINGER_S = 2.0
-"""Time after a lesson's end before its column offers the next one, so that no finger on its way hits that."""
 COLUMNS: Final = 24
 """Width of the column, in cells."""
 LESSON, ANSWER, PLAYGROUND, OWN, PAUSE = (
@@ -240,9 +237,7 @@ def _build_ending(session: Session, attempt: Attempt, folder: Path) -> list[Part
         parts = [(f"Complete: {summary.mark}", "bold")] if attempt.progress.has_points else []
         parts += _build_reveal(summary.guess)
     parts += describe_hand_in(attempt, folder)
-    if time.monotonic() > attempt.ended_s + FINGER_S:
-        parts += [(f"{LESSON}  next lesson", OFFER), (f"{OWN}  leave the lesson", OFFER)]
-    return parts
+    return [*parts, (f"{LESSON}  next lesson", OFFER), (f"{OWN}  leave the lesson", OFFER)]
 
 
 def _build_reveal(guess: ResultView) -> list[Part]:

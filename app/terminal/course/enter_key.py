@@ -6,7 +6,6 @@ from app.base.commands import get_command
 from app.terminal.course.attempt import get_attempt
 from app.terminal.course.column import takes_enter
 from app.terminal.course.lesson import press_button
-from app.terminal.shell.input_queue import DROPPED
 from app.terminal.shell.program import Program
 
 BUTTON_KEY: Final = get_command("go.answer").key
@@ -25,8 +24,6 @@ def handle_key(app: Program, key: str) -> bool:
         return False
     if attempt.progress.attempt is not None and attempt.session.is_playing:
         attempt.hurry()
-    elif app.input_queue.is_double:
-        app.show_notice(DROPPED["enter"])
     else:
-        app.start(press_button, app)
+        app.press_guard.once(lambda: app.start(press_button, app))
     return True

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from functools import partial
+from math import inf
 from typing import Final
 
 from rich.cells import cell_len
@@ -20,6 +21,7 @@ from app.terminal.course.attempt import Attempt, driving, get_attempt
 from app.terminal.course.lesson import ONLY_WATCHING, ask_lesson
 from app.terminal.course.page import Page, build_page
 from app.terminal.figures.view import FigureView
+from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
@@ -83,8 +85,8 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         self._lead = Static(id="lead", markup=False)
         self._lead.auto_links = False  # a term keeps the colour of its sentence
         self.form = object()
-        """Stands for what enter would do, so that the input queue drops the second half of a double press."""
-        self.shown_s = 0.0
+        """Stands for what enter would do, so that the guard drops the second half of a double press."""
+        self.shown_s = -inf
         """When that last changed, on the clock of Textual's events."""
 
     def compose(self) -> ComposeResult:
@@ -119,7 +121,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         page = self.page = build_page(self.app, attempt)
         if page.stakes != before.stakes:
             self.form = object()
-            self.shown_s = events.Event().time
+            self.shown_s = read_time_s()
         if page.position != before.position:
             self.query_one(LessonHeader).show(attempt.lesson.title, page.position)
             self.figure_view.forget()
@@ -145,7 +147,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
 
     def show_hints(self) -> None:
         """Show the keys of the figure, or those of a dialog above it."""
-        if not self.is_ready or self.app.screen is not self:
+        if self.app.screen is not self:
             super().show_hints()
             return
         hints = self.figure_view.list_hints()
@@ -169,7 +171,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         except ChainroomError as error:
             self.app.report(error)
         self.app.arrange_lesson()
-        self.show(self.app.run_shown)
+        self.app.show()
 
     @on(FigureView.Touched)
     def on_touched(self, message: FigureView.Touched) -> None:

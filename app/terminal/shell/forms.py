@@ -23,8 +23,8 @@ from textual.widgets import Button, Input, Label, Select, Static, TextArea
 from app.base.commands import COMMANDS, GLOBAL, MENU, get_command, get_key
 from app.base.text import clean, list_offers
 from app.run.advice import explain_mistake
-from app.terminal.shell import input_queue
 from app.terminal.shell.accessibility import is_field
+from app.terminal.shell.presses import MOMENT_S, is_unread, read_time_s
 from app.terminal.shell.program import Program
 from app.terminal.widgets.internals import FocusedLast, get_key_bindings
 from app.terminal.widgets.keys import bind, build_way_back
@@ -440,9 +440,9 @@ class Dialog(Modal[Any]):
 
     def _note_shown(self) -> None:
         """Begin the moment in which a question can't be answered yet, and looks so."""
-        self.shown_s = events.Event().time
+        self.shown_s = read_time_s()
         self.set_class(self.is_question, "-new")
-        self.set_timer(max(input_queue.MOMENT_S, 0.01), lambda: self.remove_class("-new"))
+        self.set_timer(MOMENT_S, lambda: self.remove_class("-new"))
 
     async def show(self, form: Form, *, instead: bool = False, focus: str = "") -> None:
         """Show the next step. With ``instead``, or if the step has its own result, the user can't go back from it."""
@@ -514,5 +514,5 @@ class Dialog(Modal[Any]):
             self.set_focus(None)  # an enter that ends this text is not an answer, but the next one is
         elif event.key == "enter" and self.focused is None:
             event.stop()
-            if event.time >= self.shown_s + input_queue.MOMENT_S:  # what was typed ahead answers nothing
+            if not is_unread(self, event):  # what was typed ahead answers nothing
                 self.form.begin()

@@ -1,7 +1,7 @@
-"""The interface between screens and the program. Screens import this, never ``app.app``.
+"""The interface between screens and the program. Screens import this, never the application.
 
-This base class handles files, colours and messages; ``app/terminal/run_app.py`` adds the run and its clock,
-``app/terminal/application.py`` the pages. Messages are always plain text. In presenter mode, only errors are shown.
+This base class has the user's files, colours and messages. The rest is abstract, and ``app/terminal/application.py``
+puts it together. Messages are always plain text. In presenter mode, only errors are shown.
 """
 
 import asyncio
@@ -9,13 +9,14 @@ import importlib
 import re
 from abc import abstractmethod
 from collections.abc import Awaitable, Callable, Sequence
-from functools import cached_property, partial
+from functools import cached_property
 from inspect import iscoroutinefunction
 from typing import TYPE_CHECKING, Any, Final, Literal
 
 from rich.cells import cell_len
 from rich.segment import Segment
 from textual import events
+from textual.app import App
 from textual.color import Color
 from textual.filter import LineFilter
 from textual.geometry import Offset
@@ -31,8 +32,9 @@ from app.base.storage.paths import get_saves, get_settings_file, get_shipped_sav
 from app.base.text import clean, fit
 from app.terminal.shell.accessibility import find_cursor, is_field
 from app.terminal.shell.input_queue import InputQueue
+from app.terminal.shell.life_cycle import LifeCycle
 from app.terminal.shell.output import Changes
-from app.terminal.shell.pointer import RIGHT_BUTTON, select_at
+from app.terminal.shell.presses import PressGuard
 from app.terminal.shell.themes import DEFAULT_THEME, get_variable_defaults, install_themes
 from app.terminal.shell.waiting import Waits
 from app.terminal.widgets.internals import (
@@ -52,6 +54,7 @@ if TYPE_CHECKING:
     from app.base.storage.settings import Settings
     from app.run.session import Session
     from app.run.starting import Source
+    from app.terminal.shell.view import View
     from chain.ledger.parameters import LedgerParameters
     from chain.simulation.commands import Command
     from chain.simulation.world import World
@@ -113,8 +116,11 @@ class Program(BaseApp):
         self.last_refusal: Explanation | None = None
         """Explained by ``?`` if nothing is selected."""
         self.waits = Waits(self, self.show)
-        self.input_queue = InputQueue(self)
-        self.input_queue.must_wait = lambda: self.waits.is_saving
+        self.life_cycle = LifeCycle(self, self.waits, lambda: self.session)
+        self.press_guard = PressGuard(self)
+        self.input_queue = InputQueue(self, self.life_cycle, self.press_guard)
+        self.entry = ""
+        """What the opened link names (app/terminal/entry.py), until it is shown."""
         self.pressed_s = 0.0
         """Unix time of the latest key or click."""
         self._bad_themes: set[str] = set()
@@ -123,16 +129,6 @@ class Program(BaseApp):
         """What the terminal shows, by row."""
 
     # Keys -------------------------------------------------------------------------------------------------------------
-
-    async def on_event(self, event: events.Event) -> None:
-        """Queue input, so that each key acts after the previous one has taken effect."""
-        if not isinstance(event, events.InputEvent | events.Paste) or event.is_forwarded:
-            await super().on_event(event)
-        elif not (isinstance(event, events.MouseDown | events.MouseUp) and event.button == RIGHT_BUTTON):
-            self.input_queue.put(event)
-        elif isinstance(event, events.MouseDown):
-            self.input_queue.call(partial(select_at, self, event.screen_offset))
-            self.input_queue.call(partial(self.action_menu, event.screen_offset))
 
     @abstractmethod
     def action_menu(self, pointer: Offset | None = None) -> None:
@@ -157,7 +153,7 @@ class Program(BaseApp):
         """Process a key as an effect of the current one, before those that are still queued."""
         press = events.Key(get_key_name(key) if len(key) == 1 else key, None)
         press.set_sender(self)  # a message never bubbles past its sender, and bindings are checked here
-        self.call_later(super().on_event, press)
+        self.call_later(App.on_event, self, press)
 
     def action_press(self, key: str) -> None:
         """Press a key that a text names, also if the cursor is in a field, which would take it as text.
@@ -182,6 +178,10 @@ class Program(BaseApp):
     def show_hints(self) -> None:
         """Update only the key line."""
 
+    @abstractmethod
+    def follow_run(self) -> None:
+        """Process the run's new events."""
+
     def find_work(self) -> WorkView | None:
         """Return the work for which the user is waiting, if any."""
         return None if self.waits.shown is None else self.waits.shown.view
@@ -198,8 +198,13 @@ class Program(BaseApp):
         return False
 
     @property
+    def is_lesson_complete(self) -> bool:
+        """Whether the run is a lesson that the learner has finished."""
+        return False
+
+    @property
     def is_in_lesson(self) -> bool:
-        """Whether that screen is open."""
+        """Whether a lesson's own screen is open."""
         return any(screen.has_class("-lesson") for screen in self.screen_stack)
 
     @property
@@ -340,8 +345,13 @@ class Program(BaseApp):
         """Copy an entity's name or hash."""
 
     @abstractmethod
+    def get_view(self, name: str = "") -> "View | None":
+        """Return a numbered view; by default, the visible one."""
+
     def get_view_name(self) -> str:
         """Return the name of the visible numbered view; empty before there is one."""
+        view = self.get_view()
+        return "" if view is None else str(view.id)
 
     @abstractmethod
     def action_go(self, name: str) -> None:

@@ -1,10 +1,11 @@
 """The frame of every full screen: header, transport bar and key hints.
 
-The application calls ``show`` up to 10 times a second, only on the top screen. Screens read the run at the session's
-cursor and never change it.
+The application calls ``show`` up to 10 times a second, only on the top screen, and only while that is ready
+(``app/terminal/delivery.py``). Screens read the run at the session's cursor and never change it.
 """
 
 from collections.abc import Callable
+from math import inf
 from typing import TYPE_CHECKING, Final
 
 from textual import events, on
@@ -21,12 +22,14 @@ from app.terminal.shell.accessibility import is_field
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.hints import build_hints
 from app.terminal.shell.keys_in_force import explain_key
+from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program
 from app.terminal.widgets.canvas import LinesWidget
 from app.terminal.widgets.header import HeaderBar
 from app.terminal.widgets.internals import BaseScreen, ToggleButton, get_key_bindings
 from app.terminal.widgets.invitation_bar import InvitationBar
 from app.terminal.widgets.key_hints import Hint, KeyHints
+from app.terminal.widgets.phase import Phased
 from app.terminal.widgets.transport_bar import TransportBar
 
 if TYPE_CHECKING:
@@ -38,7 +41,22 @@ SMALLEST: Final = (60, 18)
 GO_ON: Final = Hint("go.answer", "enter", "go on", get_command("go.answer").key)
 
 
-class RunScreen(BaseScreen):
+class LessonColumn(Static):
+    """The column of a lesson, or the line in its place."""
+
+    shown_s = -inf
+    """When it last began to offer another lesson, on the clock of Textual's events. A finger may be on its way."""
+    _is_ending = False
+
+    def show(self, text: Content, *, is_ending: bool) -> None:
+        """Show a text. ``is_ending`` says that it offers to leave the lesson."""
+        if is_ending and not self._is_ending:
+            self.shown_s = read_time_s()
+        self._is_ending = is_ending
+        self.update(text)
+
+
+class RunScreen(Phased, BaseScreen):
     """Base class for full screens: override ``compose_body``, ``show_body``, ``get_focused_entity`` and ``get_why``."""
 
     BINDINGS = get_bindings(RUN)
@@ -76,9 +94,9 @@ class RunScreen(BaseScreen):
     """Mounted when the tour needs it."""
 
     @property
-    def is_ready(self) -> bool:
-        """Whether all widgets are mounted, and neither the screen nor the program is closing."""
-        return self._is_built and self.display and self.app.is_running
+    def is_built(self) -> bool:
+        """Whether its widgets have been mounted, which they are before ``on_mount``."""
+        return self._is_built
 
     @property
     def has_invitation(self) -> bool:
@@ -90,7 +108,7 @@ class RunScreen(BaseScreen):
         yield HeaderBar()
         yield from self.compose_body()
         yield Static(id="caption", markup=False)
-        yield Static(id="lesson", markup=False)
+        yield LessonColumn(id="lesson", markup=False)
         yield TransportBar()
         yield KeyHints()
         yield Static(id="too-small", markup=False)
@@ -137,20 +155,16 @@ class RunScreen(BaseScreen):
 
     def on_descendant_focus(self) -> None:
         """Update the key hints."""
-        self.show_hints()
+        self.app.show_hints()
 
     def on_screen_suspend(self) -> None:
         """Show the keys of the dialog that has opened over this screen, and leave the notices to it."""
         self.query("ToastHolder").remove()
-        self.app.call_after_refresh(self.show_hints)
+        self.app.call_after_refresh(self.app.show_hints)
 
     def show_hints(self) -> None:
         """Show the keys in force, which are those of the top screen."""
-        if not self.is_ready:
-            return
         top = self.app.screen
-        if isinstance(top, RunScreen) and not top.is_ready:  # its keys depend on its widgets
-            return
         hints = build_hints(top)
         is_invited = self.has_invitation and top is self and self.app.find_work() is None
         if is_invited:  # the line says what these keys do
@@ -179,7 +193,7 @@ class RunScreen(BaseScreen):
             node.set_class(lesson is not None, "-taught")
         self.set_class(lesson is None and reminder is not None, "-reminded")
         if (text := lesson or reminder) is not None:
-            self.query_one("#lesson", Static).update(text)
+            self.query_one(LessonColumn).show(text, is_ending=self.app.is_lesson_complete)
         self.set_class(bool(bars.caption), "-captioned")
         if bars.caption:
             self.query_one("#caption", Static).update("\n".join(clean(line, 400) for line in bars.caption))

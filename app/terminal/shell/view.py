@@ -11,9 +11,10 @@ from textual.widget import Widget
 
 from app.run.session import Session
 from app.terminal.shell.panels import Choosing
+from app.terminal.widgets.phase import Phased
 
 
-class View(Choosing, Container):
+class View(Choosing, Phased, Container):
     """A numbered view."""
 
     def __init__(self, **options: Any) -> None:
@@ -22,7 +23,7 @@ class View(Choosing, Container):
 
     @property
     def is_built(self) -> bool:
-        """Whether all widgets are mounted. A key can arrive earlier, during startup."""
+        """Whether all its widgets are mounted."""
         return self.is_mounted and all(part.is_mounted for part in self.walk_children(Widget))
 
     def is_new(self, part: str, value: object) -> bool:

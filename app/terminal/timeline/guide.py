@@ -10,7 +10,6 @@ from app.run.healing import heal
 from app.run.session import Session
 from app.run.starting import Source, save_session
 from app.terminal.shell.accessibility import takes_letters
-from app.terminal.shell.input_queue import DROPPED
 from app.terminal.timeline.bookmarks import share
 from app.terminal.timeline.follow import FollowPage, follow_transaction
 from app.terminal.timeline.switching import replay_under
@@ -121,22 +120,22 @@ class TourGuide:
             return False
         if self._is_enter_taken():
             return False
-        if self._app.input_queue.is_double:
-            self._app.show_notice(DROPPED["enter"])
-        else:
-            self.take()
+        self.take()
         return True
 
     # What the offers do -----------------------------------------------------------------------------------------------
 
     def take(self) -> None:
         """Carry out what the line offers, unless the run has gone on since. A double press counts once."""
+        self._app.press_guard.once(self._take_offer)
+
+    def _take_offer(self) -> None:
         app = self._app
         session = app.run_shown
         shown = self.scene
         self.follow_run()
         scene = self.scene
-        if scene is None or shown is None or scene.step is not shown.step or app.input_queue.is_double:
+        if scene is None or shown is None or scene.step is not shown.step:
             return
         if self._is_in_past():
             session.go_live()

@@ -103,6 +103,16 @@ class WalletProgram(Program):
         except StorageError as error:
             self.show_notice(f"This payment is only remembered until you quit: {error}", "warning")
 
+    async def run_in_wallet(self, action: str) -> None:
+        """Go to the wallet and run one of its actions."""
+        self.action_go("wallet")
+        await self.run_action(action, default_namespace=self.get_view("wallet"))
+
+    @property
+    def has_payments(self) -> bool:
+        """Whether anything has asked for ``payments`` yet."""
+        return self._payments is not None
+
     @property
     def payments(self) -> "Payments":
         """The user's payments in the current run, which must exist."""

@@ -218,6 +218,11 @@ class BaseApp(App[None]):
         self._close_messages_no_wait()
 
 
+def is_closing(node: DOMNode) -> bool:
+    """Return whether a widget or a screen is being removed, or has been."""
+    return node._pruning or node._closing or node._closed
+
+
 def report_crash(app: App[Any], error: Exception) -> None:
     """End the program as Textual does when a message handler raises."""
     app._handle_exception(error)

@@ -1,10 +1,14 @@
 """Base class of modal screens that return a result."""
 
+from math import inf
+
 from textual.await_complete import AwaitComplete
 from textual.screen import ModalScreen, ScreenResultType
 
+from app.terminal.widgets.phase import Phased
 
-class Modal(ModalScreen[ScreenResultType]):
+
+class Modal(Phased, ModalScreen[ScreenResultType]):
     """A modal screen that can be dismissed only once.
 
     Textual dismisses the top screen, so a second enter or click on a dialog would close the page below it.
@@ -15,7 +19,7 @@ class Modal(ModalScreen[ScreenResultType]):
 
     is_question = False
     """Whether there is nothing to type or select, so that enter only answers."""
-    shown_s = 0.0
+    shown_s = -inf
     """When the screen, or its current step, appeared, on the clock of Textual's events."""
 
     def list_keys(self) -> list[tuple[str, str]]:

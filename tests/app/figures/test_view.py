@@ -5,7 +5,7 @@ from contextlib import asynccontextmanager
 from types import SimpleNamespace
 
 import pytest
-from quiet_pilot import wait_until
+from quiet_pilot import USER_TIME, wait_until
 from textual import events
 from textual.geometry import Region
 
@@ -72,13 +72,13 @@ def open_desk(stage, monkeypatch):
     return start
 
 
-async def test_a_number_follows_arrows_and_digits(open_desk, monkeypatch):
+async def test_a_number_follows_arrows_and_digits(open_desk):
     async with open_desk() as (desk, pilot):
         for keys, tip in (("left right right", 2), ("shift+right", 102), ("8 5 1", 851), ("backspace", 85), ("0 7", 7)):
             await pilot.press(*keys.split())
             assert desk.entries["tip"] == str(tip)
-        monkeypatch.setattr(view, "HELD_S", 3600)
-        await pilot.press(*["right"] * (view.SLOW_REPEATS + 1), "enter")
+        with USER_TIME.hurry():
+            await pilot.press(*["right"] * (view.SLOW_REPEATS + 1), "enter")
         assert (desk.entries["tip"], desk.commits) == (str(7 + view.SLOW_REPEATS + 20), 1)
 
 

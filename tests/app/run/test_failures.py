@@ -23,7 +23,6 @@ from app.run.starting import build_session
 from app.server.api import HEALTH, build_api
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
-from app.terminal.run_app import RunApp
 from chain.consensus.base import Effect, LocalView, SetTimer
 from chain.consensus.proof_of_work import Miner
 from chain.contracts.evm.frame import give_way
@@ -178,7 +177,7 @@ async def test_the_interface_pauses_and_opens_the_run_again(
 ) -> None:
     plant()
     async with start_still(size=(160, 40)) as (app, pilot):
-        play(app.session, lambda: RunApp._tick(app))
+        play(app.session, app.clock.tick)
         await pilot.pause()
         assert "because of a bug (AssertionError)" in " ".join(str(note.message) for note in app._notifications)
         await pilot.press(*in_menu("Copy this moment"))
@@ -198,7 +197,7 @@ async def test_the_interface_pauses_and_opens_the_run_again(
         await app.wait_for_run()
         assert app.session.simulation.compute_digest() == digest
         assert not app.session.is_playing
-        play(app.session, lambda: RunApp._tick(app))
+        play(app.session, app.clock.tick)
         check_is_usable(app.session)
 
 

@@ -1,6 +1,5 @@
 """Leaving a run loses none of its changes, even with a full disk or a slow computer."""
 
-import asyncio
 import errno
 import os
 import threading
@@ -115,7 +114,7 @@ async def test_one_key_leads_back_from_a_recording_of_the_same_network(
             return open_source(source, *rest)
 
         monkeypatch.setattr(last_run, "open_source", open_slowly)
-        monkeypatch.setattr("app.terminal.switching_app.NOTICE_AFTER_S", 0.01)
+        monkeypatch.setattr("app.terminal.switcher.NOTICE_AFTER_S", 0.01)
         await pilot.press("O", "O")
         await app.wait_until(lambda: app.run_shown.replay is None)
         assert [bookmark.name for bookmark in app.run_shown.bookmarks] == ["early", "mine"]
@@ -133,10 +132,10 @@ async def test_typing_into_the_search_while_a_run_opens_runs_no_command(
     async with start_still() as (app, pilot):
         app.open_run(parse_choice("scenario/quiet"))
         await pilot.press("v")
-        await app.wait_until(lambda: not app.input_queue.is_held)
+        await app.wait_until(lambda: not app.life_cycle.is_switching)
         await pilot.press("ctrl+p", "r", "a")
         is_ready.set()
-        await asyncio.sleep(0.5)
+        await app.wait_until(lambda: not app.waits._waits)  # the run is built
         await pilot.press("f", "t")
         assert app.screen.query_one(Input).value == "raft"
         await pilot.press("escape")
@@ -159,18 +158,21 @@ async def test_another_run_can_be_opened_at_any_moment(
     """The journal is slower than everything else, and so is the save. No change made meanwhile is missing."""
     write = Journal.write
     keep = last_run.keep_run
+    saved = []
+    may_end = threading.Event()
 
     def write_late(journal: Journal, line: dict) -> None:
         time.sleep(0.1)
         write(journal, line)
 
     def keep_late(saves: Saves, document: dict, **how: bool) -> str:
-        time.sleep(0.3)
+        saved.append(document)
+        may_end.wait(60)
         return keep(saves, document, **how)
 
     monkeypatch.setattr(Journal, "write", write_late)
     monkeypatch.setattr("app.terminal.autosave.keep_run", keep_late)
-    monkeypatch.setattr("app.terminal.run_app.NOTE_EVERY_S", 0.05)
+    monkeypatch.setattr("app.terminal.application.NOTE_EVERY_S", 0.05)
     saves = Saves(tmp_path / "saves")
     seen = []
     app = still_app("quiet", 7)
@@ -179,12 +181,15 @@ async def test_another_run_can_be_opened_at_any_moment(
         for number in range(3):
             left = app.run_shown
             left.bookmark(f"early {number}")
+            saved.clear()
+            may_end.clear()
             app.open_run(parse_choice("scenario/quiet"))
-            await asyncio.sleep(0.2)
+            await app.wait_until(lambda: saved)
             left.bookmark(f"late {number}")
+            may_end.set()
             seen += [f"early {number}", f"late {number}"]
             await app.wait_until(lambda left=left: app.run_shown is not left)
-            await pilot.pause(0.1)
+            await pilot.pause()
         await pilot.press("q")
     kept = [mark["name"] for entry in saves.get_entries() for mark in saves.read(entry.name).get("bookmarks", ())]
     assert sorted(kept) == sorted(seen)
@@ -231,7 +236,7 @@ async def test_a_new_run_can_begin_while_a_long_one_is_resumed(
     document = last_run.build_document(long)
     assert document is not None
     assert last_run.keep_run(saves, document) == ""
-    monkeypatch.setattr("app.terminal.application.OFFER_AFTER_S", 0.0)
+    monkeypatch.setattr("app.terminal.first_run.OFFER_AFTER_S", 0.0)
     monkeypatch.setattr(last_run.Replay, "advance", lambda *_: time.sleep(0.01))  # never ends
     has_pressed_twice = threading.Event()
     keep_last = last_run.keep_last

@@ -18,7 +18,7 @@ import pytest
 from real_terminal import Terminal, read_words
 
 from app.run.protocols.presentation import find_presentation, rank_protocols
-from app.terminal.shell.input_queue import MOMENT_S
+from app.terminal.shell.presses import MOMENT_S
 from app.terminal.timeline.protocol_comparison import name_protocol
 from chain.consensus.registry import PROTOCOLS
 

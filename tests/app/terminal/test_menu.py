@@ -4,7 +4,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quiet_pilot import in_menu, wait_for_posted
+from quiet_pilot import USER_TIME, in_menu, wait_for_posted
 from textual import events
 from textual.widgets import Input, OptionList
 from wallet_player import play_with_coins
@@ -172,12 +172,12 @@ async def test_arrows_reach_the_buttons_of_a_dialog_and_its_advice_works(start_s
         assert answers == ["other", "other", None]
 
 
-async def test_a_dropped_enter_says_so(start_still: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_dropped_enter_says_so(start_still: Any) -> None:
     async with start_still((80, 24)) as (app, pilot):
-        monkeypatch.setattr("app.terminal.shell.input_queue.MOMENT_S", 3600.0)
-        await app.push_screen(Dialog(Form("A question", "Really?", button="Yes")))
-        await pilot.pause()
-        await pilot.press("enter")
+        with USER_TIME.hurry():
+            await app.push_screen(Dialog(Form("A question", "Really?", button="Yes")))
+            await pilot.pause()
+            await pilot.press("enter")
         assert "That enter came too fast to count" in app.get_text()
 
 

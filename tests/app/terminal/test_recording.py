@@ -44,7 +44,7 @@ def test_recording_mounts_only_the_visible_page(document, still_app, monkeypatch
     """Otherwise the page would still be loading when the program ends, which failed on busy machines."""
     mounted = []
     monkeypatch.setattr("app.terminal.application.PREPARE_AFTER_S", 0.001)
-    monkeypatch.setattr("app.terminal.application.ChainroomApp._get_kept", lambda *given: mounted.append(given))
+    monkeypatch.setattr("app.terminal.kept_pages._get_kept", lambda *given: mounted.append(given))
     svg = recording.draw_picture(document)
     assert "<svg" in svg
     assert "@font-face" not in svg  # viewers need no internet connection

@@ -1,5 +1,6 @@
 """Actions on accounts: add, rename, hide, receive coins, sign messages. Started like those in ``manage``."""
 
+from functools import partial
 from typing import Final
 
 from textual import on
@@ -38,10 +39,14 @@ async def add_account(app: WalletProgram) -> None:
 
 def get_coins(app: WalletProgram) -> None:
     """Request coins from the faucet, without a wallet for a throwaway account. A double press counts once."""
+
+    def request() -> None:
+        app.payments.request_coins(app.wallets.take_account().address)
+
     if app.lesson_account is not None:
         app.show_notice(OF_LESSON)
-    elif not app.input_queue.is_double:
-        app.attempt(lambda: app.payments.request_coins(app.wallets.take_account().address))
+    else:
+        app.press_guard.once(partial(app.attempt, request))
 
 
 def show_qr(app: WalletProgram) -> None:

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 import pytest_asyncio
-from quiet_pilot import in_menu
+from quiet_pilot import USER_TIME, in_menu
 from textual.pilot import Pilot
 from textual.widgets._toast import Toast
 
@@ -17,7 +17,7 @@ from app.course.lesson import build_start
 from app.course.solving import solve
 from app.run.last_run import continue_document
 from app.run.sharing import write_line
-from app.terminal.course import attempt, column
+from app.terminal.course import attempt
 from app.terminal.course.attempt import get_attempt
 from app.terminal.course.lesson import open_lesson
 from chain.simulation.simulation import Simulation
@@ -46,11 +46,8 @@ async def open_moment(still_app: Callable[..., Any], run: Simulation) -> AsyncIt
         yield app, pilot
 
 
-async def test_a_lesson_asks_for_a_guess_and_is_saved_when_finished(
-    lesson: tuple[Any, Pilot[None]], monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_lesson_asks_for_a_guess_and_is_saved_when_finished(lesson: tuple[Any, Pilot[None]]) -> None:
     app, pilot = lesson
-    monkeypatch.setattr(column, "FINGER_S", 3600)
     assert "Two miners find" in app.get_text()
     for _ in range(2):
         app.show_notice("An old message, which would cover the answers")
@@ -76,16 +73,17 @@ async def test_a_lesson_asks_for_a_guess_and_is_saved_when_finished(
     app.play(1)
     await pilot.pause()
     assert "Press 2" in app.get_text()
-    app.play(60)
-    await pilot.pause()
-    text = app.get_text()
+    with USER_TIME.hurry():
+        app.play(60)
+        await pilot.pause()
+        text = app.get_text()
+        await pilot.click(offset=app.find_text("next lesson"))
     assert "✓ All nodes" in text
     assert "Your guess: " in text
-    assert "next lesson" not in text, "it would appear under a finger"
-    monkeypatch.setattr(column, "FINGER_S", 0)
-    app.show()
-    await pilot.pause()
-    assert "next lesson" in app.get_text()
+    assert app.screen is app.home, "a finger was on its way when the link appeared"
+    assert "That click came too fast" in app.notices[-1]
+    await pilot.click(offset=app.find_text("next lesson"))
+    assert app.screen is not app.home
     marks = app.saves.read("forks")["bookmarks"]
     assert [(mark["values"]["kind"], mark["values"].get("step")) for mark in marks] == [
         ("guess", None),

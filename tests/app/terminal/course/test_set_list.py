@@ -25,7 +25,7 @@ async def start(still_app, monkeypatch: pytest.MonkeyPatch, *arguments: str) -> 
     app.first_page = first_page
     async with app.run_test(size=(80, 24), notifications=True) as pilot:
         await app.wait_for_run()
-        learner = Learner(app, pilot, monkeypatch)
+        learner = Learner(app, pilot)
         await arrive(learner, "")
         yield learner
         await app.autosave.save_run()
@@ -33,7 +33,9 @@ async def start(still_app, monkeypatch: pytest.MonkeyPatch, *arguments: str) -> 
 
 async def arrive(learner: Learner, name: str) -> None:
     app = learner.app
-    await app.wait_until(lambda: app.run_shown.simulation.scenario.name.endswith(name) and not app.input_queue.is_held)
+    await app.wait_until(
+        lambda: app.run_shown.simulation.scenario.name.endswith(name) and not app.life_cycle.is_switching
+    )
     while app.run_shown.catch_up_us is not None:
         app.run_shown.tick(0.1)
     app.follow_run()

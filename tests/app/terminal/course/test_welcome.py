@@ -33,7 +33,7 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 @asynccontextmanager
 async def start(app: ChainroomApp, size: tuple[int, int] = (80, 24)) -> AsyncIterator[Pilot[None]]:
     async with app.run_test(size=size, notifications=True) as pilot:
-        await wait_until(lambda: not app.input_queue.is_starting, lambda: "the run")
+        await wait_until(lambda: not app.life_cycle.is_starting, lambda: "the run")
         await pilot.pause()
         yield pilot
 

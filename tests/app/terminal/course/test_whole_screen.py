@@ -4,7 +4,7 @@ import json
 
 import pytest
 from learner import begin_lesson
-from quiet_pilot import get_text, wait_until
+from quiet_pilot import USER_TIME, get_text, wait_until
 
 from app.course import editions
 from app.course.catalogue import COURSE, adopt_lesson, adopt_text, find_lesson
@@ -47,14 +47,16 @@ async def test_stray_keys_change_nothing_and_the_program_is_one_key_away(fees, s
 async def test_a_double_press_skips_no_outcome_and_enter_hurries_the_clock(fees, still_app, monkeypatch):
     async with begin_lesson(still_app, monkeypatch, fees) as learner:
         attempt = learner.attempt
-        await learner.press("enter")
-        speed = attempt.session.speed
-        await learner.pilot.press("enter")
+        with USER_TIME.hurry():
+            await learner.press("enter")
+            speed = attempt.session.speed
+            await learner.pilot.press("enter")
         assert attempt.session.speed == speed
-        await learner.press("enter")
-        assert attempt.session.speed > speed
-        await learner.wait_for_outcome(0)
-        await learner.pilot.press("enter")
+        with USER_TIME.hurry():
+            await learner.press("enter")
+            assert attempt.session.speed > speed
+            await learner.wait_for_outcome(0)
+            await learner.pilot.press("enter")
         assert "Go back in time" in learner.read_screen()
         assert attempt.session.speed == speed
 
@@ -124,7 +126,7 @@ async def test_a_link_to_a_view_opens_that_view(fees, still_app):
 async def test_a_second_screen_shows_the_same_figure(fees, still_app, monkeypatch):
     async with begin_lesson(still_app, monkeypatch, fees) as learner:
         await learner.press(*"77")
-        await learner.app.autosave.write_changes()
+        await learner.app.write_journal()
         second = Audience(learner.app.saves.directory)
         async with second.run_test(size=(80, 24)) as pilot:
             await wait_until(lambda: second.is_in_lesson and learner.figure.button.label in get_text(second))

@@ -283,8 +283,7 @@ async def test_another_page_can_be_opened_before_the_palette_is_ready(
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
     program = ChainroomApp("classroom", 1)
     async with program.run_test(size=(80, 24)) as pilot:
-        while program.input_queue.is_starting:
-            await pilot.pause(0.05)
+        await wait_until(lambda: not program.life_cycle.is_starting)
         program.action_command_palette()
         program.action_go("chain")
         await pilot.pause()
@@ -298,10 +297,10 @@ async def test_the_hints_wait_for_a_page_that_is_still_being_built(tmp_path, mon
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
     program = ChainroomApp("classroom", 1)
     async with program.run_test(size=SIZE) as pilot:
-        await wait_until(lambda: not program.input_queue.is_starting)
+        await wait_until(lambda: not program.life_cycle.is_starting)
         page = AccessPage()
         program.push_screen(page)
-        program.home.show_hints()  # as a callback that was already due does
+        program.show_hints()  # as a callback that was already due does
         await wait_until(lambda: page.is_ready)
         await pilot.press("escape")
         assert program.screen is program.home

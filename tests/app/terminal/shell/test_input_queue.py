@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 import pytest_asyncio
-from quiet_pilot import wait_for_posted, wait_for_rest, wait_until
+from quiet_pilot import USER_TIME, wait_for_posted, wait_for_rest, wait_until
 from textual import events
 from textual.widgets import Input
 from wallet_player import play_with_coins
@@ -37,7 +37,7 @@ async def burst(program: ChainroomApp, *keys: str) -> None:
 
 
 async def click(program: ChainroomApp, x: float, y: float) -> None:
-    """Press and release the mouse as a terminal reports it. Textual's pilot passes clicks to widgets directly."""
+    """Press and release the mouse as a terminal reports it, without looking first."""
     for kind in (events.MouseDown, events.MouseUp):
         program.post_message(kind(None, x, y, 0, 0, 1, False, False, False, x, y))
     await wait_for_rest(program)
@@ -53,7 +53,7 @@ async def program(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Cha
         )  # otherwise it may have started before the key
         program = ChainroomApp("classroom", 7)
         async with program.run_test(size=(80, 24)):
-            assert program.input_queue.is_starting
+            assert program.life_cycle.is_starting
             await burst(program, "3")
             monkeypatch.setattr("app.terminal.application.REST_AFTER_S", 0.0)
             view = program.home.get_view()
@@ -88,11 +88,8 @@ async def test_a_password_typed_twice_fills_two_fields(program: ChainroomApp) ->
     assert program.screen is program.home
 
 
-async def test_an_address_typed_outside_a_field_does_not_quit(
-    program: ChainroomApp, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_an_address_typed_outside_a_field_does_not_quit(program: ChainroomApp) -> None:
     await burst(program, "escape", "3")
-    monkeypatch.setattr(input_queue, "MOMENT_S", 3600.0)
     await burst(program, "5gv3qq7", "escape", "3")
     assert program.is_running
     assert program.return_code is None
@@ -103,7 +100,7 @@ async def test_a_word_typed_during_startup_does_not_quit(tmp_path: Path, monkeyp
     monkeypatch.setattr("app.terminal.application.REST_AFTER_S", 2.0)  # otherwise it may have started before the word
     program = ChainroomApp("classroom", 7)
     async with program.run_test(size=(80, 24)):
-        assert program.input_queue.is_starting
+        assert program.life_cycle.is_starting
         await burst(program, "o", "quiet")
         assert program.return_code is None
         assert isinstance(program.screen, ChoiceDialog)
@@ -143,33 +140,31 @@ async def test_a_double_press_does_nothing_twice_and_signs_nothing(
             return sum(isinstance(entry.command, kind) for entry in log)
 
         player.session.is_playing = True
-        monkeypatch.setattr(input_queue, "MOMENT_S", 3600.0)
         assert count(RequestCoins) == 1
         await burst(program, "3ff")
         assert count(RequestCoins) == 2
 
         await burst(program, "s")
         player.wallet.form.fill("Omar", "5", "")
-        await burst(program, "enter", "enter", "enter", "enter")
-        assert isinstance(program.screen, ReviewDialog)
-        sign = program.screen.query_one("FormButton.-primary").region.center
-        await click(program, *sign)
+        with USER_TIME.hurry():
+            await burst(program, "enter", "enter", "enter", "enter")
+            assert isinstance(program.screen, ReviewDialog)
+            sign = program.screen.query_one("FormButton.-primary").region.center
+            await click(program, *sign)
         assert isinstance(program.screen, ReviewDialog), "a second click signed"
         assert not count(SubmitTransaction)
-        monkeypatch.setattr(input_queue, "MOMENT_S", 0.0)
         await click(program, *sign)
         await player.leave_following()
         assert count(SubmitTransaction) == 1
 
-        monkeypatch.setattr(input_queue, "MOMENT_S", 3600.0)
         await burst(program, "e", *"faucet", "enter", "enter")
         assert count(RequestCoins) == 3, "the line of the menu asks the faucet"
         assert program.screen is program.home, "a second enter opened the payment under the menu"
-        await burst(program, "e")
-        await click(program, 40, 12)
+        with USER_TIME.hurry():
+            await burst(program, "e")
+            await click(program, 40, 12)
         assert isinstance(program.screen, MenuScreen), "the second click chose a line of the menu"
 
-        monkeypatch.setattr(input_queue, "MOMENT_S", 0.0)
         monkeypatch.setattr(input_queue, "LEAVE_AFTER_S", 0.0)
         for key in (*"f" * 9, "ctrl+q"):
             program.post_message(events.Key(key, None))
@@ -198,11 +193,8 @@ async def test_a_choice_right_after_its_key_is_taken_on_a_slow_computer(
         assert isinstance(program.session.simulation.log[-1].command, Traffic)
 
 
-async def test_a_word_sent_at_once_between_two_enters_is_accepted(
-    program: ChainroomApp, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_word_sent_at_once_between_two_enters_is_accepted(program: ChainroomApp) -> None:
     await burst(program, "escape", "1")
-    monkeypatch.setattr(input_queue, "MOMENT_S", 3600.0)
     for fault in "stop n01", "stop n02":
         program.input_queue.put(events.Callback(partial(program.action_press, "f")))  # a button of the page
         program.post_message(events.Paste(fault))

@@ -3,7 +3,7 @@
 import pytest
 from textual.geometry import Offset
 
-from app.terminal.shell.input_queue import InputState, Press, PressVerdict, judge_press
+from app.terminal.shell.presses import InputState, Press, PressVerdict, judge_press
 
 CLICK = Offset(3, 4)
 UNREAD = InputState(previous="s", is_early=True, has_new_target=True)
@@ -18,7 +18,7 @@ VERDICTS = {
     "q after escape": (IN_WORD._replace(previous="escape"), "q", PressVerdict.ACCEPT),
     "q after a click": (IN_WORD._replace(previous=CLICK), "q", PressVerdict.ACCEPT),
     "another letter in a word": (IN_WORD, "m", PressVerdict.ACCEPT),
-    "click on a removed widget": (InputState(hits_removed_widget=True), CLICK, PressVerdict.REFUSE),
+    "click on a changed widget": (InputState(hits_changed_widget=True), CLICK, PressVerdict.REFUSE),
     "second click on an unread page": (UNREAD._replace(previous=CLICK), CLICK, PressVerdict.REFUSE),
     "second enter on an unread page": (UNREAD._replace(previous="enter"), "enter", PressVerdict.REFUSE),
     "second enter on the same page": (InputState(previous="enter", is_early=True), "enter", PressVerdict.ACCEPT),

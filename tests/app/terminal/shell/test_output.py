@@ -14,7 +14,6 @@ from rich.segment import Segment
 from rich.style import Style
 from textual.strip import Strip
 
-from app.terminal.run_app import RunApp
 from app.terminal.shell.output import Changes
 from app.terminal.widgets.internals import SYNC_END, SYNC_START, ChopsUpdate
 
@@ -67,8 +66,8 @@ async def test_without_animations_the_screen_changes_less_often(
         app.animation_level = level
         app.run_shown.is_playing = True
         with monkeypatch.context() as patch:
-            patch.setattr(app, "show", lambda **how: shown.append(how))
-            patch.setattr("app.terminal.run_app.time", SimpleNamespace(perf_counter=lambda: next(ticks) / 60))
+            patch.setattr(app.delivery, "draw", lambda **how: shown.append(how))
+            patch.setattr("app.terminal.clock.time", SimpleNamespace(perf_counter=lambda: next(ticks) / 60))
             for _ in range(60):
-                RunApp._tick(app)
+                app.clock.tick()
     assert len(shown) == frames

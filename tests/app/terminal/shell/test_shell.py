@@ -424,10 +424,10 @@ async def test_a_crash_exits_with_an_error_and_leaks_no_values(still_app: Any) -
         raise RuntimeError(f"could not use {phrase}")
 
     async def crash() -> None:
-        async with app.run_test() as pilot:
+        async with app.run_test():
             await app.wait_for_run()
             app.call_later(fail)
-            await pilot.pause(0.2)
+            await app.wait_until(lambda: app._exit_renderables)
             shown.extend(str(renderable) for renderable in app._exit_renderables)
 
     with pytest.raises(RuntimeError):

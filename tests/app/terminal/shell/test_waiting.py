@@ -16,7 +16,6 @@ from app.run.sharing import write_line
 from app.run.starting import LIVE, Source
 from app.terminal import autosave
 from app.terminal.course.lesson import open_lesson
-from app.terminal.run_app import RunApp
 from app.terminal.shell.waiting import Wait
 from chain.replay import record
 from chain.simulation.commands import MineBlock
@@ -186,7 +185,7 @@ async def test_clock_and_keys_wait_for_a_snapshot(start_still, gate):
         session = app.run_shown
         app.run_worker(app.autosave.save_run())
         await app.wait_until(lambda: app.waits.is_saving)
-        RunApp._tick(app)
+        app.clock.tick()
         press(app, "space")
         await app.wait_until(lambda: "40 %" in app.get_text())
         assert (session.now_us, session.is_playing) == (60 * SECOND, True)
@@ -210,6 +209,6 @@ async def test_a_moment_is_cached_as_soon_as_it_is_reached(start_still, gate):
         line = write_line(app.run_shown.simulation, 30 * SECOND)
         session = await open_run(app, Source("moment", line))
         while session.catch_up_us is not None:
-            RunApp._tick(app)
+            app.clock.tick()
         await app.wait_until(lambda: len(list_snapshots()) == 2)
         assert last_run.build_session(line, None, None).now_us == 30 * SECOND

@@ -1,6 +1,7 @@
 """The tour on the screen, with users who leave, restart, or do something else."""
 
 import pytest
+from quiet_pilot import USER_TIME
 from wallet_player import PASSWORD, PHRASE, play
 
 from app.base.storage.encryption import CHEAPEST
@@ -73,13 +74,13 @@ async def test_the_tour_goes_on_after_a_restart_and_leaves_no_cut_behind(begun):
         assert not find_active(player.app.world)
 
 
-async def test_a_double_press_takes_one_offer(begun, monkeypatch):
+async def test_a_double_press_takes_one_offer(begun):
     async with play(begun, SIZE, VIEWS) as player:
         await player.see("Get coins  ↵")
-        monkeypatch.setattr("app.terminal.shell.input_queue.MOMENT_S", 3600)
-        await player.press("enter")
-        await wait_for_offer(player, "Pay someone")
-        await player.press("enter")
+        with USER_TIME.hurry():
+            await player.press("enter")
+            await wait_for_offer(player, "Pay someone")
+            await player.press("enter")
         assert len(player.session.simulation.log) == 1
         assert not player.wallet.form.to_field.value
         await player.see("too fast")

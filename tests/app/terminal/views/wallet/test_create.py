@@ -118,7 +118,7 @@ async def test_explains_a_weak_password_and_warns_about_a_passphrase(home: Path)
         await player.see("the other words can't open this wallet")
         await player.press("enter", "enter")
         await player.see("Enter a passphrase, or")
-        await player.pause(0.5)  # the new line moves the buttons
+        await player.pause()  # the new line moves the buttons
         await player.click("Optional: passphrase")
         await player.until(lambda: "other words can't open" not in player.text)
 

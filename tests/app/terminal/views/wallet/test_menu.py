@@ -16,7 +16,6 @@ from wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.terminal.application import ChainroomApp
-from app.terminal.shell import input_queue
 from app.terminal.shell.dialogs import ChoiceDialog, TextDialog
 from app.terminal.shell.forms import Dialog
 from app.terminal.shell.menu import MenuScreen
@@ -102,7 +101,7 @@ async def test_every_menu_item_opens_in_both_sizes_and_closes_on_a_click(home: P
         wallets.hide_account(hidden.number, is_hidden=True)
         sender = wallets.accounts[0].address
         wallets.schedule.add(player.app.payments.chain_name, sender, (Transfer(BAKERY, 1),), "slow", None, 900)
-        await player.pause(0.1)
+        await player.pause()
         check_harmless(player.text)
         for number, key in enumerate((*ITEMS, LOCK)):
             if "hide_account" in key or "get_coins" in key:  # do it immediately, and say so
@@ -120,7 +119,7 @@ async def test_every_menu_item_opens_in_both_sizes_and_closes_on_a_click(home: P
                 area.text = f"{HOSTILE}\n{HOSTILE}, 1, {HOSTILE}"
             if isinstance(screen, Dialog) and screen.form.main in screen.form.buttons:
                 screen.form.main.press()
-            await player.pause(0.02)
+            await player.pause()
             check_harmless(player.text)
             for _ in range(5):
                 # deriving a key takes long on a busy machine, and a dialog can't be left meanwhile
@@ -435,13 +434,11 @@ async def test_scheduled_payments_are_sent_when_due_or_cancelled(home: Path, mon
         await fill(player, "yesterday")
         await player.see("in 10m, 02:30:00")
         player.app.screen.query_one(Input).value = "in 30s"
-        await player.pause(0.6)  # the list above was closed with enter, too
-        monkeypatch.setattr(input_queue, "MOMENT_S", 0.5)
+        await player.pause()  # the list above was closed with enter, too
         for _ in range(2):  # together, as a terminal reports two quick presses
             player.app.post_message(events.Key("enter", "\r"))
         await player.home_again()
         await player.until(lambda: not player.app.input_queue.is_at_work)
-        monkeypatch.setattr(input_queue, "MOMENT_S", 0)
         (entry,) = player.app.payments.get_scheduled()
         assert isinstance(entry, Scheduled)
         assert entry.at_us is not None

@@ -69,7 +69,7 @@ async def test_a_wallet_s_lifecycle_leaks_no_secret(home: Path, caplog: pytest.L
         dialog = await player.expect(Dialog)
         for field, text in zip(dialog.query(Input), (PASSWORD, OTHER, OTHER), strict=True):
             field.value = text
-        await player.pause(0.05)
+        await player.pause()
         seen.append(app.export_screenshot())
         dialog.form.main.press()
         await player.home_again()

@@ -694,7 +694,7 @@ async def test_the_screen_matches_its_golden(home: Path, size: tuple[int, int]) 
         await player.advance(0.2)
         player.app.clear_notifications()
         await player.see("✖ refused", "◔ pending")
-        await player.pause(0.1)
+        await player.pause()
         region = player.wallet.region
         text = "\n".join(player.text.split("\n")[region.y : region.bottom]) + "\n"
     golden = Path(__file__).parents[2] / "golden" / f"wallet_{size[0]}x{size[1]}.txt"

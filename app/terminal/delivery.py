@@ -1,0 +1,92 @@
+"""The one place through which input, ticks of the clock, drawing and writes reach a screen or a run.
+
+Each goes only to what is ready, so screens don't have to check whether they are still being built or already gone.
+
+======== ================================== =========================================================
+what     needs                              otherwise
+======== ================================== =========================================================
+input    the top screen and its run         it waits in the queue, which also judges double presses
+a tick   the run                            it is left out, and its time is not made up for
+drawing  the top screen and the run         it is left out, and only the progress of saving is shown
+a write  the run                            it is left out, and the next one includes it
+======== ================================== =========================================================
+"""
+
+import time
+from collections.abc import Awaitable, Callable
+from functools import partial
+from typing import TYPE_CHECKING
+
+from textual import events
+
+from app.terminal.shell.pointer import RIGHT_BUTTON, select_at
+from app.terminal.shell.program import Program
+from app.terminal.shell.run_screen import RunScreen
+from app.terminal.widgets.phase import Phase
+
+if TYPE_CHECKING:
+    from app.run.session import Session
+
+
+class Delivery:
+    """Delivers to an application's screens and run. ``draw_bars`` updates everything around a screen's body."""
+
+    def __init__(self, app: Program, draw_bars: "Callable[[RunScreen, Session], None]") -> None:
+        self._app = app
+        self._draw_bars = draw_bars
+        self.input_s = 0.0
+        """When the latest key or click came, by ``time.perf_counter``."""
+
+    def _find_screen(self) -> RunScreen | None:
+        """Return the top screen, or the one below a dialog, if it is ready."""
+        top = next((screen for screen in reversed(self._app.screen_stack) if isinstance(screen, RunScreen)), None)
+        return top if top is not None and top.is_ready else None
+
+    def _find_run(self) -> "Session | None":
+        """Return the run on screen if it is ready."""
+        return self._app.session if self._app.life_cycle.phase is Phase.READY else None
+
+    def send_input(self, event: events.InputEvent | events.Paste) -> None:
+        """Queue a key, a paste or an event of the mouse. An escape that cancels a thread's work acts at once."""
+        app = self._app
+        if not app.screen_stack:  # the program has ended
+            return
+        if isinstance(event, events.Key | events.MouseDown):
+            self.input_s = time.perf_counter()
+            app.pressed_s = time.time()
+        wait = app.waits.shown
+        is_escape = isinstance(event, events.Key) and event.key == "escape"
+        if is_escape and wait is not None and (app.waits.is_saving or not app.screen.is_modal):
+            wait.is_cancelled = True
+        elif not (isinstance(event, events.MouseDown | events.MouseUp) and event.button == RIGHT_BUTTON):
+            app.input_queue.put(event)
+        elif isinstance(event, events.MouseDown):
+            app.input_queue.call(partial(select_at, app, event.screen_offset))
+            app.input_queue.call(partial(app.action_menu, event.screen_offset))
+
+    def send_tick(self, tick: "Callable[[Session], None]") -> None:
+        """Let the clock act on the run."""
+        if (session := self._find_run()) is not None:
+            tick(session)
+
+    def draw(self, *, has_bars: bool) -> None:
+        """Update the screen to the run, and to the work for which the user is waiting."""
+        screen = self._find_screen()
+        if screen is None or self._app.life_cycle.phase is Phase.OPENING:
+            return
+        if (session := self._find_run()) is not None:
+            if has_bars:
+                self._draw_bars(screen, session)
+            screen.show(session)
+        if (work := self._app.find_work()) is not None:
+            screen.show_work(work)
+
+    def draw_hints(self) -> None:
+        """Update only the key line."""
+        if (screen := self._find_screen()) is not None:
+            screen.show_hints()
+
+    async def write(self, write: "Callable[[Session], Awaitable[None]]") -> None:
+        """Let a function write the run to disk."""
+        if (session := self._find_run()) is not None:
+            await write(session)

@@ -1,0 +1,180 @@
+"""The guard against double presses: an enter or a click only answers what the user can have seen.
+
+The second half of a double press neither signs what the first one opened, nor opens what lies under the dialog that it
+closed. A press that is dropped says so.
+"""
+
+from collections.abc import Callable
+from enum import Enum, auto
+from math import inf
+from typing import Final, NamedTuple
+
+from textual import events
+from textual.app import App
+from textual.geometry import Offset
+from textual.widget import Widget
+
+from app.base.commands import get_command
+from app.terminal.shell.accessibility import takes_letters
+from app.terminal.widgets.modal import Modal
+
+MOMENT_S: Final = 0.5
+"""Time in which nobody can read a question and answer it, and longest time between the halves of a double press."""
+QUIT, *_ = get_command("app.quit").key.split(",")
+DROPPED: Final = {
+    "enter": "That enter came too fast to count. Wait a moment, then press it again.",
+    "click": "That click came too fast to count. Wait a moment, then click again.",
+    QUIT: f"The {QUIT} came in the middle of a word, so it didn't quit.",
+    "held": "Your keys were dropped, because the run is still being opened.",
+}
+"""What the user is told about a dropped press."""
+
+Press = str | Offset
+"""A key's name, or the position of a click."""
+
+
+def read_time_s() -> float:
+    """Return the time on the clock of Textual's events."""
+    return events.Event().time
+
+
+def is_unread(widget: Widget, event: events.Event) -> bool:
+    """Return whether a screen or a widget has changed its offer too shortly before an event for the user to know.
+
+    Those whose offer can change under a finger keep the time of that in ``shown_s``.
+    """
+    shown_s: float = getattr(widget, "shown_s", -inf)
+    return event.time < shown_s + MOMENT_S
+
+
+class InputState(NamedTuple):
+    """The circumstances of a press."""
+
+    previous: Press = ""
+    is_early: bool = False
+    """Whether the screen changed too recently for the user to have read it."""
+    has_new_target: bool = False
+    """Whether another screen or form would take this press than took the previous one."""
+    is_in_dialog: bool = False
+    is_question: bool = False
+    """Whether that dialog asks for a confirmation."""
+    is_in_word: bool = False
+    """Whether this press follows the previous one as quickly as in typing."""
+    is_in_field: bool = False
+    hits_changed_widget: bool = False
+    """Whether a click is on a widget whose offer has only just changed, or that is removed but still painted."""
+
+
+class PressVerdict(Enum):
+    """What happens to a press."""
+
+    ACCEPT = auto()
+    REFUSE = auto()
+    """Dropped, but it counts as the previous press, so that a third one is refused, too."""
+    IGNORE = auto()
+    """Dropped as if it had never come."""
+
+
+def judge_press(state: InputState, press: Press) -> PressVerdict:
+    """Decide whether the user can have meant a press for what is on the screen.
+
+    The target is *unread* if it is another one and the press is early. The first matching row applies.
+
+    ============== ================================================== =======
+    press          state                                              verdict
+    ============== ================================================== =======
+    q              in a word, after another character, not in a field IGNORE
+    click          on a changed widget                                REFUSE
+    click or enter target unread, and the same as the previous press  REFUSE
+    click          target unread, and a dialog                        REFUSE
+    enter          target unread, and a question                      REFUSE
+    any            any other                                          ACCEPT
+    ============== ================================================== =======
+    """
+    is_target_unread = state.is_early and state.has_new_target
+    is_repeated = press == state.previous
+    if press == QUIT:
+        follows_character = isinstance(state.previous, str) and len(state.previous) == 1 and not is_repeated
+        is_stray = state.is_in_word and follows_character and not state.is_in_field  # such as the q of an address
+        return PressVerdict.IGNORE if is_stray else PressVerdict.ACCEPT
+    if isinstance(press, Offset):
+        is_refused = state.hits_changed_widget or (is_target_unread and (is_repeated or state.is_in_dialog))
+    else:
+        is_refused = press == "enter" and is_target_unread and (is_repeated or state.is_question)
+    return PressVerdict.REFUSE if is_refused else PressVerdict.ACCEPT
+
+
+class PressGuard:
+    """Judges each press by the previous one, and by how long its target has been on the screen."""
+
+    def __init__(self, app: App[None]) -> None:
+        self._app = app
+        self._previous: Press = ""
+        """The previous press; empty after a paste or a callback."""
+        self._previous_target: object = None
+        """The screen or form that took the previous press."""
+        self._rested_s = -inf
+        """When the effects of the previous press were complete."""
+        self._pressed_s = -inf
+        """When the previous key was pressed."""
+        self._is_double = False
+        """Whether the current press repeats the previous one."""
+
+    def accepts(self, event: events.Event) -> bool:
+        """Return whether to pass an event on, and remember it for the next decision."""
+        screen = self._app.screen
+        target = getattr(screen, "form", screen)
+        if isinstance(event, events.Callback) or (isinstance(event, events.Paste) and event.text):
+            self._previous = ""
+            self._previous_target = target
+        if not isinstance(event, events.Key | events.MouseDown):
+            return True
+        press = event.key if isinstance(event, events.Key) else event.screen_offset
+        state = self._read_state(event, target)
+        verdict = judge_press(state, press)
+        self._is_double = state.is_early and press == state.previous
+        self._pressed_s = event.time
+        if verdict is not PressVerdict.IGNORE:
+            self._previous = press
+        if verdict is PressVerdict.ACCEPT:
+            self._previous_target = target
+        else:
+            self.report_dropped(press if isinstance(press, str) else "click")
+        return verdict is PressVerdict.ACCEPT
+
+    def note_rest(self) -> None:
+        """Note that the effects of the latest press are complete, and on the screen."""
+        self._rested_s = read_time_s()
+
+    def once(self, act: Callable[[], object]) -> None:
+        """Do what the current press asks for, unless it is the second half of a double press.
+
+        This is for presses that are often repeated on purpose and leave the screen in place, so that ``accepts`` lets
+        them through. Only a dropped enter says so, since it may have been meant for the next offer.
+        """
+        if not self._is_double:
+            act()
+        elif self._previous == "enter":
+            self.report_dropped("enter")
+
+    def report_dropped(self, what: str) -> None:
+        """Tell the user why a press was dropped. ``what`` is a key of ``DROPPED``."""
+        screen = self._app.screen
+        if not (isinstance(screen, Modal) and screen.note_dropped(DROPPED[what])):
+            self._app.notify(DROPPED[what], timeout=3)
+
+    def _read_state(self, event: events.Key | events.MouseDown, target: object) -> InputState:
+        screen = self._app.screen
+        clicked: list[Widget] = []
+        if isinstance(event, events.MouseDown):
+            clicked = [widget for widget, _ in screen.get_widgets_at(*event.screen_offset) if widget is not screen]
+        return InputState(
+            previous=self._previous,
+            is_early=event.time < self._rested_s + MOMENT_S or is_unread(screen, event),
+            has_new_target=target is not self._previous_target,
+            is_in_dialog=isinstance(screen, Modal),
+            is_question=isinstance(screen, Modal) and screen.is_question,
+            is_in_word=event.time < self._pressed_s + MOMENT_S,
+            is_in_field=takes_letters(self._app.focused),
+            hits_changed_widget=any(not widget.is_attached or is_unread(widget, event) for widget in clicked),
+        )

@@ -1,0 +1,249 @@
+"""Exchanging the open run for a branch, for one of its futures, or for another run."""
+
+import asyncio
+import time
+from collections.abc import Callable
+from functools import partial
+from typing import Final
+
+from textual.notifications import Notification
+
+from app.base.background import run_beside
+from app.base.commands import name_key
+from app.base.crash_report import OUT_OF_MEMORY
+from app.base.formatting import format_clock
+from app.base.models import WorkView
+from app.base.storage.saves import LAST
+from app.run import last_run
+from app.run.index import get_index
+from app.run.new_run import warn_of_line
+from app.run.session import Session
+from app.run.starting import Source
+from app.terminal.autosave import Autosave
+from app.terminal.clock import Clock
+from app.terminal.main_screen import MainScreen
+from app.terminal.shell.forms import Dialog, Form
+from app.terminal.shell.garbage_collection import calm_collector
+from app.terminal.shell.keys_in_force import describe_way
+from app.terminal.shell.program import Program
+from app.terminal.shell.waiting import Cancelled, Wait
+from app.terminal.widgets.modal import Modal
+from chain.errors import ChainroomError, TooMuchWork
+
+POLL_INTERVAL_S: Final = 0.05
+"""Interval between looks whether the user is done with a dialog of the run that is to be left."""
+BRANCH_CANCELLED: Final = "The branch is cancelled."
+NOTICE_AFTER_S: Final = 1.0
+"""Delay before a message about a run that takes long to open."""
+PROGRESS_EVERY_S: Final = 1.5
+"""Interval between messages while a long run is opened from a lesson's own screen, which has no bars."""
+OPENING_NOTICE_S: Final = 3600.0
+"""Duration of the message while a run is opened, by which it is also found and withdrawn."""
+
+
+def _tells_opening(notification: Notification) -> bool:
+    return notification.timeout == OPENING_NOTICE_S
+
+
+def _name_moment(at_us: int) -> str:
+    return format_clock(at_us)[:-4]
+
+
+def _name_run(source: Source) -> str:
+    if source.name.startswith("moment:"):
+        return "This moment"
+    return f"The {'lesson' if source.prepare else 'run'} {source.name[:40]}"
+
+
+class Switcher:
+    """Builds the next run beside an application's open one, and saves that before it is left."""
+
+    def __init__(self, app: Program, home: MainScreen, clock: Clock, autosave: Autosave) -> None:
+        self._app = app
+        self._home = home
+        self._clock = clock
+        self._autosave = autosave
+        self._opening: Source | None = None
+
+    async def branch(self) -> None:
+        """Start another future from the cursor."""
+        app = self._app
+        session = app.run_shown
+        way = describe_way(app, "run.branch")
+        if session.is_live:
+            app.show_notice(f"This is the present. Go back in time first, then press {way} to branch.")
+            return
+        work = WorkView(f"Going back to {_name_moment(session.cursor_us)}")
+        try:
+            with self._clock.paused(), app.waits.begin(work) as wait:
+                await run_beside(session.settle)
+                at_us = session.cursor_us
+                run = await run_beside(session.build_branch, at_us, wait.report)
+                await run_beside(get_index, run.world)
+                wait.report(1)
+        except Cancelled:
+            app.show_notice(BRANCH_CANCELLED)
+            return
+        if session is app.session and session.cursor_us == at_us:
+            await self._autosave.save_future()
+        if session is not app.session or session.cursor_us != at_us:
+            app.show_notice(f"There is no branch, because you went to another moment. Press {way} to branch here.")
+            return
+        app.session = session.branch(run)
+        app.futures.append(app.session)
+        calm_collector(app)
+        where = f" and is saved as {session.name}" if session.name else ""
+        way = describe_way(app, "run.futures")
+        app.show_notice(f"A new future begins here. The other one stays open{where}. Press {way} to go back to it.")
+        app.follow_run()
+        app.show()
+
+    async def switch_future(self, session: Session) -> None:
+        """Switch to another future and pause this one."""
+        app = self._app
+        await self._autosave.save_future()
+        app.run_shown.is_playing = False
+        app.session = session
+        app.follow_run()
+        app.show()
+
+    def open_run(self, source: Source) -> None:
+        """Open another run in place of this one. Errors are reported, not raised."""
+        if source != self._opening:  # a second press must not begin again
+            self._opening = source
+            self._app.life_cycle.is_switching = True
+            self._app.run_worker(self._open_run(source), exclusive=True, group="open")
+
+    async def _open_run(self, source: Source) -> None:
+        app = self._app
+        notice = app.set_timer(NOTICE_AFTER_S, partial(self._show_opening_notice, source))
+        try:
+            await self._replace_run(source)
+        finally:
+            notice.stop()
+            app.call_later(app.withdraw, _tells_opening)  # after the latest has appeared
+            if self._opening == source:
+                self._opening = None
+                app.life_cycle.is_switching = False
+
+    def _show_opening_notice(self, source: Source, progress: str = "") -> None:
+        """Say that a run is being opened, until it is there."""
+        self._app.withdraw(_tells_opening)
+        name = "the run" if source.name.startswith("moment:") else source.name[:40]
+        name = "your last run" if source.name == LAST else name
+        self._app.show_notice(f"Opening {name} …{progress}", lasts_s=OPENING_NOTICE_S)
+
+    async def _build_run(self, source: Source, wait: Wait) -> Session:
+        """Return the session of a run, ready to be shown. Raises Cancelled, ChainroomError."""
+        app = self._app
+        has_bars = not app.is_in_lesson
+        progress_shown_s = time.monotonic()
+
+        def show_progress(percent: int) -> None:
+            nonlocal progress_shown_s
+            wait.report(percent / 100)
+            if not has_bars and time.monotonic() >= progress_shown_s + PROGRESS_EVERY_S:
+                progress_shown_s = time.monotonic()
+                app.call_from_thread(self._show_opening_notice, source, f" {percent} %. Press esc to cancel.")
+
+        session = await run_beside(lambda: last_run.open_source(source, app.saves, show_progress))
+        session.is_visit = source.is_visit
+        for order in source.orders:
+            session.submit(order)
+        await run_beside(get_index, session.simulation.world)
+        wait.report(1)
+        return session
+
+    async def _replace_run(self, source: Source) -> None:
+        app = self._app
+        if warning := warn_of_line(source.name):
+            app.show_notice(warning, "warning")
+        try:
+            with app.waits.begin(WorkView("Preparing the lesson" if source.prepare else "Opening the run")) as wait:
+                session = await self._build_run(source, wait)
+        except Cancelled:
+            app.input_queue.drop_waiting()  # they were meant for that run
+            app.show_notice(f"{_name_run(source)} was not opened.")
+            return
+        except ChainroomError as error:
+            if isinstance(error, TooMuchWork) and source.trust is not None:
+                self._ask_to_go_on(source, source.trust)
+            else:
+                app.show_notice(f"{_name_run(source)} was not opened: {error}", "error")
+            return
+        except Exception as error:  # such as a protocol that fails while it starts; the open run must not end with it
+            why = OUT_OF_MEMORY if isinstance(error, MemoryError) else f"This is a bug ({type(error).__name__})."
+            app.show_notice(f"{_name_run(source)} was not opened. {why}", "error")
+            return
+        while not app.life_cycle.is_switching and (app.input_queue.is_at_work or isinstance(app.screen, Modal)):
+            await asyncio.sleep(POLL_INTERVAL_S)  # the user has gone on in the old run, perhaps in the search
+        with app.life_cycle.closing():
+            problem = await self._autosave.save_run()
+        if self._autosave.ask_to_leave(problem, lambda: app.run_worker(self._show_run(session))):
+            return
+        if problem:
+            app.show_notice(problem, "warning")
+        await self._show_run(session)
+
+    def _ask_to_go_on(self, source: Source, trust: Callable[[], None]) -> None:
+        from app.course.catalogue import SLOW_LESSON
+
+        def answer(is_wanted: object) -> None:
+            if is_wanted:
+                trust()
+                self.open_run(source)
+
+        self._app.input_queue.drop_waiting()  # keys that were pressed meanwhile must not answer
+        form = Form(title="Go on?", lead=SLOW_LESSON, fields=(), button="Go on", act=lambda _: True)
+        self._app.push_screen(Dialog(form), answer)
+
+    async def _show_run(self, session: Session) -> None:
+        """Switch to another run. The current one has been saved, if possible."""
+        app = self._app
+        await self._autosave.end_journal()
+        if last_run.is_own(app.run_shown) and (session.is_visit or not (last_run.is_own(session) or session.is_lesson)):
+            session.is_visit = True
+            app.show_notice(f"Press {name_key('run.own')} to return to your own network.")
+        elif session.is_lesson and app.run_shown.simulation.log:
+            way = f"Press {name_key('run.open')} to open the last one again."
+            app.show_notice(f"This lesson has a network and coins of its own. {way}")
+        app.session = session
+        app.futures = [session]
+        calm_collector(app)
+        app.follow_run()
+        app.action_go("network")
+        self._home.begin()
+        app.arrange_lesson()
+
+    # A moment that is still being computed ----------------------------------------------------------------------------
+
+    def describe_computing(self, awaited_us: int) -> WorkView:
+        """Return how far the run is on its way to a moment."""
+        escape = "cancel" if self.can_stop_computing() else ""
+        return WorkView(f"Computing to {_name_moment(awaited_us)}", self._app.run_shown.computed_share, escape)
+
+    def can_stop_computing(self) -> bool:
+        """Return whether escape gives up a moment. On a page it leads back, and half a lesson would be of no use."""
+        app = self._app
+        session = app.run_shown
+        if session.awaited_us is None or app.is_following or len(app.screen_stack) > 1:
+            return False
+        is_shared_moment = session.check is not None and not session.is_lesson
+        return is_shared_moment or session.replay is not None or session.parent in app.futures
+
+    def stop_computing(self) -> None:
+        """Return from an unfinished branch to its origin. Any other run stays where it has got to."""
+        app = self._app
+        session = app.run_shown
+        wanted = _name_moment(session.awaited_us or 0)
+        app.guard(lambda shown: shown.stop_computing())
+        app.entry = ""
+        if session.parent is None:
+            app.show_notice(f"Stopped at {_name_moment(session.now_us)}, on the way to {wanted}.")
+        else:
+            app.futures = [future for future in app.futures if future is not session]
+            app.session = session.parent
+            app.clear_notifications()
+            app.show_notice(BRANCH_CANCELLED)
+        app.follow_run()
+        app.show()
