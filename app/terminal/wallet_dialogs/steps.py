@@ -129,7 +129,7 @@ def build_password_form(title: str, lead: str, button: str, save: Act, fields: S
         again = Field("passphrase-again", "repeat it", is_secret=True, check=check_passphrase_again)
         for line in (Static(PASSPHRASE, classes="wrong"), first, again):
             form.mount(line.add_class("passphrase"), before="_Foot")
-        first.control.focus()
+        form.call_next(first.control.focus)  # after the field has mounted it
 
     own = (
         Field("password", "password", is_secret=True, check=lambda values: check_password(values["password"])),
