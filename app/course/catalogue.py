@@ -59,9 +59,11 @@ Listed = TypeVar("Listed", Lesson, Heading)
 class Task(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A task of an exam: one step of a lesson, played alone from that lesson's start."""
 
+    id: str
+    """The end of its name, from which students' seeds are derived. The tasks of 0.5.0 were named by numbers."""
     lesson: str
-    step: int
-    """From 1."""
+    step: str
+    """The step's id."""
     text: str | None = None
     task: str | None = None
     says: str | None = None
@@ -94,7 +96,7 @@ class Unit(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     @property
     def task_names(self) -> tuple[str, ...]:
         """The names under which the tasks of its exam are found as lessons."""
-        return tuple(f"{self.exam_name}-{number}" for number in range(1, len(self.exam) + 1))
+        return tuple(f"{self.exam_name}-{task.id}" for task in self.exam)
 
 
 @cache
@@ -236,7 +238,8 @@ def _read_task(name: str) -> Lesson:
     index = unit.task_names.index(name)
     task = unit.exam[index]
     source = read_lesson(COURSE / f"{task.lesson}.toml")
-    step = source.step[task.step - 1]
+    number = [step.id for step in source.step].index(task.step) + 1
+    step = source.step[number - 1]
     step = replace(
         step,
         text=step.text if task.text is None else task.text,
@@ -258,7 +261,7 @@ def _read_task(name: str) -> Lesson:
         settings=source.settings,
         before=source.before,
         begin=source.begin,
-        wrong=tuple(replace(wrong, step=1) for wrong in source.wrong if wrong.step == task.step),
+        wrong=tuple(replace(wrong, step=1) for wrong in source.wrong if wrong.step == number),
         name=name,
         exam=unit.exam_name,
     )

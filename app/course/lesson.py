@@ -43,6 +43,7 @@ MAX_LETTERS: Final = 180
 Text = Annotated[str, Meta(min_length=1, max_length=MAX_LETTERS)]
 Long = Annotated[str, Meta(min_length=1, max_length=400)]
 Paragraph = Annotated[str, Meta(min_length=1, max_length=700)]
+Id = Annotated[str, Meta(pattern=r"^[a-z0-9-]{0,40}\Z", description="up to 40 lower-case letters, digits and hyphens")]
 Values = dict[str, str]
 FigureTable = dict[str, Any]
 """``is`` and ``of`` name a subject in app/course/subjects; the other keys are its fields."""
@@ -169,6 +170,8 @@ class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     task: Long
     goal: dict[str, str | int | Values]
     """``is`` names a goal in app/course/goals.py; the other keys are its parameters."""
+    id: Id = ""
+    """What exams call it, wherever it stands in its lesson."""
     show: tuple[str, ...] = ()
     """The solution as actions, each with its time since the step began."""
     solution: Values = {}

@@ -73,6 +73,7 @@ def _check_lesson(reader: TomlReader, lesson: Lesson) -> None:
     with reader.at("step"):
         for index, step in enumerate(lesson.step):
             _check_step(reader, step, f"step[{index}]")
+            _check_id(reader, lesson, index)
     with reader.at("step"):
         if all(step.practice for step in lesson.step) and lesson.review is None:
             raise InvalidLesson("all steps are practice, so the lesson needs a [review] for its point")
@@ -134,6 +135,13 @@ def _fill(value: Any, seed: int, shown: Values) -> Any:
         case str() if "{" in value:
             return fill(substitute(value, shown), seed)
     return value
+
+
+def _check_id(reader: TomlReader, lesson: Lesson, index: int) -> None:
+    with reader.at(f"step[{index}].id"):
+        *earlier, own = (step.id for step in lesson.step[: index + 1])
+        if own and own in earlier:
+            raise InvalidLesson(f"step {earlier.index(own) + 1} already has the id '{own}'")
 
 
 def _check_step(reader: TomlReader, step: Step, key: str) -> None:

@@ -29,7 +29,7 @@ TASKS = {
 START = ("scenario", "seed", "dice", "settings", "before", "begin")
 # Keys that decide no mark. A new key is guarded until it is listed here.
 FREE_IN_LESSON = {"title", "idea", "notes", "background", "words", "number", "part", "rules", "wrong", "claim"}
-FREE_IN_STEP = {"text", "task", "hints", "keys", "show", "solution", "speed", "figure", "beside", "afterwards"}
+FREE_IN_STEP = {"id", "text", "task", "hints", "keys", "show", "solution", "speed", "figure", "beside", "afterwards"}
 FREE_IN_INPUT = {"label", "shows", "start"}
 ADVICE = "finished homework would get another mark: see app/course/editions/README.md"
 

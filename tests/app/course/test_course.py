@@ -27,6 +27,7 @@ def test_a_lesson_has_a_decision_a_review_and_tested_claims(lesson: Lesson) -> N
     assert lesson.review is not None
     assert any(claim.holds for claim in lesson.claim)
     for step in fill_lesson(lesson, lesson.seed).step:
+        assert step.id
         assert step.button
         assert not re.search(r"\b[Pp]ress\b", step.task), "a task names a goal, not keys"
         assert step.goal["is"] not in ("answer", "event"), "these depend on copying or on English wording"
@@ -36,6 +37,7 @@ def test_every_unit_has_objectives_and_reading_and_ends_with_an_exam() -> None:
     units = read_units()
     assert [unit.title for unit in units if not (unit.objectives and unit.reading)] == []
     assert [unit.title for unit in units if not 4 <= len(unit.exam) <= 6] == []
+    assert [unit.title for unit in units if len(set(unit.task_names)) < len(unit.exam)] == []
 
 
 def test_position_does_not_give_answers_away() -> None:

@@ -61,8 +61,8 @@ def test_a_task_fits_a_phone_and_belongs_to_its_runs(name: str) -> None:
     assert find_lesson_of(build_start(task)) == task
 
 
-@pytest.mark.parametrize("source", [("merkle", 1), ("ledger-rules", 3)], ids=["a puzzle", "a run"])
-def test_a_task_has_no_help_and_no_second_try(source: tuple[str, int]) -> None:
+@pytest.mark.parametrize("source", [("merkle", "prove"), ("ledger-rules", "pay-both")], ids=["a puzzle", "a run"])
+def test_a_task_has_no_help_and_no_second_try(source: tuple[str, str]) -> None:
     run = Stages(find_lesson(TASKS[source])).open(0)
     run.leave_moment()
     assert count_hints(run.progress) == 0
@@ -80,8 +80,8 @@ def test_a_task_has_no_help_and_no_second_try(source: tuple[str, int]) -> None:
     assert compute_percent(run.progress, run.marks) == 0
 
 
-@pytest.mark.parametrize("source", [("coins", 2), ("coin-selection", 1)])
-def test_the_fee_is_not_shown_before_the_answer(source: tuple[str, int]) -> None:
+@pytest.mark.parametrize("source", [("coins", "two-inputs"), ("coin-selection", "fee-rate")])
+def test_the_fee_is_not_shown_before_the_answer(source: tuple[str, str]) -> None:
     run = Stages(find_lesson(TASKS[source])).open(0)
     run.enter(run.progress.build_solution(run.world, run.session.now_us))
     [figure] = list_figures(run)

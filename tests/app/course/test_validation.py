@@ -7,6 +7,7 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
+from app.course.catalogue import COURSE
 from app.course.validation import InvalidLesson, parse_lesson
 from tests.app.lesson_files import FIRST_EDITION
 
@@ -49,6 +50,18 @@ def check(path: Path, text: str) -> list[str]:
     result = CliRunner().invoke(cli, ["lesson", "check", str(path), "--seeds", "1"])
     assert result.exit_code == 1
     return result.stderr.splitlines()
+
+
+@pytest.mark.parametrize(
+    ("faulty", "reason"),
+    [("bid", "step 1 already has the id 'bid'"), ("Fee cap", "lower-case letters"), ("x" * 41, "up to 40")],
+)
+def test_refuses_a_repeated_or_malformed_id(tmp_path: Path, faulty: str, reason: str) -> None:
+    text = (COURSE / "fees.toml").read_text(encoding="utf-8")
+    line = text[: text.index('id = "cap"')].count("\n") + 1
+    [message] = check(tmp_path / "mine.toml", text.replace('id = "cap"', f'id = "{faulty}"'))
+    assert f"mine.toml, line {line}: step[2].id: " in message
+    assert reason in message
 
 
 def test_reports_all_mistakes_at_once_without_their_consequences(tmp_path: Path) -> None:
