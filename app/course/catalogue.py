@@ -24,7 +24,8 @@ from app.base.storage.paths import get_home, get_shipped_lessons
 from app.base.storage.saves import fit_name
 from app.base.storage.texts import read_text
 from app.course import editions
-from app.course.lesson import Lesson, parse_scenario_name
+from app.course.lesson import Lesson
+from app.course.runs import parse_scenario_name
 from app.course.validation import InvalidLesson, parse_lesson
 from chain.errors import ChainroomError
 from chain.rules_version import RULES_VERSION

@@ -15,8 +15,9 @@ from app.base.formatting import plural
 from app.course.conditions import evaluate
 from app.course.driver import LessonRun
 from app.course.evidence import describe_evidence, is_about_figure, probe_figures
-from app.course.lesson import Lesson, LessonClaim, Values, choose_rules, perform, roll_lesson
+from app.course.lesson import Lesson, LessonClaim, Values, choose_rules, roll_lesson
 from app.course.probe import Probe
+from app.course.runs import perform
 from app.course.solving import Stages, play_entries
 from app.run.actions.language import parse_actions
 from app.run.sharing import is_line

@@ -16,9 +16,10 @@ from msgspec.structs import replace
 from app.base.formatting import to_sentence
 from app.course.forms import is_plain_payment, write_payment
 from app.course.hints import build_hint, count_hints
-from app.course.lesson import Question, Values, get_student
+from app.course.lesson import Question, Values
 from app.course.marks import abridge, find_first, find_first_answer, has_missed
 from app.course.progress import Progress
+from app.course.runs import get_student
 from app.course.wording import Reader
 from app.run.actions.language import Plan, parse_actions
 from app.run.advice import explain_mistake

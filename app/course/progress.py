@@ -16,10 +16,11 @@ from app.course.dice import roll
 from app.course.editions import get_edition
 from app.course.editions.answers import explain_wrong_answer, is_right
 from app.course.goals import is_personal, probe_goal
-from app.course.lesson import Lesson, Step, Values, adapt_lesson, compute_begin, fill_dice, name_controls
+from app.course.lesson import Lesson, Step, Values, adapt_lesson, fill_dice, name_controls
 from app.course.marks import find_first
 from app.course.playgrounds.playground import RULES, Playground, act, get_playground
 from app.course.probe import Probe, get_command_name
+from app.course.runs import compute_begin
 from app.course.wording import Reader
 from app.run.lesson_marks import REPLY, Mark
 from chain.errors import InvalidInput

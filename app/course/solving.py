@@ -9,8 +9,9 @@ from app.course.driver import LessonRun
 from app.course.evidence import describe_evidence, is_about_figure, probe_figures
 from app.course.exploring import NoRoute, explore, find_route
 from app.course.gestures import build_moment, commit, list_figures
-from app.course.lesson import Lesson, Values, Wrong, build_start, perform
+from app.course.lesson import Lesson, Values, Wrong
 from app.course.progress import UNEXPLAINED, Progress
+from app.course.runs import build_start, perform
 from app.run.lesson_marks import REPLY, Mark
 from app.run.session import Session
 from chain.errors import ChainroomError, CommandRefused

@@ -17,7 +17,7 @@ from app.base.storage.saves import Saves
 from app.base.storage.wallet_files import get_free_path
 from app.base.text import clean, list_keys
 from app.course.homework.links import prepare_link, read_assignment
-from app.course.lesson import get_student
+from app.course.runs import get_student
 from app.course.saving import resume_lesson
 from app.run.address_holders import Holders
 from app.run.journal import SUFFIX, read_journal

@@ -9,8 +9,9 @@ from app.base.formatting import format_clock, plural
 from app.base.storage.saves import SaveDocument
 from app.base.text import clean_lines
 from app.course.catalogue import find_lesson_of
-from app.course.lesson import Lesson, Question, format_notes, get_lesson_name
+from app.course.lesson import Lesson, Question, format_notes
 from app.course.progress import Progress
+from app.course.runs import get_lesson_name
 from app.course.wording import PHONE, fill_controls
 from app.run.last_run import continue_document
 from app.run.lesson_marks import read_mark, read_marks

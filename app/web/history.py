@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from app.base.storage.saves import LAST, Saves
 from app.course.catalogue import choose_next, find_own_lessons, list_exams, list_tasks, read_units
 from app.course.history import SavedAttempt, find_furthest, read_attempts, read_history
-from app.course.lesson import get_student
+from app.course.runs import get_student
 from app.course.sets import describe_exam, list_results
 from app.run.journal import SUFFIX, read_journal
 from app.run.lesson_marks import read_marks

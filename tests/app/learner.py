@@ -11,7 +11,8 @@ from textual.widgets import Button, Input, OptionList, Static
 
 from app.course.exploring import Gesture, find_route
 from app.course.hints import iter_entries
-from app.course.lesson import Lesson, Values, build_start
+from app.course.lesson import Lesson, Values
+from app.course.runs import build_start
 from app.figures.model import COMMIT, Drag, Type
 from app.run.sharing import write_line
 from app.terminal.course.attempt import Attempt, get_attempt

@@ -11,7 +11,8 @@ from textual.pilot import Pilot
 
 from app.course.catalogue import adopt_lesson
 from app.course.exploring import find_route
-from app.course.lesson import Values, build_start
+from app.course.lesson import Values
+from app.course.runs import build_start
 from app.course.solving import MAX_STEP_US
 from app.figures.model import COMMIT
 from app.run.sharing import write_line

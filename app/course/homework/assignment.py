@@ -6,7 +6,8 @@ from unicodedata import normalize
 
 from app.course.catalogue import explain_limit
 from app.course.history import SavedAttempt, find_seed
-from app.course.lesson import Lesson, prepare_start, roll_seed
+from app.course.lesson import Lesson
+from app.course.runs import prepare_start, roll_seed
 from app.course.students import iter_seeds
 from app.run.sharing import is_line
 from chain.errors import InvalidInput

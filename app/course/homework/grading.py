@@ -18,10 +18,11 @@ from app.course.catalogue import find_named_lesson
 from app.course.editions import get_edition
 from app.course.first_choices import FirstChoice, list_first_choices
 from app.course.homework.submissions import MAX_NAME_LETTERS, MAX_SAVE_BYTES, Submission
-from app.course.lesson import Lesson, get_saved_student, parse_scenario_name, prepare_start
+from app.course.lesson import Lesson
 from app.course.marks import compute_independence, grade_review
 from app.course.points import compute_percent
 from app.course.progress import Progress
+from app.course.runs import get_saved_student, parse_scenario_name, prepare_start
 from app.course.students import iter_seeds, list_endings
 from app.run.lesson_marks import Mark, read_marks
 from chain.errors import ChainroomError, InvalidReplay, InvalidScenario, TooMuchWork

@@ -6,7 +6,7 @@ import zipfile
 from app.base.storage.errors import MissingFile
 from app.base.storage.saves import SUFFIX, Saves
 from app.course.history import gather_attempt, read_attempts
-from app.course.lesson import build_file_name
+from app.course.runs import build_file_name
 from app.course.sets import LessonSet
 
 

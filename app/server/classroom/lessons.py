@@ -7,8 +7,9 @@ from pydantic import BaseModel
 from app.course.catalogue import find_lesson_of
 from app.course.driver import LessonRun
 from app.course.forms import is_offered
-from app.course.lesson import Lesson, get_lesson_name
+from app.course.lesson import Lesson
 from app.course.marks import find_first
+from app.course.runs import get_lesson_name
 from app.course.wording import PHONE, list_commands
 from app.run.actions.language import FORMS, describe_contract_action, parse_timed
 from app.run.session import Session

@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 from pydantic import BaseModel, Field
 
 from app.course.forms import InputModel
-from app.course.lesson import get_lesson_name
+from app.course.runs import get_lesson_name
 from app.run.attacks.war_game import compute_scores
 from app.server.actions import name_action, perform_action
 from app.server.classroom.bait import Bait

@@ -16,7 +16,7 @@ from app.base.storage.errors import MissingFile
 from app.base.storage.installation import name_command
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import Saves
-from app.course.lesson import get_student
+from app.course.runs import get_student
 from app.run.attacks import describe_attack, get_beginning
 from app.run.given_commands import iter_commands
 from app.run.last_run import CLASS_NODES, continue_document

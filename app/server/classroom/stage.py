@@ -7,7 +7,7 @@ from typing import Final, Literal, get_args
 from pydantic import BaseModel, Field
 
 from app.course.catalogue import find_listed_lesson
-from app.course.lesson import get_lesson_name
+from app.course.runs import get_lesson_name
 from app.run.attacks.war_game import PRICES, compute_scores, get_team
 from app.server.actions import HEAL_EVERYTHING, perform_action
 from app.server.classroom.bait import Bait

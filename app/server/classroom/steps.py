@@ -10,7 +10,8 @@ from msgspec.structs import replace
 from app.base.storage.errors import MissingFile
 from app.course.catalogue import find_listed_lesson
 from app.course.forms import StepFormModel, build_form, is_offered, is_plain_payment
-from app.course.lesson import Lesson, Question, Step, build_start, fill_lesson, get_lesson_name
+from app.course.lesson import Lesson, Question, Step, fill_lesson
+from app.course.runs import build_start, get_lesson_name
 from app.course.view import describe_step
 from app.course.wording import Reader
 from app.run.last_run import continue_document

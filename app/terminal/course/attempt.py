@@ -11,8 +11,9 @@ from app.base.background import IS_POSSIBLE
 from app.base.storage.accounts import WalletAccount
 from app.course.catalogue import find_lesson_of
 from app.course.driver import LessonRun
-from app.course.lesson import Lesson, Values, get_lesson_name, get_student
+from app.course.lesson import Lesson, Values
 from app.course.progress import Progress
+from app.course.runs import get_lesson_name, get_student
 from app.course.saving import save_lesson
 from app.course.sets import LessonSet, find_set
 from app.course.wording import Reader

@@ -13,7 +13,8 @@ from app.base.commands import get_command, get_key
 from app.base.text import clean_lines
 from app.course.editions.answers import find_way
 from app.course.glossary import find_terms
-from app.course.lesson import Lesson, Step, get_save_name, get_student
+from app.course.lesson import Lesson, Step
+from app.course.runs import get_save_name, get_student
 from app.course.view import ResultView, StepView, describe_step, describe_summary, find_rule
 from app.run.session import Asked, Session
 from app.terminal.course.attempt import Attempt, get_attempt

@@ -10,9 +10,10 @@ from app.course.editions.answers import find_question
 from app.course.glossary import find_entries, find_terms
 from app.course.hints import count_hints, iter_entries
 from app.course.history import gather_attempt, read_attempts, read_history
-from app.course.lesson import Lesson, build_start, format_notes, get_student, roll_seed
+from app.course.lesson import Lesson, format_notes
 from app.course.marks import compute_independence
 from app.course.points import describe_price
+from app.course.runs import build_start, get_student, roll_seed
 from app.course.sets import EXAM_RULE, build_set, list_results
 from app.course.view import describe_step, describe_summary, find_rule
 from app.run.lesson_marks import REPLY

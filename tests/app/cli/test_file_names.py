@@ -11,7 +11,7 @@ import pytest
 from app.base.storage.saves import Saves, check_name
 from app.course.catalogue import COURSE, find_lesson_of
 from app.course.homework.links import read_set
-from app.course.lesson import build_start, get_save_name
+from app.course.runs import build_start, get_save_name
 from tests.app.cli.conftest import Chainroom, CheckFailure
 
 NAMES = {

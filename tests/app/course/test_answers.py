@@ -13,9 +13,9 @@ from app.course.editions.answers import is_right
 from app.course.goals import evaluate_goal
 from app.course.homework.assignment import choose_seed
 from app.course.homework.grading import grade
-from app.course.lesson import build_start
 from app.course.payment_goal import find_payment
 from app.course.playgrounds.playground import hash_text
+from app.course.runs import build_start
 from app.course.solving import solve
 from app.run.sharing import write_line
 from app.views.explorer.tampering import describe_verdict, open_copy

@@ -11,7 +11,7 @@ from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.course.catalogue import adopt_lesson
 from app.course.homework.assignment import choose_seed
-from app.course.lesson import build_start, perform, roll_seed
+from app.course.runs import build_start, perform, roll_seed
 from app.run.sharing import read_line
 from chain.replay import record
 from chain.units import MINUTE, TimeUs

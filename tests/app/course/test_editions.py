@@ -7,7 +7,8 @@ import pytest
 from app.course.catalogue import COURSE, read_lesson
 from app.course.editions import get_edition
 from app.course.editions.goals import FIRST_EDITION_GOALS
-from app.course.lesson import build_start, choose_rules, roll_lesson
+from app.course.lesson import choose_rules, roll_lesson
+from app.course.runs import build_start
 from app.course.validation import parse_lesson
 from app.run.sharing import write_line
 from chain.errors import ChainroomError

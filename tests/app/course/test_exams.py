@@ -7,8 +7,9 @@ import pytest
 from app.course.catalogue import find_lesson, find_lesson_of, list_exams, list_tasks, read_units
 from app.course.gestures import commit, list_figures
 from app.course.hints import count_hints
-from app.course.lesson import build_start, fill_lesson
+from app.course.lesson import fill_lesson
 from app.course.points import compute_percent
+from app.course.runs import build_start
 from app.course.solving import Stages, play_entries, try_lesson
 from app.course.view import describe
 

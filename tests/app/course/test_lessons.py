@@ -17,8 +17,8 @@ from app.course.catalogue import (
     read_units,
 )
 from app.course.homework.links import read_assignment
-from app.course.lesson import build_start, perform
 from app.course.progress import Progress
+from app.course.runs import build_start, perform
 from app.course.solving import Stages, try_lesson
 from app.run.last_run import CLASS_NODES
 from chain.units import SECOND, TimeUs

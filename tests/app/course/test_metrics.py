@@ -7,8 +7,8 @@ from math import nan
 import pytest
 
 from app.course.conditions import evaluate
-from app.course.lesson import perform
 from app.course.probe import Probe
+from app.course.runs import perform
 from app.run.starting import read_shipped_scenario
 from chain.analytics.analysis import Analysis
 from chain.errors import InvalidInput

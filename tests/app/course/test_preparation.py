@@ -4,7 +4,7 @@ import pytest
 from msgspec.structs import replace
 
 from app.course.catalogue import find_lesson
-from app.course.lesson import build_start
+from app.course.runs import build_start
 from app.run.sharing import write_line
 from app.run.starting import build_session
 from chain.units import MINUTE

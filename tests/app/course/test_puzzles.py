@@ -6,8 +6,9 @@ import pytest
 
 from app.course.catalogue import find_lesson
 from app.course.conditions import evaluate
-from app.course.lesson import build_start, fill_lesson
+from app.course.lesson import fill_lesson
 from app.course.probe import Probe
+from app.course.runs import build_start
 from chain.crypto.merkle import build_proof
 
 

@@ -7,8 +7,8 @@ import pytest
 
 from app.course.catalogue import read_lesson
 from app.course.conditions import evaluate
-from app.course.lesson import perform
 from app.course.probe import Probe
+from app.course.runs import perform
 from app.course.solving import solve
 from app.run.actions.accounts import read_lesson_account
 from app.run.actions.language import find_address

@@ -9,7 +9,8 @@ from msgspec.structs import replace
 
 from app.base.storage.saves import Saves
 from app.course.catalogue import find_lesson, iter_lessons, read_lesson
-from app.course.lesson import Lesson, compute_begin
+from app.course.lesson import Lesson
+from app.course.runs import compute_begin
 from app.run.actions.language import parse_timed
 from app.run.last_run import CLASS_NODES
 from app.run.session import Session

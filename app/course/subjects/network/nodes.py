@@ -10,8 +10,8 @@ from msgspec.structs import replace
 
 from app.base.formatting import join_names, plural
 from app.course.conditions import fill_template
-from app.course.lesson import perform
 from app.course.probe import Probe
+from app.course.runs import perform
 from app.course.subjects.picking import NodeInput
 from app.course.subjects.planning import build_ruler
 from app.course.subjects.subject import BaseSubject, Moment

@@ -6,7 +6,7 @@ Before the commit, the rivals are submitted once to a copy of the run. The bids 
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from app.course.lesson import perform
+from app.course.runs import perform
 from app.course.subjects.subject import Moment
 from app.run.actions.language import parse_actions, parse_timed
 from app.run.address_holders import MARK, Holders

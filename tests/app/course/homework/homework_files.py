@@ -14,7 +14,8 @@ from app.base.storage.saves import SaveDocument, Saves
 from app.cli.root import cli
 from app.course.catalogue import find_lesson
 from app.course.homework.assignment import Assignment, choose_seed
-from app.course.lesson import Question, Values, compute_begin, fill_lesson, perform, roll_lesson
+from app.course.lesson import Question, Values, fill_lesson, roll_lesson
+from app.course.runs import compute_begin, perform
 from app.course.solving import Stages, play_entries
 from app.run.lesson_marks import Mark
 from app.run.starting import record_session

@@ -12,8 +12,8 @@ from app.cli.root import cli
 from app.course.catalogue import read_lesson
 from app.course.homework.assignment import choose_seed
 from app.course.homework.grading import grade
-from app.course.lesson import build_start, perform
 from app.course.progress import Progress
+from app.course.runs import build_start, perform
 from app.course.solving import solve
 from chain.replay import record
 from chain.units import SECOND, TimeUs

@@ -10,9 +10,9 @@ from app.course.homework import grading
 from app.course.homework.assignment import choose_seed
 from app.course.homework.grading import TOO_MUCH, grade, grade_submission
 from app.course.homework.submissions import Submission
-from app.course.lesson import build_start, perform
 from app.course.probe import Probe
 from app.course.progress import Progress
+from app.course.runs import build_start, perform
 from app.run.lesson_marks import Mark
 from chain.consensus.block_tree import BlockTree
 from chain.replay import record

@@ -10,7 +10,7 @@ from app.base.storage.errors import MissingFile
 from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.course.homework.links import prepare_link
-from app.course.lesson import get_student
+from app.course.runs import get_student
 from app.run.sharing import read_line
 from chain.work import finish
 from tests.web_lessons import LESSON

@@ -4,7 +4,7 @@ import pytest
 
 from app.course.catalogue import adopt_text
 from app.course.homework.assignment import Assignment
-from app.course.lesson import get_saved_student, get_student
+from app.course.runs import get_saved_student, get_student
 from app.run.sharing import read_line, write_line
 from chain.replay import Replay, record
 from tests.app.course.homework.homework_files import read_results, run_grade, write_save

@@ -14,7 +14,7 @@ from app.course.catalogue import adopt_text, get_own
 from app.course.homework import grading
 from app.course.homework.assignment import Assignment
 from app.course.homework.grading import TOO_MUCH
-from app.course.lesson import perform
+from app.course.runs import perform
 from app.web.desk import Choices, Desk
 from chain.replay import record
 from chain.units import SECOND

@@ -3,7 +3,7 @@
 import pytest
 
 from app.course.catalogue import find_lesson
-from app.course.lesson import build_start
+from app.course.runs import build_start
 from app.run.actions.language import parse_actions
 from chain.errors import InvalidInput
 

@@ -8,8 +8,8 @@ from learner import begin_lesson
 from app.base.storage.saves import Saves
 from app.course.catalogue import find_lesson
 from app.course.conditions import evaluate
-from app.course.lesson import build_start
 from app.course.probe import Probe
+from app.course.runs import build_start
 from app.run.actions.signing_requests import draw_requests
 from app.web.web_lesson import WebLesson
 

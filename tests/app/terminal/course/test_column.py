@@ -13,7 +13,7 @@ from textual.widgets._toast import Toast
 
 from app.base.storage.import_export import get_exports
 from app.course.catalogue import find_lesson, read_lesson
-from app.course.lesson import build_start
+from app.course.runs import build_start
 from app.course.solving import solve
 from app.run.last_run import continue_document
 from app.run.sharing import write_line

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from app.course.catalogue import read_lesson
-from app.course.lesson import build_start
+from app.course.runs import build_start
 from app.run.sharing import write_line
 from app.terminal.course.attempt import get_attempt
 from chain.simulation.commands import MineBlock

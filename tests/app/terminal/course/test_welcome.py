@@ -10,7 +10,7 @@ from textual.pilot import Pilot
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
-from app.course.lesson import get_lesson_name
+from app.course.runs import get_lesson_name
 from app.terminal.application import ChainroomApp
 from app.terminal.course.welcome import FIRST_LESSON, FirstRunScreen
 from app.terminal.course.whole_screen import LessonScreen

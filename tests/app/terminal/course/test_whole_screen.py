@@ -10,7 +10,7 @@ from app.course import editions
 from app.course.catalogue import COURSE, adopt_lesson, adopt_text, find_lesson
 from app.course.exploring import find_route
 from app.course.homework.assignment import choose_seed
-from app.course.lesson import build_start
+from app.course.runs import build_start
 from app.figures.model import COMMIT
 from app.run.sharing import write_line
 from app.run.starting import LIVE, Source
