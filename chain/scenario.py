@@ -127,6 +127,8 @@ class Scenario(msgspec.Struct, frozen=True, forbid_unknown_fields=True, repr_omi
     """Accounts with a balance in the genesis block, in addition to those of simulated people."""
     student: str = ""
     """Whose homework the run is. Lessons set it, and it has no effect on the run."""
+    course_revision: Annotated[int, Meta(ge=1)] = 1
+    """The revision of the course that has the run's lesson. Lessons set it, and it has no effect on the run."""
 
 
 # Reading ---------------------------------------------------------------------------------------------------------
@@ -165,6 +167,8 @@ def to_table(scenario: Scenario) -> dict[str, Any]:
     table["event"] = [{"at": entry["at"]} | entry["command"] for entry in table["event"]]
     if not scenario.student:  # earlier releases can then read the run
         del table["student"]
+    if scenario.course_revision == 1:
+        del table["course_revision"]
     return table
 
 

@@ -94,7 +94,7 @@ def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None
     from app.course.homework.assignment import Assignment, parse_student
     from app.course.homework.links import read_set
     from app.course.saving import resume_lesson
-    from app.course.sets import build_set, describe_set, remember_set
+    from app.course.sets import build_set, describe_set, remember_set, resume_set
     from app.run.sharing import is_link, write_line
 
     if len(names) == 1 and is_link(names[0]) and not os.path.isfile(names[0]):
@@ -111,7 +111,9 @@ def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None
         raise click.UsageError("--seed is for a single lesson")
     saves = open_saves()
     remember_set(chosen, student)
-    waiting = describe_set(chosen, read_attempts(saves), student).next
+    attempts = read_attempts(saves)
+    chosen = resume_set(chosen, attempts, student)
+    waiting = describe_set(chosen, attempts, student).next
     first = next((lesson for lesson in chosen.lessons if waiting and lesson.name == waiting.name), chosen.lessons[-1])
     line = None
     if not resume_lesson(saves, first, student):

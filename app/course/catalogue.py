@@ -1,7 +1,9 @@
 """Finding and reading lessons: those of the course, the user's own, and files that are opened by their path.
 
-A run names its lesson (``lesson-forks``), so that it can be continued and graded, with the edition of the course that
-it belongs to. A file that was opened by its path is copied into the data directory, and the run names that copy
+A run names its lesson (``lesson-forks``), so that it can be continued and graded, with the edition and the revision of
+the course that it belongs to. Where a revision is optional, the default is the present one.
+
+A file that was opened by its path is copied into the data directory, and the run names that copy
 (``lesson-mine@1f3a9c07``). So is a file that came in a link. Its work is limited until the user trusts it.
 """
 
@@ -25,7 +27,7 @@ from app.base.storage.saves import fit_name
 from app.base.storage.texts import read_text
 from app.course import editions
 from app.course.lesson import Lesson
-from app.course.runs import parse_scenario_name
+from app.course.runs import get_revision, parse_scenario_name
 from app.course.validation import InvalidLesson, parse_lesson
 from chain.errors import ChainroomError
 from chain.rules_version import RULES_VERSION
@@ -60,15 +62,22 @@ Listed = TypeVar("Listed", Lesson, Heading)
 class Task(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A task of an exam: one step of a lesson, played alone from that lesson's start."""
 
-    id: str
-    """The end of its name, from which students' seeds are derived. The tasks of 0.5.0 were named by numbers."""
     lesson: str
-    step: str
-    """The step's id."""
+    step: str | int
+    """The step's id. The units of 0.5.0 have its number, from 1."""
+    id: str = ""
+    """The end of its name, from which students' seeds are derived. In the units of 0.5.0, that is its number."""
     text: str | None = None
     task: str | None = None
     says: str | None = None
     """These three replace the step's words where those rely on the rest of its lesson."""
+
+    def find_number(self, source: Lesson) -> int:
+        """Return the number of the task's step in its lesson, from 1. Raises InvalidLesson."""
+        for number, step in enumerate(source.step, 1):
+            if self.step in (step.id, number):
+                return number
+        raise InvalidLesson(f"an exam needs the step '{self.step}', which the lesson '{source.name}' doesn't have")
 
 
 class Unit(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -76,10 +85,10 @@ class Unit(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
     title: str
     question: str
-    objectives: tuple[str, ...]
-    reading: tuple[str, ...]
     lessons: tuple[str, ...]
     """Their names, in order."""
+    objectives: tuple[str, ...] = ()
+    reading: tuple[str, ...] = ()
     exam: tuple[Task, ...] = ()
     key: str = ""
     """The name of its file, without the number."""
@@ -97,33 +106,44 @@ class Unit(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     @property
     def task_names(self) -> tuple[str, ...]:
         """The names under which the tasks of its exam are found as lessons."""
-        return tuple(f"{self.exam_name}-{task.id}" for task in self.exam)
+        return tuple(f"{self.exam_name}-{task.id or number}" for number, task in enumerate(self.exam, 1))
 
 
-@cache
-def read_units() -> tuple[Unit, ...]:
+def read_units(revision: int | None = None) -> tuple[Unit, ...]:
     """Return the units in the order of the course."""
-    return tuple(_read_unit(path) for path in sorted(UNITS.glob("[0-9]*.toml")))
+    return _read_unit_files(_get_unit_folder(revision), "[0-9]*.toml")
+
+
+def read_short_path(revision: int | None = None) -> Unit:
+    """Return the few lessons that the course offers first. Each also belongs to one of the units."""
+    return _read_unit_files(_get_unit_folder(revision), "short-path.toml")[0]
+
+
+def _get_unit_folder(revision: int | None) -> Path:
+    if revision is None or revision not in editions.list_frozen_revisions():
+        return UNITS
+    return editions.get_frozen_folder(revision) / UNITS.name
 
 
 @cache
-def read_short_path() -> Unit:
-    """Return the few lessons that the course offers first. Each also belongs to one of the units."""
-    return _read_unit(UNITS / "short-path.toml")
+def _read_unit_files(folder: Path, pattern: str) -> tuple[Unit, ...]:
+    return tuple(map(read_unit, sorted(folder.glob(pattern))))
 
 
-def _read_unit(path: Path) -> Unit:
+def read_unit(path: Path) -> Unit:
+    """Return the unit in a file."""
     return replace(msgspec.toml.decode(path.read_bytes(), type=Unit), key=path.stem.lstrip("0123456789-"))
 
 
-def list_exams() -> dict[str, Unit]:
+def list_exams(revision: int | None = None) -> dict[str, Unit]:
     """Return the units by the names of their exams."""
-    return {unit.exam_name: unit for unit in read_units() if unit.exam}
+    return {unit.exam_name: unit for unit in read_units(revision) if unit.exam}
 
 
 def list_tasks() -> dict[str, Unit]:
-    """Return the units by the names of their exams' tasks."""
-    return {name: unit for unit in read_units() for name in unit.task_names}
+    """Return the names of all tasks that an exam has ever had, each with the unit that had it last."""
+    revisions = reversed(editions.list_revisions())
+    return {name: unit for revision in revisions for unit in read_units(revision) for name in unit.task_names}
 
 
 def choose_next(names: Sequence[str], finished: Collection[str], present: str = "") -> str:
@@ -153,18 +173,51 @@ def find_own_lessons() -> dict[str, Path]:
     return name_files(get_own(), SUFFIX)
 
 
-def find_lessons(rules_version: int = RULES_VERSION) -> dict[str, Path]:
+def find_lessons(rules_version: int = RULES_VERSION, revision: int | None = None) -> dict[str, Path]:
     """Return the files of all lessons by name. The user's own replace shipped ones of the same name."""
     kept = editions.get_edition(rules_version).folder
-    shipped = editions.FOLDER / kept if kept else COURSE
-    return {path.stem: path for path in sorted(shipped.glob(f"*{SUFFIX}"))} | find_own_lessons()
+    folders = [editions.FOLDER / kept] if kept else _list_folders(revision)
+    shipped = {path.stem: path for folder in reversed(folders) for path in sorted(folder.glob(f"*{SUFFIX}"))}
+    return shipped | find_own_lessons()
+
+
+def _list_folders(revision: int | None) -> list[Path]:
+    """Return the folders with the lessons of a revision. The first one that has a lesson counts."""
+    since = [frozen for frozen in editions.list_frozen_revisions() if revision and frozen >= revision]
+    return [*map(editions.get_frozen_folder, since), COURSE]
+
+
+def _find_shipped(name: str, revision: int) -> Path:
+    """Return the file that a lesson of the course has in a revision."""
+    paths = [folder / f"{name}{SUFFIX}" for folder in _list_folders(revision)]
+    return next((path for path in paths if path.exists()), paths[-1])
+
+
+def _get_last_revision(path: Path) -> int:
+    """Return the last revision that a lesson's file belongs to."""
+    frozen = {editions.get_frozen_folder(revision): revision for revision in editions.list_frozen_revisions()}
+    return frozen.get(path.parent) or editions.find_present_revision()
+
+
+def find_last_revision(lesson: Lesson) -> int:
+    """Return the last revision in which a lesson is the same. A task changes with the lesson that has its step."""
+    if find_own_file(lesson):
+        return editions.find_present_revision()
+    name = lesson.name
+    if lesson.exam:
+        unit = list_exams(lesson.revision)[lesson.exam]
+        name = unit.exam[unit.task_names.index(name)].lesson
+    return _get_last_revision(_find_shipped(name, lesson.revision))
 
 
 def find_names() -> dict[str, Path]:
     """Return the file that each name opens. A lesson that has left the course stays as it was last released."""
     files: dict[str, Path] = {}
     for edition in editions.read_editions():
-        files |= find_lessons(edition.rules)
+        if edition.folder:
+            files |= find_lessons(edition.rules)
+    for revision in reversed(editions.list_revisions()):
+        files |= find_lessons(revision=revision)
     return files
 
 
@@ -213,7 +266,7 @@ def read_lesson(path: Path, *, checks_shipped: bool = False) -> Lesson:
     """
     is_trusted = _is_shipped(path) and not checks_shipped
     lesson = parse_lesson(read_text(path, MAX_BYTES), path, is_trusted=is_trusted)
-    return _number(replace(lesson, name=_name_lesson(path)))
+    return _number(replace(lesson, name=_name_lesson(path), revision=_get_last_revision(path)))
 
 
 def _name_lesson(path: Path) -> str:
@@ -233,13 +286,21 @@ def _number(lesson: Listed) -> Listed:
     return lesson
 
 
-def _read_task(name: str) -> Lesson:
-    """Return a task of an exam as a lesson with one step, and without hints or questions."""
-    unit = list_tasks()[name]
+def _read_task(name: str, preferred: int | None = None) -> Lesson:
+    """Return a task of an exam as a lesson with one step, and without hints or questions.
+
+    If the preferred revision doesn't have the task, it is read from the last one that has.
+    """
+    revision, unit = next(
+        (revision, unit)
+        for revision in editions.list_revisions(preferred)
+        for unit in read_units(revision)
+        if name in unit.task_names
+    )
     index = unit.task_names.index(name)
     task = unit.exam[index]
-    source = read_lesson(COURSE / f"{task.lesson}.toml")
-    number = [step.id for step in source.step].index(task.step) + 1
+    source = read_lesson(_find_shipped(task.lesson, revision))
+    number = task.find_number(source)
     step = source.step[number - 1]
     step = replace(
         step,
@@ -265,6 +326,7 @@ def _read_task(name: str) -> Lesson:
         wrong=tuple(replace(wrong, step=1) for wrong in source.wrong if wrong.step == number),
         name=name,
         exam=unit.exam_name,
+        revision=revision,
     )
 
 
@@ -317,7 +379,7 @@ def adopt_text(name: str, text: str, *, is_from_link: bool = False) -> Lesson:
         if is_from_link and is_new:
             write_new(copy.with_name(UNTRUSTED), b"", mode=SHARED_MODE)
         write_new(copy, data, mode=SHARED_MODE)
-    return _number(replace(lesson, name=name, fingerprint=fingerprint))
+    return _number(replace(lesson, name=name, fingerprint=fingerprint, revision=editions.find_present_revision()))
 
 
 def _find_copy(name: str, fingerprint: str) -> Path | None:
@@ -357,26 +419,43 @@ def read_own_text(lesson: Lesson) -> str:
 
 def find_lesson_of(simulation: Simulation) -> Lesson:
     """Return the lesson that a run belongs to. Raises the errors of ``find_named_lesson``."""
-    return find_named_lesson(simulation.scenario.name, simulation.rules_version)
+    return find_named_lesson(simulation.scenario.name, simulation.rules_version, get_revision(simulation))
 
 
-def find_named_lesson(scenario_name: str, rules_version: int) -> Lesson:
+def find_named_lesson(scenario_name: str, rules_version: int, revision: int) -> Lesson:
     """Return the lesson that a scenario is named after. Raises MissingFile and the errors of ``read_lesson``.
 
     Runs come from other people, so the name in a run is never used as a path.
     """
-    return find_known_lesson(*parse_scenario_name(scenario_name), rules_version)
+    name, fingerprint = parse_scenario_name(scenario_name)
+    if revision > editions.find_present_revision() and not (fingerprint or name in find_own_lessons()):
+        raise MissingFile(f"the lesson '{name}' is from a later release of the course. Update chainroom")
+    return find_known_lesson(name, fingerprint, rules_version, revision)
 
 
-def find_known_lesson(name: str, fingerprint: str, rules_version: int = RULES_VERSION) -> Lesson:
+def find_known_lesson(
+    name: str, fingerprint: str, rules_version: int = RULES_VERSION, revision: int | None = None
+) -> Lesson:
     """Return a lesson by its name, or its copy if it has a fingerprint. Raises the errors of ``find_named_lesson``."""
     if name in list_tasks() and not fingerprint:
-        return _read_task(name)
+        return _read_task(name, revision)
     if fingerprint:
         path = _find_copy(name, fingerprint) or find_own_lessons().get(name)
     else:
-        path = find_lessons(rules_version).get(name)
+        path = find_lessons(rules_version, revision).get(name)
     if path is not None:
-        return _number(replace(read_lesson(path), name=name, fingerprint=fingerprint))
+        lesson = read_lesson(path)
+        return _number(replace(lesson, name=name, fingerprint=fingerprint, revision=revision or lesson.revision))
     advice = f"Add its file at the teacher's desk, or in a terminal to {get_own()}"
     raise MissingFile(f"the lesson '{name}' is not on this computer. {advice}")
+
+
+def revise_lesson(lesson: Lesson, revision: int) -> Lesson:
+    """Return a lesson as a revision has it, or else as the last one that has it. Raises ChainroomError."""
+    if revision == lesson.revision:
+        return lesson
+    if lesson.fingerprint:
+        return replace(lesson, revision=revision)
+    if lesson.exam or lesson.name in find_lessons(revision=revision):
+        return find_known_lesson(lesson.name, "", revision=revision)
+    return find_listed_lesson(lesson.name)

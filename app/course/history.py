@@ -13,7 +13,7 @@ from app.base.storage.saves import SaveDocument, Saves
 from app.course.catalogue import list_tasks
 from app.course.lesson import Lesson
 from app.course.marks import Independence, compute_independence, find_first
-from app.course.runs import get_saved_student, get_scenario_name
+from app.course.runs import get_saved_revision, get_saved_student, get_scenario_name, parse_scenario_name
 from app.run.lesson_marks import Mark, read_mark, read_marks
 from app.run.session import LESSON
 from chain.errors import ChainroomError
@@ -22,6 +22,13 @@ from chain.replay import Bookmark
 HELP: Final = ("retry", "hint", "shown")
 PRECEDENCE: Final = ("wrong", "shown", "right", "open")
 """Of the verdicts that several saves have on the first answer to a step."""
+
+
+class Sitting(NamedTuple):
+    """What all saves of one attempt at a lesson or an exam have in common."""
+
+    seed: int
+    revision: int
 
 
 class SavedAttempt(NamedTuple):
@@ -33,10 +40,22 @@ class SavedAttempt(NamedTuple):
     seed: int
     save: str
     marks: list[Mark]
+    revision: int = 1
+    """The revision of the course. The marks of another one may be about other steps."""
+
+    @property
+    def name(self) -> str:
+        """The name of the lesson, without a fingerprint."""
+        return parse_scenario_name(f"{LESSON}{self.lesson}")[0]
+
+    @property
+    def sitting(self) -> Sitting:
+        """The attempt that the save belongs to."""
+        return Sitting(self.seed, self.revision)
 
     @property
     def steps(self) -> int:
-        """How many are complete."""
+        """The number of complete steps."""
         return max((mark.step for mark in self.marks if mark.kind == "step"), default=0)
 
     @property
@@ -63,17 +82,19 @@ def read_attempts(saves: Saves, only_seed: int | None = None) -> list[SavedAttem
             document = saves.read(entry.name)
             marks = read_saved_marks(document)
             seed = msgspec.convert(document.get("seed"), int)
+            revision = get_saved_revision(document.get("scenario"))
         except (ChainroomError, msgspec.ValidationError):
             continue
         lesson = scenario.removeprefix(LESSON)
-        attempts.append(SavedAttempt(lesson, get_saved_student(document), seed, entry.name, marks))
+        attempts.append(SavedAttempt(lesson, get_saved_student(document), seed, entry.name, marks, revision))
     return attempts
 
 
 def read_history(attempts: Sequence[SavedAttempt]) -> tuple[dict[str, Independence], SavedAttempt | None]:
     """Return the finished lessons, each with its best mark, and the lesson left unfinished most recently."""
     finished: dict[str, Independence] = {}
-    lessons = [attempt for attempt in attempts if attempt.lesson not in list_tasks()]
+    tasks = list_tasks()
+    lessons = [attempt for attempt in attempts if attempt.lesson not in tasks]
     for attempt in lessons:
         if attempt.is_done:
             earlier = finished.get(attempt.lesson, Independence.SHOWN)
@@ -82,22 +103,22 @@ def read_history(attempts: Sequence[SavedAttempt]) -> tuple[dict[str, Independen
     return finished, find_furthest(attempts, latest.lesson, latest.student) if latest else None
 
 
-def find_seed(attempts: Sequence[SavedAttempt], name: str) -> int | None:
-    """Return the seed of the latest attempt that is not homework. The tasks of an exam share theirs."""
-    unit = list_tasks().get(name)
-    names = unit.task_names if unit else (name,)
-    return next((attempt.seed for attempt in attempts if attempt.lesson in names and not attempt.student), None)
+def find_sitting(attempts: Sequence[SavedAttempt], name: str) -> Sitting | None:
+    """Return the latest sitting of a lesson that is not homework. The tasks of an exam share theirs."""
+    exams = {task: unit.exam_name for task, unit in list_tasks().items()}
+    names = [task for task, exam in exams.items() if exam == exams.get(name)] or [name]
+    return next((attempt.sitting for attempt in attempts if attempt.lesson in names and not attempt.student), None)
 
 
 def find_furthest(attempts: Sequence[SavedAttempt], name: str, student: str) -> SavedAttempt | None:
     """Return how far a student has got. Without one, only the latest attempt counts, so that it can be done again."""
     named = [attempt for attempt in attempts if (attempt.lesson, attempt.student) == (name, student)]
-    seed = find_seed(attempts, name) if named else None
-    own = [attempt for attempt in named if student or attempt.seed == seed]
+    sitting = find_sitting(attempts, name) if named else None
+    own = [attempt for attempt in named if student or attempt.sitting == sitting]
     if not own:
         return None
     furthest = max(own, key=lambda attempt: (attempt.steps, attempt.is_reviewed))  # the newest of equals
-    others = [mark for attempt in own if attempt.seed == furthest.seed for mark in attempt.marks]
+    others = [mark for attempt in own if attempt.sitting == furthest.sitting for mark in attempt.marks]
     return furthest._replace(marks=add_misses(furthest.marks, others))
 
 

@@ -336,6 +336,8 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The name of the file without ``.toml``."""
     fingerprint: str = ""
     """The hash of a file that was opened by its path; empty for a lesson that was found by its name."""
+    revision: int = 1
+    """The revision of the course that it was read from, and that its runs name (app/course/editions)."""
 
     @property
     def is_exam(self) -> bool:

@@ -18,6 +18,7 @@ from app.run.actions.language import parse_actions
 from app.run.session import LESSON
 from app.run.sharing import is_line, read_line
 from app.run.starting import read_shipped_scenario
+from chain.errors import InvalidReplay
 from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.simulation import Simulation
 from chain.snapshot import Report, ignore_progress
@@ -72,7 +73,14 @@ def prepare_start(
     lesson = roll_lesson(lesson, seed, rules_version)
     scenario = apply_settings(scenario, lesson.settings)
     title = f"{lesson.title}{OF}{student}" if student else lesson.title
-    scenario = replace(scenario, name=get_scenario_name(lesson), title=title, description=lesson.idea, student=student)
+    scenario = replace(
+        scenario,
+        name=get_scenario_name(lesson),
+        title=title,
+        description=lesson.idea,
+        student=student,
+        course_revision=lesson.revision,
+    )
     simulation = build(scenario, seed, rules_version=rules_version)
     simulation.feed(line.simulation.log if is_line(lesson.scenario) else [])
     end_us = max(1, begin_us, *(at_us for at_us, _ in parse_actions(lesson.before)))
@@ -123,6 +131,20 @@ def parse_scenario_name(scenario_name: str) -> tuple[str, str]:
 def get_lesson_name(simulation: Simulation) -> str:
     """Return the lesson that a run belongs to; empty if none."""
     return split_scenario_name(simulation)[0]
+
+
+def get_revision(simulation: Simulation) -> int:
+    """Return the revision of the course that a run belongs to."""
+    scenario = simulation.scenario
+    return scenario.course_revision if isinstance(scenario, Scenario) else 1
+
+
+def get_saved_revision(scenario: object) -> int:
+    """Return the revision of the course that the scenario of a save names. Raises InvalidReplay."""
+    revision = scenario.get("course_revision", 1) if isinstance(scenario, dict) else None
+    if type(revision) is not int or revision < 1:
+        raise InvalidReplay("this run is damaged: it names no revision of the course")
+    return revision
 
 
 def get_student(simulation: Simulation) -> str:

@@ -8,7 +8,7 @@ from app.base.storage.saves import SUFFIX, SaveDocument, Saves
 from app.course.editions import get_edition
 from app.course.history import add_misses, gather_attempt, is_ahead, read_attempts, read_saved_marks, replace_marks
 from app.course.lesson import Lesson
-from app.course.runs import get_save_name, get_student
+from app.course.runs import get_revision, get_save_name, get_student
 from app.run.journal import PAUSED
 from app.run.last_run import is_continued, keep_run, save_killed, update_save
 from app.run.lesson_marks import read_marks
@@ -37,7 +37,8 @@ def _recall_misses(saves: Saves, session: Session) -> None:
     """Give homework the misses of its other saves, however it was begun again. Its seed is the student's own."""
     run = session.simulation
     if get_student(run) and get_edition(run.rules_version).has_points:
-        others = [mark for attempt in read_attempts(saves, run.seed) for mark in attempt.marks]
+        attempts = (attempt for attempt in read_attempts(saves, run.seed) if attempt.revision == get_revision(run))
+        others = [mark for attempt in attempts for mark in attempt.marks]
         session.bookmarks = replace_marks(session.bookmarks, add_misses(read_marks(session.bookmarks), others))
 
 

@@ -1,6 +1,9 @@
-"""Lessons that are done in order, such as a teacher's choice, a unit or an exam, and how far someone has got."""
+"""Lessons that are done in order, such as a teacher's choice, a unit or an exam, and how far someone has got.
 
-from collections.abc import Callable, Iterator, Sequence
+A set stays in the revision of the course in which it was begun. Links name none, so it follows from the saves.
+"""
+
+from collections.abc import Callable, Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import groupby
@@ -19,10 +22,13 @@ from app.course.catalogue import (
     find_names,
     get_own,
     list_exams,
+    list_tasks,
     read_short_path,
     read_units,
+    revise_lesson,
 )
-from app.course.history import SavedAttempt, find_furthest, get_full_name
+from app.course.editions import find_present_revision, list_frozen_revisions, list_revisions
+from app.course.history import SavedAttempt, find_furthest, find_sitting, get_full_name
 from app.course.lesson import Lesson
 from app.course.marks import compute_independence, has_missed
 from chain.errors import ChainroomError, InvalidInput
@@ -40,11 +46,13 @@ class LessonSet(NamedTuple):
     """What was chosen: lessons, and names that stand for several."""
     lessons: tuple[Lesson, ...]
     """An exam is here as its tasks."""
+    revision: int
+    """The revision of the course that its names were looked up in."""
 
     @property
     def title(self) -> str:
         """What the list is called."""
-        group = list_groups().get(self.names[0]) if len(self.names) == 1 else None
+        group = find_groups(self.revision).get(self.names[0]) if len(self.names) == 1 else None
         return group.title if group else "Your lessons"
 
     @property
@@ -58,33 +66,94 @@ class Group(NamedTuple):
 
     title: str
     lessons: tuple[str, ...]
+    revision: int
+    """The revision of the course that has it so."""
 
 
-def list_groups() -> dict[str, Group]:
+def list_groups(revision: int | None = None) -> dict[str, Group]:
     """Return the short path, the units and their exams by name. A lesson of the user's own keeps its name."""
-    short_path = read_short_path()
-    groups = {short_path.key: Group(short_path.title, short_path.lessons)}
-    for unit in read_units():
-        groups[f"unit-{unit.key}"] = Group(unit.title, (*unit.lessons, *unit.task_names))
-    groups |= {name: Group(unit.exam_title, unit.task_names) for name, unit in list_exams().items()}
+    revision = revision or find_present_revision()
+    short_path = read_short_path(revision)
+    groups = {short_path.key: Group(short_path.title, short_path.lessons, revision)}
+    for unit in read_units(revision):
+        groups[f"unit-{unit.key}"] = Group(unit.title, (*unit.lessons, *unit.task_names), revision)
+    groups |= {name: Group(unit.exam_title, unit.task_names, revision) for name, unit in list_exams(revision).items()}
     taken = find_names()
     return {name: group for name, group in groups.items() if name not in taken}
 
 
-def build_set(chosen: Sequence[str], find: Callable[[str], Lesson] = adopt_lesson) -> LessonSet:
+def find_groups(preferred: int) -> dict[str, Group]:
+    """Return the groups of a revision. Any other name stands for what it did in the last revision that has it."""
+    groups: dict[str, Group] = {}
+    for revision in list_revisions(preferred):
+        groups = list_groups(revision) | groups
+    return groups
+
+
+def build_set(
+    chosen: Sequence[str], find: Callable[[str], Lesson] = adopt_lesson, revision: int | None = None
+) -> LessonSet:
     """Return the set of some lessons, files, units or exams. Each lesson is in it once. Raises ChainroomError."""
     if not 0 < len(chosen) <= MAX_NAMES:
         raise InvalidInput("number of lessons", len(chosen), f"1 to {MAX_NAMES}")
-    groups = list_groups()
+    revision = revision or find_present_revision()
+    groups = find_groups(revision)
     names = []
     lessons: dict[str, Lesson] = {}
     for name in dict.fromkeys(chosen):
-        members = [*map(find_lesson, groups[name].lessons)] if name in groups else [find(name)]
+        members = _read_members(groups[name]) if name in groups else [revise_lesson(find(name), revision)]
         names.append(name if name in groups else members[0].name)
         for lesson in members:
-            if lessons.setdefault(lesson.name, lesson) != lesson:
+            if lessons.setdefault(lesson.name, lesson).fingerprint != lesson.fingerprint:
                 raise InvalidInput("lesson", lesson.name, "only one lesson of each name, so rename its file")
-    return LessonSet(tuple(names), tuple(lessons.values()))
+    return LessonSet(tuple(names), tuple(lessons.values()), revision)
+
+
+def _read_members(group: Group) -> list[Lesson]:
+    return [revise_lesson(find_lesson(name), group.revision) for name in group.lessons]
+
+
+def revise_set(lesson_set: LessonSet, revision: int) -> LessonSet:
+    """Return a set as a revision of the course has it. Raises ChainroomError."""
+    if revision == lesson_set.revision:
+        return lesson_set
+    lessons = {lesson.name: lesson for lesson in lesson_set.lessons}
+    return build_set(lesson_set.names, lambda name: lessons.get(name) or find_lesson(name), revision)
+
+
+def list_revised(lesson_set: LessonSet, revisions: Set[int]) -> list[LessonSet]:
+    """Return a set as some frozen revisions have it, oldest first, and then as it is today. Raises ChainroomError.
+
+    A revision is left out if one of the set's units or exams came later.
+    """
+    revised = []
+    for revision in sorted(revisions & {*list_frozen_revisions()}):
+        groups = find_groups(revision)
+        if all(groups[name].revision <= revision for name in lesson_set.names if name in groups):
+            revised.append(revise_set(lesson_set, revision))
+    return [*revised, revise_set(lesson_set, find_present_revision())]
+
+
+def choose_begun(revised: Sequence[LessonSet], begun: Set[tuple[str, int]]) -> LessonSet:
+    """Return the earliest revision of a set in which one of its lessons was begun, or else the last.
+
+    ``begun`` has the name and the revision of each lesson that someone has begun.
+    """
+    for lesson_set in revised:
+        if any((lesson.name, lesson_set.revision) in begun for lesson in lesson_set.lessons):
+            return lesson_set
+    return revised[-1]
+
+
+def resume_set(lesson_set: LessonSet, attempts: Sequence[SavedAttempt], student: str) -> LessonSet:
+    """Return a set as a student has begun it. Without one, only the latest sitting of an exam holds it back."""
+    own = [attempt for attempt in attempts if attempt.student == student]
+    if not student:
+        tasks = list_tasks()
+        own = [attempt for attempt in own if attempt.lesson in tasks]
+        own = [attempt for attempt in own if attempt.sitting == find_sitting(attempts, attempt.lesson)]
+    revised = list_revised(lesson_set, {attempt.revision for attempt in own})
+    return choose_begun(revised, {(attempt.name, attempt.revision) for attempt in own})
 
 
 # Progress --------------------------------------------------------------------------------------------------------
@@ -137,7 +206,7 @@ def describe_set(lesson_set: LessonSet, attempts: Sequence[SavedAttempt], studen
     sections = []
     for exam, lessons in groupby(lesson_set.lessons, key=lambda lesson: lesson.exam):
         if exam:
-            sections.append(describe_exam(list_exams()[exam], attempts, student))
+            sections.append(describe_exam(list_exams(next(lessons).revision)[exam], attempts, student))
         else:
             sections.append(Section([_describe_lesson(lesson, attempts, student) for lesson in lessons]))
     rows = [row for section in sections for row in section.rows]
@@ -157,6 +226,7 @@ def _describe_lesson(lesson: Lesson, attempts: Sequence[SavedAttempt], student: 
     attempt = find_furthest(attempts, get_full_name(lesson), student)
     if attempt is None or not attempt.marks:
         return Row(lesson.name, lesson.title, "open", plural(len(lesson.step), "step"))
+    lesson = revise_lesson(lesson, attempt.revision)
     if not attempt.is_done:
         return Row(lesson.name, lesson.title, "begun", f"at step {attempt.steps + 1} of {len(lesson.step)}")
     if lesson.review is not None and not attempt.is_reviewed:
@@ -186,8 +256,17 @@ def _iter_tasks(unit: Unit, attempts: Sequence[SavedAttempt], student: str) -> I
 
 def list_results(attempts: Sequence[SavedAttempt]) -> dict[str, str]:
     """Return the results of the finished exams that aren't homework, by the exams' names."""
-    results = {name: describe_exam(unit, attempts, "").result for name, unit in list_exams().items()}
-    return {name: result for name, result in results.items() if result}
+    return {name: section.result for name, section in describe_sittings(attempts).items() if section.result}
+
+
+def describe_sittings(attempts: Sequence[SavedAttempt]) -> dict[str, Section]:
+    """Return the learner's latest sitting of each exam of the course, with the tasks that the exam had then."""
+    sections = {}
+    for name, unit in list_exams().items():
+        sitting = find_sitting(attempts, unit.task_names[0])
+        exams = list_exams(sitting.revision) if sitting else {}
+        sections[name] = describe_exam(exams.get(name, unit), attempts, "")
+    return sections
 
 
 # The terminal has no link that names the set, so a file does -----------------------------------------------------
@@ -219,7 +298,7 @@ def find_set(lesson: Lesson, student: str) -> LessonSet | None:
     """Return the latest set if someone's lesson is in it, or else the exam that it is a task of."""
     with suppress(OSError, msgspec.DecodeError, ChainroomError):  # the lesson then stands alone
         latest = msgspec.json.decode(_get_latest_file().read_bytes(), type=_Latest)
-        lesson_set = build_set(latest.chosen, latest.find) if latest.student == student else None
+        lesson_set = build_set(latest.chosen, latest.find, lesson.revision) if latest.student == student else None
         if lesson_set and get_full_name(lesson) in map(get_full_name, lesson_set.lessons):
             return None if lesson_set.is_single and not lesson.exam else lesson_set
-    return build_set([lesson.exam]) if lesson.exam else None
+    return build_set([lesson.exam], revision=lesson.revision) if lesson.exam else None

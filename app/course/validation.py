@@ -38,7 +38,7 @@ class InvalidLesson(ChainroomError):
 def parse_lesson(text: str, path: Path, *, is_trusted: bool = False) -> Lesson:
     """Return the lesson in a file's text. Of a trusted one, only the types are checked. Raises InvalidLesson."""
     with TomlReader(InvalidLesson, text, path.name) as reader:
-        derived = {"name": path.stem, "fingerprint": "", "part": "", "exam": ""}
+        derived = {"name": path.stem, "fingerprint": "", "part": "", "exam": "", "revision": 1}
         lesson = reader.convert(reader.parse() | derived, Lesson)
         _convert_goals(reader, lesson)
         if not is_trusted:

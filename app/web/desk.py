@@ -23,7 +23,7 @@ from app.base.storage.archives import is_litter
 from app.base.storage.errors import MissingFile
 from app.base.storage.file_names import remove_suffix
 from app.base.storage.texts import read_text
-from app.course.catalogue import MAX_BYTES, SUFFIX, adopt_text, find_lesson, is_known, list_tasks
+from app.course.catalogue import MAX_BYTES, SUFFIX, adopt_text, find_lesson, is_known, list_exams
 from app.course.homework.class_list import ClassList, read_class_list
 from app.course.homework.gradebook import MarkedList, add_links, add_marks
 from app.course.homework.grading import HomeworkGrade, begin_grading
@@ -284,7 +284,7 @@ def _noting(problems: dict[str, str], section: str) -> Iterator[None]:
 
 def _describe_report(report: ClassReport, chosen: LessonSet | None, class_list: ClassList | None) -> dict[str, Any]:
     """Return the results with a row for each student, and a column for each lesson and each set."""
-    titles = {lesson.name: _name_column(lesson) for lesson in chosen.lessons} if chosen else {}
+    titles = {lesson.name: _name_column(lesson) for lesson in report.lessons}
     if not chosen:
         titles = {grade.lesson: grade.title for grade in report.grades if grade.is_accepted}
     sets = {total.lesson: "Mark" if chosen else total.title for total in report.totals}
@@ -319,7 +319,7 @@ def _describe_report(report: ClassReport, chosen: LessonSet | None, class_list: 
 def _name_column(lesson: Lesson) -> str:
     if not lesson.exam:
         return lesson.title
-    return f"Task {list_tasks()[lesson.name].task_names.index(lesson.name) + 1}"
+    return f"Task {list_exams(lesson.revision)[lesson.exam].task_names.index(lesson.name) + 1}"
 
 
 def _describe_cell(student: str, lesson: str, cells: dict[tuple[str, str], HomeworkGrade]) -> dict[str, object]:

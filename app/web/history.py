@@ -3,10 +3,10 @@
 from dataclasses import dataclass
 
 from app.base.storage.saves import LAST, Saves
-from app.course.catalogue import choose_next, find_own_lessons, list_exams, list_tasks, read_units
+from app.course.catalogue import choose_next, find_own_lessons, list_tasks, read_units
 from app.course.history import SavedAttempt, find_furthest, read_attempts, read_history
 from app.course.runs import get_student
-from app.course.sets import describe_exam, list_results
+from app.course.sets import describe_sittings, list_results
 from app.run.journal import SUFFIX, read_journal
 from app.run.lesson_marks import read_marks
 from app.run.session import LESSON, Session
@@ -33,8 +33,8 @@ def read_visits(saves: Saves, present: str = "") -> Visits:
     marks, _ = read_history(attempts)
     finished = {**marks, **list_results(attempts)}
     begun = {attempt.lesson for attempt in attempts if not attempt.student} - {*marks, *list_tasks()}
-    for name, unit in list_exams().items():
-        if name not in finished and any(row.state != "open" for row in describe_exam(unit, attempts, "").rows):
+    for name, sitting in describe_sittings(attempts).items():
+        if name not in finished and any(row.state != "open" for row in sitting.rows):
             begun.add(name)
     course = [name for unit in read_units() for name in unit.lessons]
     stored = {attempt.lesson for attempt in attempts} | {*find_own_lessons()}

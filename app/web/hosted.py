@@ -14,7 +14,7 @@ from app.course.history import SavedAttempt
 from app.course.homework.links import LESSON_KEY, read_set
 from app.course.homework.suspended import Entry, build_entry, read_entries, write_entries
 from app.course.points import count_points
-from app.course.sets import SetView, describe_set
+from app.course.sets import SetView, describe_set, revise_set
 from app.course.solving import solve_step
 from app.run.lesson_marks import read_mark
 from app.web.page_run import Values
@@ -36,23 +36,26 @@ class HostedSet:
 
     def __init__(self, target: str, state: str) -> None:
         """``target`` is the part of a link after ``#``. Raises ChainroomError."""
-        self._set, self._student = read_set(target)
-        self._lessons = {lesson.name: lesson for lesson in self._set.lessons}
-        self.entries = {name: entry for name, entry in read_entries(state).items() if name in self._lessons}
+        lesson_set, self._student = read_set(target)
+        entries, revision = read_entries(state)
+        self.lesson_set = revise_set(lesson_set, revision)
+        self._lessons = {lesson.name: lesson for lesson in self.lesson_set.lessons}
+        self.entries = {name: entry for name, entry in entries.items() if name in self._lessons}
 
     def list_attempts(self) -> list[SavedAttempt]:
         """Return the begun lessons, as if they were saved."""
         return [entry.build_attempt(self._lessons[name], self._student) for name, entry in self.entries.items()]
 
     def _describe(self) -> SetView:
-        return describe_set(self._set, self.list_attempts(), self._student)
+        return describe_set(self.lesson_set, self.list_attempts(), self._student)
 
     def suspend(self) -> Suspended:
         """Return the text to resume from, and the share of all the set's points that have been earned."""
         possible = {name: count_points(lesson) for name, lesson in self._lessons.items()}
         earned = sum(min(entry.points, possible[name]) for name, entry in self.entries.items())
         share = earned / max(1, sum(possible.values()))
-        return Suspended(write_entries(self.entries), round(100 * share, 2), self._describe().next is None)
+        state = write_entries(self.entries, self.lesson_set.revision)
+        return Suspended(state, round(100 * share, 2), self._describe().next is None)
 
     def describe_list(self) -> dict[str, Any]:
         """Return what the page of the set shows."""
@@ -73,7 +76,7 @@ class HostedLesson(WebLesson):
 
     def prepare(self) -> Job[None]:
         """Compute a new run, and play it as far as the host says. Raises ChainroomError."""
-        start = yield from self._assignment.prepare_start()
+        start = yield from self._assignment.within(self._hosted.lesson_set).prepare_start()
         self._begin(start)
         if entry := self._hosted.entries.get(self.run.lesson.name):
             self._restore(entry)

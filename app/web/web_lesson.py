@@ -12,7 +12,7 @@ from app.course.catalogue import find_lesson_of
 from app.course.driver import LessonRun, Stage
 from app.course.glossary import find_entries, find_terms
 from app.course.history import SavedAttempt, gather_attempt, read_attempts
-from app.course.homework.links import LESSON_KEY, read_assignment
+from app.course.homework.links import LESSON_KEY, read_assignment, resume_assignment
 from app.course.points import compute_score
 from app.course.probe import Probe
 from app.course.progress import Progress
@@ -70,12 +70,13 @@ class WebLesson(PageRun):
 
     def __init__(self, target: str, saves: Saves, *, is_prepared_later: bool = False) -> None:
         """``target`` is what follows ``#lesson=`` in a link. Raises ChainroomError."""
-        self._assignment = read_assignment(f"{LESSON_KEY}{target}")
+        self._link = f"{LESSON_KEY}{target}"
+        self._assignment = read_assignment(self._link)
         self._saves = saves
         self._save_name = ""
         self._saved: object = None
         """The number of commands and the bookmarks when the run was last saved."""
-        self._list = find_list(f"{LESSON_KEY}{target}", self._assignment)
+        self._list = find_list(self._link, self._assignment)
         if not is_prepared_later:
             finish(self.prepare())
 
@@ -85,6 +86,7 @@ class WebLesson(PageRun):
     def prepare(self) -> Job[None]:
         """Compute the run that the page begins with. Raises ChainroomError."""
         attempts = self._list_attempts()
+        self._assignment = resume_assignment(self._link, attempts)
         try:
             document = self._saves.read(gather_attempt(self._saves, attempts, *self._assignment))
             self._open(continue_document(document, lambda _: None, sys.maxsize))

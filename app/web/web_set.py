@@ -13,7 +13,7 @@ from app.course.homework.assignment import Assignment
 from app.course.homework.links import LESSON_KEY, SET_KEY, read_set, write_set_target
 from app.course.lesson import Lesson
 from app.course.saving import save_lesson
-from app.course.sets import describe_set
+from app.course.sets import describe_set, resume_set, revise_set
 from app.run.session import Session
 from app.web.history import read_visits
 
@@ -29,8 +29,10 @@ class Onward:
 def describe_list(target: str, saves: Saves) -> dict[str, Any]:
     """Return what the page shows for the part of a link after ``#``. Raises ChainroomError."""
     lesson_set, student = read_set(target)
+    attempts = read_attempts(saves)
+    lesson_set = resume_set(lesson_set, attempts, student)
     last = lesson_set.lessons[-1]
-    page: dict[str, Any] = msgspec.to_builtins(describe_set(lesson_set, read_attempts(saves), student))
+    page: dict[str, Any] = msgspec.to_builtins(describe_set(lesson_set, attempts, student))
     return page | {"onward": read_visits(saves, last.exam or last.name).next}
 
 
@@ -51,7 +53,7 @@ def find_list(target: str, assignment: Assignment) -> str:
 def find_onward(list_target: str, lesson: Lesson, attempts: Sequence[SavedAttempt]) -> Onward:
     """Return what follows a finished lesson: the next one, or the list if there is none or an exam begins or ends."""
     lesson_set, student = read_set(list_target)
-    sections = describe_set(lesson_set, attempts, student).sections
+    sections = describe_set(revise_set(lesson_set, lesson.revision), attempts, student).sections
     rows = next((section.rows for section in sections if any(row.name == lesson.name for row in section.rows)), [])
     waiting = next((row for row in rows if not row.is_over and row.name != lesson.name), None)
     if waiting is None:

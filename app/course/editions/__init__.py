@@ -1,11 +1,15 @@
-"""The editions of the course, and all that only earlier ones need: their lessons and their goals.
+"""The editions and revisions of the course, and all that only earlier ones need: their lessons and their goals.
 
 A run belongs to the edition of its rules version, and is continued and graded with that edition's lessons. A teacher's
 file that names no rules version gets that of the edition in which it is written, so its words keep their meaning.
+
+Within the present edition, a run also names its revision. The folder of an earlier revision has its units, and only
+those lessons that the next revision has changed or removed. README.md says how they get there.
 """
 
 from collections.abc import Set
 from functools import cache
+from itertools import count
 from pathlib import Path
 from typing import Final, NamedTuple
 
@@ -61,6 +65,27 @@ def get_edition(rules_version: int) -> Edition:
     """Return the edition that runs of a rules version belong to."""
     editions = read_editions()
     return next((edition for edition in editions if rules_version <= edition.rules), editions[-1])
+
+
+def get_frozen_folder(revision: int) -> Path:
+    """Return the folder with what is frozen of a revision."""
+    return FOLDER / f"revision_{revision}"
+
+
+def find_present_revision() -> int:
+    """Return the revision of today's course: the first of which nothing is frozen."""
+    return next(revision for revision in count(1) if not get_frozen_folder(revision).is_dir())
+
+
+def list_frozen_revisions() -> range:
+    """Return the revisions before the present one, oldest first."""
+    return range(1, find_present_revision())
+
+
+def list_revisions(preferred: int | None = None) -> list[int]:
+    """Return the revisions in the order in which a name is looked for: the preferred one, then the newest first."""
+    newest_first = range(find_present_revision(), 0, -1)
+    return sorted(newest_first, key=lambda revision: revision != preferred)
 
 
 def find_written_edition(words: Vocabulary) -> Edition:

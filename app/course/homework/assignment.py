@@ -5,9 +5,10 @@ from typing import Final, NamedTuple
 from unicodedata import normalize
 
 from app.course.catalogue import explain_limit
-from app.course.history import SavedAttempt, find_seed
+from app.course.history import SavedAttempt, find_sitting
 from app.course.lesson import Lesson
 from app.course.runs import prepare_start, roll_seed
+from app.course.sets import LessonSet
 from app.course.students import iter_seeds
 from app.run.sharing import is_line
 from chain.errors import InvalidInput
@@ -24,6 +25,11 @@ class Assignment(NamedTuple):
     lesson: Lesson
     student: str = ""
 
+    def within(self, lesson_set: LessonSet) -> "Assignment":
+        """Return the assignment with its lesson as a set has it, whose revision may be an earlier one."""
+        members = {lesson.name: lesson for lesson in lesson_set.lessons}
+        return self._replace(lesson=members.get(self.lesson.name, self.lesson))
+
     def prepare_start(self, seed: int | None = None) -> Job[Simulation]:
         """Compute a new run. Homework has the student's seed, whatever is asked for.
 
@@ -39,7 +45,8 @@ class Assignment(NamedTuple):
 
     def prepare_next_start(self, attempts: Sequence[SavedAttempt]) -> Job[Simulation]:
         """Compute a new run that has no save yet. A task joins the latest sitting of its exam."""
-        return self.prepare_start(find_seed(attempts, self.lesson.name) if self.lesson.exam else None)
+        sitting = find_sitting(attempts, self.lesson.name) if self.lesson.exam else None
+        return self.prepare_start(sitting.seed if sitting else None)
 
     def build_start(self, seed: int | None = None) -> Simulation:
         """Return a new run at once. Raises ChainroomError."""

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 from app.base.storage.errors import MissingFile, StorageError
 from app.base.storage.saves import SaveDocument, read_save_file
 from app.base.text import clean
-from app.course.catalogue import find_named_lesson
+from app.course.catalogue import find_last_revision, find_named_lesson
 from app.course.editions import get_edition
 from app.course.first_choices import FirstChoice, list_first_choices
 from app.course.homework.submissions import MAX_NAME_LETTERS, MAX_SAVE_BYTES, Submission
@@ -22,7 +22,7 @@ from app.course.lesson import Lesson
 from app.course.marks import compute_independence, grade_review
 from app.course.points import compute_percent
 from app.course.progress import Progress
-from app.course.runs import get_saved_student, parse_scenario_name, prepare_start
+from app.course.runs import get_saved_revision, get_saved_student, parse_scenario_name, prepare_start
 from app.course.students import iter_seeds, list_endings
 from app.run.lesson_marks import Mark, read_marks
 from chain.errors import ChainroomError, InvalidReplay, InvalidScenario, TooMuchWork
@@ -70,8 +70,10 @@ class HomeworkGrade(NamedTuple):
     """The number of steps."""
     exam: str = ""
     """The exam that the lesson is a task of."""
-    edition: int = 0
-    """The edition of the course that it is marked by, as its ``rules``."""
+    revision: int = 1
+    """The revision of the course that the save names."""
+    edition: tuple[int, int] = (0, 0)
+    """Which form of the lesson it is marked by: the ``rules`` of its edition, and the last revision that has it."""
     choices: tuple[FirstChoice, ...] = ()
     may_go_on: bool = False
     """Whether it is not judged only because that would have taken more work."""
@@ -149,7 +151,8 @@ def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[Homewo
         file="",
         title=lesson.title,
         exam=lesson.exam,
-        edition=get_edition(saved.rules_version).rules,
+        revision=lesson.revision,
+        edition=(get_edition(saved.rules_version).rules, find_last_revision(lesson)),
     )
     try:
         start = yield from scale_job(prepare_start(lesson, saved.seed, student, saved.rules_version), 0, 0.1)
@@ -183,7 +186,7 @@ def _identify(saved: RunDocument, student: str) -> Lesson:
     scenario_name = str(saved.scenario.get("name", ""))
     if not parse_scenario_name(scenario_name)[0]:
         raise InvalidReplay("it is not a saved lesson")
-    lesson = find_named_lesson(scenario_name, saved.rules_version)
+    lesson = find_named_lesson(scenario_name, saved.rules_version, get_saved_revision(saved.scenario))
     is_name = student and student.encode(errors="replace").decode() == student
     if not is_name or saved.seed not in iter_seeds(lesson.name, student):
         raise InvalidReplay(f"its seed is not that of {student or 'a student'}")

@@ -7,12 +7,13 @@ from app.base.storage.errors import MissingFile
 from app.base.storage.saves import SUFFIX, Saves
 from app.course.history import gather_attempt, read_attempts
 from app.course.runs import build_file_name
-from app.course.sets import LessonSet
+from app.course.sets import LessonSet, resume_set
 
 
 def build_set_hand_in(saves: Saves, lesson_set: LessonSet, student: str) -> tuple[str, bytes]:
     """Return the name and content of the file. Raises MissingFile if nothing is begun, and StorageError."""
     attempts = read_attempts(saves)
+    lesson_set = resume_set(lesson_set, attempts, student)
     names = [gather_attempt(saves, attempts, lesson, student) for lesson in lesson_set.lessons]
     if not any(names):
         raise MissingFile("none of these lessons has been begun here")

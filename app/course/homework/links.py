@@ -11,6 +11,7 @@ Links are untrusted, so they can contain names but no paths, and the work of the
 import re
 import zlib
 from base64 import urlsafe_b64decode, urlsafe_b64encode
+from collections.abc import Sequence
 from functools import partial
 from typing import Final
 from urllib.parse import parse_qsl, quote, unquote, urlsplit
@@ -18,10 +19,11 @@ from urllib.parse import parse_qsl, quote, unquote, urlsplit
 from app.base.storage.errors import MissingFile
 from app.base.storage.saves import SaveDocument, Saves
 from app.course.catalogue import MAX_BYTES, adopt_text, find_lesson, is_known, read_own_text, trust_lesson
-from app.course.history import read_attempts
+from app.course.editions import list_frozen_revisions
+from app.course.history import SavedAttempt, read_attempts
 from app.course.homework.assignment import Assignment, parse_student
 from app.course.lesson import Lesson
-from app.course.sets import LessonSet, build_set
+from app.course.sets import LessonSet, build_set, resume_set
 from app.run.sharing import find_line, is_line, read_line, write_line
 from app.run.starting import read_shipped_scenario
 from chain.errors import InvalidInput
@@ -51,7 +53,8 @@ def prepare_link(text: str, saves: Saves) -> Job[tuple[Scenario | str | None, Sa
         if kind != "lesson":
             return _read_shipped(kind, name, saves)
         fragment = f"{LESSON_KEY}{name}"
-    start = yield from read_assignment(fragment).prepare_next_start(read_attempts(saves))
+    attempts = read_attempts(saves)
+    start = yield from resume_assignment(fragment, attempts).prepare_next_start(attempts)
     return write_line(start, start.now_us), None
 
 
@@ -67,6 +70,16 @@ def read_assignment(fragment: str) -> Assignment:
     fields = dict(parse_qsl(fragment))
     student = _read_student(fields)
     return Assignment(_read_lesson(fields, fields.get("lesson", "")), student)
+
+
+def resume_assignment(fragment: str, attempts: Sequence[SavedAttempt]) -> Assignment:
+    """Return the assignment of a link in the revision in which its set was begun. Raises ChainroomError."""
+    assignment = read_assignment(fragment)
+    frozen = list_frozen_revisions()
+    if not any(attempt.revision in frozen for attempt in attempts):
+        return assignment
+    lesson_set, student = read_set(fragment)
+    return assignment.within(resume_set(lesson_set, attempts, student))
 
 
 def trust_link(link: str) -> None:

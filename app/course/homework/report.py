@@ -1,7 +1,8 @@
 """What a teacher gets for a class's hand-ins. The command line and the desk only lay it out.
 
 A set or an exam has one mark: the share of all its points. A lesson without an accepted save earns none of its own.
-If one of its saves is not judged, the set has no mark.
+If one of its saves is not judged, the set has no mark. Each student's set has the lessons and points of the revision
+of the course in which they began it.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -13,8 +14,9 @@ from app.course.homework.class_list import ClassList
 from app.course.homework.class_results import compute_results
 from app.course.homework.grading import NOT_JUDGED, HomeworkGrade
 from app.course.homework.submissions import NO_SAVE, Submission
+from app.course.lesson import Lesson
 from app.course.points import count_points
-from app.course.sets import LessonSet, build_set, list_groups
+from app.course.sets import LessonSet, build_set, choose_begun, find_groups, list_revised
 from app.run.csv_export import build_csv, make_harmless
 
 GRADE_COLUMNS: Final = ("STUDENT", "LESSON", "STEPS", "RESULT", "FILE", "HELP", "REVIEW", "PERCENT")
@@ -42,6 +44,8 @@ class ClassReport(NamedTuple):
     """What goes into the gradebook: the totals, and the lessons that are marked on their own. Some may have no mark."""
     choices: list[LessonChoices]
     notes: list[str]
+    lessons: list[Lesson]
+    """The lessons of the sets, including those that only an earlier revision has."""
 
 
 def check_submissions(submissions: Sequence[Submission]) -> None:
@@ -63,12 +67,17 @@ def build_report(
     """Return the results. Without ``assigned``, each lesson and each exam that was handed in has its own mark."""
     listed = dict(zip(class_list.students, (row.cells for row in class_list.rows), strict=True)) if class_list else {}
     exams = dict.fromkeys(grade.exam for grade in graded if grade.exam)
-    sets = [assigned] if assigned else [build_set([exam]) for exam in exams]
-    expected = [lesson.name for lesson_set in sets for lesson in lesson_set.lessons]
+    chosen = [assigned] if assigned else [build_set([exam]) for exam in exams]
+    sets = [list_revised(lesson_set, {grade.revision for grade in graded}) for lesson_set in chosen]
+    lessons = _list_expected(sets, graded)
+    expected = [*lessons]
     grades, notes = compute_results(submissions, graded, listed, expected, is_closed=assigned is not None)
-    totals = [total for lesson_set in sets if not lesson_set.is_single for total in _iter_totals(lesson_set, grades)]
+    owed = {student: _list_owed(sets, own) for student, own in _group_by_student(grades).items()}
+    spared = {(student, name) for student in owed for name in expected if name not in owed[student]}
+    grades = [grade for grade in grades if grade.result != "missing" or (grade.student, grade.lesson) not in spared]
+    totals = [total for revised in sets if not revised[-1].is_single for total in _iter_totals(revised, grades)]
     accepted = [grade for grade in grades if grade.is_accepted]
-    others = [grade for grade in accepted if grade.lesson not in expected]
+    others = [grade for grade in accepted if grade.lesson not in owed[grade.student]]
     if assigned is None:
         marks = totals + others
     else:
@@ -77,7 +86,33 @@ def build_report(
     counted = [grade for grade in accepted if grade.student in listed or not listed]
     unmarked = (mark for mark in marks if mark.percent is None)
     notes += [f"{mark.student} gets no mark for {mark.lesson} until it is judged" for mark in unmarked]
-    return ClassReport(grades, totals, marks, _count_choices(counted, expected), [*notes, *_note_editions(counted)])
+    notes += _note_editions(counted)
+    return ClassReport(grades, totals, marks, _count_choices(counted, expected), notes, [*lessons.values()])
+
+
+def _group_by_student(grades: Iterable[HomeworkGrade]) -> dict[str, list[HomeworkGrade]]:
+    by_student: dict[str, list[HomeworkGrade]] = {}
+    for grade in grades:
+        by_student.setdefault(grade.student, []).append(grade)
+    return by_student
+
+
+def _choose_own(revised: Sequence[LessonSet], own: Sequence[HomeworkGrade]) -> LessonSet:
+    """Return the revision of a set that the student with these grades has begun."""
+    return choose_begun(revised, {(grade.lesson, grade.revision) for grade in own if grade.is_accepted})
+
+
+def _list_owed(sets: Sequence[Sequence[LessonSet]], own: Sequence[HomeworkGrade]) -> dict[str, Lesson]:
+    """Return the lessons that the student with these grades owes, by name. ``sets`` has the revisions of each set."""
+    return {lesson.name: lesson for revised in sets for lesson in _choose_own(revised, own).lessons}
+
+
+def _list_expected(sets: Sequence[Sequence[LessonSet]], graded: Sequence[HomeworkGrade]) -> dict[str, Lesson]:
+    """Return the lessons that any of the students owes, by name."""
+    lessons: dict[str, Lesson] = {}
+    for own in _group_by_student(grade for grade in graded if grade.is_accepted).values():
+        lessons |= _list_owed(sets, own)
+    return lessons or _list_owed(sets, ())
 
 
 # The mark of a set ----------------------------------------------------------------------------------------------------
@@ -85,22 +120,22 @@ def build_report(
 
 def write_title(lesson_set: LessonSet) -> str:
     """Return the heading of a set's column in a gradebook."""
-    groups = list_groups()
+    groups = find_groups(lesson_set.revision)
     titles = {lesson.name: lesson.title for lesson in lesson_set.lessons}
     named = [groups[name].title if name in groups else titles[name] for name in lesson_set.names]
     return " + ".join(named) if len(named) <= MAX_TITLES else f"{named[0]} + {len(named) - 1} more"
 
 
-def _iter_totals(lesson_set: LessonSet, grades: Sequence[HomeworkGrade]) -> Iterator[HomeworkGrade]:
+def _iter_totals(revised: Sequence[LessonSet], grades: Sequence[HomeworkGrade]) -> Iterator[HomeworkGrade]:
     """Yield the mark of each student who has an accepted save for one of a set's lessons."""
-    weights = {lesson.name: count_points(lesson) for lesson in lesson_set.lessons}
-    possible = sum(weights.values())
+    lesson_set = revised[-1]
     title = write_title(lesson_set)
-    by_student: dict[str, list[HomeworkGrade]] = {}
-    for grade in grades:
-        if grade.is_accepted and grade.lesson in weights:
-            by_student.setdefault(grade.student, []).append(grade)
-    for student, own in by_student.items():
+    for student, accepted in _group_by_student(grade for grade in grades if grade.is_accepted).items():
+        weights = {lesson.name: count_points(lesson) for lesson in _choose_own(revised, accepted).lessons}
+        possible = sum(weights.values())
+        own = [grade for grade in accepted if grade.lesson in weights]
+        if not own:
+            continue
         total = HomeworkGrade(student, ",".join(lesson_set.names), steps="", result=NOT_JUDGED, file="", title=title)
         if unjudged := [grade.lesson for grade in own if grade.result == NOT_JUDGED]:
             yield total._replace(reason=f"it includes {', '.join(unjudged)}, which has to be judged first")
@@ -115,9 +150,9 @@ def _iter_totals(lesson_set: LessonSet, grades: Sequence[HomeworkGrade]) -> Iter
 
 def _note_editions(grades: Sequence[HomeworkGrade]) -> Iterator[str]:
     """Name those who have done an earlier edition than their classmates, which has other steps and marks."""
-    latest: dict[str, int] = {}
+    latest: dict[str, tuple[int, int]] = {}
     for grade in grades:
-        latest[grade.lesson] = max(grade.edition, latest.get(grade.lesson, 0))
+        latest[grade.lesson] = max(grade.edition, latest.get(grade.lesson, grade.edition))
     for grade in grades:
         if grade.edition < latest[grade.lesson]:
             yield f"{grade.student} has done {grade.lesson} as an earlier release had it, and is marked by its rules"
@@ -128,7 +163,7 @@ def _note_editions(grades: Sequence[HomeworkGrade]) -> Iterator[str]:
 
 def _count_choices(grades: Sequence[HomeworkGrade], order: Sequence[str]) -> list[LessonChoices]:
     """Count each edition of a lesson apart, since they have other questions."""
-    groups: dict[tuple[str, int], list[HomeworkGrade]] = {}
+    groups: dict[tuple[str, tuple[int, int]], list[HomeworkGrade]] = {}
     for grade in grades:
         if grade.choices:
             groups.setdefault((grade.lesson, grade.edition), []).append(grade)

@@ -2,13 +2,15 @@
 
 One save is too long for SCORM's 4 096 characters, so the text holds only what the mark depends on. For example, in
 ``1;forks:1:2:0::r.wht`` the format's version is followed by one entry per begun lesson: its name, the points, two
-complete steps, the guess, no answer to the last question yet, and the letters of each step.
+complete steps, the guess, no answer to the last question yet, and the letters of each step. From the second
+revision of the course on, the version is followed by the revision that the set was begun in: ``1.2;forks:…``.
 """
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final, NamedTuple
 
+from app.course.editions import find_present_revision, list_revisions
 from app.course.history import SavedAttempt
 from app.course.lesson import Lesson
 from app.course.marks import DIGEST, DIGEST_LETTERS, abridge, find_first, find_first_answer
@@ -73,7 +75,8 @@ class Entry(NamedTuple):
         start_us = TimeUs(0)
         count = len(lesson.step)
         steps = [Mark(start_us, "", "step", step=index + 1, steps=count) for index in range(min(self.done, count))]
-        return SavedAttempt(self.name, student, seed=0, save="", marks=[*self.iter_marks(start_us), *steps])
+        marks = [*self.iter_marks(start_us), *steps]
+        return SavedAttempt(self.name, student, seed=0, save="", marks=marks, revision=lesson.revision)
 
 
 def build_entry(progress: Progress, marks: Sequence[Mark]) -> Entry:
@@ -103,17 +106,23 @@ def _write_step(marks: Sequence[Mark], number: int) -> str:
     return f"{letter}{helps}-{abridge(first.fields)}" if first.verdict == "open" else f"{letter}{helps}"
 
 
-def write_entries(entries: Mapping[str, Entry]) -> str:
-    """Return the text for the entries of some lessons."""
-    return ";".join([VERSION, *(entry.write() for entry in entries.values())])
+def _write_version(revision: int) -> str:
+    return VERSION if revision == 1 else f"{VERSION}.{revision}"
 
 
-def read_entries(text: str) -> dict[str, Entry]:
-    """Return a text's entries by the names of their lessons. Raises UnreadableProgress."""
+def write_entries(entries: Mapping[str, Entry], revision: int) -> str:
+    """Return the text for the entries of some lessons, in a revision of the course."""
+    return ";".join([_write_version(revision), *(entry.write() for entry in entries.values())])
+
+
+def read_entries(text: str) -> tuple[dict[str, Entry], int]:
+    """Return a text's entries by the names of their lessons, and its revision. Raises UnreadableProgress."""
     version, *parts = (text or VERSION).split(";")
-    if version != VERSION:
+    revisions = {_write_version(revision): revision for revision in list_revisions()}
+    if version not in revisions:
         raise UnreadableProgress
-    return {entry.name: entry for entry in map(_read_entry, parts)}
+    entries = {entry.name: entry for entry in map(_read_entry, parts)}
+    return entries, revisions[version] if entries else find_present_revision()
 
 
 def _read_entry(text: str) -> Entry:
@@ -126,7 +135,8 @@ def _read_entry(text: str) -> Entry:
 
 def count_longest(lessons: Sequence[Lesson]) -> int:
     """Return how many characters the text for some lessons can have at most."""
-    return len(write_entries({lesson.name: _build_longest(lesson) for lesson in lessons}))
+    entries = {lesson.name: _build_longest(lesson) for lesson in lessons}
+    return len(write_entries(entries, find_present_revision()))
 
 
 def _build_longest(lesson: Lesson) -> Entry:

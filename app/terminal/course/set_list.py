@@ -14,7 +14,7 @@ from app.course.homework.assignment import Assignment
 from app.course.homework.hand_in import build_set_hand_in
 from app.course.lesson import Lesson
 from app.course.saving import save_lesson
-from app.course.sets import LessonSet, SetView, describe_set
+from app.course.sets import LessonSet, SetView, build_set, describe_set, resume_set
 from app.run.starting import Source
 from app.terminal.course.attempt import get_attempt
 from app.terminal.course.lesson import continue_lesson, open_lesson, show_course
@@ -29,6 +29,7 @@ DOTS: Final = {"open": "○", "begun": "◇", "done": "✓", "missed": "✗"}
 
 def show_set(app: Program, lesson_set: LessonSet, student: str) -> None:
     """Show the list, and do what is chosen in it."""
+    lesson_set = resume_set(lesson_set, read_attempts(app.saves), student)
     view = _describe(app, lesson_set, student)
     lessons = {lesson.name: lesson for lesson in lesson_set.lessons}
 
@@ -39,7 +40,7 @@ def show_set(app: Program, lesson_set: LessonSet, student: str) -> None:
         elif kind == "hand-in":
             app.attempt(lambda: _hand_in(app, lesson_set, student))
         elif kind == "again":
-            open_lesson(app, lesson_set.lessons[0])
+            open_lesson(app, build_set(lesson_set.names).lessons[0])
         elif kind == "course":
             show_course(app)
 

@@ -1,0 +1,344 @@
+"""Changing the course after ``tools/freeze.py``. All tests work on a copy of the course as 0.5.0 had it."""
+
+import csv
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+from msgspec.structs import replace
+
+from app.base.storage.saves import Saves
+from app.cli.root import cli
+from app.course import catalogue, editions
+from app.course.catalogue import find_lesson, find_lesson_of, read_lesson
+from app.course.homework.hand_in import build_set_hand_in
+from app.course.homework.links import read_set
+from app.course.homework.suspended import UnreadableProgress
+from app.course.runs import build_start
+from app.run.session import Session
+from app.run.starting import read_shipped_scenario
+from app.server.authentication import Authenticator
+from app.server.host import SessionHost
+from app.web.history import read_visits
+from app.web.hosted import HostedLesson, HostedSet
+from app.web.web_lesson import WebLesson
+from app.web.web_set import describe_list, retake_exam
+from chain.replay import record
+from chain.scenario import build
+from tests.app.course.homework.homework_files import run_grade, write_save
+from tests.app.course.homework.test_sets import answer, begin, finish
+from tests.app.server.class_driver import Class
+from tests.app.terminal.course.test_set_list import arrive, start
+from tests.released import test_lessons as released
+from tools import freeze
+
+pytestmark = pytest.mark.statistics
+
+RELEASE = released.FILES / "991971ae"
+NEW_STEP = """[[step]]
+text = "This step is new."
+task = "Pick seven."
+button = "Answer"
+input = [{ key = "number", label = "Number", max = 9 }]
+solution = { number = "7" }
+goal = { is = "puzzle", holds = "number('number') == 7", says = "Seven it is." }
+
+"""
+
+
+class Course:
+    """A copy of the course, and changes that its next release might make."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+
+    def edit(self, name: str, old: str, new: str) -> None:
+        path = self.folder / name
+        text = path.read_text(encoding="utf-8")
+        assert old in text
+        path.write_text(text.replace(old, new, 1), encoding="utf-8")
+        catalogue._read_unit_files.cache_clear()
+
+    def change(self) -> None:
+        """Add a step to fees, change one that exam-ledger uses, and remove gossip and the unit on voting."""
+        (self.folder / "lessons/gossip.toml").unlink()
+        (self.folder / "units/03-voting.toml").unlink()
+        self.edit("units/02-ledger.toml", '"gossip", ', "")
+        self.edit("lessons/fees.toml", "[[wrong]]", f"{NEW_STEP}[[wrong]]")
+        self.edit("lessons/merkle.toml", "[[step]]", f"{NEW_STEP}[[step]]")
+
+    def revise(self) -> None:
+        self.change()
+        freeze.main(["fees", "merkle", "gossip"])
+
+
+@pytest.fixture
+def course(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Course:
+    folder = tmp_path / "course"
+    for name, constant in {"lessons": "COURSE", "units": "UNITS"}.items():
+        monkeypatch.setattr(catalogue, constant, shutil.copytree(RELEASE / name, folder / name))
+    shutil.copytree(editions.FOLDER, folder / "editions", ignore=shutil.ignore_patterns("revision_*", "__*"))
+    monkeypatch.setattr(editions, "FOLDER", folder / "editions")
+    monkeypatch.setattr(freeze, "RELEASE", RELEASE)
+    monkeypatch.chdir(tmp_path)
+    return Course(folder)
+
+
+@pytest.fixture
+def saves(tmp_path: Path) -> Saves:
+    return Saves(tmp_path / "saves", tmp_path / "shipped", print)
+
+
+def read_released(*names: str) -> dict[str, bytes]:
+    return {f"{name}.json": (RELEASE / f"homework/{name} Ana Ruiz.json").read_bytes() for name in names}
+
+
+def hand_in(saves: Saves, target: str) -> dict[str, bytes]:
+    return dict([build_set_hand_in(saves, *read_set(target))])
+
+
+def grade(files: dict[str, bytes], *options: str, class_list: str = "") -> dict[tuple[str, str], str]:
+    """Return the steps, or else the result, of each student and lesson."""
+    result = run_grade(files, class_list, "--csv", "grades.csv", "--force", *options)
+    assert result.exit_code == 0, result.output
+    with Path("grades.csv").open(encoding="utf-8-sig", newline="") as file:
+        return {(row["STUDENT"], row["LESSON"]): row["STEPS"] or row["RESULT"] for row in csv.DictReader(file)}
+
+
+def list_rows(target: str, saves: Saves) -> dict[str, str]:
+    return {row["name"]: row["note"] for part in describe_list(target, saves)["sections"] for row in part["rows"]}
+
+
+# The command -----------------------------------------------------------------------------------------------------
+
+
+@pytest.mark.parametrize(
+    ("test", "name", "command"),
+    [
+        (released.test_a_released_lesson_asks_for_the_same, "fees", "tools/freeze.py fees”"),
+        (released.test_a_released_lesson_asks_for_the_same, "gossip", "tools/freeze.py gossip”"),
+        (released.test_a_released_exam_task_asks_for_the_same, "exam-ledger-3", "tools/freeze.py merkle”"),
+        (released.test_a_released_unit_and_its_exam_have_the_same_parts, "ledger", "tools/freeze.py”"),
+    ],
+)
+def test_a_change_fails_a_test_until_the_command_that_it_names_is_run(course: Course, test, name, command) -> None:
+    course.change()
+    with pytest.raises(AssertionError, match=command):
+        test(RELEASE.name, name)
+    freeze.main(command.removesuffix("”").split()[1:])
+    test(RELEASE.name, name)
+
+
+def test_only_the_named_lessons_are_frozen_and_only_once(course: Course) -> None:
+    folder = editions.get_frozen_folder(1)
+    with pytest.raises(SystemExit):
+        freeze.main(["fees", "feez"])
+    assert not folder.exists()
+    freeze.main(["fees"])
+    course.edit("editions/revision_1/fees.toml", "Transaction fees", "Fees")
+    freeze.main(["fees"])
+    assert [read_lesson(path).title for path in folder.glob("*.toml")] == ["Fees"]
+
+
+def test_a_frozen_lesson_loses_its_checks_and_nothing_else(course: Course) -> None:
+    paths = sorted(catalogue.COURSE.glob("*.toml"))
+    freeze.main([path.stem for path in paths])
+    for lesson in map(read_lesson, paths):
+        steps = tuple(
+            replace(step, setback=tuple(replace(setback, claim="", source="") for setback in step.setback))
+            for step in lesson.step
+        )
+        frozen = read_lesson(editions.get_frozen_folder(1) / f"{lesson.name}.toml")
+        assert frozen == replace(lesson, step=steps, claim=(), wrong=(), revision=1)
+
+
+# Marks -----------------------------------------------------------------------------------------------------------
+
+
+def test_finished_homework_keeps_its_mark_and_new_homework_has_the_new_step(course: Course, saves: Saves) -> None:
+    course.revise()
+    finish(begin("fees&student=Ben", saves))
+    files = read_released("fees") | hand_in(saves, "lesson=fees&student=Ben")
+    assert grade(files, "--set", "fees,coins") == {
+        ("Ana Ruiz", "fees"): "3 of 3",
+        ("Ana Ruiz", "fees,coins"): "4 of 8 points",
+        ("Ben", "fees"): "4 of 4",
+        ("Ben", "fees,coins"): "5 of 9 points",
+    }
+    assert "Ana Ruiz has done fees as an earlier release had it" in run_grade(files, "", "--force").output
+
+
+def test_an_unchanged_lesson_is_the_same_in_both_revisions(course: Course, saves: Saves) -> None:
+    before = record(build_start(find_lesson("coins")))
+    course.revise()
+    after = record(build_start(find_lesson("coins")))
+    assert (after["scenario"].pop("course_revision"), after) == (2, before)
+    answer(begin("coins&student=Ben", saves))
+    result = run_grade(read_released("coins") | hand_in(saves, "lesson=coins&student=Ben"), "")
+    assert result.exit_code == 0
+    assert "earlier release" not in result.output
+
+
+def test_an_exam_keeps_its_mark_when_a_step_changes(course: Course, saves: Saves) -> None:
+    course.revise()
+    task = WebLesson("exam-ledger-3&student=Ben", saves)
+    assert task.progress.step.task == "Pick seven."
+    answer(task)
+    results = grade(read_released("exam-ledger-3") | hand_in(saves, "set=exam-ledger&student=Ben"))
+    assert [results[student, "exam-ledger"] for student in ("Ana Ruiz", "Ben")] == ["1 of 5 points"] * 2
+
+
+def test_a_unit_has_the_lessons_and_points_that_each_student_was_given(course: Course, saves: Saves) -> None:
+    """Ana has not begun the lessons that change, so only her other saves can tell what she was given."""
+    options = ("--set", "unit-ledger")
+    before = grade(read_released("coins"), *options, class_list="Ana Ruiz\n")
+    course.revise()
+    answer(begin("coins&student=Ben", saves))
+    files = read_released("coins") | hand_in(saves, "set=unit-ledger&student=Ben")
+    after = grade(files, *options, class_list="Ana Ruiz\nBen\n")
+    assert {key: steps for key, steps in after.items() if key[0] == "Ana Ruiz"} == before
+    assert (after["Ana Ruiz", "gossip"], after["Ben", "fees"]) == ("missing", "missing")
+    assert ("Ben", "gossip") not in after
+
+
+def test_removed_lessons_and_exams_are_graded_and_open_but_are_not_listed(course: Course, saves: Saves) -> None:
+    course.revise()
+    results = grade(read_released("gossip", "exam-voting-1"))
+    assert (results["Ana Ruiz", "gossip"], results["Ana Ruiz", "exam-voting"]) == ("3 of 3", "1 of 5 points")
+    assert begin("gossip", saves).progress.step.task.startswith("Pick a node")
+    assert len(list_rows("set=exam-voting", saves)) == 5
+    assert "gossip" not in CliRunner().invoke(cli, ["lesson", "list", "--json"]).stdout
+    assert "voting" not in CliRunner().invoke(cli, ["lesson", "list", "--units"]).stdout
+
+
+def test_a_lesson_that_changes_twice_has_three_forms(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
+    starts = [build_start(find_lesson(name)) for name in ("fees", "coins")]
+    course.revise()
+    starts += [build_start(find_lesson(name)) for name in ("fees", "coins")]
+    (course.folder / "homework").mkdir()
+    (course.folder / "homework/fees.json").write_bytes(write_save(record(starts[-1])))
+    monkeypatch.setattr(freeze, "RELEASE", course.folder)
+    freeze.main(["fees", "coins"])
+    for name in ("fees", "coins"):
+        course.edit(f"lessons/{name}.toml", "[[wrong]]", f"{NEW_STEP}[[wrong]]")
+    starts += [build_start(find_lesson(name)) for name in ("fees", "coins")]
+    assert [len(find_lesson_of(run).step) for run in starts] == [3, 3, 4, 3, 5, 4]
+
+
+@pytest.mark.parametrize(("revision", "reason"), [(3, "from a later release"), (0, "damaged"), ("2", "damaged")])
+def test_rejects_a_revision_that_the_course_lacks(course: Course, revision: object, reason: str) -> None:
+    course.revise()
+    save = json.loads(read_released("fees")["fees.json"])
+    save["run"]["1"]["scenario"]["course_revision"] = revision
+    [result] = grade({"fees.json": json.dumps(save).encode()}).values()
+    assert result.startswith("rejected")
+    assert reason in result
+
+
+# Continuing ------------------------------------------------------------------------------------------------------
+
+
+def test_the_page_continues_a_set_as_it_was_begun(course: Course, saves: Saves) -> None:
+    target = "set=unit-ledger&student=Ana"
+    for name in ("ledger-rules", "coins"):
+        finish(begin(f"{name}&{target}", saves))
+    before = list_rows(target, saves)
+    course.revise()
+    assert list_rows(target, saves) == before
+    assert list_rows("set=unit-ledger&student=Ben", saves)["fees"] == "4 steps"
+    page = begin(f"merkle&{target}", saves)
+    finish(page)
+    assert page.describe()["onward"].target == f"lesson=gossip&{target}"
+    answer(begin(f"gossip&{target}", saves))
+    results = grade(hand_in(saves, target))
+    assert (results["Ana", "merkle"], results["Ana", "gossip"]) == ("3 of 3", "1 of 3")
+
+
+def test_a_new_unit_is_not_held_back_by_earlier_homework(course: Course, saves: Saves) -> None:
+    answer(begin("merkle&student=Ana", saves))
+    course.revise()
+    (catalogue.UNITS / "02-ledger.toml").rename(catalogue.UNITS / "02-books.toml")
+    catalogue._read_unit_files.cache_clear()
+    rows = list_rows("set=merkle,fees,exam-books&student=Ana", saves)
+    assert (rows["merkle"], rows["fees"]) == ("at step 2 of 3", "4 steps")
+
+
+@pytest.mark.parametrize(("target", "steps"), [("merkle", 4), ("merkle&student=Ana", 3)])
+def test_only_homework_begins_again_as_it_was(course: Course, saves: Saves, target: str, steps: int) -> None:
+    answer(begin(target, saves))
+    course.revise()
+    page = WebLesson(target, saves)
+    assert (page.progress.number, len(page.run.lesson.step)) == (2, 3)
+    finish(page)
+    page.act("restart", {})
+    assert len(page.run.lesson.step) == steps
+
+
+def test_a_miss_does_not_pass_to_another_revision(course: Course, saves: Saves, tmp_path: Path) -> None:
+    """Saves from two devices meet on one."""
+    other = Saves(tmp_path / "other", tmp_path / "shipped", print)
+    answer(begin("merkle&student=Ana", other), is_right=False)
+    course.revise()
+    page = begin("merkle&student=Ana", saves)
+    saves.write("imported", other.read("merkle Ana"))
+    answer(page)
+    assert WebLesson("merkle&student=Ana", saves).describe()["progress"]["points"] == 1
+
+
+def test_a_sitting_of_an_exam_ends_as_it_began_and_the_next_is_new(course: Course, saves: Saves) -> None:
+    answer(WebLesson("exam-ledger-1", saves))
+    course.revise()
+    course.edit("units/02-ledger.toml", 'lesson = "treasury"', 'id = "new"\nlesson = "treasury"')
+    assert WebLesson("exam-ledger-3", saves).progress.step.task.startswith("Prove that")
+    for number in range(2, 6):
+        answer(WebLesson(f"exam-ledger-{number}", saves))
+    assert read_visits(saves).finished == {"exam-ledger": "5 of 5 right"}
+    retake_exam("set=exam-ledger", saves)
+    assert WebLesson("exam-ledger-3", saves).progress.step.task == "Pick seven."
+
+
+def test_a_learning_platform_continues_a_set_as_it_was_begun(course: Course, saves: Saves) -> None:
+    def solve_first_step(state: str) -> str:
+        page = HostedLesson(f"merkle&{target}", saves, state)
+        page.act("guess", {"answer": "0"})
+        answer(page)
+        return page.describe()["suspended"].state
+
+    target = "set=merkle,fees&student=s-1042"
+    earlier = solve_first_step("")
+    before = HostedSet(target, earlier).suspend()
+    course.revise()
+    later = solve_first_step("1")
+    assert HostedSet(target, earlier).suspend() == before
+    assert [len(HostedLesson(f"fees&{target}", saves, state).run.lesson.step) for state in (earlier, later)] == [3, 4]
+    with pytest.raises(UnreadableProgress):
+        HostedSet(target, later.replace("1.2;", "1.3;"))
+
+
+@pytest.mark.ui
+async def test_the_terminal_continues_a_set_as_it_was_begun(course: Course, still_app, monkeypatch) -> None:
+    answer(begin("merkle&student=Ana", still_app().saves))
+    course.revise()
+    async with start(still_app, monkeypatch, "merkle", "fees", "--student", "Ana") as learner:
+        assert (learner.attempt.seen, len(learner.attempt.lesson.step)) == (1, 3)
+        await learner.choose("○ Transaction fees")
+        await arrive(learner, "fees")
+        assert len(learner.attempt.lesson.step) == 3
+
+
+@pytest.mark.e2e
+async def test_a_class_continues_its_lesson_and_then_begins_the_new_one(course: Course, saves: Saves) -> None:
+    session = Session(build(read_shipped_scenario("class"), 5))
+    session.go_live()
+    room = Class(SessionHost(session, saves), Authenticator(bytes(32)))
+    await room.join("Ana")
+    await room.do("PUT", "/class/lesson", name="fees")
+    await room.solve_step()
+    course.revise()
+    await room.restart()
+    assert (len(room.progress.reached), len(room.progress.lesson.step)) == (1, 3)
+    await room.do("PUT", "/class/lesson", name="fees")
+    assert len(room.progress.lesson.step) == 4
+    await room.host.close()
