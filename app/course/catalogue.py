@@ -204,8 +204,8 @@ def find_last_revision(lesson: Lesson) -> int:
     if find_own_file(lesson):
         return editions.find_present_revision()
     name = lesson.name
-    if lesson.exam:
-        unit = list_exams(lesson.revision)[lesson.exam]
+    if lesson.is_task:
+        unit = list_exams(lesson.revision)[lesson.exam_name]
         name = unit.exam[unit.task_names.index(name)].lesson
     return _get_last_revision(_find_shipped(name, lesson.revision))
 
@@ -325,7 +325,7 @@ def _read_task(name: str, preferred: int | None = None) -> Lesson:
         begin=source.begin,
         wrong=tuple(replace(wrong, step=1) for wrong in source.wrong if wrong.step == number),
         name=name,
-        exam=unit.exam_name,
+        exam_name=unit.exam_name,
         revision=revision,
     )
 
@@ -456,6 +456,6 @@ def revise_lesson(lesson: Lesson, revision: int) -> Lesson:
         return lesson
     if lesson.fingerprint:
         return replace(lesson, revision=revision)
-    if lesson.exam or lesson.name in find_lessons(revision=revision):
+    if lesson.is_task or lesson.name in find_lessons(revision=revision):
         return find_known_lesson(lesson.name, "", revision=revision)
     return find_listed_lesson(lesson.name)

@@ -52,7 +52,7 @@ class LessonRun:
         self.seen = len(progress.reached)
         """The number of steps that the learner has gone on from."""
         is_marked = (self.lesson.is_exam or bool(get_student(session.simulation))) and not session.is_copy
-        self._is_rule_due = progress.has_points and is_marked and not self.lesson.exam  # the list of tasks has it
+        self._is_rule_due = progress.has_points and is_marked and not self.lesson.is_task  # the list of tasks has it
         self.hints: list[str] = []
         """Those of the current step that were read."""
         self.entries: Values = {}
@@ -99,12 +99,12 @@ class LessonRun:
     @property
     def is_missed(self) -> bool:
         """Whether this is a task of an exam, and its one try has failed."""
-        return bool(self.lesson.exam) and has_missed(self.marks)
+        return self.lesson.is_task and has_missed(self.marks)
 
     @property
     def awaits_solution(self) -> bool:
         """Whether the one answer to an exam's step was wrong. Later steps build on it, so its solution is played."""
-        first = self.first_answer if self.lesson.is_exam and not self.lesson.exam else None
+        first = self.first_answer if self.lesson.is_exam and not self.lesson.is_task else None
         is_running = self.progress.attempt is not None and not self.progress.setback
         return first is not None and first.verdict == "wrong" and not is_running
 
@@ -240,7 +240,7 @@ class LessonRun:
 
     def go_back(self) -> None:
         """Return to the beginning of the current step, in a branch that takes the place of the session."""
-        if self.lesson.exam:
+        if self.lesson.is_task:
             return
         left = self.session
         if self.progress.attempt is not None:  # it may have been begun before a restart
@@ -283,7 +283,7 @@ class LessonRun:
 
     def show(self) -> None:
         """Perform the step's own solution for the learner. An exam has no such help."""
-        if self.lesson.exam:
+        if self.lesson.is_task:
             return
         self._note_help("shown", "The solution of step {number} was shown.")
         progress = self.progress

@@ -330,8 +330,8 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """Position in the list. For lessons of the course, it follows from the units."""
     part: str = ""
     """The title of its unit; empty outside the course."""
-    exam: str = ""
-    """The name of the exam whose task it is. The task ends with its first answer."""
+    exam_name: str = msgspec.field(default="", name="exam")
+    """The exam of the course whose task it is; empty for any other lesson."""
     name: str = ""
     """The name of the file without ``.toml``."""
     fingerprint: str = ""
@@ -343,6 +343,11 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     def is_exam(self) -> bool:
         """Whether it gives no hints, and takes one answer for each step."""
         return self.kind == "exam"
+
+    @property
+    def is_task(self) -> bool:
+        """Whether it is one task of an exam of the course. Unlike a teacher's exam, it ends with its first answer."""
+        return bool(self.exam_name)
 
     @property
     def needs_program(self) -> bool:

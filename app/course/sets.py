@@ -204,7 +204,7 @@ class SetView:
 def describe_set(lesson_set: LessonSet, attempts: Sequence[SavedAttempt], student: str) -> SetView:
     """Return how far a student, or else the learner, has got."""
     sections = []
-    for exam, lessons in groupby(lesson_set.lessons, key=lambda lesson: lesson.exam):
+    for exam, lessons in groupby(lesson_set.lessons, key=lambda lesson: lesson.exam_name):
         if exam:
             sections.append(describe_exam(list_exams(next(lessons).revision)[exam], attempts, student))
         else:
@@ -300,5 +300,5 @@ def find_set(lesson: Lesson, student: str) -> LessonSet | None:
         latest = msgspec.json.decode(_get_latest_file().read_bytes(), type=_Latest)
         lesson_set = build_set(latest.chosen, latest.find, lesson.revision) if latest.student == student else None
         if lesson_set and get_full_name(lesson) in map(get_full_name, lesson_set.lessons):
-            return None if lesson_set.is_single and not lesson.exam else lesson_set
-    return build_set([lesson.exam], revision=lesson.revision) if lesson.exam else None
+            return None if lesson_set.is_single and not lesson.is_task else lesson_set
+    return build_set([lesson.exam_name], revision=lesson.revision) if lesson.is_task else None

@@ -162,7 +162,7 @@ def describe(run: LessonRun) -> LessonView:
         needs_program=not all(map(is_offered, lesson.step)),
         rule=find_rule(run),
         is_exam=lesson.is_exam,
-        is_task=bool(lesson.exam),
+        is_task=lesson.is_task,
         is_missed=run.is_missed,
     )
     if view.stage in ("step", "reached"):

@@ -317,9 +317,9 @@ def _describe_report(report: ClassReport, chosen: LessonSet | None, class_list: 
 
 
 def _name_column(lesson: Lesson) -> str:
-    if not lesson.exam:
+    if not lesson.is_task:
         return lesson.title
-    return f"Task {list_exams(lesson.revision)[lesson.exam].task_names.index(lesson.name) + 1}"
+    return f"Task {list_exams(lesson.revision)[lesson.exam_name].task_names.index(lesson.name) + 1}"
 
 
 def _describe_cell(student: str, lesson: str, cells: dict[tuple[str, str], HomeworkGrade]) -> dict[str, object]:

@@ -33,7 +33,7 @@ def describe_list(target: str, saves: Saves) -> dict[str, Any]:
     lesson_set = resume_set(lesson_set, attempts, student)
     last = lesson_set.lessons[-1]
     page: dict[str, Any] = msgspec.to_builtins(describe_set(lesson_set, attempts, student))
-    return page | {"onward": read_visits(saves, last.exam or last.name).next}
+    return page | {"onward": read_visits(saves, last.exam_name or last.name).next}
 
 
 def retake_exam(target: str, saves: Saves) -> None:
@@ -45,7 +45,7 @@ def retake_exam(target: str, saves: Saves) -> None:
 
 def find_list(target: str, assignment: Assignment) -> str:
     """Return the target of the list that a lesson's link leads back to; empty if it stands alone."""
-    if not (f"&{SET_KEY}" in target or assignment.lesson.exam):
+    if not (f"&{SET_KEY}" in target or assignment.lesson.is_task):
         return ""
     return write_set_target(*read_set(target))
 
@@ -57,6 +57,6 @@ def find_onward(list_target: str, lesson: Lesson, attempts: Sequence[SavedAttemp
     rows = next((section.rows for section in sections if any(row.name == lesson.name for row in section.rows)), [])
     waiting = next((row for row in rows if not row.is_over and row.name != lesson.name), None)
     if waiting is None:
-        return Onward(list_target, "See your result" if lesson.exam else "Back to your list")
-    label = "Next task" if lesson.exam else f"Next: {waiting.title}"
+        return Onward(list_target, "See your result" if lesson.is_task else "Back to your list")
+    label = "Next task" if lesson.is_task else f"Next: {waiting.title}"
     return Onward(f"{LESSON_KEY}{quote(waiting.name)}&{list_target}", label)

@@ -45,7 +45,7 @@ class Assignment(NamedTuple):
 
     def prepare_next_start(self, attempts: Sequence[SavedAttempt]) -> Job[Simulation]:
         """Compute a new run that has no save yet. A task joins the latest sitting of its exam."""
-        sitting = find_sitting(attempts, self.lesson.name) if self.lesson.exam else None
+        sitting = find_sitting(attempts, self.lesson.name) if self.lesson.is_task else None
         return self.prepare_start(sitting.seed if sitting else None)
 
     def build_start(self, seed: int | None = None) -> Simulation:

@@ -150,7 +150,7 @@ def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[Homewo
         result=NOT_JUDGED,
         file="",
         title=lesson.title,
-        exam=lesson.exam,
+        exam=lesson.exam_name,
         revision=lesson.revision,
         edition=(get_edition(saved.rules_version).rules, find_last_revision(lesson)),
     )

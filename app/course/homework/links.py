@@ -98,7 +98,7 @@ def read_set(fragment: str) -> tuple[LessonSet, str]:
     if "set" in fields:
         return build_set(_split_set(fields), find), student
     lesson = find(fields.get("lesson", ""))
-    return build_set([lesson.exam or lesson.name], find), student
+    return build_set([lesson.exam_name or lesson.name], find), student
 
 
 def _split_set(fields: dict[str, str]) -> list[str]:

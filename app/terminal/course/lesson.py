@@ -55,7 +55,7 @@ def ask_lesson(app: Program) -> None:
         _return_to_screen(app, attempt)
     elif attempt is not None and attempt.has_screen and session.is_copy:
         app.show_notice(ONLY_WATCHING)
-    elif attempt is None or attempt.progress.is_done or attempt.is_closed or attempt.lesson.exam:
+    elif attempt is None or attempt.progress.is_done or attempt.is_closed or attempt.lesson.is_task:
         choose_lesson(app)
     elif attempt.stage == "guess":
         _ask_guess(app, attempt)
@@ -275,7 +275,7 @@ def choose_lesson(app: Program) -> None:
 def leave_task(app: Program, attempt: Attempt) -> None:
     """Go on from a task of an exam that is over."""
     student = get_student(attempt.session.simulation)
-    app.action_page(f"{SET_LIST}:go_on_in_exam", attempt.lesson_set, student, attempt.lesson.exam)
+    app.action_page(f"{SET_LIST}:go_on_in_exam", attempt.lesson_set, student, attempt.lesson.exam_name)
 
 
 def show_course(app: Program) -> None:
@@ -287,8 +287,8 @@ def show_course(app: Program) -> None:
     finished, begun = read_history(attempts)
     results = list_results(attempts)
     exams = list_exams()
-    present = attempt.lesson.exam or attempt.lesson.name if attempt is not None else ""
-    if attempt is not None and attempt.progress.is_done and not attempt.lesson.exam:
+    present = attempt.lesson.exam_name or attempt.lesson.name if attempt is not None else ""
+    if attempt is not None and attempt.progress.is_done and not attempt.lesson.is_task:
         finished.setdefault(present, compute_independence(attempt.marks))
     waiting = choose_next([*lessons], {*finished, *results}, present)
     verb = "Next" if finished or present else "Start"
@@ -339,7 +339,7 @@ def _do_other(app: Program, attempt: Attempt, key: str) -> None:
 def show_notes(app: Program) -> None:
     """Show the teacher's notes on this lesson, and what comes next."""
     attempt = get_attempt(app.run_shown)
-    if attempt is None or attempt.lesson.exam:
+    if attempt is None or attempt.lesson.is_task:
         app.show_notice(f"Notes belong to a lesson. Press {name_key('go.lesson')} to begin one.")
         return
     progress = attempt.progress

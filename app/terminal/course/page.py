@@ -66,7 +66,7 @@ def build_page(app: Program, attempt: Attempt) -> Page:
         answers = build_answers(lesson.review.answers, REVIEW_NOTE)
         lead = [_style_task(lesson.review.ask)]
         return Page("one last question", lead, [answers], use=lambda answer, _: attempt.review(int(answer.id)))
-    if stage == "summary" and lesson.exam:
+    if stage == "summary" and lesson.is_task:
         return _build_verdict(app, attempt)
     if stage == "summary":
         return _build_summary(app, attempt)
@@ -102,7 +102,7 @@ def _build_step(app: Program, attempt: Attempt) -> Page:
     position = f"step {attempt.seen + 1} of {len(attempt.lesson.step)}"
     if attempt.lesson.step[attempt.seen].practice and attempt.progress.has_points:
         position = f"practice · {position}"
-    is_task = bool(attempt.lesson.exam)
+    is_task = attempt.lesson.is_task
     page = Page(
         "one try" if is_task else position, _build_lead(step), step.figures, is_step=True, use=partial(use, attempt)
     )

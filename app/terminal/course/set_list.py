@@ -52,7 +52,7 @@ def show_set(app: Program, lesson_set: LessonSet, student: str) -> None:
 
 def go_on_in_exam(app: Program, lesson_set: LessonSet, student: str, exam: str) -> None:
     """Open the next task of an exam, or the list with its result."""
-    tasks = {lesson.name: lesson for lesson in lesson_set.lessons if lesson.exam == exam}
+    tasks = {lesson.name: lesson for lesson in lesson_set.lessons if lesson.exam_name == exam}
     rows = (row for section in _describe(app, lesson_set, student).sections for row in section.rows)
     waiting = next((row.name for row in rows if row.name in tasks and not row.is_over), "")
     if waiting:

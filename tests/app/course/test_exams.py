@@ -58,7 +58,7 @@ def test_a_task_fits_a_phone_and_belongs_to_its_runs(name: str) -> None:
     [step] = fill_lesson(task, task.seed).step
     assert len(f"{step.text} {step.task}") <= MAX_TASK_LETTERS
     assert not step.is_either_or, "a coin would solve it"
-    assert name in list_exams()[task.exam].task_names
+    assert name in list_exams()[task.exam_name].task_names
     assert find_lesson_of(build_start(task)) == task
 
 

@@ -57,7 +57,7 @@ def play_homework(student: str, name: str, *, is_careless: bool = False) -> byte
         run.guess(answer(run.lesson.question))
     if is_careless:
         commit(run.lesson.wrong[0].values)
-    for step in () if is_careless and lesson.exam else run.lesson.step:
+    for step in () if is_careless and lesson.is_task else run.lesson.step:
         commit(step.solution)
     if run.lesson.review:
         run.review(answer(run.lesson.review))
