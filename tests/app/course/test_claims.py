@@ -15,10 +15,9 @@ from app.course.claims import SEEDS, Examination, judge_claims, list_seeds
 from app.course.lesson import Lesson
 from app.course.measurements import list_measurements
 from app.course.solving import Stages, try_lesson
-from tests.app.lesson_files import FIRST_EDITION
 
 FULL_SEEDS = 100
-CRASHES = (FIRST_EDITION / "crashes.toml").read_text(encoding="utf-8")
+CRASHES = Path(__file__).with_name("crashes.toml").read_text(encoding="utf-8")
 
 
 def check(path: Path, text: str) -> Result:

@@ -9,6 +9,7 @@ from click.testing import CliRunner
 from app.cli.root import cli
 from app.course import catalogue, editions
 from app.course.catalogue import COURSE, Heading, get_own, iter_lessons, list_headings, read_lesson
+from tools.freeze import CHECKS
 
 SHIPPED = sorted([*COURSE.glob("*.toml"), *editions.FOLDER.glob("*/*.toml")])
 SOUND = """
@@ -25,6 +26,10 @@ FAULTY = f'scenario = "nowhere"{SOUND}'
 @pytest.mark.parametrize("path", SHIPPED, ids=lambda path: f"{path.parent.name}/{path.stem}")
 def test_a_shipped_lesson_passes_all_checks(path: Path) -> None:
     assert read_lesson(path, checks_shipped=True) == read_lesson(path)
+
+
+def test_frozen_lessons_have_nothing_that_only_a_check_reads() -> None:
+    assert [path for path in SHIPPED if path.parent != COURSE and CHECKS.search(path.read_text(encoding="utf-8"))] == []
 
 
 def test_headings_agree_with_the_whole_files() -> None:

@@ -32,7 +32,7 @@ pytestmark = pytest.mark.usefixtures("first_edition")
 )
 @pytest.mark.parametrize("verb", ["check", "start"])
 def test_names_the_line_and_the_reason(tmp_path: Path, verb: str, right: str, faulty: str, reason: str) -> None:
-    text = (FIRST_EDITION / "crashes.toml").read_text(encoding="utf-8")
+    text = Path(__file__).with_name("crashes.toml").read_text(encoding="utf-8")
     line = text[: text.index(right)].count("\n") + 1
     path = tmp_path / "mine.toml"
     path.write_text(text.replace(right, faulty), encoding="utf-8")
