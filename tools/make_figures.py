@@ -10,20 +10,21 @@ import sys
 import tomllib
 from collections.abc import Iterator
 from inspect import getsource
-from itertools import pairwise
+from itertools import pairwise, product
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 import msgspec
 
-from app.course.catalogue import find_lessons, iter_lessons
+from app.course.catalogue import find_lessons, iter_lessons, read_lesson
+from app.course.editions import get_frozen_folder, list_frozen_revisions
 from app.course.gestures import build_moment
 from app.course.lesson import Lesson
 from app.course.own_dice import fill_json, roll_dice
+from app.course.public import FIGURE_KEYS, read_public
 from app.course.solving import copy_run, iter_solution, play_entries
-from app.course.subjects import import_subject, list_subjects, read_subject
+from app.course.subjects import import_subject, read_subject
 from app.course.subjects.subject import BaseSubject
-from app.course.validation import FIGURE_KEYS
 from app.figures.model import Figure
 from app.terminal.figures.layout import paint_figure
 from app.terminal.widgets.canvas import Canvas
@@ -52,9 +53,14 @@ class Example(NamedTuple):
 
 
 def find_example(kind: str, name: str) -> Example:
-    """Return the first step of the course with a subject; as its main figure, if there is one."""
-    lessons = [lesson for lesson in iter_lessons() if lesson.part]
-    for key in FIGURE_KEYS:
+    """Return the first step of the course with a subject; as its main figure, if there is one.
+
+    A subject that the course no longer uses is shown from a frozen lesson.
+    """
+    present = [lesson for lesson in iter_lessons() if lesson.part]
+    folders = map(get_frozen_folder, reversed(list_frozen_revisions()))
+    frozen = [read_lesson(path) for folder in folders for path in sorted(folder.glob("*.toml"))]
+    for lessons, key in product((present, frozen), FIGURE_KEYS):
         for lesson in lessons:
             for index, step in enumerate(lesson.step):
                 table = getattr(step, key)
@@ -99,7 +105,8 @@ def write_value(value: Any) -> str:
 def write_lines(example: Example) -> str:
     """Return the lines that name an example's figure, with the inputs that it fills."""
     lesson = example.lesson
-    written = tomllib.loads(find_lessons()[lesson.name].read_text(encoding="utf-8"))["step"][example.index]
+    path = find_lessons(revision=lesson.revision)[lesson.name]
+    written = tomllib.loads(path.read_text(encoding="utf-8"))["step"][example.index]
     step = json.loads(fill_json(json.dumps(written), roll_dice(lesson.dice, lesson.seed)))
     table = step[example.key]
     filled = set(read_subject(table).iter_inputs())
@@ -173,7 +180,7 @@ def iter_entry(kind: str, name: str, subject: type[BaseSubject]) -> Iterator[str
 def build_page() -> str:
     """Return the page, with a section for each kind of figure."""
     parts = [HEAD]
-    for kind, names in list_subjects().items():
+    for kind, names in read_public().subjects.items():
         subjects = {name: import_subject({"is": kind, "of": name}) for name in names}
         parts += [f"## {kind.capitalize()}", to_markdown(sys.modules[f"app.course.subjects.{kind}"].__doc__)]
         for name, subject in subjects.items():

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Final
 
 from app.course.measurements import Measurement, list_measurements
+from app.course.public import read_public
 
 PAGE: Final = Path(__file__).resolve().parents[1] / "docs" / "measurements.md"
 HEAD: Final = """# Measurements
@@ -32,7 +33,8 @@ def build_row(name: str, measure: Measurement) -> str:
 def build_page() -> str:
     """Return the page, with a table for each module."""
     parts = [HEAD]
-    for module, measurements in groupby(list_measurements().items(), lambda pair: pair[1].__module__):
+    public = {name: measure for name, measure in list_measurements().items() if name in read_public().measurements}
+    for module, measurements in groupby(public.items(), lambda pair: pair[1].__module__):
         rows = [build_row(name, measure) for name, measure in measurements]
         parts.append(f"## {module.rpartition('.')[2].replace('_', ' ').capitalize()}")
         parts.append(get_summary(sys.modules[module]))

@@ -264,8 +264,9 @@ def read_lesson(path: Path, *, checks_shipped: bool = False) -> Lesson:
 
     Checking takes far longer than reading, so shipped lessons are left to the tests and to ``lesson check``.
     """
-    is_trusted = _is_shipped(path) and not checks_shipped
-    lesson = parse_lesson(read_text(path, MAX_BYTES), path, is_trusted=is_trusted)
+    is_shipped = _is_shipped(path)
+    is_trusted = is_shipped and not checks_shipped
+    lesson = parse_lesson(read_text(path, MAX_BYTES), path, is_trusted=is_trusted, is_shipped=is_shipped)
     return _number(replace(lesson, name=_name_lesson(path), revision=_get_last_revision(path)))
 
 

@@ -15,6 +15,7 @@ from app.course.goals import MEASURED_GOALS, Goal, read_defaults, read_parameter
 from app.course.lesson import MAX_LETTERS, FigureTable, Lesson, LessonClaim, Step, StepInput, Values, Wrong
 from app.course.own_dice import list_names, roll_die, substitute
 from app.course.playgrounds.playground import PLAYGROUNDS
+from app.course.public import FIGURE_KEYS, iter_internal
 from app.course.subjects import get_fields, import_subject
 from app.course.wording import KEYBOARD, fill_controls
 from app.run.actions.language import parse_actions, parse_timed
@@ -27,7 +28,6 @@ from chain.toml_reader import TomlReader
 from chain.units import parse_span
 
 COLUMN_BUTTON_LETTERS: Final = 21
-FIGURE_KEYS: Final = ("figure", "beside", "afterwards")
 
 
 class InvalidLesson(ChainroomError):
@@ -35,14 +35,21 @@ class InvalidLesson(ChainroomError):
 
 
 @lru_cache(maxsize=128)
-def parse_lesson(text: str, path: Path, *, is_trusted: bool = False) -> Lesson:
-    """Return the lesson in a file's text. Of a trusted one, only the types are checked. Raises InvalidLesson."""
+def parse_lesson(text: str, path: Path, *, is_trusted: bool = False, is_shipped: bool = False) -> Lesson:
+    """Return the lesson in a file's text. Raises InvalidLesson.
+
+    Of a trusted file, only the types are checked. A shipped one may use internal subjects and measurements.
+    """
     with TomlReader(InvalidLesson, text, path.name) as reader:
         derived = {"name": path.stem, "fingerprint": "", "part": "", "exam": "", "revision": 1}
         lesson = reader.convert(reader.parse() | derived, Lesson)
         _convert_goals(reader, lesson)
         if not is_trusted:
             _check_lesson(reader, lesson)
+    if not (is_trusted or is_shipped):
+        with TomlReader(InvalidLesson, text, path.name) as reader:
+            for key, internal in iter_internal(lesson):
+                reader.refuse(key, f"{internal} is internal to the course, and may change. Use one from the manual")
     return lesson
 
 

@@ -13,7 +13,7 @@ from app.course.catalogue import iter_lessons
 from app.course.checking import check_seed
 from app.course.claims import SEEDS, Examination, judge_claims, list_seeds
 from app.course.lesson import Lesson
-from app.course.measurements import list_measurements
+from app.course.public import read_public
 from app.course.solving import Stages, try_lesson
 
 FULL_SEEDS = 100
@@ -64,5 +64,5 @@ def test_a_node_that_does_not_exist_is_reported(tmp_path: Path) -> None:
 def test_the_manual_lists_every_measurement() -> None:
     root = Path(__file__).parents[3]
     page = runpy.run_path(str(root / "tools" / "make_measurements.py"))["build_page"]()
-    assert set(re.findall(r"^\| `(\w+)", page, re.MULTILINE)) == set(list_measurements())
+    assert set(re.findall(r"^\| `(\w+)", page, re.MULTILINE)) == read_public().measurements
     assert (root / "docs/measurements.md").read_text(encoding="utf-8") == page, "run tools/make_measurements.py"
