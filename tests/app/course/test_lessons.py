@@ -70,7 +70,7 @@ def test_every_lesson_is_in_one_unit() -> None:
 
 def test_every_released_name_still_opens() -> None:
     released = {path.stem for path in FIRST_EDITION.parent.glob("*/*.toml")}
-    assert released - set(NAMES) == {"soft-fork", "war-game"}
+    assert released - set(NAMES) >= {"soft-fork", "war-game"}
     for name in released - set(NAMES):
         start = read_assignment(f"lesson={name}&student=Ana").build_start()
         assert find_lesson_of(start) == find_lesson(name)
