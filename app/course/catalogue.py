@@ -70,7 +70,7 @@ class Task(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     text: str | None = None
     task: str | None = None
     says: str | None = None
-    """These three replace the step's words where those rely on the rest of its lesson."""
+    """``text``, ``task`` and ``says`` replace the step's words where those rely on the rest of its lesson."""
 
     def find_number(self, source: Lesson) -> int:
         """Return the number of the task's step in its lesson, from 1. Raises InvalidLesson."""
@@ -86,7 +86,7 @@ class Unit(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     title: str
     question: str
     lessons: tuple[str, ...]
-    """Their names, in order."""
+    """The names of its lessons, in order."""
     objectives: tuple[str, ...] = ()
     reading: tuple[str, ...] = ()
     exam: tuple[Task, ...] = ()
@@ -251,7 +251,7 @@ def _is_shipped(path: Path) -> bool:
 
 
 def _read_heading(path: Path) -> Heading:
-    """Of a shipped lesson, parse only the keys above its first table."""
+    """Return the heading of a lesson. Of a shipped one, only the keys above its first table are parsed."""
     if not _is_shipped(path):
         return msgspec.convert(read_lesson(path), Heading, from_attributes=True)
     with TomlReader(InvalidLesson, read_text(path, MAX_BYTES).partition("\n[")[0], path.name) as reader:
@@ -260,7 +260,7 @@ def _read_heading(path: Path) -> Heading:
 
 
 def read_lesson(path: Path, *, checks_shipped: bool = False) -> Lesson:
-    """Read and check a file. Raises MissingFile, StorageError, InvalidLesson.
+    """Return the lesson in a file, which is checked. Raises MissingFile, StorageError, InvalidLesson.
 
     Checking takes far longer than reading, so shipped lessons are left to the tests and to ``lesson check``.
     """
@@ -279,7 +279,7 @@ def _name_lesson(path: Path) -> str:
 
 
 def _number(lesson: Listed) -> Listed:
-    """Add a lesson's position in the course, if it has one."""
+    """Return a lesson with its position in the course, if it has one."""
     course = [(name, unit.title) for unit in read_units() for name in unit.lessons]
     for number, (name, title) in enumerate(course):
         if name == lesson.name:
@@ -384,7 +384,7 @@ def adopt_text(name: str, text: str, *, is_from_link: bool = False) -> Lesson:
 
 
 def _find_copy(name: str, fingerprint: str) -> Path | None:
-    """Return a copy of ``adopt_text``. Earlier releases stored it under the lesson's own name."""
+    """Return the copy that ``adopt_text`` has kept. Earlier releases stored it under the lesson's own name."""
     copies = name_files(_get_folder(fingerprint), SUFFIX)
     return copies.get(name) or copies.get(fit_name(name))
 

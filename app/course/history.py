@@ -21,7 +21,7 @@ from chain.replay import Bookmark
 
 HELP: Final = ("retry", "hint", "shown")
 PRECEDENCE: Final = ("wrong", "shown", "right", "open")
-"""Of the verdicts that several saves have on the first answer to a step."""
+"""The verdicts on the first answer to a step. Where several saves disagree, the earliest in this list counts."""
 
 
 class Sitting(NamedTuple):
@@ -35,7 +35,7 @@ class SavedAttempt(NamedTuple):
     """A save of a lesson."""
 
     lesson: str
-    """With its fingerprint, if it has one."""
+    """The name of the lesson, with its fingerprint if it has one."""
     student: str
     seed: int
     save: str
@@ -86,7 +86,8 @@ def read_attempts(saves: Saves, only_seed: int | None = None) -> list[SavedAttem
         except (ChainroomError, msgspec.ValidationError):
             continue
         lesson = scenario.removeprefix(LESSON)
-        attempts.append(SavedAttempt(lesson, get_saved_student(document), seed, entry.name, marks, revision))
+        student = get_saved_student(document)
+        attempts.append(SavedAttempt(lesson, student, seed, save=entry.name, marks=marks, revision=revision))
     return attempts
 
 
@@ -111,7 +112,10 @@ def find_sitting(attempts: Sequence[SavedAttempt], name: str) -> Sitting | None:
 
 
 def find_furthest(attempts: Sequence[SavedAttempt], name: str, student: str) -> SavedAttempt | None:
-    """Return how far a student has got. Without one, only the latest attempt counts, so that it can be done again."""
+    """Return a student's furthest save of a lesson, with the misses and help of the other saves of that sitting.
+
+    Outside homework, only the latest sitting counts, so that a lesson can be done again.
+    """
     named = [attempt for attempt in attempts if (attempt.lesson, attempt.student) == (name, student)]
     sitting = find_sitting(attempts, name) if named else None
     own = [attempt for attempt in named if student or attempt.sitting == sitting]
@@ -125,7 +129,7 @@ def find_furthest(attempts: Sequence[SavedAttempt], name: str, student: str) -> 
 def add_misses(marks: list[Mark], others: list[Mark]) -> list[Mark]:
     """Return some marks with the help that others record, the worst first answer to each step, and the first review.
 
-    ``others`` are those of saves, newest first.
+    ``others`` are the marks of other saves, newest first.
     """
     answers = [mark for mark in (*marks, *others) if mark.kind == "first"]
     worst: dict[int, Mark] = {}

@@ -40,7 +40,7 @@ class Question(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     right: Annotated[int, Meta(ge=1, le=4)]
     """The number of the right answer, from 1."""
     reveal: Long
-    """Why it is right."""
+    """Why the right answer is right."""
     misconception: Annotated[str, Meta(max_length=400)] = ""
     """A common wrong belief; for the teacher."""
 
@@ -72,7 +72,7 @@ class StepInput(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     min: int = 0
     max: int = 100
     choices: dict[str, Choice | str] = {}
-    """By their keys. In the short form, the key is also the label, and the text is the value."""
+    """The options by their keys. In the short form, the key is also the label, and the text is the value."""
     shows: Annotated[str, Meta(max_length=400)] = ""
     """What the learner has to judge, above the label. It may contain measurements, taken when the step began."""
     least: Annotated[int, Meta(ge=0, le=32)] = 1
@@ -142,14 +142,14 @@ class Setback(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     claim: str = ""
     """A condition that tests the sentence whenever ``lesson check`` meets it."""
     source: str = ""
-    """Instead, for a statement about real systems."""
+    """The source of the sentence, in place of a claim, if it is about real systems."""
 
 
 class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """One idea and one task."""
 
     text: Annotated[str, Meta(max_length=400)]
-    """With placeholders, like ``task`` and ``hints``. Each must fit ``Text`` once filled in."""
+    """The idea. Like ``task`` and ``hints``, it may have placeholders, and must fit ``Text`` once filled in."""
     task: Long
     goal: dict[str, str | int | Values]
     """``is`` names a goal in app/course/goals.py; the other keys are its parameters."""
@@ -181,7 +181,7 @@ class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     beside: FigureTable = {}
     """A small second figure."""
     afterwards: FigureTable = {}
-    """What takes the place of both once the entries are committed."""
+    """The figure that replaces ``figure`` and ``beside`` once the entries are committed."""
     practice: bool = False
     """Whether it has no point to earn or lose: it is only watched, or the learner is meant to fail or to search."""
 
@@ -262,7 +262,7 @@ class Wrong(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     step: Annotated[int, Meta(ge=0)] = 0
     """The step that it must not complete, after the right solution of the earlier ones; 0 for the whole lesson."""
     values: Values = {}
-    """For the form or playground of that step."""
+    """The entries for the form or playground of that step."""
 
 
 class LessonClaim(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -273,11 +273,11 @@ class LessonClaim(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     holds: str = ""
     """A condition on the measurements of app/course/measurements."""
     source: str = ""
-    """For a statement about real systems."""
+    """The source of a statement about real systems."""
     after: Annotated[int, Meta(ge=0)] | None = None
     """The number of steps that are solved first; None for all."""
     values: Values = {}
-    """For the form or playground of the next step."""
+    """The entries for the form or playground of the next step."""
     do: tuple[str, ...] = ()
     """Further actions."""
     settings: tuple[str, ...] = ()
@@ -299,11 +299,11 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     idea: Text
     step: Annotated[tuple[Step, ...], Meta(min_length=1, max_length=12)]
     notes: tuple[Long, ...] = ()
-    """For the teacher, each with its minute: ``3m Ask who is right.``"""
+    """Notes for the teacher, each with its minute: ``3m Ask who is right.``"""
     question: Question | None = None
-    """Guessed before the first step, and answered after the last one."""
+    """The question that is guessed before the first step, and answered after the last one."""
     review: Question | None = None
-    """Asked after the last step."""
+    """The question that is asked after the last step."""
     background: Annotated[tuple[Paragraph, ...], Meta(max_length=4)] = ()
     """What real systems do, for the learner to read at the end."""
     kind: Literal["lesson", "challenge", "project", "exam"] = "lesson"
@@ -413,7 +413,7 @@ def roll_lesson(lesson: Lesson, seed: int, rules_version: int = RULES_VERSION) -
 
 
 def adapt_lesson(lesson: Lesson, seed: int, rules_version: int, reader: Reader) -> Lesson:
-    """Fill in the values of a run, shuffle the answers, and leave out the steps that have no task for a reader."""
+    """Return a lesson with the values of a run, shuffled answers, and only the steps that have a task for a reader."""
     lesson = roll_lesson(lesson, seed, rules_version)
     steps = tuple(step for step in lesson.step if fill_controls(step.task, _get_voice(reader, step)))
     if reader.is_in_class:  # what each person does happens in their own wallet
@@ -428,7 +428,7 @@ def adapt_lesson(lesson: Lesson, seed: int, rules_version: int, reader: Reader) 
 
 
 def name_controls(lesson: Lesson, reader: Reader) -> Lesson:
-    """Fill in the names of keys or buttons."""
+    """Return a lesson with the names of a reader's keys or buttons filled in."""
     fill_own = partial(fill_controls, voice=_get_voice(reader))
     steps = []
     for step in lesson.step:

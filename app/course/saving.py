@@ -18,9 +18,9 @@ from chain.errors import ChainroomError
 
 
 def save_lesson(saves: Saves, session: Session, name: str) -> str:
-    """Update the save ``name``, or else use the lesson's name, with a number if another run has it.
+    """Save the run of a lesson, and return the name of the save. Raises StorageError.
 
-    Return the name of the save. Raises StorageError.
+    The save ``name`` is updated if it can be. Otherwise the lesson's name is used, with a number if another run has it.
     """
     session.settle()
     _recall_misses(saves, session)

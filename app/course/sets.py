@@ -36,7 +36,7 @@ from chain.errors import ChainroomError, InvalidInput
 MAX_NAMES: Final = 100
 EXAM_RULE: Final = "Each task has one try, and no hints."
 State = Literal["open", "begun", "done", "missed"]
-"""Only a task of an exam can be missed."""
+"""How far a row of the list has got. Only a task of an exam can be missed."""
 
 
 class LessonSet(NamedTuple):
@@ -45,7 +45,7 @@ class LessonSet(NamedTuple):
     names: tuple[str, ...]
     """What was chosen: lessons, and names that stand for several."""
     lessons: tuple[Lesson, ...]
-    """An exam is here as its tasks."""
+    """The lessons that the names stand for. An exam stands for its tasks."""
     revision: int
     """The revision of the course that its names were looked up in."""
 
@@ -180,10 +180,10 @@ class Section:
 
     rows: list[Row]
     exam: str = ""
-    """Its title."""
+    """The title of the exam; empty for lessons."""
     rule: str = ""
     result: str = ""
-    """An exam has one once all its tasks are over."""
+    """The result of the exam, once all its tasks are over."""
 
 
 @dataclass
@@ -195,14 +195,14 @@ class SetView:
     done: int
     count: int
     next: Row | None
-    """The first that isn't over."""
+    """The first row that isn't over."""
     is_begun: bool
     can_retake: bool
     """Whether it is a finished exam that isn't homework."""
 
 
 def describe_set(lesson_set: LessonSet, attempts: Sequence[SavedAttempt], student: str) -> SetView:
-    """Return how far a student, or else the learner, has got."""
+    """Return the list of a set, with how far a student, or else the learner, has got."""
     sections = []
     for exam, lessons in groupby(lesson_set.lessons, key=lambda lesson: lesson.exam_name):
         if exam:
@@ -276,7 +276,7 @@ class _Latest(msgspec.Struct):
     chosen: list[str]
     student: str
     fingerprints: dict[str, str] = {}
-    """Of the lessons that are copies, by name. 0.5.0 had their paths in ``chosen`` instead."""
+    """The fingerprints of the lessons that are copies, by name. 0.5.0 had their paths in ``chosen`` instead."""
 
     def find(self, name: str) -> Lesson:
         return find_known_lesson(name, self.fingerprints[name]) if name in self.fingerprints else adopt_lesson(name)

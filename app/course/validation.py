@@ -215,7 +215,7 @@ def _check_figures(reader: TomlReader, step: Step, key: str) -> None:
 
 
 def _check_figure(reader: TomlReader, step: Step, table: FigureTable, key: str) -> set[str]:
-    """Return the inputs that a figure fills."""
+    """Check the table of a figure, and return the inputs that it fills."""
     keys = set(reader.convert(get_fields(table), import_subject(table), key).iter_inputs())
     known = [field.key for field in step.input]
     if unknown := sorted(keys.difference(known)):

@@ -33,9 +33,9 @@ from chain.snapshot import Report, ignore_progress
 from chain.work import WORK_PER_S, Job, finish, limit_job, limit_work, scale_job
 
 IDLE_WORK: Final = 60 * WORK_PER_S
-"""For replaying from one event to the next, and for judging a run without events: about a week of virtual time."""
+"""The work allowed from one event to the next, and for judging a run without events: about a week of virtual time."""
 RECORD_WORK: Final = WORK_PER_S // 10
-"""What each event adds for judging: more than the seconds between two blocks of Bitcoin need."""
+"""The work that each event adds to the limit for judging: more than the seconds between two blocks of Bitcoin need."""
 SLICE_EVENTS: Final = 10
 SLICE_SECONDS: Final = 100
 TOO_MUCH: Final = (
@@ -63,11 +63,11 @@ class HomeworkGrade(NamedTuple):
     percent: float | None = None
     """The mark (app/course/points.py); None if the save is not accepted, or not judged to its end."""
     title: str = ""
-    """The lesson's."""
+    """The title of the lesson."""
     reason: str = ""
     """Why it has no mark."""
     completed: int = 0
-    """The number of steps."""
+    """The number of complete steps."""
     exam: str = ""
     """The exam that the lesson is a task of."""
     revision: int = 1

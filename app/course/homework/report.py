@@ -22,7 +22,7 @@ from app.run.csv_export import build_csv, make_harmless
 GRADE_COLUMNS: Final = ("STUDENT", "LESSON", "STEPS", "RESULT", "FILE", "HELP", "REVIEW", "PERCENT")
 CHOICE_COLUMNS: Final = ("LESSON", "PART", "QUESTION", "STUDENTS", "OF", "VERDICT", "FIRST CHOICE", "NOTE")
 MAX_TITLES: Final = 3
-"""Lessons that the heading of a set's column names."""
+"""How many lessons the heading of a set's column names at most."""
 
 
 class LessonChoices(NamedTuple):
@@ -37,9 +37,9 @@ class ClassReport(NamedTuple):
     """The results of a class."""
 
     grades: list[HomeworkGrade]
-    """For each student and lesson, and for each file without a student."""
+    """The grade of each student in each lesson, and of each file without a student."""
     totals: list[HomeworkGrade]
-    """For each student and set."""
+    """The mark of each student in each set."""
     marks: list[HomeworkGrade]
     """What goes into the gradebook: the totals, and the lessons that are marked on their own. Some may have no mark."""
     choices: list[LessonChoices]
@@ -87,7 +87,8 @@ def build_report(
     unmarked = (mark for mark in marks if mark.percent is None)
     notes += [f"{mark.student} gets no mark for {mark.lesson} until it is judged" for mark in unmarked]
     notes += _note_editions(counted)
-    return ClassReport(grades, totals, marks, _count_choices(counted, expected), notes, [*lessons.values()])
+    choices = _count_choices(counted, expected)
+    return ClassReport(grades, totals, marks, choices, notes, lessons=[*lessons.values()])
 
 
 def _group_by_student(grades: Iterable[HomeworkGrade]) -> dict[str, list[HomeworkGrade]]:
@@ -149,7 +150,7 @@ def _iter_totals(revised: Sequence[LessonSet], grades: Sequence[HomeworkGrade]) 
 
 
 def _note_editions(grades: Sequence[HomeworkGrade]) -> Iterator[str]:
-    """Name those who have done an earlier edition than their classmates, which has other steps and marks."""
+    """Yield a note on each student who has done an earlier form of a lesson than their classmates."""
     latest: dict[str, tuple[int, int]] = {}
     for grade in grades:
         latest[grade.lesson] = max(grade.edition, latest.get(grade.lesson, grade.edition))
@@ -162,7 +163,7 @@ def _note_editions(grades: Sequence[HomeworkGrade]) -> Iterator[str]:
 
 
 def _count_choices(grades: Sequence[HomeworkGrade], order: Sequence[str]) -> list[LessonChoices]:
-    """Count each edition of a lesson apart, since they have other questions."""
+    """Return what the class chose first. Each form of a lesson is counted apart, since it has other questions."""
     groups: dict[tuple[str, tuple[int, int]], list[HomeworkGrade]] = {}
     for grade in grades:
         if grade.choices:

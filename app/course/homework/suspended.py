@@ -46,7 +46,7 @@ class Entry(NamedTuple):
     done: int
     """The number of complete steps."""
     guess: str
-    """The index of the answer; empty if there is none."""
+    """The index of the answer that was guessed; empty if there is none."""
     review: str
     steps: str
     """For each step, the verdict on its first answer and the help used. An open answer adds its digest."""
