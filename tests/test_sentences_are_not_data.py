@@ -10,6 +10,15 @@ ROOT = Path(__file__).parents[1]
 PROSE = re.compile(r"[A-Za-z]{2,} [a-z]{2,}")
 TEXTS = {"text", "message", "verdict", "caption", "sentence", "detail"}
 SEARCHES = {"startswith", "endswith", "removeprefix", "removesuffix", "replace", "partition", "rpartition"}
+LABELS = {"label", "note", "sentence", "content", "title", "reading"}
+MAKERS_OF_FIGURES = ("app/figures", "app/course/subjects", "app/course/measurements", "app/course/playgrounds")
+LABELS_OF_AUTHORS = [
+    "app/course/subjects/code/_plan.py: self.label.split()",  # the default of a key
+    "app/course/subjects/flows/_plan.py: self.label.partition(' ')",  # grammar: “to the shop”, but “to Omar”
+    "app/course/subjects/flows/_plan.py: self.label == 'You'",
+    "app/course/subjects/tree/batches.py: self.label.split()",  # the default of a key
+]
+"""What is read from the words of a lesson's own file, to put them into a sentence."""
 JAVASCRIPT = re.compile(rf"\.(includes|startsWith|endsWith|replace|replaceAll|split)\([\"`][^\"`]*{PROSE.pattern}")
 EXCEPTIONS = {
     "app/views/contracts/compiler.py": "reads Vyper's messages",
@@ -41,6 +50,25 @@ def reads_sentence(node):
     return False
 
 
+def is_label(node):
+    return isinstance(node, ast.Attribute) and node.attr in LABELS
+
+
+def reads_label(node):
+    match node:
+        case ast.Compare(left, _, others):
+            return any(map(is_label, (left, *others)))
+        case ast.Call(ast.Attribute(searched, method)) if method in {*SEARCHES, "split", "rsplit"}:
+            return is_label(searched)
+        case ast.Call(ast.Name("int" | "float"), [converted]):
+            return is_label(converted)
+    return False
+
+
+def list_label_readings(source):
+    return [ast.unparse(node) for node in ast.walk(ast.parse(source)) if reads_label(node)]
+
+
 def list_lines(source):
     return [node.lineno for node in ast.walk(ast.parse(source)) if reads_sentence(node)]
 
@@ -57,6 +85,18 @@ def test_no_python_reads_a_sentence():
     paths = {path.relative_to(ROOT).as_posix(): path for top in ("app", "chain") for path in (ROOT / top).rglob("*.py")}
     checked = {name: path.read_text("utf-8") for name, path in paths.items() if name not in EXCEPTIONS}
     assert [f"{name}:{line}" for name, source in checked.items() for line in list_lines(source)] == []
+
+
+@pytest.mark.parametrize("source", ["branch.label.partition(' · ')", "card.label in clues", "int(wagon.label)"])
+def test_finds_a_label_that_is_used_as_data(source):
+    assert list_label_readings(source) == [source]
+
+
+def test_no_maker_of_figures_reads_a_label():
+    paths = sorted(path for folder in MAKERS_OF_FIGURES for path in (ROOT / folder).rglob("*.py"))
+    sources = {path.relative_to(ROOT).as_posix(): path.read_text("utf-8") for path in paths}
+    readings = [f"{name}: {reading}" for name, source in sources.items() for reading in list_label_readings(source)]
+    assert sorted(readings) == sorted(LABELS_OF_AUTHORS)
 
 
 def test_no_javascript_reads_a_sentence():

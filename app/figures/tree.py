@@ -1,10 +1,14 @@
 """The figure ``tree``: hashes that climb to a root, or keys that descend from a secret."""
 
 from collections.abc import Sequence
+from typing import Final
 
 import msgspec
 
 from app.figures.model import Figure, Part, State
+
+ROOT: Final = "root"
+"""The label of a Merkle tree's top."""
 
 
 class Node(Part, frozen=True, kw_only=True):
@@ -58,7 +62,7 @@ def build_named_levels(names: Sequence[Sequence[str]], amounts: Sequence[int]) -
         above = names[level + 1][index // 2] if level + 1 < len(names) else ""
         return Node(
             name,
-            name if above else "root",
+            name if above else ROOT,
             "plain",
             note="" if level else str(amounts[index]),
             start=positions[name[0]] / len(positions),

@@ -37,7 +37,9 @@ def _build_proof(values: Values) -> Figure | None:
     siblings = exercises.split_siblings(values["siblings"])
 
     def mark(node: Node) -> Node:
-        return replace(node, state="yours" if node.label == leaf else "plain", is_sibling=node.label in siblings)
+        if not node.parent:
+            return node
+        return replace(node, state="yours" if node.id == leaf else "plain", is_sibling=node.id in siblings)
 
     levels = build_named_levels(exercises.name_levels(len(amounts)), amounts)
     marked = tuple(tuple(map(mark, level)) for level in reversed(levels))

@@ -1,11 +1,12 @@
 """A tampered copy of the chain as the wagons of the figure ``blocks``."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from types import MappingProxyType
 from typing import Final
 
 from app.base.formatting import format_amount, plural
 from app.figures.blocks import Wagon
-from app.run.address_holders import Holders
+from app.run.address_holders import MARK, Holders
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.actions import Transfer
 from chain.ledger.block import Block
@@ -14,6 +15,8 @@ from chain.simulation.world import World
 from chain.wallet.address import encode_address
 
 HASH_DIGITS: Final = 4
+YOU: Final = "you"
+NO_NAMES: Final[Mapping[str, str]] = MappingProxyType({})
 VERDICTS: Final = {
     "ledger/parent": "names another parent",
     "ledger/transactions-root": "not as its header says",
@@ -47,22 +50,27 @@ def abbreviate(digest: bytes) -> str:
     return digest.hex()[-HASH_DIGITS:]
 
 
-def build_wagon(record: BlockRecord, holders: Holders) -> Wagon:
-    """Return a block as all nodes have it."""
+def identify_wagon(height: int | str) -> str:
+    """Return the id of the wagon at a height."""
+    return f"block-{height}"
+
+
+def build_wagon(record: BlockRecord, holders: Holders, names: Mapping[str, str] = NO_NAMES) -> Wagon:
+    """Return a block as all nodes have it. ``names`` says what to call some people instead."""
     return Wagon(
-        f"block-{record.height}",
+        identify_wagon(record.height),
         str(record.height),
         "holds",
         parent=abbreviate(record.block.header.parent),
         hash=abbreviate(record.hash),
         original=abbreviate(record.hash),
         is_coupled=True,
-        content=_describe_content(record.block, holders),
+        content=_describe_content(record.block, holders, names),
         verdict="valid",
     )
 
 
-def build_copied_wagon(copy: StoredCopy, position: int, holders: Holders) -> Wagon:
+def build_copied_wagon(copy: StoredCopy, position: int, holders: Holders, names: Mapping[str, str] = NO_NAMES) -> Wagon:
     """Return a block of a copy, with the verdict of other nodes."""
     record = copy.records[position]
     block = copy.blocks[position]
@@ -70,21 +78,21 @@ def build_copied_wagon(copy: StoredCopy, position: int, holders: Holders) -> Wag
     is_struck = len(block.transactions) < len(record.block.transactions)
     change = "" if block is record.block else "edited"
     return Wagon(
-        f"block-{record.height}",
+        identify_wagon(record.height),
         str(record.height),
         "broken" if opinion.rule else "holds",
         parent=abbreviate(block.header.parent),
         hash=abbreviate(block.hash),
         original=abbreviate(record.hash),
         is_coupled=opinion.is_linked,
-        content=_describe_content(record.block if is_struck else block, holders),
+        content=_describe_content(record.block if is_struck else block, holders, names),
         is_struck=is_struck,
         change="mined again" if position in copy.mined else change,
         verdict=VERDICTS.get(opinion.rule, opinion.message),
     )
 
 
-def _describe_content(block: Block, holders: Holders) -> str:
+def _describe_content(block: Block, holders: Holders, names: Mapping[str, str]) -> str:
     """Return the first payment, which is the one that gets edited."""
     if not block.transactions:
         return "no payments"
@@ -93,4 +101,6 @@ def _describe_content(block: Block, holders: Holders) -> str:
     if not isinstance(action, Transfer):
         return plural(len(block.transactions), "transaction")
     amount = format_amount(action.amount, holders.ledger)
-    return f"{holders.describe(first.sender)} pays {holders.describe(action.recipient)} {amount}"
+    people = map(holders.describe, (first.sender, action.recipient))
+    payer, payee = (names.get(name.removesuffix(MARK), name) for name in people)
+    return f"You pay {payee} {amount}" if payer == YOU else f"{payer} pays {payee} {amount}"

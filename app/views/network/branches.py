@@ -115,7 +115,12 @@ class Branches:
         return f"{everyone} Nobody follows {self.name(stale)}'s." if stale else everyone
 
     def build_figure(
-        self, offered: Collection[int], picked: int | None, dashed_from_us: TimeUs | None = None
+        self,
+        offered: Collection[int],
+        picked: int | None,
+        dashed_from_us: TimeUs | None = None,
+        *,
+        names_makers: bool = True,
     ) -> NetworkFigure:
         """Return the figure. Blocks that are published from ``dashed_from_us`` on haven't happened yet.
 
@@ -144,30 +149,36 @@ class Branches:
             is_ring=is_ring,
             messages=tuple(self._iter_messages()) if dashed_from_us is None else (),
             trunk=tuple(Part(f"trunk-{height}", str(height), "plain") for height in heights),
-            branches=tuple(self._build_branch(number, camp, dashed_from_us) for number, camp in shown),
+            branches=tuple(
+                self._build_branch(number, camp, dashed_from_us, names_maker=names_makers) for number, camp in shown
+            ),
         )
 
-    def _build_branch(self, number: int, camp: Camp, dashed_from_us: TimeUs | None) -> Branch:
-        blocks = []
+    def _build_branch(self, number: int, camp: Camp, dashed_from_us: TimeUs | None, *, names_maker: bool) -> Branch:
+        blocks: list[tuple[int, State]] = []
         for record in camp.blocks[-SHOWN_BLOCKS:]:
             state = self._judge(record)
             is_dashed = dashed_from_us is not None and record.published_us >= dashed_from_us
-            blocks.append(
-                Part(f"block-{number}-{record.height}", str(record.height), "pending" if is_dashed else state)
-            )
+            blocks.append((record.height, "pending" if is_dashed else state))
         if camp.prospect is not None:
-            height = camp.prospect.parent.height + 1
-            blocks.append(Part(f"block-{number}-{height}", str(height), "pending"))
+            blocks.append((camp.prospect.parent.height + 1, "pending"))
         blocks = blocks[-SHOWN_BLOCKS:]
-        label = f"by {self.name(camp)}"
+        words = [f"by {self.name(camp)}"] if names_maker else []
         state = "plain"
         if camp.blocks and self._judge(camp.blocks[-SHOWN_BLOCKS:][0]) == "pending":
-            label += " · not final"
+            words.append("not final")
         elif camp.blocks:
-            label += f" · {plural(len(camp.followers), 'follows', 'follow')}"
+            words.append(plural(len(camp.followers), "follows", "follow"))
             state = "plain" if camp.followers else "faded"
-        has_gap = blocks[0].label != str(self.base.height + 1)
-        return Branch(f"branch-{number}", label, state, number % CAMPS, blocks=tuple(blocks), has_gap=has_gap)
+        first_height, _ = blocks[0]
+        return Branch(
+            id=f"branch-{number}",
+            label=" · ".join(words),
+            state=state,
+            camp=number % CAMPS,
+            blocks=tuple(Part(f"block-{number}-{height}", str(height), verdict) for height, verdict in blocks),
+            has_gap=first_height != self.base.height + 1,
+        )
 
     def _judge(self, record: BlockRecord) -> State:
         """Return whether a block is followed, waits for votes, or is lost."""

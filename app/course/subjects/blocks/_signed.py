@@ -7,7 +7,7 @@ from msgspec.structs import replace
 from app.figures.blocks import Wagon
 from app.figures.model import Part, State
 from app.run.address_holders import Holders
-from app.views.explorer.wagons import abbreviate, build_copied_wagon, build_wagon
+from app.views.explorer.wagons import NO_NAMES, abbreviate, build_copied_wagon, build_wagon, identify_wagon
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.tampering import StoredCopy
 from chain.simulation.world import World
@@ -15,15 +15,19 @@ from chain.units import Address, Hash
 
 
 def build_wagons(
-    world: World, branch: Sequence[BlockRecord], copy: StoredCopy | None, signers: Mapping[Address, str]
+    world: World,
+    branch: Sequence[BlockRecord],
+    copy: StoredCopy | None,
+    signers: Mapping[Address, str],
+    names: Mapping[str, str] = NO_NAMES,
 ) -> list[Wagon]:
     """Return a branch, whose end may be replaced by a copy. Valid blocks name their signers, if those have names."""
     holders = Holders(world)
     copied = copy.blocks if copy else []
     kept = branch[: len(branch) - len(copied)]
-    wagons = [build_wagon(record, holders) for record in kept]
+    wagons = [build_wagon(record, holders, names) for record in kept]
     if copy:
-        wagons += [build_copied_wagon(copy, position, holders) for position in range(len(copied))]
+        wagons += [build_copied_wagon(copy, position, holders, names) for position in range(len(copied))]
     blocks = [*(record.block for record in kept), *copied]
     return [
         _name_signer(replace(wagon, original=""), signers.get(block.header.proposer, ""))
@@ -43,10 +47,9 @@ def add_anchors(
     """Return wagons with their anchors, which may say whether they match."""
     present = {block.header.height: block.hash for block in (copy.blocks if copy else ())}
 
-    def build_anchor(height: int) -> Part | None:
-        if height not in anchors:
-            return None
+    def build_anchor(height: int) -> Part:
         verdict: State = "holds" if present.get(height, anchors[height]) == anchors[height] else "broken"
         return Part(f"anchor-{height}", abbreviate(anchors[height]), verdict if is_compared else "plain")
 
-    return [replace(wagon, anchor=build_anchor(int(wagon.label))) for wagon in wagons]
+    parts = {identify_wagon(height): build_anchor(height) for height in anchors}
+    return [replace(wagon, anchor=parts.get(wagon.id)) for wagon in wagons]

@@ -10,6 +10,7 @@ from app.course.subjects.picking import list_picked, toggle
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import BlocksFigure, Wagon
 from app.figures.model import COMMIT, Pick
+from app.views.explorer.wagons import identify_wagon
 from chain.errors import InvalidInput
 
 
@@ -41,7 +42,7 @@ class Subject(BaseSubject, frozen=True):
         picked = list_picked(moment, self.pick)
         picks = [
             Pick(
-                id=f"block-{height}",
+                id=identify_wagon(height),
                 label=f"Suspect block {height}",
                 sets={self.pick: " ".join(toggle(field, picked, height))},
                 is_on=height in picked,
@@ -57,7 +58,7 @@ class Subject(BaseSubject, frozen=True):
             sentence=sentence,
             controls=tuple(picks),
             focus=picks[0].id if picks and not picked else COMMIT,
-            wagons=tuple(_close(wagon, is_picked=wagon.label in picked) for wagon in wagons),
+            wagons=tuple(_close(wagon, is_picked=wagon.id in map(identify_wagon, picked)) for wagon in wagons),
         )
 
 

@@ -12,7 +12,7 @@ from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import BlocksFigure, Wagon
 from app.figures.model import COMMIT, Part, Pick
 from app.run.address_holders import Holders
-from app.views.explorer.wagons import build_copied_wagon, build_edited_copy, build_wagon
+from app.views.explorer.wagons import build_copied_wagon, build_edited_copy, build_wagon, identify_wagon
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
 from chain.ledger.actions import Transfer
@@ -56,9 +56,10 @@ class Subject(BaseSubject, frozen=True):
             sentence = "The other nodes have not checked your copy yet."
         worked_on, tools = self._list_tools(moment, branch, height, edit, mined)
         buttons = tuple(Part(tool.id, label, "yours") for label, tool in tools.items())
-        wagons = tuple(replace(wagon, tools=buttons) if wagon.label == str(worked_on) else wagon for wagon in wagons)
+        worked_id = identify_wagon(worked_on)
+        wagons = tuple(replace(wagon, tools=buttons) if wagon.id == worked_id else wagon for wagon in wagons)
         # A block with buttons can't be a button itself.
-        picks = (pick for pick in self._list_picks(moment, branch, height) if pick.id != f"block-{worked_on}")
+        picks = (pick for pick in self._list_picks(moment, branch, height) if pick.id != worked_id)
         controls = (*tools.values(), *picks, *self._list_undo(moment, edit, mined))
         focus = controls[0].id if controls and (tools or not edit) else COMMIT
         if moment.phase == "refused" and not tools and any(control.id == UNDO for control in controls):
@@ -94,7 +95,7 @@ class Subject(BaseSubject, frozen=True):
         afresh = {self.mined: "0"} if self.mined else {}
         for height in (record.height for record in branch if _has_payment(record) and str(record.height) in entries):
             sets = afresh | {self.block: entries[str(height)]}
-            yield Pick(id=f"block-{height}", label=f"Edit block {height}", sets=sets, is_on=height == picked)
+            yield Pick(id=identify_wagon(height), label=f"Edit block {height}", sets=sets, is_on=height == picked)
 
     def _list_tools(
         self, moment: Moment, branch: list[BlockRecord], height: int, edit: str, mined: int

@@ -1,11 +1,10 @@
 """What one node has seen of a network with a hidden fault."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from string import ascii_uppercase
 from typing import Annotated
 
 from msgspec import Meta
-from msgspec.structs import replace
 
 from app.base.formatting import plural
 from app.course.measurements.diagnoses import get_mystery, read_fault_log
@@ -13,8 +12,11 @@ from app.course.playgrounds.mysteries import LogEntry
 from app.course.subjects.planning import find_entry
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import BlocksFigure, Card
-from app.figures.model import COMMIT, Part, Pick
+from app.figures.model import COMMIT, Part, Pick, State
 from chain.errors import InvalidInput
+
+_Reading = tuple[Sequence[LogEntry], Mapping[LogEntry, State], str]
+"""A log, the states of its entries that aren't plain, and the sentence about it."""
 
 
 class Subject(BaseSubject, frozen=True):
@@ -40,8 +42,9 @@ class Subject(BaseSubject, frozen=True):
         if not field.choices or field.takes_several:
             raise InvalidInput("cause", self.cause, "an input for one of some choices")
         entry = find_entry(moment, field)
-        cards, sentence = self._compare(moment, entry) if self.fault else self._examine(moment)
-        picks = [self._build_pick(card) for card in cards] if self.block else []
+        log, states, sentence = self._compare(moment, entry) if self.fault else self._examine(moment)
+        cards = _list_cards(log, states)
+        picks = [self._build_pick(*shown) for shown in zip(log, cards, strict=True)] if self.block else []
         causes = [
             Pick(id=f"cause-{key}", label=label, sets={self.cause: key}, is_on=key == entry)
             for key, label in field.labels.items()
@@ -57,43 +60,46 @@ class Subject(BaseSubject, frozen=True):
             causes=tuple(Part(cause.id, cause.label, "yours" if cause.is_on else "plain") for cause in causes),
         )
 
-    def _build_pick(self, card: Card) -> Pick:
-        return Pick(id=card.id, label=_describe(card), sets={self.block: card.label}, is_on=card.state == "yours")
+    def _build_pick(self, seen: LogEntry, card: Card) -> Pick:
+        sets = {self.block: str(seen.height)}
+        return Pick(id=card.id, label=_describe(seen), sets=sets, is_on=card.state == "yours")
 
-    def _examine(self, moment: Moment) -> tuple[list[Card], str]:
+    def _examine(self, moment: Moment) -> _Reading:
+        """Return the log of the learner's case, with the picked height or, once it is solved, with the clues."""
         mystery = get_mystery(moment.probe, self.case)
-        cards = _list_cards(mystery.log)
+        log = mystery.log
         if moment.phase == "done":
-            clues = {*map(str, mystery.clues)}
-            cards = [replace(card, state="broken") if card.label in clues else card for card in cards]
+            clues = {*mystery.clues}
+            states: dict[LogEntry, State] = {seen: "broken" for seen in log if seen.height in clues}
             if not clues:
-                return cards, "No height appears twice, and no block leaves out all waiting payments."
-            return cards, f"The fault shows at {plural(len(clues), 'height')} of this log."
-        height = str(moment.read_number(self.block))
-        cards = [replace(card, state="yours") if card.label == height else card for card in cards]
-        picked = [card for card in cards if card.label == height]
+                return log, states, "No height appears twice, and no block leaves out all waiting payments."
+            return log, states, f"The fault shows at {plural(len(clues), 'height')} of this log."
+        height = moment.read_number(self.block)
+        picked = [seen for seen in log if seen.height == height]
+        states = dict.fromkeys(picked, "yours")
         if len(picked) > 1:
-            return cards, f"{len(picked)} blocks have the height {height}."
-        return cards, f"{_describe(picked[0])}." if picked else "These blocks reached the node, in this order."
+            return log, states, f"{len(picked)} blocks have the height {height}."
+        return log, states, f"{_describe(picked[0])}." if picked else "These blocks reached the node, in this order."
 
-    def _compare(self, moment: Moment, entry: str) -> tuple[list[Card], str]:
+    def _compare(self, moment: Moment, entry: str) -> _Reading:
+        """Return the log of the lesson's fault or, after the commit, how the picked cause's log differs from it."""
         log = moment.remember(self.fault, lambda: read_fault_log(moment.probe, self.fault))
         if moment.phase == "trying" or not entry:
-            return _list_cards(log), f"The node's log with the fault “{self.fault}”."
+            return log, {}, f"The node's log with the fault “{self.fault}”."
         cause = moment.get_input(self.cause).read(entry)
         other = moment.remember(cause, lambda: read_fault_log(moment.probe, cause))
-        pairs = zip(_list_cards(other), other, strict=True)
-        cards = [replace(card, state="holds" if seen in log else "broken") for card, seen in pairs]
+        states: dict[LogEntry, State] = {seen: "holds" if seen in log else "broken" for seen in other}
         differing = sum(seen not in log for seen in other)
-        return cards, f"The log with your fault: {differing or 'none'} of its {len(other)} entries would be different."
+        sentence = f"The log with your fault: {differing or 'none'} of its {len(other)} entries would be different."
+        return other, states, sentence
 
 
-def _list_cards(log: Sequence[LogEntry]) -> list[Card]:
+def _list_cards(log: Sequence[LogEntry], states: Mapping[LogEntry, State]) -> list[Card]:
     return [
         Card(
             f"entry-{index}",
             str(entry.height),
-            "plain",
+            states.get(entry, "plain"),
             miner=entry.miner,
             camp=ascii_uppercase.index(entry.miner),
             is_stale=entry.is_stale,
@@ -105,6 +111,6 @@ def _list_cards(log: Sequence[LogEntry]) -> list[Card]:
     ]
 
 
-def _describe(card: Card) -> str:
-    block = f"{'Stale block' if card.is_stale else 'Block'} {card.label} by {card.miner}"
-    return f"{block} came after {card.gap_s} s, with {plural(card.included, 'payment')}; {card.waiting} had waited"
+def _describe(seen: LogEntry) -> str:
+    block = f"{'Stale block' if seen.is_stale else 'Block'} {seen.height} by {seen.miner}"
+    return f"{block} came after {seen.gap_s} s, with {plural(seen.included, 'payment')}; {seen.waiting} had waited"

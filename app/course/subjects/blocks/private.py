@@ -11,14 +11,14 @@ from app.course.subjects.blocks._signed import add_anchors, build_wagons
 from app.course.subjects.picking import NodeInput
 from app.course.subjects.planning import find_entry
 from app.course.subjects.subject import BaseSubject, Moment
-from app.figures.blocks import BlocksFigure, Wagon
+from app.figures.blocks import BlocksFigure
 from app.figures.model import COMMIT, Part, Pick
+from app.views.explorer.wagons import YOU, identify_wagon
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.tampering import StoredCopy
 from chain.units import Address
 
 SIGN: Final = "sign"
-YOU: Final = "you"
 
 
 class Subject(BaseSubject, frozen=True):
@@ -57,7 +57,7 @@ class Subject(BaseSubject, frozen=True):
         copy = None
         if height:
             copy = moment.remember(key, lambda: rewriting.rewrite(moment.world, branch, height, signers, most))
-        wagons = [self._rename(wagon) for wagon in build_wagons(moment.world, branch, copy, self._name_keys(moment))]
+        wagons = build_wagons(moment.world, branch, copy, self._name_keys(moment), self.names)
         sentence = self._describe(moment, copy, len(signers))
         if self.anchors:
             anchors = rewriting.list_anchors(moment.world, moment.probe.begin_us)
@@ -92,10 +92,6 @@ class Subject(BaseSubject, frozen=True):
             account: name for node, name in names.items() for account in rewriting.list_accounts(moment.world, [node])
         }
 
-    def _rename(self, wagon: Wagon) -> Wagon:
-        content = " ".join(self.names.get(word, word) for word in wagon.content.split())
-        return replace(wagon, content=content.replace(f"{YOU} pays", "You pay"))
-
     def _describe(self, moment: Moment, copy: StoredCopy | None, keys: int) -> str:
         if copy is None and self.anchors:
             return "Nobody here can change the public chain, which holds the anchors."
@@ -122,10 +118,11 @@ class Subject(BaseSubject, frozen=True):
         if copy and self.signed and len(copy.mined) < min(len(copy.blocks), moment.get_input(self.signed).max):
             height = copy.records[len(copy.mined)].height
             tools = (Part(SIGN, "Sign again", "yours"),)
-            wagons = tuple(replace(wagon, tools=tools) if wagon.label == str(height) else wagon for wagon in wagons)
+            worked_id = identify_wagon(height)
+            wagons = tuple(replace(wagon, tools=tools) if wagon.id == worked_id else wagon for wagon in wagons)
             sign = Pick(id=SIGN, label=f"Sign block {height} again", sets={self.signed: str(len(copy.mined) + 1)})
             # A block with a button can't be a button itself.
-            controls = [sign, *(pick for pick in controls if pick.id != f"block-{height}")]
+            controls = [sign, *(pick for pick in controls if pick.id != worked_id)]
             focus = SIGN
         figure = replace(figure, wagons=wagons, controls=tuple(controls), focus=focus)
         return self._add_members(moment, figure) if self.members else figure
@@ -138,7 +135,7 @@ class Subject(BaseSubject, frozen=True):
             if height in moment.get_input(self.block).choices:
                 label = f"Erase the payment in block {height}"
                 is_on = height == moment.entries.get(self.block)
-                yield Pick(id=f"block-{height}", label=label, sets=afresh | {self.block: height}, is_on=is_on)
+                yield Pick(id=identify_wagon(height), label=label, sets=afresh | {self.block: height}, is_on=is_on)
 
     def _add_members(self, moment: Moment, figure: BlocksFigure) -> BlocksFigure:
         asked = NodeInput(moment, self.members)

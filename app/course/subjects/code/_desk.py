@@ -30,6 +30,8 @@ class Attempt(NamedTuple):
     state: State
     run: Run | None = None
     verdict: str = ""
+    person: str = ""
+    """Whose attempt it is, unless it is the learner's."""
 
 
 def build_figure(plan: Plan, moment: Moment) -> CodeFigure:
@@ -60,7 +62,8 @@ def _iter_attempts(plan: Plan, own: Run, lock: str) -> Iterator[Attempt]:
         spend = search.finding.spend
         run = Run(lock, spend) if spend else search.imitate(lock, model)
         model = spend if trial.owner and spend else model
-        yield Attempt(search.name_outcome(), "holds" if search.is_passed else "broken", run, search.describe())
+        state: State = "holds" if search.is_passed else "broken"
+        yield Attempt(search.name_outcome(), state, run, search.describe(), trial.person)
 
 
 def _read_view(moment: Moment) -> tuple[int, Position] | None:
@@ -127,13 +130,13 @@ class _Desk:
             return Script("lock", "Lock", state, words, caret)
         attempt = self.attempts[self.tab]
         own_title = "Your test script" if self.plan.is_test else "Unlocking script"
-        title = f"{attempt.label.split()[0]}'s script" if self.tab else own_title
+        title = f"{attempt.person}'s script" if self.tab else own_title
         if lock_time := self.run.spend.lock_time:
             title += f", lock time {lock_time}"
         return Script("unlock", title, attempt.state if self.tab else state, words, caret)
 
     def _iter_tabs(self) -> Iterator[Pick]:
-        for tab, (label, _, run, _) in enumerate(self.attempts if self.kept and len(self.attempts) > 1 else ()):
+        for tab, (label, _, run, *_) in enumerate(self.attempts if self.kept and len(self.attempts) > 1 else ()):
             assert run is not None
             yield Pick(id=f"tab {tab}", label=f"Show: {label}", sets=self._view(tab, run.end), is_on=tab == self.tab)
 
@@ -164,18 +167,19 @@ class _Desk:
             text = self.moment.entries.get(field.key, "")
             sets = self._view(0, Position(script, FAR))
             yield None, Type(id=TEXT, label=field.label, sets=sets, key=field.key, value=text, letters=field.letters)
-            yield self._build_key("Pick words", "faded", {TYPING: ""})
+            yield self._build_key("Pick words", "Pick words", "faded", {TYPING: ""})
             return
         before = self.run.words[script][:count]
         after = self.run.words[script][count:]
         for word in dict.fromkeys(split_words(self.plan.words[INPUTS[script]])):
             text = " ".join((*before, word, *after))
             edit = {field.key: text} | self._view(0, Position(script, count + 1))
-            yield self._build_key(word, "plain", edit if len(text) <= field.letters else {})
+            yield self._build_key(word, word, "plain", edit if len(text) <= field.letters else {})
         shorter = {field.key: " ".join((*before[:-1], *after))} | self._view(0, Position(script, len(before[:-1])))
-        yield self._build_key("Delete", "faded", shorter)
-        yield self._build_key("Type", "faded", {TYPING: "yes"})
+        yield self._build_key("Delete", "Delete", "faded", shorter)
+        yield self._build_key("Type", "Type", "faded", {TYPING: "yes"})
 
-    def _build_key(self, label: str, state: State, sets: Entries) -> tuple[Part, Pick]:
-        key = Part(f"key {label}", label, state)
+    def _build_key(self, name: str, label: str, state: State, sets: Entries) -> tuple[Part, Pick]:
+        """Return a key and its control. Its id comes from ``name``, so that its label can change."""
+        key = Part(f"key {name}", label, state)
         return key, Pick(id=key.id, label=label, sets=self._view(0, self.position) | sets)

@@ -16,13 +16,20 @@ class Trial(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """Somebody who searches for a script that opens the lock."""
 
     label: Annotated[str, Meta(pattern=r"^\S", max_length=16)]
-    """Who it is, beginning with the name: “Ben at 999”."""
+    """What its tab says: “Ben at 999”."""
+    name: Annotated[str, Meta(max_length=16)] = ""
+    """Whose script it is; by default, the first word of `label`."""
     owner: str = ""
     """The name of somebody who should be able to spend, as in `can_open`."""
     lacks: str = ""
     """Or the signatures and words without which nobody should, as in `lock_needs`."""
     at: Height | None = None
     """The owner's lock time, or the height until which a thief can wait."""
+
+    @property
+    def person(self) -> str:
+        """The name of the one who searches. Lessons of release 0.5.0 have no ``name``."""
+        return self.name or self.label.split()[0]
 
 
 class Plan(BaseSubject, frozen=True):

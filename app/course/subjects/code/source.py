@@ -84,7 +84,8 @@ class Subject(BaseSubject, frozen=True):
         passages = (draft.build_passage(line, row) for row, line in enumerate(shown) if line.edit and not line.rows)
         tabs = tuple(Tab(f"tab {name}", name, "plain", name == function) for name in self.functions)
         picks = (
-            Pick(id=tab.id, label=f"Show {tab.label}", sets={FUNCTION: tab.label}, is_on=tab.is_shown) for tab in tabs
+            Pick(id=tab.id, label=f"Show {name}", sets={FUNCTION: name}, is_on=tab.is_shown)
+            for name, tab in zip(self.functions, tabs, strict=True)
         )
         return CodeFigure(
             sentence=draft.describe() if moment.is_open else "This source is deployed, and then the auditor tries it.",

@@ -14,7 +14,7 @@ from app.figures.model import COMMIT, Control, Drag, Pick, State
 from chain.errors import InvalidInput
 
 MAX_OUTPUTS: Final = 8
-FEE: Final = "Miner's fee"
+FEE: Final = "fee"
 Amount = Annotated[int, Meta(ge=0, le=10**8)]
 
 
@@ -125,16 +125,16 @@ class Subject(BaseSubject, frozen=True):
 
     def _list_holders(self, payment: Payment, *, is_valid: bool, is_shown: bool) -> list[tuple[Holder, int]]:
         """Return who gets what. Nobody gets anything from a transaction that nodes refuse."""
-        shares: list[tuple[str, int, State, str]] = [
-            (self.payee, self.price, "holds", "new output"),
-            ("Change", payment.change, "yours", "new output" if payment.change else "no output"),
-            (FEE, max(0, payment.fee), "plain", "left over"),
+        shares: list[tuple[str, str, int, State, str]] = [
+            ("payee", self.payee, self.price, "holds", "new output"),
+            ("change", "Change", payment.change, "yours", "new output" if payment.change else "no output"),
+            (FEE, "Miner's fee", max(0, payment.fee), "plain", "left over"),
         ]
         holders = []
-        for rank, (label, amount, state, note) in enumerate(shares if self.price else shares[1:]):
-            text = format_count(amount) if is_shown or label != FEE else "?"
+        for rank, (part_id, label, amount, state, note) in enumerate(shares if self.price else shares[1:]):
+            text = format_count(amount) if is_shown or part_id != FEE else "?"
             holders.append(
-                (Holder(label, label, state if is_valid else "pending", Slot(rank), text, note=note), amount)
+                (Holder(part_id, label, state if is_valid else "pending", Slot(rank), text, note=note), amount)
             )
         return holders
 

@@ -155,9 +155,8 @@ def _draw_end(trial: DesignTrial) -> NetworkFigure:
     """Return the branches at the end of a trial. Their makers' numbers would mean nothing to the learner."""
     run = strike(trial)
     run.run_until(TimeUs(FAULT_US + trial.seconds * SECOND))
-    figure = Branches(run.world, FAULT_US, run.now_us).build_figure((), None)
-    branches = tuple(replace(branch, label=branch.label.partition(" · ")[2]) for branch in figure.branches)
-    return replace(figure, links=(), messages=(), branches=branches)
+    figure = Branches(run.world, FAULT_US, run.now_us).build_figure((), None, names_makers=False)
+    return replace(figure, links=(), messages=())
 
 
 def _describe(disaster: Disaster, struck: int, servers: int, *, has_failed: bool) -> str:

@@ -1,7 +1,7 @@
 """A queue of one account's payments, in the order of their nonces."""
 
 from collections.abc import Iterator
-from typing import Final
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
@@ -25,8 +25,16 @@ NEW: Final = "new"
 HEADROOM: Final = 1.25
 """How much longer the scale is than the largest amount, unless the learner drags one."""
 HINDRANCES: Final = {"ledger/nonce": "queued: gap", "ledger/balance": "not covered"}
-Judged = tuple[SignedTransaction, State, str]
-"""A payment, with the state and the note of its row."""
+
+
+class Judged(NamedTuple):
+    """A payment, with the state and the note of its row."""
+
+    signed: SignedTransaction
+    state: State
+    note: str = ""
+    rule: str = ""
+    """The rule that keeps it queued, if any."""
 
 
 class Subject(BaseSubject, frozen=True):
@@ -53,14 +61,14 @@ class Subject(BaseSubject, frozen=True):
         is_accepted = not (moment.is_open or refusal)
         confirmed = _list_confirmed(moment, address)
         waiting = _list_waiting(moment, address)
-        unaccepted: list[Judged] = [(new, "broken", "refused") if refusal else (new, "yours", "not sent yet")]
+        unaccepted = [Judged(new, "broken", "refused") if refusal else Judged(new, "yours", "not sent yet")]
         slots, picks = offer_slots(moment, self.nonce, "Nonce")
         drags = self._offer_amount(moment, new)
-        largest = max(_get_amount(signed) for signed, _, _ in (*confirmed, *waiting, *unaccepted))
+        largest = max(_get_amount(judged.signed) for judged in (*confirmed, *waiting, *unaccepted))
         longest = max(1, largest, int(drags[0].stops[-1]) * ledger.coin if drags else HEADROOM * largest)
 
         def build_row(judged: Judged, *, is_new: bool) -> Row:
-            signed, state, note = judged
+            signed, state, note, _ = judged
             return Row(
                 id=self.amount or NEW if is_new else signed.id.hex(),
                 label=f"Nonce {signed.transaction.nonce}: {name_recipient(moment, signed)}",
@@ -70,11 +78,11 @@ class Subject(BaseSubject, frozen=True):
                 note=note,
             )
 
-        inside = [build_row(judged, is_new=is_accepted and judged[0] == new) for judged in confirmed]
-        outside = [build_row(judged, is_new=is_accepted and judged[0] == new) for judged in waiting]
+        inside = [build_row(judged, is_new=is_accepted and judged.signed == new) for judged in confirmed]
+        outside = [build_row(judged, is_new=is_accepted and judged.signed == new) for judged in waiting]
         outside += [build_row(judged, is_new=True) for judged in unaccepted if not is_accepted]
         balance = moment.world.ledger.state(moment.probe.head.hash).get_account(address).balance
-        is_copy = any(new == signed for signed, _, _ in confirmed)
+        is_copy = any(new == judged.signed for judged in confirmed)
         owner = "You" if self.account == LEARNER else self.account
         return QueueFigure(
             sentence=f"Nodes refuse it: {refusal}." if refusal else _describe(moment, new, confirmed, waiting),
@@ -112,17 +120,19 @@ def _find_refusal(moment: Moment) -> str:
 def _list_confirmed(moment: Moment, address: Address) -> list[Judged]:
     blocks = reversed([*moment.world.tree.iter_branch(moment.probe.head)])
     payments = (signed for record in blocks for signed in record.block.transactions if signed.sender == address)
-    confirmed: list[Judged] = [(signed, "holds", "") for signed in payments]
-    return confirmed[-MAX_ROWS:]
+    return [Judged(signed, "holds") for signed in payments][-MAX_ROWS:]
 
 
 def _list_waiting(moment: Moment, address: Address) -> list[Judged]:
     view = moment.world.view(NodeId(0), moment.probe.at_us)
     mempool = view.compute_mempool(view.get_head())
-    held: list[Judged] = [(signed, "plain", "pending") for signed in mempool.pending]
-    held += [(queued.signed, "pending", HINDRANCES.get(queued.rule, "queued")) for queued in mempool.queued]
-    own = (judged for judged in held if judged[0].sender == address)
-    return sorted(own, key=lambda judged: judged[0].transaction.nonce)[:MAX_ROWS]
+    held = [Judged(signed, "plain", "pending") for signed in mempool.pending]
+    held += [
+        Judged(queued.signed, "pending", HINDRANCES.get(queued.rule, "queued"), queued.rule)
+        for queued in mempool.queued
+    ]
+    own = (judged for judged in held if judged.signed.sender == address)
+    return sorted(own, key=lambda judged: judged.signed.transaction.nonce)[:MAX_ROWS]
 
 
 def _describe(moment: Moment, new: SignedTransaction, confirmed: list[Judged], waiting: list[Judged]) -> str:
@@ -130,16 +140,16 @@ def _describe(moment: Moment, new: SignedTransaction, confirmed: list[Judged], w
     if not moment.is_open:
         if not waiting:
             return "The ledger has taken the payments in the order of their nonces."
-        signed, _, note = waiting[0]
-        name = f"Nonce {signed.transaction.nonce}"
-        if note == HINDRANCES["ledger/nonce"]:
+        first = waiting[0]
+        name = f"Nonce {first.signed.transaction.nonce}"
+        if first.rule == "ledger/nonce":
             return f"{name} has to wait until all earlier nonces are used."
-        if note == HINDRANCES["ledger/balance"]:
+        if first.rule == "ledger/balance":
             return f"{name} has to wait: what is left doesn't cover its amount and fee."
         return f"{name} waits for a block."
-    if any(new == signed for signed, _, _ in confirmed):
+    if any(new == judged.signed for judged in confirmed):
         return "The copy is perfect: the same amount, the same nonce and the same signature."
-    if any(new.signature == signed.signature for signed, _, _ in confirmed):
+    if any(new.signature == judged.signed.signature for judged in confirmed):
         return f"The copy now has nonce {new.transaction.nonce}, and still the old signature."
-    total = _get_amount(new) + sum(_get_amount(signed) for signed, _, _ in waiting)
+    total = _get_amount(new) + sum(_get_amount(judged.signed) for judged in waiting)
     return f"With this one, {format_amount(total, ledger, 2)} coins would be on their way."

@@ -30,9 +30,13 @@ class Smudge(NamedTuple):
         index = self.candidates.index(self.chosen) + 1 if self.chosen else 0
         return f"try-{self.candidates[index % len(self.candidates)]}"
 
+    def complete(self, legible: str) -> list[str]:
+        """Return the words of the phrase, with the picked candidate or else the smudge as the last one."""
+        return [*legible.split(), self.chosen or f"{self.beginning}…"]
+
     def build_phrase(self, legible: str) -> Node:
         """Return the node of the phrase, given its other words."""
-        phrase = build_phrase_node([*legible.split(), self.chosen or f"{self.beginning}…"])
+        phrase = build_phrase_node(self.complete(legible))
         *others, last = phrase.words
         return replace(phrase, words=(*others, replace(last, state="yours" if self.chosen else "pending")))
 

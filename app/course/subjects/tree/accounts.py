@@ -62,7 +62,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> TreeFigure:
         smudge = read_smudge(moment, self.smudge, LAST) if self.smudge else None
         phrase = smudge.build_phrase(self.words) if smudge else build_phrase_node(self.words.split())
-        words = " ".join(word.label for word in phrase.words)
+        words = " ".join(smudge.complete(self.words) if smudge else self.words.split())
         is_valid = measure_phrase_is_valid(moment.probe, words)
         if smudge and smudge.chosen:
             verdict = "valid" if is_valid else "invalid"

@@ -28,11 +28,18 @@ class Batch(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     number: int
     """Its number in the contract, which is also the key of its choice."""
     label: Annotated[str, Meta(min_length=1, max_length=12)]
-    """Its name. Batches that were made from it quote the last word."""
+    """Its name."""
+    short: Annotated[str, Meta(max_length=12)] = ""
+    """How the batches that were made from it name it; by default, the last word of `label`."""
     finding: Annotated[str, Meta(max_length=16)] = ""
     """What people know about the goods themselves, such as a test's result."""
     truth: Annotated[str, Meta(max_length=16)] = ""
     """Takes the place of `finding` once the step is solved."""
+
+    @property
+    def short_name(self) -> str:
+        """What other batches call it. Lessons of release 0.5.0 have no ``short``."""
+        return self.short or self.label.split()[-1]
 
 
 class Stage(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -140,7 +147,7 @@ class _Scene:
         sources = [above for above in self.rows[depth - 1] if self._contains(batch, above)] if depth else []
         if not sources:
             return f"“{self.records[batch.number].product}”"
-        return "from " + "+".join(source.label.split()[-1] for source in sources)
+        return "from " + "+".join(source.short_name for source in sources)
 
     def _judge(self, batch: Batch) -> tuple[State, str]:
         """Return the state and the note of a batch's card."""

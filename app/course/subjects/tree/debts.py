@@ -44,33 +44,23 @@ class Subject(BaseSubject, frozen=True):
         listed = {name: 0 if name in left_out else amount for name, amount in owed.items()}
         alarmed = [] if moment.phase == "trying" else sorted({*left_out} & {*self.checking.split()})
         total = sum(listed.values())
-        levels = [
-            tuple(self._mark(node, listed, left_out, alarmed) for node in row) for row in reversed(tree.build_levels())
-        ]
+        levels = []
+        for level, (names, row) in enumerate(zip(tree.names, tree.build_levels(), strict=True)):
+            nodes = []
+            for below, node in zip(names, row, strict=True):
+                note = "checks" if level == 0 and below in self.checking.split() else ""
+                nodes.append(_add_up(replace(node, note=note), below, listed, left_out, alarmed))
+            levels.append(tuple(nodes))
         controls = [self._offer(name, owed[name], left_out, field) for name in field.choices]
         return TreeFigure(
             sentence=self._describe(total, alarmed),
             controls=tuple(controls),
             focus=COMMIT if len(left_out) == field.most else next(iter(field.choices), COMMIT),
-            levels=tuple(levels),
+            levels=tuple(reversed(levels)),
             climbs=True,
             header=Node(
                 "header", "The reserves", "holds" if total <= self.reserves else "broken", value=str(self.reserves)
             ),
-        )
-
-    def _mark(self, node: Node, listed: dict[str, int], left_out: list[str], alarmed: list[str]) -> Node:
-        """Return a node with the sum of the leaves below it."""
-        below = node.label if node.parent else "".join(listed)
-        is_changed = any(name in below for name in left_out)
-        state: State = "yours" if is_changed else "plain"
-        return replace(
-            node,
-            label=node.label if node.parent else "debts",
-            state="broken" if below in alarmed else state,
-            value=str(sum(listed[name] for name in below)),
-            note="checks" if node.note and below in self.checking.split() else "",
-            link=state,
         )
 
     def _offer(self, name: str, amount: int, left_out: list[str], field: StepInput) -> Pick:
@@ -88,3 +78,16 @@ class Subject(BaseSubject, frozen=True):
         if total > self.reserves:
             return f"The list adds up to {total}, which is {total - self.reserves} more than the reserves."
         return f"The list adds up to {total}, and the reserves of {self.reserves} cover that."
+
+
+def _add_up(node: Node, below: str, listed: dict[str, int], left_out: list[str], alarmed: list[str]) -> Node:
+    """Return a node with the sum of the leaves below it, whose letters ``below`` has."""
+    is_changed = any(name in below for name in left_out)
+    state: State = "yours" if is_changed else "plain"
+    return replace(
+        node,
+        label=node.label if node.parent else "debts",
+        state="broken" if below in alarmed else state,
+        value=str(sum(listed[name] for name in below)),
+        link=state,
+    )

@@ -1,7 +1,7 @@
 """Building a Merkle proof."""
 
 from collections.abc import Iterator
-from itertools import accumulate, pairwise, starmap
+from itertools import accumulate
 
 from msgspec.structs import replace
 
@@ -10,7 +10,7 @@ from app.course.playgrounds.exercises import check_proof
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tree._merkle import UNKNOWN, Tree, read_tree, shorten
 from app.figures.model import COMMIT, Pick, State
-from app.figures.tree import Node, Tray, TreeFigure
+from app.figures.tree import ROOT, Node, Tray, TreeFigure
 
 
 class Subject(BaseSubject, frozen=True):
@@ -40,9 +40,8 @@ class Subject(BaseSubject, frozen=True):
         used = slots[: min(missing, default=len(slots))] if moment.shows_outcome else []
         path = self._climb(tree, used)
         top = path[-1]
-        shown = [path[0], *starmap(_mark_moved, pairwise(path))]
         levels = [
-            tuple(shown[level] if node.id == path[level].id else _mark_sibling(tree, node, slots) for node in row)
+            tuple(path[level] if node.id == path[level].id else _mark_sibling(tree, node, slots) for node in row)
             for level, row in enumerate(tree.build_levels())
         ]
         return TreeFigure(
@@ -62,17 +61,19 @@ class Subject(BaseSubject, frozen=True):
         reached = dict(check.steps)
         values = [*accumulate(used, lambda value, name: reached.get(name, value), initial=tree.hashes[self.leaf])]
         verdict: State = "holds" if check.is_valid else "broken"
+        names = _name_path(tree, used)
         path = []
         for level, row in enumerate(tree.build_levels()):
             node = row[tree.names[level].index(tree.path[level])]
+            has_moved_up = level > 0 and names[level] == names[level - 1]
+            node = replace(node, label=f"{names[level]} ↑" if has_moved_up else names[level])
             is_root = node.id == tree.root
             if level >= len(values):
                 path.append(replace(node, state="pending", value=UNKNOWN, link="pending"))
                 continue
-            label = node.label if is_root else "".join(sorted(self.leaf + "".join(used[:level])))
             link: State = "yours" if level < len(used) else "pending"
             state = verdict if is_root else "yours"
-            path.append(replace(node, label=label, state=state, value=shorten(values[level]), link=link))
+            path.append(replace(node, state=state, value=shorten(values[level]), link=link))
         return path
 
     def _iter_controls(self, offered: list[list[str]], slots: list[str]) -> Iterator[Pick]:
@@ -84,11 +85,12 @@ class Subject(BaseSubject, frozen=True):
 
     def _describe(self, tree: Tree, path: list[Node], used: list[str]) -> str:
         reached = path[len(used)]
+        names = _name_path(tree, used)
         if not used:
             return f"Payment {self.leaf} hashes to {reached.value}. Each hash that it meets on its way up is needed."
         if not used[-1]:
-            return f"{reached.label} has no partner on its level, and moves up unchanged."
-        step = f"{path[len(used) - 1].label} and {used[-1]} give {reached.value}"
+            return f"{names[len(used)]} has no partner on its level, and moves up unchanged."
+        step = f"{names[len(used) - 1]} and {used[-1]} give {reached.value}"
         if reached.state == "holds":
             return f"{step}: the root in the header."
         if reached.state == "broken":
@@ -96,8 +98,11 @@ class Subject(BaseSubject, frozen=True):
         return f"{step}. {plural(len(path) - len(used) - 1, 'level')} to go."
 
 
-def _mark_moved(below: Node, node: Node) -> Node:
-    return replace(node, label=f"{node.label} ↑") if node.label == below.label else node
+def _name_path(tree: Tree, used: list[str]) -> list[str]:
+    """Return the names of the hashes on the path. One that has been computed is named by what went into it."""
+    computed = ["".join(sorted(tree.path[0] + "".join(used[:level]))) for level in range(len(used) + 1)]
+    names = [*computed, *tree.path[len(computed) :]]
+    return [*names[:-1], ROOT]
 
 
 def _mark_sibling(tree: Tree, node: Node, slots: list[str]) -> Node:

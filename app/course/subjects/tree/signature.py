@@ -37,11 +37,12 @@ class Subject(BaseSubject, frozen=True):
 
     def build(self, moment: Moment) -> TreeFigure:
         message_node = Node("message", "Message", "plain", value=self.message)
+        message = self.message
         typing = []
         if self.message in self.inputs:
             message_node, field = build_text_field(moment, self.message)
             typing.append(field)
-        message = message_node.value
+            message = field.value
         sender = self._read_sender(moment)
         signature = moment.get_input(self.pick).meanings.get(find_chosen(moment, self.pick), "")
         verdict = VERDICT

@@ -39,7 +39,7 @@ class Subject(BaseSubject, frozen=True):
             assets=holdings.assets,
             message=Message("aim", "What you want", "yours", request.aim),
         )
-        reject = self._build_answer(moment, REJECT, "Reject")
+        reject = self._build_answer(moment, REJECT, choice="Reject", label="Reject")
         if not (moment.is_open or reject.sets.items() <= moment.entries.items()):
             return replace(figure, heading="History", rows=tuple(listed.row for listed in holdings.history[:ROWS]))
         known = {request.source: find_named(moment, request.account)} if request.account else {}
@@ -51,11 +51,12 @@ class Subject(BaseSubject, frozen=True):
         return replace(
             figure,
             sentence="Your wallet knows what the request does, but not what you want.",
-            controls=(reject, self._build_answer(moment, SIGN, "Sign")),
+            controls=(reject, self._build_answer(moment, SIGN, choice="Sign", label="Sign")),
             focus=REJECT,
             review=review,
         )
 
-    def _build_answer(self, moment: Moment, control_id: str, label: str) -> Pick:
-        choice = moment.get_input(self.input).parse(label)
-        return Pick(id=control_id, label=label, sets={self.input: choice}, is_in_bar=True, commits=True)
+    def _build_answer(self, moment: Moment, control_id: str, *, choice: str, label: str) -> Pick:
+        """Return a button of the sheet. ``choice`` is what lessons call the answer, whatever the button says."""
+        entry = moment.get_input(self.input).parse(choice)
+        return Pick(id=control_id, label=label, sets={self.input: entry}, is_in_bar=True, commits=True)
