@@ -35,7 +35,8 @@ HEAD: Final = """# Figures
 
 A [step of a lesson](lessons.md#figures) is played on one of these figures. Each entry has the lines of a lesson in the
 course, with its dice filled in, and what they draw in a terminal for its solution. The page and the projector draw the
-same data. This page is made by `tools/make_figures.py`."""
+same data. An entry ends with the [tags](lessons.md#claims-about-figures) that claims can test, if it has any. This page
+is made by `tools/make_figures.py`."""
 SIZE: Final = (78, 16)
 BEFORE_COMMIT: Final = ("wallet",)
 """The kinds that have more to show before their entries are committed."""
@@ -169,12 +170,15 @@ def iter_entry(kind: str, name: str, subject: type[BaseSubject]) -> Iterator[str
     """Yield the paragraphs about a subject."""
     example = find_example(kind, name)
     yield f"### {kind} of {name}"
-    yield to_markdown(subject.__doc__)
+    about, heading, tags = (subject.__doc__ or "").partition("Tags:")
+    yield to_markdown(about)
     yield f"From step {example.index + 1} of `{example.lesson.name}`:"
     yield f"```text\n{draw(build_figure(example))}\n```"
     yield f"```toml\n{write_lines(example)}\n```"
     if rows := list(iter_rows(subject)):
         yield "\n".join(["| key | meaning |", "| --- | --- |", *rows])
+    if tags:
+        yield to_markdown(heading + tags)
 
 
 def build_page() -> str:

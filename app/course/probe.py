@@ -5,6 +5,7 @@ from collections.abc import Callable, Hashable, Iterator, Mapping
 from types import MappingProxyType
 from typing import Any, Final, NamedTuple, TypeVar
 
+from app.figures.model import Figure
 from app.run.cache import per_world
 from app.run.given_commands import iter_commands
 from chain.consensus.block_tree import BlockRecord
@@ -42,8 +43,8 @@ class Probe(NamedTuple):
     """What the learner has entered for a puzzle."""
     has_onlookers: bool = False
     """Whether a teacher does the step for a class, whose students may join and pay each other meanwhile."""
-    shown: tuple[str, ...] = ()
-    """For a claim about a figure: its sentence, then all other texts of the step's figures."""
+    figures: tuple[Figure, ...] = ()
+    """For a claim about them: the step's figures."""
     too_much: str = ""
     """For a lesson whose work is limited: what to say if a condition exceeds the limit."""
 

@@ -106,7 +106,8 @@ def mark_beginning(digest: bytes, required: bytes, digits: int) -> str:
 def build_mined_digest(label: str, digest: bytes, zeros: int) -> Digest:
     """Return a hash that has to begin with some zeros."""
     state: State = "holds" if count_zeros(digest.hex()) >= zeros else "broken"
-    return Digest("hash", label, state, digest.hex(), mark_beginning(digest, bytes(len(digest)), zeros), marked=zeros)
+    bits = mark_beginning(digest, bytes(len(digest)), zeros)
+    return Digest("hash", label, state, digest.hex(), bits, marked=zeros, tags=(f"digits={digest.hex()}",))
 
 
 def build_flipped_scale(earlier: Sequence[int], latest: int | None, label: str) -> Scale:

@@ -3,9 +3,11 @@
 A figure is a value. Each of its controls says which entries it changes, and the next figure is computed from those. So
 a painter only draws, and reports a gesture as the id of a control, with a value if it takes one. A part can be touched
 if a control has its id. Ids are stable, so motion is the difference between two figures.
+
+Words are only for people, and free to change. What they say to a lesson's claims is carried beside them, as tags.
 """
 
-from typing import Final, Literal
+from typing import Final, Literal, NamedTuple
 
 import msgspec
 
@@ -16,6 +18,8 @@ Entries = dict[str, str]
 State = Literal["plain", "yours", "holds", "broken", "pending", "faded"]
 """``yours`` is amber, ``holds`` green, ``broken`` red (also for what is hostile), and ``pending`` dashed: it hasn't
 happened. ``faded`` no longer counts. Painters add a mark or a word, so that colour never stands alone."""
+Tags = tuple[str, ...]
+"""Facts under stable names, some with a value: ``pushed-out``, ``tip=80``. Subjects document theirs for teachers."""
 COMMIT: Final = "commit"
 """The id of the button that commits the entries."""
 
@@ -96,7 +100,20 @@ class Type(Control, frozen=True, kw_only=True, tag="type"):
         return self.sets | {self.key: "".join(filter(str.isprintable, value[: self.letters]))}
 
 
-class Part(msgspec.Struct, frozen=True):
+class Tagged(msgspec.Struct, frozen=True, kw_only=True):
+    """Something that claims can find. Its tags say only what it shows, so they go whenever its words do."""
+
+    tags: Tags = ()
+
+
+class Caption(NamedTuple):
+    """A figure's sentence, and the tags of what it says."""
+
+    sentence: str
+    tags: Tags = ()
+
+
+class Part(Tagged, frozen=True):
     """Something in a figure. The kinds of figures add what they need."""
 
     id: str
@@ -104,11 +121,11 @@ class Part(msgspec.Struct, frozen=True):
     state: State
 
 
-class Figure(msgspec.Struct, frozen=True, kw_only=True, tag_field="kind"):
+class Figure(Tagged, frozen=True, kw_only=True, tag_field="kind"):
     """Each kind is a subclass in the module of its name, which is also its tag and the name of its painters."""
 
     sentence: str
-    """What it shows now: the caption, and what a screen reader announces."""
+    """What it shows now: the caption, and what a screen reader announces. The figure's own tags are about this."""
     controls: tuple[Control, ...] = ()
     focus: str = ""
     """The control that leads on, or ``COMMIT``. A keyboard's cursor moves there whenever this changes."""

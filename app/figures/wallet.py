@@ -4,7 +4,7 @@ from typing import Final
 
 import msgspec
 
-from app.figures.model import Figure, Part
+from app.figures.model import Figure, Part, Tagged
 
 AMOUNT: Final = "amount"
 """The id of the Drag on the sheet."""
@@ -42,7 +42,7 @@ class Row(Part, frozen=True):
     """What picking it does; empty if it can't be picked."""
 
 
-class Caution(msgspec.Struct, frozen=True):
+class Caution(Tagged, frozen=True):
     """One of the wallet's warnings."""
 
     text: str

@@ -85,7 +85,11 @@ class Moment:
 
 
 class BaseSubject(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """Its docstring and those of its fields are its entry in docs/figures.md, so they are written for teachers."""
+    """Something that a figure can show.
+
+    Its docstring and those of its fields are its entry in docs/figures.md, so they are written for teachers. A last
+    paragraph that begins with “Tags:” names the tags and ids that claims may rely on.
+    """
 
     def build(self, moment: Moment) -> Figure:
         """Return the figure, without changing the run. Raises ChainroomError if the lesson doesn't fit it."""

@@ -11,7 +11,7 @@ from app.figures.code import RUN, CodeFigure, CodeLine
 from app.figures.flows import MAX_PILES, Flow, FlowsFigure, Holder, Pile, Slot
 from app.figures.model import Drag, Part, State
 from app.run.address_holders import Holders
-from app.views.contracts.function_calls import Note, Statement, Stop
+from app.views.contracts.function_calls import NEVER_REACHED, Note, Statement, Stop
 
 THIEF: Final = "the thief"
 _NOT_RUN: Final = "Nobody has called this function in this form yet."
@@ -70,14 +70,14 @@ class Replay(NamedTuple):
         for row, statement in enumerate(self.statements[1:]):
             note = Note("") if stop is None else self._build_note(stop, statement.number)
             line_id = f"line {texts[:row].count(statement.text)} {statement.text}"  # it stays when the line moves
-            lines.append(CodeLine(line_id, statement.text, note.state, statement.tokens, note.text))
+            lines.append(CodeLine(line_id, statement.text, note.state, statement.tokens, note.text, tags=note.tags))
         return tuple(lines)
 
     def _build_note(self, stop: Stop, number: int) -> Note:
         if number not in stop.notes:
             if number < max(stop.notes, default=0) or (stop.has_ended and not stop.has_failed):
                 return Note("")  # a branch that wasn't taken, or the rest of a long statement
-            return Note("never reached", "faded") if stop.has_ended else Note("not reached yet", "pending")
+            return NEVER_REACHED if stop.has_ended else Note("not reached yet", "pending")
         note = stop.notes[number]
         if note.state == "yours" and any(stop.call in later.waiting for later in self.stops):
             return note._replace(text=f"{note.text}, and is called again")

@@ -16,7 +16,7 @@ from app.base.formatting import format_amount
 from app.base.syntax import find_texts, tokenize
 from app.base.text import clean
 from app.figures.code import Token
-from app.figures.model import State
+from app.figures.model import State, Tags
 from app.run.contracts.debugger import Debugger
 from chain.contracts.abi import Abi
 from chain.contracts.artifact import Artifact
@@ -55,6 +55,10 @@ class Note(NamedTuple):
 
     text: str
     state: State = "plain"
+    tags: Tags = ()
+
+
+NEVER_REACHED: Final = Note("never reached", "faded", ("never-reached",))
 
 
 class Stop(NamedTuple):
@@ -166,16 +170,22 @@ class _Reader:
     name_address: Callable[[Address], str]
 
     @cached_property
-    def _deeds(self) -> dict[int, str]:
+    def _deeds(self) -> dict[int, Note]:
         """What the steps that read, write or pay have done."""
         trace = self.debugger.trace
         reads = _Reads(trace.opcodes)
         execute_message(trace.host, trace.context, trace.message, mode=Mode.PLAIN, observer=reads, write=False)
-        deeds = {step: f"reads {self._format(value)}" for step, value in reads.values.items()}
+        deeds = {}
+        for step, value in reads.values.items():
+            read = self._format(value)
+            deeds[step] = Note(f"reads {read}", tags=(f"reads={read}",))
         for change in (*trace.storage_changes, *trace.unchanged_writes):
-            deeds[change.step] = f"writes {self._format(change.new)}"
+            written = self._format(change.new)
+            deeds[change.step] = Note(f"writes {written}", tags=(f"writes={written}",))
         for call in trace.calls[1:]:
-            deeds[call.first_step - 1] = f"pays {self._format(call.value)}" if call.value else "calls out"
+            paid = self._format(call.value)
+            payment = Note(f"pays {paid}", tags=(f"pays={paid}",))
+            deeds[call.first_step - 1] = payment if call.value else Note("calls out")
         return deeds
 
     def _format(self, amount: int) -> str:
@@ -256,10 +266,10 @@ class _Reader:
                 line = source.span.line
                 notes.setdefault(line, Note(plain[line]))
             if source is not None and line and step in self._deeds:
-                notes[line] = Note(self._deeds[step])
+                notes[line] = self._deeds[step]
         if last_step < call.last_step and line:
             notes[line] = notes[line]._replace(state="yours")
         elif call.error is not None and line:
             reason = clean(Abi().explain_revert(call.output), _REASON_CELLS) if call.output else ""
-            notes[line] = Note(f"fails: “{reason}”" if reason else "fails", "broken")
+            notes[line] = Note(f"fails: “{reason}”" if reason else "fails", "broken", ("fails",))
         return notes

@@ -6,6 +6,7 @@ from typing import Final
 
 from app.base.formatting import format_amount, plural
 from app.figures.blocks import Wagon
+from app.figures.model import Tags
 from app.run.address_holders import MARK, Holders
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.actions import Transfer
@@ -57,6 +58,7 @@ def identify_wagon(height: int | str) -> str:
 
 def build_wagon(record: BlockRecord, holders: Holders, names: Mapping[str, str] = NO_NAMES) -> Wagon:
     """Return a block as all nodes have it. ``names`` says what to call some people instead."""
+    content, tags = _describe_content(record.block, holders, names)
     return Wagon(
         identify_wagon(record.height),
         str(record.height),
@@ -65,7 +67,8 @@ def build_wagon(record: BlockRecord, holders: Holders, names: Mapping[str, str] 
         hash=abbreviate(record.hash),
         original=abbreviate(record.hash),
         is_coupled=True,
-        content=_describe_content(record.block, holders, names),
+        content=content,
+        tags=tags,
         verdict="valid",
     )
 
@@ -76,6 +79,7 @@ def build_copied_wagon(copy: StoredCopy, position: int, holders: Holders, names:
     block = copy.blocks[position]
     opinion = copy.get_opinion(position)
     is_struck = len(block.transactions) < len(record.block.transactions)
+    content, tags = _describe_content(record.block if is_struck else block, holders, names)
     change = "" if block is record.block else "edited"
     return Wagon(
         identify_wagon(record.height),
@@ -85,22 +89,24 @@ def build_copied_wagon(copy: StoredCopy, position: int, holders: Holders, names:
         hash=abbreviate(block.hash),
         original=abbreviate(record.hash),
         is_coupled=opinion.is_linked,
-        content=_describe_content(record.block if is_struck else block, holders, names),
+        content=content,
+        tags=tags,
         is_struck=is_struck,
         change="mined again" if position in copy.mined else change,
         verdict=VERDICTS.get(opinion.rule, opinion.message),
     )
 
 
-def _describe_content(block: Block, holders: Holders, names: Mapping[str, str]) -> str:
-    """Return the first payment, which is the one that gets edited."""
+def _describe_content(block: Block, holders: Holders, names: Mapping[str, str]) -> tuple[str, Tags]:
+    """Return the words and tags of a block's first payment, which is the one that gets edited."""
     if not block.transactions:
-        return "no payments"
+        return "no payments", ()
     first = block.transactions[0]
     action = first.transaction.action
     if not isinstance(action, Transfer):
-        return plural(len(block.transactions), "transaction")
+        return plural(len(block.transactions), "transaction"), ()
     amount = format_amount(action.amount, holders.ledger)
     people = map(holders.describe, (first.sender, action.recipient))
     payer, payee = (names.get(name.removesuffix(MARK), name) for name in people)
-    return f"You pay {payee} {amount}" if payer == YOU else f"{payer} pays {payee} {amount}"
+    words = f"You pay {payee} {amount}" if payer == YOU else f"{payer} pays {payee} {amount}"
+    return words, (f"payer={payer}", f"payee={payee}", f"amount={amount}")

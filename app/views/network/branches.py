@@ -164,11 +164,13 @@ class Branches:
             blocks.append((camp.prospect.parent.height + 1, "pending"))
         blocks = blocks[-SHOWN_BLOCKS:]
         words = [f"by {self.name(camp)}"] if names_maker else []
+        tags = [f"maker={self.name(camp)}"] if names_maker else []
         state = "plain"
         if camp.blocks and self._judge(camp.blocks[-SHOWN_BLOCKS:][0]) == "pending":
             words.append("not final")
         elif camp.blocks:
             words.append(plural(len(camp.followers), "follows", "follow"))
+            tags.append(f"followers={len(camp.followers)}")
             state = "plain" if camp.followers else "faded"
         first_height, _ = blocks[0]
         return Branch(
@@ -177,6 +179,7 @@ class Branches:
             state=state,
             camp=number % CAMPS,
             blocks=tuple(Part(f"block-{number}-{height}", str(height), verdict) for height, verdict in blocks),
+            tags=tuple(tags),
             has_gap=first_height != self.base.height + 1,
         )
 

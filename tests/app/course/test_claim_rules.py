@@ -128,7 +128,7 @@ def test_only_a_control_may_have_nothing_to_measure():
     ],
 )
 def test_a_claim_about_a_figure_sees_the_last_step_or_its_own_values(keys, step, online, is_edited):
-    holds = f"figure_has('Step {step}') > 0 and online == {online} and figure_has('flips') == {int(is_edited)}"
+    holds = f"figure_has('Step {step}') > 0 and online == {online} and tagged('flipped=0') == {int(not is_edited)}"
     assert examine(holds, **keys).find_refutations() == []
     assert examine(f"not ({holds})", **keys).find_refutations()
     assert bool(examine(holds, **keys).find_empty_claims()) != is_edited

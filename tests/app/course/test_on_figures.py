@@ -29,7 +29,7 @@ idea = "An edit changes the hash."
 begin = "1s"
 notes = ["0m Begin."]
 question = { ask = "Which?", answers = ["This", "That"], right = 1, reveal = "This one." }
-claim = [{ says = "An edit changes the hash.", holds = "figure_has('flips') == 1" }]
+claim = [{ says = "An edit changes the hash.", holds = "tagged('flipped') > tagged('flipped=0')" }]
 
 [[step]]
 text = ""
@@ -114,7 +114,7 @@ def test_the_gallery_is_up_to_date():
         ('spin = "n"', 'spin = "m"', "input: 'm' is not allowed"),
         ('of = "edit"', 'of = "edits"', "'edits' is not allowed"),
         ("max = 9", 'max = 9\n[[step.input]]\nkey = "more"\nlabel = "More"\nstart = "1"', "fills the input 'more'"),
-        ("flips", "spares", "refutes 1 claim"),
+        ("'flipped')", "'spared')", "refutes 1 claim"),
     ],
 )
 def test_lesson_check_holds_a_teachers_lesson_to_its_figure(old, new, complaint, tmp_path):

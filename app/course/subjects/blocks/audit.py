@@ -64,5 +64,5 @@ class Subject(BaseSubject, frozen=True):
 
 def _close(wagon: Wagon, *, is_picked: bool) -> Wagon:
     """Return a block without all that an outsider can't see."""
-    closed = replace(wagon, content="private", is_struck=False, change="")
+    closed = replace(wagon, content="private", is_struck=False, change="", tags=())
     return replace(closed, state="yours", change="suspect") if is_picked else closed

@@ -10,7 +10,7 @@ from app.base.formatting import plural
 from app.course.subjects.planning import find_entry, list_entries
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import BlocksFigure, Wagon
-from app.figures.model import COMMIT, Part, Pick
+from app.figures.model import COMMIT, Caption, Part, Pick
 from app.run.address_holders import Holders
 from app.views.explorer.wagons import build_copied_wagon, build_edited_copy, build_wagon, identify_wagon
 from chain.consensus.block_tree import BlockRecord
@@ -32,6 +32,9 @@ class Subject(BaseSubject, frozen=True):
     """The newest seven blocks close up, each with its first payment. The learner edits one, and mines blocks again.
 
     The measurements `tampered_blocks` and `tampered_rule` judge the same copy.
+
+    Tags: a block is `broken` if nodes refuse it, and has the `payer=`, `payee=` and `amount=` of its payment. The
+    caption has the height `first-refused=`, and the `rule=` that this block breaks.
     """
 
     block: Annotated[int, Meta(ge=1)] | str
@@ -50,10 +53,10 @@ class Subject(BaseSubject, frozen=True):
         edit = self._read_edit(moment) if height else ""
         mined = max(0, moment.read_number(self.mined)) if edit else 0
         key = ("wagons", height, edit, mined)
-        wagons, sentence = moment.remember(key, lambda: _tamper(moment, branch, height, edit, mined))
+        wagons, caption = moment.remember(key, lambda: _tamper(moment, branch, height, edit, mined))
         if not moment.shows_outcome:
             wagons = tuple(replace(wagon, state="plain", verdict="not checked yet") for wagon in wagons)
-            sentence = "The other nodes have not checked your copy yet."
+            caption = Caption("The other nodes have not checked your copy yet.")
         worked_on, tools = self._list_tools(moment, branch, height, edit, mined)
         buttons = tuple(Part(tool.id, label, "yours") for label, tool in tools.items())
         worked_id = identify_wagon(worked_on)
@@ -64,7 +67,7 @@ class Subject(BaseSubject, frozen=True):
         focus = controls[0].id if controls and (tools or not edit) else COMMIT
         if moment.phase == "refused" and not tools and any(control.id == UNDO for control in controls):
             focus = UNDO
-        return BlocksFigure(sentence=sentence, controls=controls, focus=focus, wagons=wagons)
+        return BlocksFigure(sentence=caption.sentence, tags=caption.tags, controls=controls, focus=focus, wagons=wagons)
 
     def _read_height(self, moment: Moment, branch: list[BlockRecord]) -> int:
         """Return the height of the block to edit; 0 until one is picked."""
@@ -138,26 +141,29 @@ def _has_payment(record: BlockRecord) -> bool:
 
 def _tamper(
     moment: Moment, branch: list[BlockRecord], height: int, edit: str, mined: int
-) -> tuple[tuple[Wagon, ...], str]:
+) -> tuple[tuple[Wagon, ...], Caption]:
     """Return the wagons after an edit, and the sentence about them."""
     holders = Holders(moment.world)
     untouched = [build_wagon(record, holders) for record in branch if not edit or record.height < height]
     if height and not edit:
-        return tuple(untouched), f"Your copy is still untouched. What happens to the payment in block {height}?"
+        return tuple(untouched), Caption(
+            f"Your copy is still untouched. What happens to the payment in block {height}?"
+        )
     if not edit:
-        return tuple(untouched), "Each block names the hash of the one before it, and nodes accept them all."
+        return tuple(untouched), Caption("Each block names the hash of the one before it, and nodes accept them all.")
     copy = build_edited_copy(moment.world, branch[len(untouched) :], edit, mined)
     copied = [build_copied_wagon(copy, position, holders) for position in range(len(copy.blocks))]
     wagons = (*untouched, *copied)
     refused = [position for position, wagon in enumerate(copied) if wagon.state == "broken"]
     if not refused:
-        return wagons, f"All links hold again, after mining {plural(len(copy.mined), 'block')}."
+        return wagons, Caption(f"All links hold again, after mining {plural(len(copy.mined), 'block')}.")
     first = refused[0]
-    sentence = _BREAKS.get(copy.get_opinion(first).rule, "Nodes refuse {refused}, from block {height} on.").format(
+    rule = copy.get_opinion(first).rule
+    sentence = _BREAKS.get(rule, "Nodes refuse {refused}, from block {height} on.").format(
         height=height + first,
         before=height + first - 1,
         hash=copied[first - 1].hash,
         parent=copied[first].parent,
         refused=plural(len(refused), "block"),
     )
-    return wagons, sentence
+    return wagons, Caption(sentence, (f"first-refused={height + first}", f"rule={rule}"))

@@ -13,6 +13,7 @@ from app.course.subjects.blocks._branches import Branch, find_root, list_branche
 from app.course.subjects.blocks._lanes import Palette
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import Banner, Block, BlocksFigure, Lane
+from app.figures.model import Caption
 from app.views.network.branches import number_node
 
 LARGE: Final = "▲"
@@ -24,7 +25,11 @@ SHARED_BLOCKS: Final = 5
 
 
 class Subject(BaseSubject, frozen=True):
-    """The branches after the fault `block-size`: who follows each, and which blocks are large or dropped."""
+    """The branches after the fault `block-size`: who follows each, and which blocks are large or dropped.
+
+    Tags: the banner has the number of `chains=`. The caption has `small-ahead` or `small-behind` if there are two, and
+    `large-dropped` if that has left one.
+    """
 
     percent: Annotated[int, Meta(ge=1, le=1000)] = 100
     """The smaller limit, in per cent of the original one. Blocks above it are amber, and marked ▲."""
@@ -42,13 +47,14 @@ class Subject(BaseSubject, frozen=True):
         lost = list_lost(probe, branches, first)
         if lost and len(lanes) < MAX_LANES and not moment.is_open:
             lanes.append(palette.build_lost(lost))
+        caption = self._describe(probe, len(branches))
+        title = "Two chains" if len(branches) > 1 else "One chain"
         return BlocksFigure(
-            sentence=self._describe(probe, len(branches)),
+            sentence=caption.sentence,
+            tags=caption.tags,
             lanes=tuple(self._mark_lane(probe, lane) for lane in lanes),
             columns=max(COLUMNS, last + 1 - first),
-            banner=Banner(
-                "banner", "Two chains" if len(branches) > 1 else "One chain", "yours", f"{LARGE} marks a large block"
-            ),
+            banner=Banner("banner", title, "yours", f"{LARGE} marks a large block", tags=(f"chains={len(branches)}",)),
         )
 
     def _mark_lane(self, probe: Probe, lane: Lane) -> Lane:
@@ -60,15 +66,16 @@ class Subject(BaseSubject, frozen=True):
             return block
         return replace(block, label="", mark=LARGE, state="faded" if block.state == "faded" else "yours")
 
-    def _describe(self, probe: Probe, chains: int) -> str:
+    def _describe(self, probe: Probe, chains: int) -> Caption:
         lead = measure_strict_lead(probe, self.percent)
         if chains > 1 and lead:
-            return f"The chain of small blocks is {plural(abs(lead), 'block')} {'ahead' if lead > 0 else 'behind'}."
+            sentence = f"The chain of small blocks is {plural(abs(lead), 'block')} {'ahead' if lead > 0 else 'behind'}."
+            return Caption(sentence, ("small-ahead" if lead > 0 else "small-behind",))
         if chains > 1:
-            return "The nodes are on two branches."
+            return Caption("The nodes are on two branches.")
         if measure_dropped_large(probe, self.percent):
-            return "There is one chain. Large blocks on other branches were dropped."
-        return "There is one chain."
+            return Caption("There is one chain. Large blocks on other branches were dropped.", ("large-dropped",))
+        return Caption("There is one chain.")
 
 
 def _name(branch: Branch, strict: Collection[int]) -> str:

@@ -12,17 +12,20 @@ from app.course.playgrounds.mysteries import LogEntry
 from app.course.subjects.planning import find_entry
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import BlocksFigure, Card
-from app.figures.model import COMMIT, Part, Pick, State
+from app.figures.model import COMMIT, Caption, Part, Pick, State
 from chain.errors import InvalidInput
 
-_Reading = tuple[Sequence[LogEntry], Mapping[LogEntry, State], str]
-"""A log, the states of its entries that aren't plain, and the sentence about it."""
+_Reading = tuple[Sequence[LogEntry], Mapping[LogEntry, State], Caption]
+"""A log, the states of its entries that aren't plain, and the caption about it."""
 
 
 class Subject(BaseSubject, frozen=True):
     """The last twenty blocks that reached one node of another network. The learner picks a block, and then a cause.
 
     The measurements on diagnoses judge the same logs.
+
+    Tags: the caption of a solved case has the number of `clues=`, if there are any. That of a comparison has the number
+    of `differing=` entries.
     """
 
     cause: str
@@ -42,7 +45,7 @@ class Subject(BaseSubject, frozen=True):
         if not field.choices or field.takes_several:
             raise InvalidInput("cause", self.cause, "an input for one of some choices")
         entry = find_entry(moment, field)
-        log, states, sentence = self._compare(moment, entry) if self.fault else self._examine(moment)
+        log, states, caption = self._compare(moment, entry) if self.fault else self._examine(moment)
         cards = _list_cards(log, states)
         picks = [self._build_pick(*shown) for shown in zip(log, cards, strict=True)] if self.block else []
         causes = [
@@ -53,7 +56,8 @@ class Subject(BaseSubject, frozen=True):
         if picks and not entry and not any(pick.is_on for pick in picks):
             focus = picks[0].id
         return BlocksFigure(
-            sentence=sentence,
+            sentence=caption.sentence,
+            tags=caption.tags,
             controls=(*picks, *causes),
             focus=focus,
             cards=tuple(cards),
@@ -72,26 +76,28 @@ class Subject(BaseSubject, frozen=True):
             clues = {*mystery.clues}
             states: dict[LogEntry, State] = {seen: "broken" for seen in log if seen.height in clues}
             if not clues:
-                return log, states, "No height appears twice, and no block leaves out all waiting payments."
-            return log, states, f"The fault shows at {plural(len(clues), 'height')} of this log."
+                return log, states, Caption("No height appears twice, and no block leaves out all waiting payments.")
+            sentence = f"The fault shows at {plural(len(clues), 'height')} of this log."
+            return log, states, Caption(sentence, (f"clues={len(clues)}",))
         height = moment.read_number(self.block)
         picked = [seen for seen in log if seen.height == height]
         states = dict.fromkeys(picked, "yours")
         if len(picked) > 1:
-            return log, states, f"{len(picked)} blocks have the height {height}."
-        return log, states, f"{_describe(picked[0])}." if picked else "These blocks reached the node, in this order."
+            return log, states, Caption(f"{len(picked)} blocks have the height {height}.")
+        sentence = f"{_describe(picked[0])}." if picked else "These blocks reached the node, in this order."
+        return log, states, Caption(sentence)
 
     def _compare(self, moment: Moment, entry: str) -> _Reading:
         """Return the log of the lesson's fault or, after the commit, how the picked cause's log differs from it."""
         log = moment.remember(self.fault, lambda: read_fault_log(moment.probe, self.fault))
         if moment.phase == "trying" or not entry:
-            return log, {}, f"The node's log with the fault “{self.fault}”."
+            return log, {}, Caption(f"The node's log with the fault “{self.fault}”.")
         cause = moment.get_input(self.cause).read(entry)
         other = moment.remember(cause, lambda: read_fault_log(moment.probe, cause))
         states: dict[LogEntry, State] = {seen: "holds" if seen in log else "broken" for seen in other}
         differing = sum(seen not in log for seen in other)
         sentence = f"The log with your fault: {differing or 'none'} of its {len(other)} entries would be different."
-        return other, states, sentence
+        return other, states, Caption(sentence, (f"differing={differing}",))
 
 
 def _list_cards(log: Sequence[LogEntry], states: Mapping[LogEntry, State]) -> list[Card]:

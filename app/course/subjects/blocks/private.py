@@ -12,7 +12,7 @@ from app.course.subjects.picking import NodeInput
 from app.course.subjects.planning import find_entry
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import BlocksFigure
-from app.figures.model import COMMIT, Part, Pick
+from app.figures.model import COMMIT, Caption, Part, Pick
 from app.views.explorer.wagons import YOU, identify_wagon
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.tampering import StoredCopy
@@ -25,6 +25,10 @@ class Subject(BaseSubject, frozen=True):
     """The newest six blocks under Clique. The learner erases a payment, and signs blocks again with some keys.
 
     The measurements `unsigned_blocks` and `exposing_anchor` judge the same copy.
+
+    Tags: a block has the `payer=`, `payee=` and `amount=` of its payment, and a member who keeps its key has `refuses=`
+    with its name. The caption has `all-valid`, or the height `unsigned=` that is next; once the anchors are compared,
+    `exposed` or `anchors-match`.
     """
 
     keys: str
@@ -58,16 +62,17 @@ class Subject(BaseSubject, frozen=True):
         if height:
             copy = moment.remember(key, lambda: rewriting.rewrite(moment.world, branch, height, signers, most))
         wagons = build_wagons(moment.world, branch, copy, self._name_keys(moment), self.names)
-        sentence = self._describe(moment, copy, len(signers))
+        caption = self._describe(moment, copy, len(signers))
         if self.anchors:
             anchors = rewriting.list_anchors(moment.world, moment.probe.begin_us)
             wagons = add_anchors(wagons, copy, anchors, is_compared=moment.phase != "trying")
             if copy and moment.phase != "trying":
-                sentence = _describe_anchors(rewriting.find_exposing_anchor(copy, anchors))
+                caption = _describe_anchors(rewriting.find_exposing_anchor(copy, anchors))
         if not moment.shows_outcome:
             wagons = [replace(wagon, state="plain", verdict="not checked", change="") for wagon in wagons]
-            sentence = "Nobody has checked your copy yet."
-        return self._add_controls(moment, BlocksFigure(sentence=sentence, wagons=tuple(wagons)), branch, copy)
+            caption = Caption("Nobody has checked your copy yet.")
+        figure = BlocksFigure(sentence=caption.sentence, tags=caption.tags, wagons=tuple(wagons))
+        return self._add_controls(moment, figure, branch, copy)
 
     def _read_height(self, moment: Moment) -> int:
         """Return the height of the block to edit; 0 until one is picked."""
@@ -92,22 +97,24 @@ class Subject(BaseSubject, frozen=True):
             account: name for node, name in names.items() for account in rewriting.list_accounts(moment.world, [node])
         }
 
-    def _describe(self, moment: Moment, copy: StoredCopy | None, keys: int) -> str:
+    def _describe(self, moment: Moment, copy: StoredCopy | None, keys: int) -> Caption:
         if copy is None and self.anchors:
-            return "Nobody here can change the public chain, which holds the anchors."
+            return Caption("Nobody here can change the public chain, which holds the anchors.")
         if copy is None:
-            return "No block is mined here: each is signed with a key. Anyone can check those signatures."
+            return Caption("No block is mined here: each is signed with a key. Anyone can check those signatures.")
         signed = len(copy.mined)
         refused = [position for position in range(len(copy.blocks)) if copy.get_opinion(position).rule]
         if not refused:
-            return f"The payment is gone, and every block is valid. That took {plural(signed, 'signature')}."
+            sentence = f"The payment is gone, and every block is valid. That took {plural(signed, 'signature')}."
+            return Caption(sentence, ("all-valid",))
         height = copy.records[refused[0]].height
         if refused[0] < signed:
-            return f"Block {height} is signed again, but its payment depends on the one that you erased."
+            return Caption(f"Block {height} is signed again, but its payment depends on the one that you erased.")
         if self.signed and signed == moment.read_number(self.signed):
-            return f"The payment is erased. Now block {height} needs a new signature."
+            return Caption(f"The payment is erased. Now block {height} needs a new signature.", (f"unsigned={height}",))
         turn = copy.records[0].state.snapshot.signer_limit
-        return f"With {plural(keys, 'key')}, you are stuck at block {height}: each may sign only 1 of {turn} in a row."
+        limit = f"each may sign only 1 of {turn} in a row"
+        return Caption(f"With {plural(keys, 'key')}, you are stuck at block {height}: {limit}.")
 
     def _add_controls(
         self, moment: Moment, figure: BlocksFigure, branch: list[BlockRecord], copy: StoredCopy | None
@@ -147,7 +154,7 @@ class Subject(BaseSubject, frozen=True):
         for node, name in names.items():
             member = Part(f"node-{node}", name, "yours" if node in signing else "plain")
             if node in asked.picked and node not in signing and moment.shows_outcome:
-                member = replace(member, state="broken")
+                member = replace(member, state="broken", tags=(f"refuses={name}",))
                 sentence = f"{name} refuses. {sentence}"
             members.append(member)
         return replace(
@@ -160,7 +167,7 @@ class Subject(BaseSubject, frozen=True):
         )
 
 
-def _describe_anchors(exposing: int) -> str:
+def _describe_anchors(exposing: int) -> Caption:
     if exposing:
-        return f"Block {exposing} no longer has the hash that the public chain holds."
-    return "The payment is gone, and every anchor still matches."
+        return Caption(f"Block {exposing} no longer has the hash that the public chain holds.", ("exposed",))
+    return Caption("The payment is gone, and every anchor still matches.", ("anchors-match",))

@@ -27,6 +27,8 @@ class Subject(BaseSubject, frozen=True):
     """A proposed record: its entries, and whom each tempts to erase it. The learner picks who keeps it.
 
     After the commit, the worst attempt to cheat is played out. The measurements on designs judge the same trial.
+
+    Tags: the banner `proposal` is `holds` once the design has proved safe, and otherwise `broken`.
     """
 
     number: int
@@ -78,6 +80,7 @@ class Subject(BaseSubject, frozen=True):
 
 def _write(wagon: Wagon, entry: Entry, *, is_played: bool) -> Wagon:
     """Return a block with its entry, and until somebody cheats, with those who would like to."""
+    wagon = replace(wagon, tags=())  # they are about the payment that stands for the entry
     if wagon.is_struck:
         return replace(wagon, content=f"Erased: {entry.text}", is_struck=False)
     if is_played:

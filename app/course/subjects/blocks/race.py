@@ -19,6 +19,8 @@ class Subject(BaseSubject, frozen=True):
     """A thief's secret chain races the honest one, while the shop counts confirmations.
 
     The step's `do` needs a `double-spend`, and may set hash rates. Until then, dashed blocks show what to expect.
+
+    Tags: the caption of a forecast has the number of `honest=` blocks, and the thief's `expected=` ones.
     """
 
     drag: str = ""
@@ -61,4 +63,5 @@ class Subject(BaseSubject, frozen=True):
         expected = needed * own / others
         who = "you" if self.you_steal else "the thief"
         sentence = f"While the others mine {plural(needed, 'block')}, {who} can expect to mine {round(expected, 1):g}."
-        return replace(build_race_figure(race, is_yours=self.you_steal, expected=round(expected)), sentence=sentence)
+        figure = build_race_figure(race, is_yours=self.you_steal, expected=round(expected))
+        return replace(figure, sentence=sentence, tags=(f"honest={needed}", f"expected={round(expected, 1):g}"))

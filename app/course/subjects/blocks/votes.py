@@ -19,6 +19,8 @@ class Subject(BaseSubject, frozen=True):
     """Two branches whose blocks each hold a validator's vote. The learner picks two as evidence for slashing.
 
     The votes are the lesson's own, not those of the run. The measurement `evidence` judges them by the protocol's rule.
+
+    Tags: after the commit, the banner `evidence` is `holds` if it convicts a validator, and otherwise `broken`.
     """
 
     votes: str

@@ -20,7 +20,10 @@ Value = Annotated[float, Meta(ge=-LIMIT, le=LIMIT)]
 
 
 class Subject(BaseSubject, frozen=True):
-    """A value that depends on a number. The learner drags the number, and so uncovers the curve."""
+    """A value that depends on a number. The learner drags the number, and so uncovers the curve.
+
+    Tags: the caption has `in-zone` if the point is there.
+    """
 
     x: str
     """The key of the number's input, whose label and range the horizontal axis takes."""
@@ -87,6 +90,7 @@ class Subject(BaseSubject, frozen=True):
             x_axis=Axis(field.label, label_stops(stops, doubles=self.log_x)),
             y_axis=Axis(self.label, tuple(self._build_tick(scale, tick) for tick in scale.list_round_values())),
             curve=tuple(curve) if is_shown else (),
+            tags=("in-zone",) if is_shown and self._is_in_zone(value) else (),
             point=Point(
                 drag.id, drag.text, "yours", x=position, y=height, reading=self._format(value) if is_shown else "?"
             ),

@@ -9,7 +9,7 @@ from app.course.subjects.code._plan import Plan
 from app.course.subjects.code._spends import LOCK, UNLOCK, Position, Run, Search
 from app.course.subjects.subject import Moment
 from app.figures.code import RUN, TEXT, CodeFigure, Script, Tab
-from app.figures.model import Control, Drag, Entries, Part, Pick, State, Type
+from app.figures.model import Caption, Control, Drag, Entries, Part, Pick, State, Type
 from app.views.explorer.inspector.adversary import Spend
 from app.views.explorer.inspector.assembler import ALLOWS_LOCK_TIME, SHOP, split_words
 
@@ -29,7 +29,7 @@ class Attempt(NamedTuple):
     label: str
     state: State
     run: Run | None = None
-    verdict: str = ""
+    verdict: Caption | None = None
     person: str = ""
     """Whose attempt it is, unless it is the learner's."""
 
@@ -108,8 +108,11 @@ class _Desk:
         tabs = (
             Tab(f"tab {tab}", label, state, tab == self.tab) for tab, (label, state, *_) in enumerate(self.attempts)
         )
+        verdict = self.attempts[self.tab].verdict
+        caption = verdict if verdict and self.position >= run.end else run.describe(self.position)
         return CodeFigure(
-            sentence=(self.position >= run.end and self.attempts[self.tab].verdict) or run.describe(self.position),
+            sentence=caption.sentence,
+            tags=caption.tags,
             controls=controls,
             focus=TEXT if is_typing else RUN,
             tabs=tuple(tabs) if len(self.attempts) > 1 else (),
@@ -156,7 +159,7 @@ class _Desk:
             value=positions.index(self.position),
             least=0,
             most=len(positions) - 1,
-            text=self.run.describe(self.position),
+            text=self.run.describe(self.position).sentence,
             stops=tuple(_write_view(self.tab, position) for position in positions),
         )
 

@@ -8,7 +8,7 @@ from app.figures.code import CodeLine, Token
 from app.run.address_holders import Holders
 from app.run.contracts.contracts import ContractLibrary, Deployed, Interaction, list_deployed
 from app.run.contracts.debugger import Debugger, open_debugger
-from app.views.contracts.function_calls import Note, Statement, Stop, read_stops, split_tokens
+from app.views.contracts.function_calls import NEVER_REACHED, Note, Statement, Stop, read_stops, split_tokens
 from chain.contracts.tracer import TracedCall
 from chain.errors import InvalidInput
 from chain.ledger.actions import Call
@@ -38,8 +38,8 @@ def build_heading(contract: str) -> tuple[Token, ...]:
 
 def build_line(function: str, statement: Statement, note: Note | None = None) -> CodeLine:
     """Return a line, whose id stays when it moves."""
-    text, state = note or Note("")
-    return CodeLine(f"line {function} {statement.text}", statement.text, state, statement.tokens, text)
+    text, state, tags = note or Note("")
+    return CodeLine(f"line {function} {statement.text}", statement.text, state, statement.tokens, text, tags=tags)
 
 
 def iter_lines(function: str, statements: Sequence[Statement], stop: Stop | None) -> Iterator[CodeLine]:
@@ -47,11 +47,11 @@ def iter_lines(function: str, statements: Sequence[Statement], stop: Stop | None
     notes = dict(stop.notes) if stop else {}
     if stop and stop.has_failed and not notes:  # the compiler's own check, before the first line
         is_locked = statements[0].text == LOCK and stop.waiting
-        notes[statements[0].number] = Note("fails: locked" if is_locked else "fails", "broken")
+        notes[statements[0].number] = Note("fails: locked" if is_locked else "fails", "broken", ("fails",))
     for statement in statements:
         note = notes.get(statement.number)
         if stop and not note and _is_in_body(statement) and statement.number > max(notes, default=0):
-            note = Note("never reached", "faded") if stop.has_ended else Note("not reached yet", "pending")
+            note = NEVER_REACHED if stop.has_ended else Note("not reached yet", "pending")
         yield build_line(function, statement, note)
 
 

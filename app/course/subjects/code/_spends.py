@@ -5,7 +5,7 @@ from typing import Final, NamedTuple
 
 from app.base.text import cut
 from app.course.subjects.code._plan import Trial
-from app.figures.model import Part, State
+from app.figures.model import Caption, Part, State
 from app.views.explorer.inspector.adversary import LAST_HEIGHT, THIEF, Finding, Spend, find_own_spend, find_theft
 from app.views.explorer.inspector.assembler import ALLOWS_LOCK_TIME, Assembler, OwnScript, split_words
 from app.views.explorer.inspector.narration import describe_error, explain_instruction, name_item
@@ -55,18 +55,20 @@ class Search(NamedTuple):
             return f"{self.trial.label} opens"
         return f"{self.trial.label} {'fails' if self.finding.is_ruled_out else 'might'}"
 
-    def describe(self) -> str:
-        """Return the verdict."""
+    def describe(self) -> Caption:
+        """Return the verdict of the search."""
+        label = self.trial.label
+        person = f"by={self.trial.person}"
         if spend := self.finding.spend:
             script = "this script" if spend.unlock else "an empty script"
             when = f", with lock time {spend.lock_time}" if spend.lock_time else ""
             wait = "" if spend.sequence == ALLOWS_LOCK_TIME else ", after a wait"
-            return f"{self.trial.label}: {script} opens the lock{when}{wait}."
+            return Caption(f"{label}: {script} opens the lock{when}{wait}.", (person, "opens"))
         if self.trial.owner:
-            return f"{self.trial.label}: the search has found no script that opens the lock."
+            return Caption(f"{label}: the search has found no script that opens the lock.", (person,))
         if self.finding.is_ruled_out:
-            return f"{self.trial.label}: this script fails, and so must every other."
-        return f"{self.trial.label}: this script fails, but the lock isn't shown to stop every other."
+            return Caption(f"{label}: this script fails, and so must every other.", (person, "ruled-out"))
+        return Caption(f"{label}: this script fails, but the lock isn't shown to stop every other.", (person,))
 
     def imitate(self, lock: str, model: Spend) -> "Run":
         """Return an attempt for a search that has found nothing: a thief copies a script as well as she can."""
@@ -79,20 +81,25 @@ class Search(NamedTuple):
         replaced = {f"'{word}'": GUESS for word in lacks} | {word: f"0x{item.hex()}" for word, item in copies.items()}
         unlock = " ".join(replaced.get(word, word) for word in words)
         spend = Spend(unlock, model.lock_time if self.trial.at is None else self.trial.at, model.sequence, THIEF)
-        return Run(lock, spend, {item: f"old {word}" for word, item in copies.items()})
+        return Run(lock, spend, {item: word for word, item in copies.items()})
 
 
 class Run:
     """Two scripts, and what each of their words has done."""
 
-    def __init__(self, lock: str, spend: Spend, labels: dict[bytes, str] | None = None) -> None:
+    def __init__(self, lock: str, spend: Spend, copies: dict[bytes, str] | None = None) -> None:
+        """``copies`` has the signatures that were copied from another transaction, and their words there."""
         self.spend = spend
         self.words = (split_words(spend.unlock), split_words(lock))
         self.result: OwnScript | None = None
         """None if some word isn't Script."""
         with suppress(InvalidInput):
             self.result = spend.run(lock)
-        self.labels = {**(self.result.labels if self.result else {}), **(labels or {})}
+        copies = copies or {}
+        self.labels = dict(self.result.labels if self.result else {})
+        self.labels |= {item: f"old {word}" for item, word in copies.items()}
+        self._tags = {f"0x{item.hex()}": (f"copied={word}",) for item, word in copies.items()}
+        """By word."""
         steps = self.result.trace.steps if self.result else ()
         self.steps: dict[Position, ScriptStep] = {Position(step.phase, step.position): step for step in steps}
         self.positions = [
@@ -146,7 +153,8 @@ class Run:
                 state = "broken"
             elif position < shown and self._is_skipped(position):
                 state = "faded"
-            words.append(Part(f"word {script} {position.words}", self._name(position), state))
+            tags = self._tags.get(self._get_word(position), ())
+            words.append(Part(f"word {script} {position.words}", self._name(position), state, tags=tags))
         return tuple(words)
 
     def list_stack(self, shown: Position, *, marks_result: bool) -> tuple[Part, ...]:
@@ -159,18 +167,25 @@ class Run:
             states[-1] = "holds" if self.is_valid else "broken"
         return tuple(Part(f"item {level} {name}", name, states[level]) for level, name in enumerate(names))
 
-    def describe(self, shown: Position) -> str:
+    def describe(self, shown: Position) -> Caption:
         """Return what has just happened at a position."""
         if self.result is None:
-            return f"“{self._name(self.end)}” can't stand in this script." if self.end.words else "This isn't Script."
-        if shown >= self.end:
-            error = describe_error(self.result.trace)
-            return cut(f"It stays locked: {error}." if error else "True is on top, so the lock opens.", SENTENCE_CELLS)
+            if not self.end.words:
+                return Caption("This isn't Script.", ("not-script",))
+            return Caption(f"“{self._name(self.end)}” can't stand in this script.", ("not-script",))
+        if shown < self.end:
+            return Caption(self._describe_word(self.result, shown))
+        if error := describe_error(self.result.trace):
+            return Caption(cut(f"It stays locked: {error}.", SENTENCE_CELLS), ("locked",))
+        return Caption("True is on top, so the lock opens.", ("opens",))
+
+    def _describe_word(self, result: OwnScript, shown: Position) -> str:
+        """Return what the word before a position has done."""
         if not shown.words:
             return "The lock takes over the stack." if shown.script == LOCK else "The stack is empty at first."
         if self._is_skipped(shown):
             return f"{self._name(shown)} is skipped: its branch isn't taken."
-        instruction = self.result.trace.phases[shown.script].instructions[shown.words - 1]
+        instruction = result.trace.phases[shown.script].instructions[shown.words - 1]
         if instruction.data is not None or self._get_word(shown).isdecimal():
             return f"{self._name(shown)} goes on top of the stack."
         return cut(explain_instruction(instruction).replace("OP_", ""), SENTENCE_CELLS)

@@ -31,6 +31,8 @@ MOVED: Final = "code-moved"
 class Subject(BaseSubject, frozen=True):
     """A function of a shipped contract, and its real calls to drag through: those of the lesson so far, and after the
     commit those of the step. Numbers in storage are shown as coins.
+
+    Tags: a line has `reads=`, `writes=` or `pays=` with the value, `fails`, or `never-reached`.
     """
 
     function: str

@@ -10,7 +10,7 @@ from app.base.formatting import format_amount, plural
 from app.course.subjects.code import _listing as listing
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.code import CodeFigure, CodeLine, Passage, Tab
-from app.figures.model import COMMIT, Pick, State
+from app.figures.model import COMMIT, Caption, Pick, State
 from app.run.contracts.arranged import read_arrangement
 from app.run.contracts.contracts import Deployed
 from app.views.contracts.function_calls import Stop
@@ -28,6 +28,9 @@ FEE_DECIMALS: Final = 5
 class Subject(BaseSubject, frozen=True):
     """A contract's coins, its stored addresses and the learner's balance in it, above its functions. The learner picks
     functions in the order in which they are to be called, and then sees what each line did.
+
+    Tags: `coins`, and a table of balances under its name in the source, have an `amount=`. Lines have the tags of
+    `calls`. After a call, the caption has the `fee=`.
     """
 
     contract: str
@@ -59,8 +62,10 @@ class Subject(BaseSubject, frozen=True):
             sign = str(picked.index(function) + 1) if function in picked else ""
             passages.append(Passage(function, sign, border, len(lines), len(statements)))
             lines += listing.iter_lines(function, statements, stop)
+        caption = _describe(moment, deployed, [labels[key] for key in picked], stops, fee)
         return CodeFigure(
-            sentence=_describe(moment, deployed, [labels[key] for key in picked], stops, fee),
+            sentence=caption.sentence,
+            tags=caption.tags,
             controls=tuple(self._iter_picks(moment, picked)) if self.calls else (),
             focus=self._find_focus(moment, picked),
             tabs=tuple(_iter_facts(moment, artifact, deployed)),
@@ -96,16 +101,17 @@ class Subject(BaseSubject, frozen=True):
             yield Pick(id=key, label=label, sets={asked.key: " ".join(entry)}, is_on=key in picked, is_in_bar=is_in_bar)
 
 
-def _describe(moment: Moment, deployed: Deployed | None, picked: list[str], stops: list[Stop], fee: int) -> str:
+def _describe(moment: Moment, deployed: Deployed | None, picked: list[str], stops: list[Stop], fee: int) -> Caption:
     if deployed is None:
-        return "This is only source so far. No node has its code."
+        return Caption("This is only source so far. No node has its code.")
     if stops:
         failed = sum(stop.has_failed for stop in stops)
         gas = format_amount(fee, moment.world.setup.ledger, FEE_DECIMALS)
-        return f"{plural(failed, 'call') if failed else 'No call'} failed. The gas has cost you {gas} coins."
+        sentence = f"{plural(failed, 'call') if failed else 'No call'} failed. The gas has cost you {gas} coins."
+        return Caption(sentence, (f"fee={gas}",))
     if picked:
-        return f"{'To be sent' if moment.is_open else 'Sent'}: {'; then '.join(picked)}."
-    return "The code is on the chain, and anyone can call these functions."
+        return Caption(f"{'To be sent' if moment.is_open else 'Sent'}: {'; then '.join(picked)}.")
+    return Caption("The code is on the chain, and anyone can call these functions.")
 
 
 def _iter_facts(moment: Moment, artifact: Artifact, deployed: Deployed | None) -> Iterator[Tab]:
@@ -114,7 +120,8 @@ def _iter_facts(moment: Moment, artifact: Artifact, deployed: Deployed | None) -
         return
     ledger = moment.world.setup.ledger
     state = moment.world.ledger.state(moment.probe.head.hash)
-    yield Tab("coins", f"holds {format_amount(state.get_account(deployed.address).balance, ledger, 2)} coins", "plain")
+    coins = format_amount(state.get_account(deployed.address).balance, ledger, 2)
+    yield Tab("coins", f"holds {coins} coins", "plain", tags=(f"amount={coins}",))
     learner = get_people(moment.world)[-1].address
     for name, kind, slot, _ in artifact.variables:
         if kind == "address":
@@ -125,4 +132,5 @@ def _iter_facts(moment: Moment, artifact: Artifact, deployed: Deployed | None) -
         elif kind == BOOKS:
             own_slot = int.from_bytes(compute_keccak(slot.to_bytes(WORD_BYTES) + learner.rjust(WORD_BYTES, b"\0")))
             amount = state.get_storage(deployed.address, own_slot)
-            yield Tab(name, f"{name}[you]: {format_amount(amount, ledger, 2)}", "yours" if amount else "plain")
+            own = format_amount(amount, ledger, 2)
+            yield Tab(name, f"{name}[you]: {own}", "yours" if amount else "plain", tags=(f"amount={own}",))

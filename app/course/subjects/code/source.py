@@ -45,6 +45,10 @@ class Result(NamedTuple):
 class Subject(BaseSubject, frozen=True):
     """A contract whose lines can be added, removed and moved, one function at a time. After the commit, it shows an
     auditor's tests of that source, each with its real calls.
+
+    Tags: in an audit, the caption has the number of the shown `test=`, `theft` or `honest`, `worked` or `failed`, the
+    shown `function=`, and `call-1-waits=` and so on with the functions that haven't returned. Lines have the tags of
+    `calls`.
     """
 
     contract: str
@@ -144,6 +148,13 @@ class Subject(BaseSubject, frozen=True):
         statements = listing.list_function(draft.present.source.splitlines(), stop.function)
         return CodeFigure(
             sentence=_describe(self.tests[index], has_worked=has_worked),
+            tags=(
+                f"test={index + 1}",
+                "theft" if self.tests[index].is_theft else "honest",
+                "worked" if has_worked else "failed",
+                f"function={stop.function}",
+                *(f"call-{outer + 1}-waits={names[outer]}" for outer in stop.waiting),
+            ),
             controls=tuple(controls),
             focus=RUN,
             tabs=tabs,

@@ -10,16 +10,21 @@ from app.course.measurements.outputs import BASE_BYTES, INPUT_BYTES, OUTPUT_BYTE
 from app.course.subjects.picking import list_picked, toggle_with_room
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.flows import AMOUNT, FlowsFigure, Holder, Piece, Slot, Spending
-from app.figures.model import COMMIT, Control, Drag, Pick, State
+from app.figures.model import COMMIT, Caption, Control, Drag, Pick, State, Tags
 from chain.errors import InvalidInput
 
 MAX_OUTPUTS: Final = 8
-FEE: Final = "fee"
+FEE: Final = "miner"
 Amount = Annotated[int, Meta(ge=0, le=10**8)]
 
 
 class Subject(BaseSubject, frozen=True):
-    """Bitcoin's model: the learner picks whole outputs as inputs, and drags the border between change and fee."""
+    """Bitcoin's model: the learner picks whole outputs as inputs, and drags the border between change and fee.
+
+    Tags: the caption of a payment that nodes don't take has `spent-input`, `short`, `too-little` or `dust`. Otherwise
+    it has the `fee=`; with a fee rate, also the `rate=` and, unless there is a later one, the `size=` and the numbers
+    of `inputs=` and `outputs=`.
+    """
 
     pick: str
     """An input that takes several of up to eight choices. Their values are amounts, and labels may name them."""
@@ -47,16 +52,21 @@ class Subject(BaseSubject, frozen=True):
         payment = self._build_payment(moment, [amounts[key] for key in picked])
         problem = self._find_problem(payment, picked)
         holders = self._list_holders(payment, is_valid=not problem, is_shown=moment.shows_outcome)
-        sentence = (
-            self._describe(payment, [*amounts.values()]) if moment.shows_outcome else self._describe_plan(payment)
-        )
+        caption = problem or self._describe_plan(payment)
+        cost = f"{payment.size} vB"
+        rate_tags: Tags = ()
+        if moment.shows_outcome and not problem:
+            caption = self._describe(payment, [*amounts.values()])
+            cost += f", at {payment.rate:g} sat/vB"
+            rate_tags = (f"rate={payment.rate:g}",) if self.rate else ()
         inputs = [
             _build_piece(f"input {key}", amounts[key], "broken" if key in self.spent else "yours") for key in picked
         ]
         controls = tuple(self._iter_controls(moment, amounts, picked, payment))
         onward = AMOUNT if self.change and payment.fee else COMMIT
         return FlowsFigure(
-            sentence=problem or sentence,
+            sentence=caption.sentence,
+            tags=(*caption.tags, *rate_tags),
             controls=controls,
             focus=controls[0].id if problem else onward,
             holders=tuple(holder for holder, _ in holders),
@@ -66,8 +76,7 @@ class Subject(BaseSubject, frozen=True):
                 inputs=tuple(inputs),
                 outputs=tuple(_build_piece(holder.id, amount, holder.state) for holder, amount in holders),
                 space=_list_space(payment) if self.rate else (),
-                cost=f"{payment.size} vB"
-                + ("" if problem or not moment.shows_outcome else f", at {payment.rate:g} sat/vB"),
+                cost=cost,
             ),
         )
 
@@ -138,33 +147,40 @@ class Subject(BaseSubject, frozen=True):
             )
         return holders
 
-    def _find_problem(self, payment: Payment, picked: list[str]) -> str:
+    def _find_problem(self, payment: Payment, picked: list[str]) -> Caption | None:
+        """Return why nodes wouldn't take a payment; None if they would."""
         if not picked:
-            return "No inputs yet. An output is spent whole, or not at all."
+            return Caption("No inputs yet. An output is spent whole, or not at all.")
         if {*picked} & {*self.spent}:
-            return "An earlier transaction has spent one of these inputs, so nodes refuse this one."
+            sentence = "An earlier transaction has spent one of these inputs, so nodes refuse this one."
+            return Caption(sentence, ("spent-input",))
         if payment.fee < 0:
-            return f"The inputs are {format_count(-payment.fee)} short of the outputs."
+            return Caption(f"The inputs are {format_count(-payment.fee)} short of the outputs.", ("short",))
         if self.rate and not self.change and not (payment.is_relayed and payment.rate >= self.rate):
-            return f"These inputs leave too little after a fee of {self.rate} sat/vB."
+            return Caption(f"These inputs leave too little after a fee of {self.rate} sat/vB.", ("too-little",))
         if self.rate and not payment.is_relayed:
-            return "So small an output is dust, and nodes don't pass the transaction on."
-        return ""
+            return Caption("So small an output is dust, and nodes don't pass the transaction on.", ("dust",))
+        return None
 
-    def _describe_plan(self, payment: Payment) -> str:
+    def _describe_plan(self, payment: Payment) -> Caption:
         size = f" The transaction takes {payment.size} virtual bytes." if self.rate else ""
-        return f"You have picked {plural(len(payment.inputs), 'input')}.{size}"
+        return Caption(f"You have picked {plural(len(payment.inputs), 'input')}.{size}")
 
-    def _describe(self, payment: Payment, unspent: list[int]) -> str:
+    def _describe(self, payment: Payment, unspent: list[int]) -> Caption:
         fee = format_count(payment.fee)
+        tags = (f"fee={payment.fee}",)
         if self.later_rate:
             worth = format_count(compute_worth(unspent, payment, self.later_rate))
-            return f"For a fee of {fee} today, your wallet can spend {worth} at {self.later_rate} sat/vB."
+            return Caption(
+                f"For a fee of {fee} today, your wallet can spend {worth} at {self.later_rate} sat/vB.", tags
+            )
         if self.rate:
             shape = f"{plural(len(payment.inputs), 'input')} and {plural(len(payment.outputs), 'output')}"
-            return f"{shape} take {payment.size} virtual bytes, for a fee of {fee}."
+            counts = (f"inputs={len(payment.inputs)}", f"outputs={len(payment.outputs)}", f"size={payment.size}")
+            return Caption(f"{shape} take {payment.size} virtual bytes, for a fee of {fee}.", (*tags, *counts))
         total = format_count(sum(payment.inputs))
-        return f"{total} go in, and the outputs take {format_count(sum(payment.outputs))}. That leaves the miner {fee}."
+        taken = format_count(sum(payment.outputs))
+        return Caption(f"{total} go in, and the outputs take {taken}. That leaves the miner {fee}.", tags)
 
 
 def _build_piece(part_id: str, amount: int, state: State) -> Piece:

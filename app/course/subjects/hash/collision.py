@@ -16,7 +16,10 @@ DIGITS: Final = hexdigits[:16]
 
 
 class Subject(BaseSubject, frozen=True):
-    """The learner spins a number until its hash begins with the same digit as that of a text."""
+    """The learner spins a number until its hash begins with the same digit as that of a text.
+
+    Tags: the caption has the `wanted=` digit, and `matches` or `differs`.
+    """
 
     text: Annotated[str, Meta(max_length=24)]
     """The text whose hash is to be matched."""
@@ -37,6 +40,7 @@ class Subject(BaseSubject, frozen=True):
         verdict = "like the other one" if is_match else f"not with {digit}"
         return HashFigure(
             sentence=f"The hash of {wheel.value} begins with {own_digit}, {verdict}.",
+            tags=(f"wanted={digit}", "matches" if is_match else "differs"),
             controls=() if is_match else wheel.build_controls(repeats=True),
             focus=COMMIT if is_match else NEXT,
             input=wheel.build_input("Your number"),

@@ -28,7 +28,10 @@ class Zone(NamedTuple):
 
 
 class Subject(BaseSubject, frozen=True):
-    """Some seconds of real tries, sorted by their leading zeros. The learner drags the target, and sees which pass."""
+    """Some seconds of real tries, sorted by their leading zeros. The learner drags the target, and sees which pass.
+
+    Tags: the caption has the number of `blocks=` among the tries.
+    """
 
     text: Annotated[str, Meta(max_length=32)]
     """The block. The nonces are appended to it."""
@@ -57,6 +60,7 @@ class Subject(BaseSubject, frozen=True):
         )
         return HashFigure(
             sentence=f"With {words}, a block takes {format_count(16**zeros)} tries on average: one every {interval}.",
+            tags=(f"blocks={blocks}",),
             controls=(drag,),
             focus=TARGET,
             input=Input("input", "A block" if blocks else "The best try", "yours", self.text, str(shown)),

@@ -22,7 +22,10 @@ from app.figures.model import COMMIT
 
 
 class Subject(BaseSubject, frozen=True):
-    """The learner spins the end of a text, and sees which bits of its hash flip."""
+    """The learner spins the end of a text, and sees which bits of its hash flip.
+
+    Tags: the caption has the number of `flipped=` bits.
+    """
 
     text: Annotated[str, Meta(max_length=24)]
     """The text without its end."""
@@ -44,6 +47,7 @@ class Subject(BaseSubject, frozen=True):
         is_settled = len(earlier) + 1 == len(edits) and 0 < flipped <= min(earlier, default=flipped)
         return HashFigure(
             sentence=_describe(flipped, earlier),
+            tags=(f"flipped={flipped}",),
             controls=wheel.build_controls(),
             focus=COMMIT if is_settled else NEXT,
             input=wheel.build_input("Your text", self.text),

@@ -30,6 +30,8 @@ class Subject(BaseSubject, frozen=True):
     """Bitcoin's real first block. The learner edits its headline, and recomputes the Merkle root.
 
     The text inputs `headline` and `rooted` hold the headline, and the one that the header's root was computed from.
+
+    Tags: `root` and `hash` are `holds` or `broken`, and `hash` has all its `digits=`.
     """
 
     headline: Annotated[str, Meta(max_length=80)] = ""

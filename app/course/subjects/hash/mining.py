@@ -17,7 +17,10 @@ MINE: Final = "mine"
 
 
 class Subject(BaseSubject, frozen=True):
-    """The learner tries nonces, one by one or by holding a button, until a block's hash begins with enough zeros."""
+    """The learner tries nonces, one by one or by holding a button, until a block's hash begins with enough zeros.
+
+    Tags: until a block is found, the caption has the number of `misses=`, and the next try's `odds=`, such as 4096.
+    """
 
     text: Annotated[str, Meta(max_length=32)]
     """The block. The nonce is appended to it."""
@@ -38,6 +41,7 @@ class Subject(BaseSubject, frozen=True):
         recent = range(max(field.min, nonce - BATCH), nonce)
         return HashFigure(
             sentence=self._describe(tries, is_found=is_found),
+            tags=() if is_found else (f"misses={tries}", f"odds={16**self.zeros}"),
             controls=() if is_found else self._build_controls(nonce, field.max),
             focus=COMMIT if is_found else MINE,
             has_button=is_found or nonce >= field.max,

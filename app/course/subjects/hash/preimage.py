@@ -25,7 +25,10 @@ from app.figures.model import COMMIT, State
 
 
 class Subject(BaseSubject, frozen=True):
-    """Only the hash of a secret number is known. The learner tries numbers until the hashes match."""
+    """Only the hash of a secret number is known. The learner tries numbers until the hashes match.
+
+    Tags: the caption has the `guess=`, and the number of `differing=` bits.
+    """
 
     secret: Annotated[str, Meta(max_length=8)]
     """The number, such as `{digit}`."""
@@ -47,6 +50,7 @@ class Subject(BaseSubject, frozen=True):
         verdict = f"differs in {differing} of the" if differing else "matches in all"
         return HashFigure(
             sentence=f"The hash of {wheel.value} {verdict} {HASH_BITS} bits.",
+            tags=(f"guess={wheel.value}", f"differing={differing}"),
             controls=wheel.build_controls() if differing else (),
             focus=NEXT if differing else COMMIT,
             input=wheel.build_input("Your guess"),

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from app.course.subjects.planning import Planned, build_ruler, find_entry, list_entries, list_planned
 from app.course.subjects.subject import BaseSubject, Moment
-from app.figures.model import COMMIT, Control, Pick
+from app.figures.model import COMMIT, Caption, Control, Pick
 from app.figures.network import NetworkFigure
 from app.views.network.branches import MAX_NODES, Branches, number_node
 from chain.errors import ChainroomError, InvalidInput
@@ -24,6 +24,9 @@ class Subject(BaseSubject, frozen=True):
 
     If the learner picks a miner, the step's `do` has to end with its `mine-block`, within a minute. Until the button
     is pressed, the figure shows the moment before that action, and the block that would be found.
+
+    Tags: a branch has its `maker=`, and the number of its `followers=`. If the picked miner would extend another node's
+    block, the caption has `builds-on=` with that node.
     """
 
     miner: str = ""
@@ -88,14 +91,14 @@ def _foresee(moment: Moment, offered: Collection[int], miner: int | None) -> Net
         rehearsal = _rehearse(moment, earlier)
         rehearsal.run_until(TimeUs(max(rehearsal.now_us, now_us + delay_us)))
         branches = Branches(rehearsal.world, probe.since_us, TimeUs(now_us + delay_us))
-    sentence = branches.describe() if miner is None else _expect(branches, miner)
+    caption = Caption(branches.describe()) if miner is None else _expect(branches, miner)
     if earlier and miner is None:
         reached = sum(len(camp.followers) for camp in branches.camps)
-        sentence = (
+        caption = Caption(
             f"After {delay_us / SECOND:g} s, {reached} of the {len(branches.heads)} nodes would have a new block."
         )
     figure = branches.build_figure(offered, miner, dashed_from_us=TimeUs(now_us) if earlier else None)
-    return replace(figure, sentence=sentence)
+    return replace(figure, sentence=caption.sentence, tags=caption.tags)
 
 
 def _rehearse(moment: Moment, planned: list[Planned]) -> Simulation:
@@ -113,16 +116,18 @@ def _rehearse(moment: Moment, planned: list[Planned]) -> Simulation:
     return kept[key]
 
 
-def _expect(branches: Branches, miner: int) -> str:
+def _expect(branches: Branches, miner: int) -> Caption:
     """Add the block that a miner would find, and say where it goes."""
     name = number_node(miner)
     if miner not in branches.heads:
-        return f"{name} is stopped, and would find no block."
+        return Caption(f"{name} is stopped, and would find no block.")
     camp = branches.expect(miner)
     if camp.blocks and camp.maker == miner:
-        return f"{name} would build on its own branch."
+        return Caption(f"{name} would build on its own branch.")
     if camp.blocks:
-        return f"{name} follows {branches.name(camp)}'s block, and would build on that one."
+        maker = branches.name(camp)
+        return Caption(f"{name} follows {maker}'s block, and would build on that one.", (f"builds-on={maker}",))
     if len(branches.camps) == 1:
-        return f"{name} would build on block {camp.parent.height}."
-    return f"{name} would not have the newest block yet, and would find a rival block {camp.parent.height + 1}."
+        return Caption(f"{name} would build on block {camp.parent.height}.")
+    height = camp.parent.height + 1
+    return Caption(f"{name} would not have the newest block yet, and would find a rival block {height}.")

@@ -26,6 +26,8 @@ from chain.simulation.fault_kinds import Collude, Lag
 from chain.units import MINUTE, SECOND, TimeUs
 
 EACH_NODE: Final = "NODE"
+ROLES: Final = {"leader": "leader", "late": "late", "liar": "liar"}
+"""The words beside a node, by their tags."""
 MAX_LISTED: Final = 4
 MAX_LINKS: Final = 300
 """Of more, only those between named nodes are drawn."""
@@ -37,6 +39,8 @@ class Subject(BaseSubject, frozen=True):
     Stopped nodes fade, a partition forms groups, and each node has the colour of the branch that it follows. Raft's
     leader, late nodes and those who collude are named. If the step's `do` begins with `heal`, the figure begins with
     the network as it will be at the first action with an input, at most a minute later.
+
+    Tags: a node may have `leader`, `late` or `liar`. The caption has `says` while it shows that sentence.
     """
 
     pick: str = ""
@@ -70,12 +74,17 @@ class Subject(BaseSubject, frozen=True):
         branches = Branches(probe.world, probe.since_us, probe.at_us)
         field = NodeInput(moment, self.pick, probe.read_nodes(self.among)) if self.pick else None
         picked = field.picked if field else []
-        notes = self._list_notes(probe, branches)
+        roles = _list_roles(probe, branches)
+        notes = self._list_notes(probe, roles)
         figure = branches.build_figure(field.keys if field else notes, None)
         hostile = {*probe.read_nodes(self.hostile), *_list_struck(probe, Collude)}
         nodes = [_mark(node, index in picked, index in hostile) for index, node in enumerate(figure.nodes)]
-        nodes = [replace(node, note=notes.get(index, "")) for index, node in enumerate(nodes)]
-        figure = replace(figure, nodes=tuple(nodes), sentence=fill_template(self.says, probe) or _describe(branches))
+        for index, note in notes.items():
+            nodes[index] = replace(nodes[index], note=note, tags=tuple(role for node, role in roles if node == index))
+        says = fill_template(self.says, probe)
+        figure = replace(
+            figure, nodes=tuple(nodes), sentence=says or _describe(branches), tags=("says",) if says else ()
+        )
         if len(figure.links) > MAX_LINKS:
             named = (link for link in figure.links if not (nodes[link.source].is_small or nodes[link.target].is_small))
             figure = replace(figure, links=tuple(named))
@@ -91,15 +100,13 @@ class Subject(BaseSubject, frozen=True):
             figure = replace(figure, ruler=ruler)
         return replace(figure, controls=tuple(controls), focus=focus)
 
-    def _list_notes(self, probe: Probe, branches: Branches) -> dict[int, str]:
+    def _list_notes(self, probe: Probe, roles: Sequence[tuple[int, str]]) -> dict[int, str]:
+        """Return the words beside each node that has any."""
         words = [(node, name) for name, nodes in self.names.items() for node in map(int, probe.read_nodes(nodes))]
         for node in range(probe.world.node_count) if self.each else ():
             template = self.each.replace(EACH_NODE, number_node(node))
             words.append((node, fill_template(template, probe)))
-        if isinstance(probe.world.consensus.rules, RaftRules) and probe.head.origin in branches.heads:
-            words.append((probe.head.origin, "leader"))
-        words += [(node, "late") for node in _list_struck(probe, Lag)]
-        words += [(node, "liar") for node in _list_struck(probe, Collude)]
+        words += [(node, ROLES[role]) for node, role in roles]
         notes: dict[int, str] = {}
         for node, word in words:
             notes[node] = f"{notes[node]} · {word}" if notes.get(node) and word else notes.get(node) or word
@@ -121,7 +128,7 @@ class Subject(BaseSubject, frozen=True):
             for link in figure.links
         )
         sentence = f"{choice}: {len(picked)} on one side of the cut, and {running - len(picked)} on the other."
-        return replace(figure, links=tuple(links), sentence=sentence)
+        return replace(figure, links=tuple(links), sentence=sentence, tags=())
 
 
 def _find_shown(moment: Moment) -> Probe:
@@ -150,6 +157,16 @@ def _find_focus(field: NodeInput | None, picks: Sequence[Pick]) -> str:
         return ""
     unpicked = [*takewhile(lambda pick: not pick.is_on, reversed(picks))]
     return unpicked[-1].id if unpicked else ""
+
+
+def _list_roles(probe: Probe, branches: Branches) -> list[tuple[int, str]]:
+    """Return the nodes that have a role, each with its tag."""
+    roles: list[tuple[int, str]] = []
+    if isinstance(probe.world.consensus.rules, RaftRules) and probe.head.origin in branches.heads:
+        roles.append((probe.head.origin, "leader"))
+    roles += [(node, "late") for node in _list_struck(probe, Lag)]
+    roles += [(node, "liar") for node in _list_struck(probe, Collude)]
+    return roles
 
 
 def _list_struck(probe: Probe, kind: type[Lag | Collude]) -> list[int]:

@@ -5,11 +5,15 @@ from msgspec.structs import replace
 from app.course.subjects.network import nodes
 from app.course.subjects.picking import NodeInput
 from app.course.subjects.subject import Moment
+from app.figures.model import Caption
 from app.figures.network import Link, NetworkFigure
 
 
 class Subject(nodes.Subject, frozen=True):
-    """The subject `nodes` with all its keys, for following paths: only open links are drawn, and no node moves."""
+    """The subject `nodes` with all its keys, for following paths: only open links are drawn, and no node moves.
+
+    Tags: those of `nodes`. After a refused answer that leaves `home` without blocks, the caption has `unreached`.
+    """
 
     home: str = ""
     """A node to which the picked ones would become linked. Until they are, nobody's branch is shown."""
@@ -27,16 +31,17 @@ class Subject(nodes.Subject, frozen=True):
         count = 1 + max((max(link.source, link.target) for link in figure.links), default=len(figure.nodes) - 1)
         shown = figure.nodes[:count]  # a class adds nodes that have no links
         placed = [replace(node, turn=index / count, is_small=False) for index, node in enumerate(shown)]
-        sentence = figure.sentence
+        caption = Caption(figure.sentence, figure.tags)
         name = str(moment.measure(self.struck)) if self.struck and moment.phase == "refused" else ""
         if name and name == self.home:
-            sentence = f"No miner's block reaches {self.home}, even with these peers."
+            caption = Caption(f"No miner's block reaches {self.home}, even with these peers.", ("unreached",))
         elif name:
             lost = moment.probe.read_node(name)
             placed[lost] = replace(placed[lost], state="faded")
             links = [link for link in links if lost not in (link.source, link.target)]
-            sentence = f"Without {name}, no miner's block reaches {self.home}."
+            caption = Caption(f"Without {name}, no miner's block reaches {self.home}.", ("unreached",))
         if self.home and (moment.is_open or moment.step.is_puzzle):  # a node can't see what strangers follow
             placed = [replace(node, camp=None) for node in placed]
             figure = replace(figure, trunk=(), branches=(), messages=())
-        return replace(figure, nodes=tuple(placed), links=tuple(links), is_ring=False, sentence=sentence)
+        figure = replace(figure, sentence=caption.sentence, tags=caption.tags)
+        return replace(figure, nodes=tuple(placed), links=tuple(links), is_ring=False)

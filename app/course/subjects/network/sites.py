@@ -43,6 +43,9 @@ class Subject(BaseSubject, frozen=True):
 
     The step is a puzzle with the inputs `design`, `servers` and perhaps `confirmations`, as the measurements of sites
     describe them. `servers` is a text.
+
+    Tags: after the commit, the caption has the disaster's `fault=`, and `failed` or `survived`. A server that it has
+    struck has `down` or `liar`.
     """
 
     sites: Annotated[tuple[str, ...], Meta(min_length=2, max_length=4)]
@@ -106,16 +109,17 @@ class Subject(BaseSubject, frozen=True):
             figure = _draw_end(sites.read_design(moment.probe, disaster.fault, struck, disaster.seconds))
         placed = {}
         for index, slot in enumerate(slots):
-            if index < struck and disaster.fault != "partition":
-                placed[slot] = _build_server(
-                    slot, *(("down", "faded") if disaster.fault == "stop" else ("liar", "broken"))
-                )
+            if index < struck and disaster.fault == "stop":
+                placed[slot] = replace(_build_server(slot, "down", "faded"), tags=("down",))
+            elif index < struck and disaster.fault == "collude":
+                placed[slot] = replace(_build_server(slot, "liar", "broken"), tags=("liar",))
             else:
                 placed[slot] = replace(_build_server(slot, "runs", "plain"), camp=figure.nodes[index].camp)
         largest = [*dict.fromkeys(site for site, _ in slots)][: disaster.sites]
         effects = dict.fromkeys(largest, _EFFECTS[disaster.fault])
         sentence = _describe(disaster, struck, len(slots), has_failed=failed is not None)
-        return replace(figure, sentence=sentence, nodes=(), sites=self._build_sites(counts, placed, effects))
+        tags = (f"fault={disaster.fault}", "failed" if failed else "survived")
+        return replace(figure, sentence=sentence, tags=tags, nodes=(), sites=self._build_sites(counts, placed, effects))
 
     def _build_sites(
         self, counts: Sequence[int], placed: dict[Slot, Node], effects: dict[int, str]

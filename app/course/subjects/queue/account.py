@@ -41,6 +41,8 @@ class Subject(BaseSubject, frozen=True):
     """An account's newest payments in the ledger, and those that wait at n00. The step's `pay` or `replay` adds one.
 
     What the nodes make of it is only shown once it is sent.
+
+    Tags: a payment that has to wait has `queued=` with the rule, such as `ledger/nonce` or `ledger/balance`.
     """
 
     account: str = LEARNER
@@ -68,7 +70,7 @@ class Subject(BaseSubject, frozen=True):
         longest = max(1, largest, int(drags[0].stops[-1]) * ledger.coin if drags else HEADROOM * largest)
 
         def build_row(judged: Judged, *, is_new: bool) -> Row:
-            signed, state, note, _ = judged
+            signed, state, note, rule = judged
             return Row(
                 id=self.amount or NEW if is_new else signed.id.hex(),
                 label=f"Nonce {signed.transaction.nonce}: {name_recipient(moment, signed)}",
@@ -76,6 +78,7 @@ class Subject(BaseSubject, frozen=True):
                 size=_get_amount(signed) / longest,
                 amount=format_amount(_get_amount(signed), ledger, 2),
                 note=note,
+                tags=(f"queued={rule}",) if rule else (),
             )
 
         inside = [build_row(judged, is_new=is_accepted and judged.signed == new) for judged in confirmed]

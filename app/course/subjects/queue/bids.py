@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from app.course.subjects.queue._auction import Auction, find_auction, format_steps, list_mined, name_recipient
 from app.course.subjects.queue._controls import build_drag, build_track, offer_slots
 from app.course.subjects.subject import BaseSubject, Moment
-from app.figures.model import Drag, Part, State
+from app.figures.model import Caption, Drag, Part, State
 from app.figures.queue import QueueFigure, Row
 from app.figures.ruler import Ruler
 from app.run.block_projection import iter_fillings
@@ -21,12 +21,25 @@ from chain.node.mempool import NodeMempool
 
 MAX_ROWS: Final = 6
 """In the block, and below it."""
+NOTES: Final = {
+    "new": "new",
+    "refused": "refused",
+    "held-up": "held up",
+    "stuck": "stuck",
+    "replaced": "replaced",
+    "pushed-out": "pushed out",
+}
+"""The words for what has become of a payment, by their tags."""
 
 
 class Subject(BaseSubject, frozen=True):
     """The waiting payments, sorted by their tips into the next block. The learner drags the tip of one more.
 
     That one is the last ``pay`` of the step's actions. It and its rivals are sent at 0s, and ``mine-block`` follows.
+
+    Tags: a payment may have `new`, `refused`, `held-up`, `stuck`, `replaced` or `pushed-out`, and each of the learner's
+    has `own-nonce=`. A caption that ranks the bid has its `offer=`, its `rank=` and the number of `bids=`; once the
+    block is mined, also `taken` or `left-out`.
     """
 
     tip: str
@@ -65,8 +78,10 @@ class Subject(BaseSubject, frozen=True):
         shown_outside = _keep_few(outside, auction.bid)
         slots, picks = offer_slots(moment, self.nonce, "Nonce", partial(_explain_nonce, moment, auction))
         ruler, scales = self._offer_earlier_tip(moment)
+        caption = outcome.describe()
         return QueueFigure(
-            sentence=outcome.describe(),
+            sentence=caption.sentence,
+            tags=caption.tags,
             controls=(*picks, drag, *scales),
             focus=drag.id,
             box=Part("block", _add_hidden(title, len(inside) - len(shown_inside)), "holds" if mined else "pending"),
@@ -89,14 +104,18 @@ class Subject(BaseSubject, frozen=True):
     def _build_row(self, moment: Moment, outcome: "_Outcome", signed: SignedTransaction, longest: float) -> Row:
         keys = dict(zip((bid.id for bid in outcome.auction.bids[::-1]), (self.tip, self.earlier_tip), strict=False))
         tip = get_tip(signed, outcome.auction.base_fee)
-        state, note = outcome.judge(signed)
+        state, status = outcome.judge(signed)
+        tags = [status] if status else []
+        if signed.sender == outcome.auction.bid.sender:
+            tags.append(f"own-nonce={signed.transaction.nonce}")
         return Row(
             id=keys.get(signed.id, f"{signed.sender.hex()}-{signed.transaction.nonce}"),
             label=self._name(moment, outcome.auction, signed),
             state=state,
             size=max(0, tip) / outcome.ledger.price_step / longest,
             amount=format_steps(tip, outcome.ledger),
-            note=note,
+            note=NOTES.get(status, ""),
+            tags=tuple(tags),
         )
 
     def _name(self, moment: Moment, auction: Auction, signed: SignedTransaction) -> str:
@@ -139,19 +158,19 @@ class _Outcome(NamedTuple):
         return list(taken), list(everyone.values())
 
     def judge(self, signed: SignedTransaction) -> tuple[State, str]:
-        """Return the state of a payment's row, and its note."""
+        """Return the state of a payment's row, and the key of its note, if any."""
         auction = self.auction
         if not self.is_shown:
             return ("yours", "new") if signed in auction.bids else ("plain", "")
         if signed.id in auction.refusals:
             return "broken", "refused"
         if signed in auction.bids:
-            return "yours", "held up" if self._is_held_up(signed) else ""
+            return "yours", "held-up" if self._is_held_up(signed) else ""
         if signed in self.taken:
             return "holds", ""
         if signed.sender == auction.bid.sender:
             return ("yours", "stuck") if signed in _list_held(auction.after) else ("faded", "replaced")
-        return ("broken", "pushed out") if signed in self.taken_before else ("plain", "")
+        return ("broken", "pushed-out") if signed in self.taken_before else ("plain", "")
 
     def _is_held_up(self, bid: SignedTransaction) -> bool:
         """Return whether an earlier nonce, which may be missing, keeps a bid out of the block."""
@@ -165,28 +184,33 @@ class _Outcome(NamedTuple):
         total = format_steps(sum(tips), self.ledger)
         return f"Your {len(tips)} new payments tip {total} in all." if tips[1:] else f"You offer a tip of {total}."
 
-    def describe(self) -> str:
-        """Return the figure's sentence."""
+    def describe(self) -> Caption:
+        """Return the figure's caption."""
         auction = self.auction
         tip = format_steps(get_tip(auction.bid, auction.base_fee), self.ledger)
         nonce = auction.bid.transaction.nonce
         if not self.is_shown:
-            return self._describe_offer()
+            return Caption(self._describe_offer())
         if auction.refusal:
-            return auction.refusal
+            return Caption(auction.refusal)
         if len(auction.bids) > 1:
             taken = sum(bid in self.taken for bid in auction.bids)
-            return f"{self._describe_offer()} The block {'took' if self.is_mined else 'would take'} {taken} of them."
+            verb = "took" if self.is_mined else "would take"
+            return Caption(f"{self._describe_offer()} The block {verb} {taken} of them.")
         if self._is_held_up(auction.bid):
-            return f"Nonce {nonce} has to wait for nonce {nonce - 1}, whatever it tips."
+            return Caption(f"Nonce {nonce} has to wait for nonce {nonce - 1}, whatever it tips.")
         held = _list_held(auction.after)
         if auction.bid not in auction.after.pending:
-            return "The mempool has no room for this payment, or your coins don't cover it."
-        rank = f"number {held.index(auction.bid) + 1} of {len(held)}"
+            return Caption("The mempool has no room for this payment, or your coins don't cover it.")
+        position = held.index(auction.bid) + 1
+        rank = f"number {position} of {len(held)}"
+        tags = (f"offer={tip}", f"rank={position}", f"bids={len(held)}")
         is_taken = auction.bid in self.taken
         if self.is_mined:
-            return f"With a tip of {tip}, you were {rank}. The block {'took you' if is_taken else 'left you out'}."
-        return f"With a tip of {tip}, you are {rank}. You would {'get into the block' if is_taken else 'have to wait'}."
+            result, tag = ("took you", "taken") if is_taken else ("left you out", "left-out")
+            return Caption(f"With a tip of {tip}, you were {rank}. The block {result}.", (*tags, tag))
+        prospect = "get into the block" if is_taken else "have to wait"
+        return Caption(f"With a tip of {tip}, you are {rank}. You would {prospect}.", tags)
 
 
 def _fill(auction: Auction, mempool: NodeMempool, ledger: LedgerParameters) -> tuple[SignedTransaction, ...]:

@@ -29,6 +29,16 @@ BOT: Final = "The bot"
 WATCHER: Final = Row(id="watcher", label="A bot", state="pending", size=0, amount="", note="reads every call here")
 
 
+class _Argument(NamedTuple):
+    """The first argument of a call."""
+
+    text: str
+    is_quoted: bool
+
+    def __str__(self) -> str:
+        return f"“{self.text}”" if self.is_quoted else self.text
+
+
 class _Call(NamedTuple):
     signed: SignedTransaction
     height: int = 0
@@ -46,6 +56,9 @@ class Subject(BaseSubject, frozen=True):
     """The step's calls of a contract, with their tips and first arguments: planned, in the mempool, then in blocks.
 
     The plan shows the calls in the step's `do` up to the learner's last one. Blocks come from its `mine-block`.
+
+    Tags: a call has its `function=`, its first `argument=`, and its tip as `offer=`. It may have `by-bot` and, in a
+    block, `succeeded` or `reverted`.
     """
 
     contract: str
@@ -119,14 +132,16 @@ class _Scene(NamedTuple):
             raise InvalidInput("do", "; ".join(self.moment.step.do), "actions in which the learner calls the contract")
         return calls
 
-    def read(self, call: _Call) -> tuple[str, str]:
+    def read(self, call: _Call) -> tuple[str, _Argument]:
         """Return the name of a call's function, and its first argument as anyone can read it."""
         data = getattr(call.signed.transaction.action, "data", b"")
         function = self.abi.find_function(data)
         if function is None:
-            return "pay", ""
+            return "pay", _Argument("", is_quoted=False)
         first = next(iter(function.decode_call(data)), "")
-        return function.name, f"{first.hex()[:SHOWN_DIGITS]}…" if isinstance(first, bytes) else f"“{first}”"
+        if isinstance(first, bytes):
+            return function.name, _Argument(f"{first.hex()[:SHOWN_DIGITS]}…", is_quoted=False)
+        return function.name, _Argument(str(first), is_quoted=True)
 
     def build_row(self, call: _Call, row_id: str, longest: float) -> Row:
         """Return a call's row. It keeps its id on the way from the plan into a block."""
@@ -134,12 +149,19 @@ class _Scene(NamedTuple):
         function, argument = self.read(call)
         states: dict[str, State] = {YOU: "yours", BOT: "broken"}
         verdict = {None: "", True: "succeeded", False: "reverted"}[call.is_success]
+        tip = format_steps(call.tip, self.moment.world.setup.ledger)
+        tags = [f"function={function}", f"argument={argument.text}", f"offer={tip}"]
+        if name == BOT:
+            tags.append("by-bot")
+        if call.is_success is not None:
+            tags.append("succeeded" if call.is_success else "reverted")
         return Row(
             id=row_id or f"{name}-{function}-{argument}",
             label=f"{name}: {function} {argument}".strip(),
             state=states.get(name, "plain"),
             size=min(1, call.tip / longest),
-            amount=format_steps(call.tip, self.moment.world.setup.ledger),
+            amount=tip,
+            tags=tuple(tags),
             note=", ".join(filter(None, (f"block {call.height}" if call.height else "", verdict))),
         )
 

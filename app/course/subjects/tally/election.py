@@ -23,6 +23,9 @@ class Subject(BaseSubject, frozen=True):
     """The candidates of delegated proof of stake, ranked by their stake. The learner picks some to back.
 
     Until the commit, it shows who would be elected; afterwards, who holds a seat.
+
+    Tags: the caption has the number of `seats=`, and the cartel's as `held=`; for a pick that isn't committed, as
+    `foreseen=`.
     """
 
     pick: str
@@ -58,9 +61,11 @@ class Subject(BaseSubject, frozen=True):
             for name in offered
         )
         picks = build_picks(moment, self.pick, {name: f"Back {name}, {stakes[name]} coins" for name in offered})
-        verb = "would hold" if moment.is_open and picked else "holds"
+        is_foreseen = moment.is_open and bool(picked)
+        verb = "would hold" if is_foreseen else "holds"
         return TallyFigure(
             sentence=f"The cartel {verb} {held} of {plural(len(seated), 'seat')}. Each seat makes one block a round.",
+            tags=(f"{'foreseen' if is_foreseen else 'held'}={held}", f"seats={len(seated)}"),
             controls=tuple(picks),
             focus=find_focus(moment, self.pick, picks),
             columns=(Column("ranking", "Candidates, by stake", verdict, f"cartel: {held} seats", tuple(segments)),),

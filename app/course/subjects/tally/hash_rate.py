@@ -43,6 +43,8 @@ class Subject(BaseSubject, frozen=True):
 
     A second column fills with the blocks that they then make. The action ``spread {rate} TH/s over {names} of n04-n11``
     lets the learner grow a share, or split it.
+
+    Tags: the gauge of the cost has `spent=` and `limit=`.
     """
 
     yours: str = ""
@@ -123,7 +125,8 @@ class Subject(BaseSubject, frozen=True):
             raise InvalidInput("cost", self.cost, "an expression that gives a number from 0 up")
         state: State = "broken" if cost > self.budget else "yours"
         text = f"{format_value(cost)} of {self.budget:g}"
-        yield Gauge("cost", self.cost_label, state, min(1, cost / self.budget), text)
+        tags = (f"spent={format_value(cost)}", f"limit={self.budget:g}")
+        yield Gauge("cost", self.cost_label, state, min(1, cost / self.budget), text, tags=tags)
 
     def _describe(self, moment: Moment, side: _Side, rates: Rates, made: Counter[int]) -> str:
         share = f"{_format_share(side, rates)} of the hash rate"

@@ -44,6 +44,9 @@ class Subject(BaseSubject, frozen=True):
 
     The learner picks a disaster for a given plan. Or they place the keys, and then meet the worst raid and fire: that
     needs an input with the name of each location, and one called `threshold`, from 1.
+
+    Tags: after a disaster, the column `thief` is `broken` if the coins can be stolen, and `owner` if they can't be
+    spent. Otherwise they are `holds`. Each has its number of `keys=`.
     """
 
     locations: Annotated[tuple[str, ...], Meta(min_length=2, max_length=3)]
@@ -159,7 +162,7 @@ def _build_column(plan: _Plan, column_id: str, label: str, keys: Sequence[str], 
         else Segment(key, "key", "yours", 1 / plan.total, "")
         for key in keys
     )
-    return Column(column_id, label, verdict, plural(len(keys), "key"), tuple(segments))
+    return Column(column_id, label, verdict, plural(len(keys), "key"), tuple(segments), tags=(f"keys={len(keys)}",))
 
 
 def _strike(moment: Moment, plan: _Plan, raided: str, burnt: str) -> tuple[list[Column], str]:

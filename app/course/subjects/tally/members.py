@@ -22,6 +22,8 @@ class Subject(Roster, frozen=True):
     """Nodes or named members with their weights, stacked against a line. The learner picks some, or drags a number.
 
     The weights follow the run, and nodes that are off are faded.
+
+    Tags: the columns are `column-0` and `column-1`, and each has its `sum=`.
     """
 
     def build(self, moment: Moment) -> TallyFigure:
@@ -77,7 +79,9 @@ class Subject(Roster, frozen=True):
         amount = add_weights(counted)
         verdict, state = self._judge(moment, stack, amount, needed)
         note = f"{_format(amount)}: {verdict}" if verdict else _count(amount, unit)
-        return Column(f"column-{index}", moment.fill(stack.label), state, note, segments)
+        return Column(
+            f"column-{index}", moment.fill(stack.label), state, note, segments, tags=(f"sum={_format(amount)}",)
+        )
 
     def _judge(self, moment: Moment, stack: Stack, amount: float, needed: float) -> tuple[str, State]:
         passes = amount > needed if self.line in _FRACTIONS else amount >= needed

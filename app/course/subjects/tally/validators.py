@@ -39,6 +39,9 @@ class Subject(BaseSubject, frozen=True):
     """The learner picks Tendermint validators who lie or, with a budget, bribes them at one coin per vote.
 
     The step's action is ``collude``. After it, two columns fill with the votes that are cast on each side.
+
+    Tags: each column has `group` and its `votes=`. It is `holds` once its block is final, and `broken` if it is stuck.
+    The budget has `spent=` and `limit=`. In the end, the caption has the votes that `counted-twice=`.
     """
 
     pick: str
@@ -79,12 +82,15 @@ class Subject(BaseSubject, frozen=True):
                 )
                 for node in stack
             )
-            label, verdict, note = _describe_ballot(moment, side, ballot, sum(powers[node] for node in ballot.voters))
-            columns.append(Column(id=side, label=label, state=verdict, note=note, segments=tuple(segments), side=side))
+            votes = sum(powers[node] for node in ballot.voters)
+            label, verdict, note = _describe_ballot(moment, side, ballot, votes)
+            tags = ("group", f"votes={votes}")
+            columns.append(Column(side, label, verdict, note, segments=tuple(segments), side=side, tags=tags))
         names = [f"n{node:02d}" for node in bribed]
-        is_over = moment.phase in ("failed", "done")
+        is_over = moment.phase in ("failed", "done") and fault is not None
         return TallyFigure(
-            sentence=_describe_end(ballots, height, spent) if is_over and fault else self._describe(names, spent),
+            sentence=_describe_end(ballots, height, spent) if is_over else self._describe(names, spent),
+            tags=(f"counted-twice={spent}",) if is_over else (),
             controls=tuple(picks),
             focus=COMMIT if len(chosen) >= field.least else next((pick.id for pick in picks if not pick.is_on), ""),
             columns=tuple(columns),
@@ -94,7 +100,9 @@ class Subject(BaseSubject, frozen=True):
         )
 
     def _build_gauge(self, spent: int) -> Gauge:
-        return Gauge("budget", "Spent", "yours", min(1, spent / self.budget), f"{spent} of {self.budget} coins")
+        text = f"{spent} of {self.budget} coins"
+        tags = (f"spent={spent}", f"limit={self.budget}")
+        return Gauge("budget", "Spent", "yours", min(1, spent / self.budget), text, tags=tags)
 
     def _describe(self, names: Sequence[str], spent: int) -> str:
         if not names:

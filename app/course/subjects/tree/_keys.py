@@ -50,6 +50,12 @@ def link(nodes: Sequence[Node]) -> tuple[tuple[Node, ...], ...]:
 
 
 def format_balance(moment: Moment, address: Address) -> str:
-    """Return the coins at an address; empty if there are none."""
+    """Return the coins at an address, with their unit; empty if there are none."""
+    coins = format_coins(moment, address)
+    return f"{coins} coins" if coins else ""
+
+
+def format_coins(moment: Moment, address: Address) -> str:
+    """Return the number of coins at an address; empty if there are none."""
     balance = moment.world.ledger.state(moment.probe.head.hash).get_account(address).balance
-    return f"{format_amount(balance, moment.world.setup.ledger, 2)} coins" if balance else ""
+    return format_amount(balance, moment.world.setup.ledger, 2) if balance else ""

@@ -45,6 +45,8 @@ class Subject(BaseSubject, frozen=True):
     """A recovery phrase and a passphrase lead to many addresses. The picked account shows its coins.
 
     The step has an input `account`, whose choices stand for numbers. `restored_coins` measures the same.
+
+    Tags: with a smudge, `phrase` is `holds` or `broken` once a word is picked, as its checksum decides.
     """
 
     words: Annotated[str, Meta(max_length=130)]

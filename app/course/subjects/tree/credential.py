@@ -9,7 +9,7 @@ from app.base.formatting import join_names, plural
 from app.course.measurements.credentials import PRETENCE, alter, find_registration
 from app.course.subjects.picking import list_picked, toggle
 from app.course.subjects.subject import BaseSubject, Moment
-from app.figures.model import COMMIT, Pick, State
+from app.figures.model import COMMIT, Caption, Pick, State
 from app.figures.tree import Node, TreeFigure
 from app.run.actions.credentials import ADULT, ADULT_AGE, build_card
 from chain.contracts.selective_disclosure import Credential, compute_levels
@@ -23,6 +23,9 @@ class Subject(BaseSubject, frozen=True):
     """A card from the action `certify`: four salted claims, whose hashes climb to the root that the chain holds.
 
     The learner picks claims to uncover, or to alter. A verifier gets the uncovered ones, and the hashes marked ◆.
+
+    Tags: `header` is `broken` if the claims lead to another root. Otherwise, the caption has the numbers of `claims=`
+    and `hashes=` that the verifier gets, and the uncovered ones of `name=`, `age=`, `street=` and `over 18=`.
     """
 
     holder: str
@@ -64,8 +67,10 @@ class Subject(BaseSubject, frozen=True):
             for choice, name in field.meanings.items()
             if len(toggle(field, chosen, choice)) <= field.most
         ]
+        caption = _describe(card, shown, levels, is_refuted=is_checked and verdict == "broken")
         return TreeFigure(
-            sentence=_describe(card, shown, levels, is_refuted=is_checked and verdict == "broken"),
+            sentence=caption.sentence,
+            tags=caption.tags,
             controls=tuple(picks),
             focus=COMMIT if picked else picks[0].id,
             levels=tuple(tuple(level) for level in reversed(levels)),
@@ -115,12 +120,14 @@ def _build_levels(card: Credential, shown: Sequence[str], altered: Sequence[str]
     return [[build_node(level, index) for index in range(len(row))] for level, row in enumerate(hashes)]
 
 
-def _describe(card: Credential, shown: Sequence[str], levels: list[list[Node]], *, is_refuted: bool) -> str:
+def _describe(card: Credential, shown: Sequence[str], levels: list[list[Node]], *, is_refuted: bool) -> Caption:
     if not shown:
-        return "Each claim is hashed with a secret salt. The chain holds only the root."
+        return Caption("Each claim is hashed with a secret salt. The chain holds only the root.")
     if is_refuted:
-        return f"These claims lead to the root {abbreviate(card.root)}, which is not the one on the chain."
-    claims = [f"“{claim.name}: {claim.value}”" for claim in card.claims if claim.name in shown]
+        return Caption(f"These claims lead to the root {abbreviate(card.root)}, which is not the one on the chain.")
+    uncovered = [claim for claim in card.claims if claim.name in shown]
+    claims = [f"“{claim.name}: {claim.value}”" for claim in uncovered]
     hashes = sum(node.is_sibling for level in levels for node in level)
     parts = [*claims, plural(hashes, "hash", "hashes")] if hashes else claims
-    return f"The verifier gets {join_names(parts)}."
+    tags = (*(f"{claim.name}={claim.value}" for claim in uncovered), f"claims={len(claims)}", f"hashes={hashes}")
+    return Caption(f"The verifier gets {join_names(parts)}.", tags)

@@ -11,7 +11,7 @@ from app.course.lesson import StepInput
 from app.course.subjects.picking import toggle_with_room
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tree._merkle import read_tree
-from app.figures.model import COMMIT, Pick, State
+from app.figures.model import COMMIT, Caption, Pick, State
 from app.figures.tree import Node, TreeFigure
 from chain.errors import InvalidInput
 
@@ -20,6 +20,8 @@ class Subject(BaseSubject, frozen=True):
     """The sums of a Merkle sum tree, without its hashes. The learner picks customers to leave out.
 
     Once that is committed, those who check their entries notice. `listed_debts` and `complaints` judge the same list.
+
+    Tags: the caption has `noticed` if a customer's check fails, and otherwise `covered` or `uncovered`.
     """
 
     debts: str
@@ -52,8 +54,10 @@ class Subject(BaseSubject, frozen=True):
                 nodes.append(_add_up(replace(node, note=note), below, listed, left_out, alarmed))
             levels.append(tuple(nodes))
         controls = [self._offer(name, owed[name], left_out, field) for name in field.choices]
+        caption = self._describe(total, alarmed)
         return TreeFigure(
-            sentence=self._describe(total, alarmed),
+            sentence=caption.sentence,
+            tags=caption.tags,
             controls=tuple(controls),
             focus=COMMIT if len(left_out) == field.most else next(iter(field.choices), COMMIT),
             levels=tuple(reversed(levels)),
@@ -72,12 +76,14 @@ class Subject(BaseSubject, frozen=True):
             id=name, label=f"Leave out {name}, who is owed {amount} and {habit}", sets={self.pick: entry}, is_on=is_on
         )
 
-    def _describe(self, total: int, alarmed: list[str]) -> str:
+    def _describe(self, total: int, alarmed: list[str]) -> Caption:
         if alarmed:
-            return f"The check fails for {join_names(alarmed)}: the list has 0 instead of the true balance."
+            sentence = f"The check fails for {join_names(alarmed)}: the list has 0 instead of the true balance."
+            return Caption(sentence, ("noticed",))
         if total > self.reserves:
-            return f"The list adds up to {total}, which is {total - self.reserves} more than the reserves."
-        return f"The list adds up to {total}, and the reserves of {self.reserves} cover that."
+            sentence = f"The list adds up to {total}, which is {total - self.reserves} more than the reserves."
+            return Caption(sentence, ("uncovered",))
+        return Caption(f"The list adds up to {total}, and the reserves of {self.reserves} cover that.", ("covered",))
 
 
 def _add_up(node: Node, below: str, listed: dict[str, int], left_out: list[str], alarmed: list[str]) -> Node:

@@ -17,7 +17,11 @@ IN_VAIN: Final = "in_vain"
 
 
 class Subject(BaseSubject, frozen=True):
-    """The learner forges a payment, and computes the hashes above it again. The root then clashes with the header's."""
+    """The learner forges a payment, and computes the hashes above it again. The root then clashes with the header's.
+
+    Tags: a hash that has changed is `yours`, and the one above it `broken`. `header` is `holds` until the root has
+    changed too.
+    """
 
     block: str
     """The amounts of 2, 4 or 8 payments, which are named A, B, C and so on."""

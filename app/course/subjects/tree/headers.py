@@ -18,7 +18,10 @@ END_DIGITS: Final = 4
 
 
 class Subject(BaseSubject, frozen=True):
-    """Real headers of Bitcoin and of its test network. The learner hangs them below a trusted one, by their hashes."""
+    """Real headers of Bitcoin and of its test network. The learner hangs them below a trusted one, by their hashes.
+
+    Tags: a header that isn't linked to the trusted one is `broken`.
+    """
 
     trusted: str
     """A header, such as `main0`. `linked_headers` measures the same links."""

@@ -14,7 +14,10 @@ from app.figures.tree import ROOT, Node, Tray, TreeFigure
 
 
 class Subject(BaseSubject, frozen=True):
-    """The learner picks a hash from each level. The leaf's hash climbs with them, to the header's root or another."""
+    """The learner picks a hash from each level. The leaf's hash climbs with them, to the header's root or another.
+
+    Tags: once the proof reaches the root, `header` is `holds` or `broken`.
+    """
 
     block: str
     """The amounts of 2 to 8 payments, which are named A, B, C and so on. A hash without a partner moves up."""

@@ -70,6 +70,9 @@ class Subject(BaseSubject, frozen=True):
     """Rows of cards that set a contract's records beside facts that no chain can see. The learner picks cards.
 
     Records are measurements, such as `read`. Facts are the lesson's own texts and dice.
+
+    Tags: the cards are `card-0-0` and so on, by row and position. `change=` has the number of the change that applies,
+    from 1.
     """
 
     rows: Annotated[tuple[Row, ...], Meta(min_length=1, max_length=MAX_ROWS)]
@@ -104,7 +107,8 @@ class Subject(BaseSubject, frozen=True):
 
 def _build_node(moment: Moment, row: Row, card: Card, card_id: str) -> Node:
     is_picked = bool(card.choice) and card.choice == find_chosen(moment, row.pick)
-    change = next((change for change in card.changes if _measure(moment, change.when)), Change(""))
+    applying = ((number, change) for number, change in enumerate(card.changes, 1) if _measure(moment, change.when))
+    number, change = next(applying, (0, Change("")))
     node = Node(
         card_id,
         card.label,
@@ -112,6 +116,7 @@ def _build_node(moment: Moment, row: Row, card: Card, card_id: str) -> Node:
         value=_fill(moment, change.value or card.value),
         note=_fill(moment, change.note or card.note),
         via=row.via,
+        tags=(f"change={number}",) if number else (),
     )
     return replace(node, state=change.state) if change.state else node
 

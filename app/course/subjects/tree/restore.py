@@ -7,7 +7,7 @@ from msgspec import Meta
 from msgspec.structs import replace
 
 from app.course.subjects.subject import BaseSubject, Moment
-from app.course.subjects.tree._keys import derive_nodes, format_balance, link, list_unknown_nodes
+from app.course.subjects.tree._keys import derive_nodes, format_balance, format_coins, link, list_unknown_nodes
 from app.course.subjects.tree._smudge import read_smudge
 from app.figures.model import COMMIT
 from app.figures.tree import Node, TreeFigure
@@ -17,7 +17,10 @@ CHECKSUM: Final = Node("checksum", "Checksum", "pending", via="checked first")
 
 
 class Subject(BaseSubject, frozen=True):
-    """The last word of a recovery phrase is smudged. Each candidate shows its checksum and its coins."""
+    """The last word of a recovery phrase is smudged. Each candidate shows its checksum and its coins.
+
+    Tags: `checksum` is `pending`, `broken` or `holds`. If it fits, `address` has its `coins=`.
+    """
 
     words: Annotated[str, Meta(max_length=120)]
     """The first eleven words, such as `{first_words} {next_words}`."""
@@ -54,6 +57,7 @@ class Subject(BaseSubject, frozen=True):
             nodes = [replace(CHECKSUM, state="broken", note="fails"), *list_unknown_nodes()]
             return nodes, "With this word, the checksum fails. A wallet would refuse the phrase."
         coins = format_balance(moment, address)
-        address_node = replace(address_node, state="holds" if coins else "broken", note=coins or "no coins")
+        tags = (f"coins={format_coins(moment, address) or 0}",)
+        address_node = replace(address_node, state="holds" if coins else "broken", note=coins or "no coins", tags=tags)
         nodes = [replace(CHECKSUM, state="holds", note="fits"), *keys, address_node]
         return nodes, f"The checksum fits, and the ledger shows {coins or 'no coins'} at this address."

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from app.course.measurements.keys import find_private_key, make_signature, measure_signature_holds
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tree._cards import build_picks, build_text_field, chain_levels, find_chosen, list_cards
-from app.figures.model import COMMIT, Pick, State
+from app.figures.model import COMMIT, Caption, Pick, State
 from app.figures.tree import Node, TreeFigure
 from chain.crypto.signatures import get_public_key
 
@@ -21,6 +21,9 @@ class Subject(BaseSubject, frozen=True):
     """A message, a signature and the sender's public key give a verdict. `signature_holds` measures the same.
 
     In a step with actions, the verdict is left to the nodes.
+
+    Tags: `verdict` is `holds` or `broken`. The caption of an invalid signature has `not-by=` with the sender, or
+    `other-message`.
     """
 
     message: Annotated[str, Meta(max_length=32)]
@@ -46,16 +49,17 @@ class Subject(BaseSubject, frozen=True):
         sender = self._read_sender(moment)
         signature = moment.get_input(self.pick).meanings.get(find_chosen(moment, self.pick), "")
         verdict = VERDICT
-        sentence = "A signature is a number that is computed from a message and a private key."
+        caption = Caption("A signature is a number that is computed from a message and a private key.")
         is_valid = bool(signature and sender) and measure_signature_holds(moment.probe, message, signature, sender)
         if signature and sender:
-            verdict, sentence = self._judge(moment, message, signature, sender)
+            verdict, caption = self._judge(moment, message, signature, sender)
         signatures = build_picks(moment, self.pick)
         senders = build_picks(moment, self.sender) if self.sender in self.inputs else []
         focus = COMMIT if is_valid and moment.shows_outcome else _find_next(signatures, senders)
         levels = ([message_node], self._list_signatures(moment, message, sender), self._list_keys(moment), [verdict])
         return TreeFigure(
-            sentence=sentence,
+            sentence=caption.sentence,
+            tags=caption.tags,
             controls=(*typing, *signatures, *senders),
             focus=typing[0].id if typing and signature else focus,
             levels=chain_levels(levels),
@@ -84,19 +88,22 @@ class Subject(BaseSubject, frozen=True):
             for card, name in cards
         ]
 
-    def _judge(self, moment: Moment, message: str, signature: str, sender: str) -> tuple[Node, str]:
-        """Return the verdict, and a sentence about it."""
+    def _judge(self, moment: Moment, message: str, signature: str, sender: str) -> tuple[Node, Caption]:
+        """Return the verdict, and a caption about it."""
         made = make_signature(moment.world, message, signature, sender)
         if not (moment.step.is_puzzle and moment.shows_outcome):
-            return VERDICT, f"The private key that signs here belongs to the public key {_shorten(made.public_key)}"
+            public_key = _shorten(made.public_key)
+            return VERDICT, Caption(f"The private key that signs here belongs to the public key {public_key}")
         is_valid = measure_signature_holds(moment.probe, message, signature, sender)
         state: State = "holds" if is_valid else "broken"
         verdict = replace(VERDICT, state=state, value="valid" if is_valid else "invalid", note=f"in {sender}'s name")
         if is_valid:
-            return verdict, f"Valid: {sender}'s private key has signed exactly this message."
+            return verdict, Caption(f"Valid: {sender}'s private key has signed exactly this message.")
         if made.public_key != get_public_key(find_private_key(moment.world, sender, sender)):
-            return verdict, f"Invalid: this signature was not made with {sender}'s private key."
-        return verdict, f"Invalid: {sender}'s key made this signature, but for another message."
+            sentence = f"Invalid: this signature was not made with {sender}'s private key."
+            return verdict, Caption(sentence, (f"not-by={sender}",))
+        sentence = f"Invalid: {sender}'s key made this signature, but for another message."
+        return verdict, Caption(sentence, ("other-message",))
 
 
 def _shorten(data: bytes) -> str:

@@ -5,6 +5,8 @@ from functools import cached_property
 from operator import itemgetter
 from typing import Final, NamedTuple
 
+from msgspec.structs import replace
+
 from app.base.formatting import format_amount, join_names, plural
 from app.course.probe import Probe
 from app.course.subjects.subject import Moment
@@ -102,10 +104,8 @@ class Holdings:
     def _iter_tokens(self) -> Iterator[tuple[int, Listed]]:
         for payment in iter_token_payments(self.views, self.address, MAX_SEARCHED):
             part = f"log {payment.part}"
-            yield (
-                payment.time_us,
-                self._list(payment.view, part, payment.other, payment.tokens, is_sent=payment.is_outgoing),
-            )
+            row, party = self._list(payment.view, part, payment.other, payment.tokens, is_sent=payment.is_outgoing)
+            yield payment.time_us, Listed(replace(row, tags=(*row.tags, f"tokens={payment.tokens}")), party)
 
     def _list(self, view: TransactionView, part: str, other: Address | None, amount: str, *, is_sent: bool) -> Listed:
         state: State = "pending" if view.is_waiting else "plain"
@@ -114,7 +114,8 @@ class Holdings:
         sign = "" if amount.startswith("0 ") else sign
         party, is_named = self._name(other)
         part_id = f"entry {view.id.hex()[:16]} {part}"
-        row = Row(part_id, label, state, party, is_named=is_named, what=sign + amount, note=note)
+        tags = ("sent" if is_sent else "received",)
+        row = Row(part_id, label, state, party, is_named=is_named, what=sign + amount, note=note, tags=tags)
         return Listed(row, other)
 
     def _name(self, address: Address | None) -> tuple[str, bool]:

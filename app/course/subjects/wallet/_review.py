@@ -50,7 +50,7 @@ def build_review(holdings: Holdings, actions: Sequence[Action], known: Mapping[s
     return Review(
         effects=tuple(effects),
         balance=_describe_balance(holdings, cost),
-        warnings=tuple(Caution(warning.text, warning.is_serious) for warning in dict.fromkeys(warnings)),
+        warnings=tuple(map(_build_caution, dict.fromkeys(warnings))),
         addresses=_list_lookalikes(warnings) or _list_addresses(holdings, actions[0], known),
     )
 
@@ -61,6 +61,10 @@ def describe_signing(action: Action) -> str:
         return "An approval moves no tokens. It sets how many somebody else may take."
     is_call = isinstance(action, Call) and find_party(action) == action.contract
     return "Your wallet has tried this call on a copy of the chain." if is_call else IRREVERSIBLE
+
+
+def _build_caution(warning: SigningWarning) -> Caution:
+    return Caution(warning.text, warning.is_serious, tags=("look-alike",) if warning.lookalikes else ())
 
 
 def _describe_balance(holdings: Holdings, cost: int) -> str:

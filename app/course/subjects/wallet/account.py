@@ -52,6 +52,9 @@ class Subject(BaseSubject, frozen=True):
 
     A choice is offered on the row whose address it pays or whose approval it changes, and otherwise as a reply. The
     sheet reviews the step's first plain `pay` or `call`, and those at the same time.
+
+    Tags: an entry of the history has `sent` or `received`, and one in a token has `tokens=`, such as `tokens=0 GOLD`.
+    The sheet's warning about a similar address has `look-alike`.
     """
 
     account: str = LEARNER
