@@ -6,7 +6,7 @@ from functools import partial
 from itertools import islice
 from operator import call
 from time import process_time
-from typing import Any
+from typing import Any, Final
 
 import click
 
@@ -16,10 +16,13 @@ from app.cli.waiting import show_preparing
 from app.course.checking import SeedResult, check_seed, measure_coverage
 from app.course.claims import ClaimVerdict, Examination, judge_claims, list_seeds
 from app.course.editions import get_edition
+from app.course.evidence import reads_wording
 from app.course.lesson import Lesson, LessonClaim, Setback, choose_rules
-from app.course.solving import FaultyLesson, SetbackId, Survey, Trial, survey_step, try_lesson
+from app.course.solving import FaultyLesson, MetSetback, SetbackId, Survey, Trial, survey_step, try_lesson
 from app.views.lab.batches import iter_results
 from chain.rules_version import RULES_VERSION
+
+REWORDED: Final = "The words that figure_has or caption look for may have changed. Use tagged, which doesn't read them."
 
 
 def check(lesson: Lesson, seed_count: int, *, lists_outcomes: bool) -> None:
@@ -35,17 +38,23 @@ def check(lesson: Lesson, seed_count: int, *, lists_outcomes: bool) -> None:
     except FaultyLesson as fault:
         raise click.ClickException(f"{lesson.name}: {fault}") from None
     verdicts = judge_claims(lesson, [own.find_refutations(), *(result.refutations for result in results)])
-    empty = [claim.says for claim in own.find_empty_claims()]
+    empty = own.find_empty_claims()
     problems = [result.problem for result in results if result.problem]
     _print_claims(own.lesson, verdicts, empty)
     for problem in problems:
         print_text(f"FAULT  {problem}")
     on_figures = (outcome.met for survey in surveys for outcome in survey.outcomes)
-    _print_coverage(own.lesson, trial.met.union(*on_figures, *(result.met for result in results)))
+    met = trial.met.union(*on_figures, *(result.met for result in results))
+    doubts = _print_doubts(met)
+    _print_coverage(own.lesson, {setback.id for setback in met})
 
-    if false := sum(not verdict.is_true for verdict in verdicts):
+    doubts += sum(not (verdict.is_true or verdict.is_refuted) for verdict in verdicts)
+    doubts += sum(reads_wording(claim.holds) for claim in empty)
+    if doubts:
+        note(f"Warning: {plural(doubts, 'claim')} could not be confirmed. {REWORDED}")
+    if false := sum(verdict.is_refuted for verdict in verdicts):
         raise click.ClickException(f"{lesson.name}: the simulation refutes {plural(false, 'claim')}.")
-    for weakness in _list_weaknesses(len(problems), len(empty)):
+    for weakness in _list_weaknesses(len(problems), sum(not reads_wording(claim.holds) for claim in empty)):
         if get_edition(version).is_checked_strictly:
             raise click.ClickException(f"{lesson.name}: {weakness}.")
         note(f"Under the present rules it would be faulty: {weakness}.")
@@ -100,17 +109,32 @@ def _print_survey(survey: Survey, *, lists_outcomes: bool) -> None:
         print_text(f"  {'✓' if outcome.is_right else '✗'} {entries}  {outcome.says}")
 
 
-def _print_claims(lesson: Lesson, verdicts: list[ClaimVerdict], empty: list[str]) -> None:
+def _print_claims(lesson: Lesson, verdicts: list[ClaimVerdict], empty: list[LessonClaim]) -> None:
     for verdict in verdicts:
         given = ", as a given" if verdict.claim.given and verdict.is_true else ""
-        print_text(f"{'true ' if verdict.is_true else 'FALSE'}  “{verdict.claim.says}” {verdict.describe()}{given}")
-    for says in empty:
-        print_text(f"EMPTY  “{says}” also holds when nothing is done")
+        print_text(f"{_name_verdict(verdict)}  “{verdict.claim.says}” {verdict.describe()}{given}")
+    for claim in empty:
+        heading = "WORDS" if reads_wording(claim.holds) else "EMPTY"
+        print_text(f"{heading}  “{claim.says}” also holds when nothing is done")
     statements: list[LessonClaim | Setback] = [*lesson.claim]
     statements += (setback for step in lesson.step for setback in step.setback)
     for statement in statements:
         if statement.source:
             print_text(f"cited  “{statement.says}” {statement.source}")
+
+
+def _name_verdict(verdict: ClaimVerdict) -> str:
+    if verdict.is_true:
+        return "true "
+    return "FALSE" if verdict.is_refuted else "WORDS"
+
+
+def _print_doubts(met: set[MetSetback]) -> int:
+    """Print the setbacks whose claims miss the words of a figure, each once, and return their number."""
+    doubts = {setback.id: setback.doubt for setback in sorted(met) if setback.doubt}
+    for (step, number), doubt in doubts.items():
+        print_text(f"WORDS  the claim of setback {number} of step {step} is false {doubt}")
+    return len(doubts)
 
 
 def _print_coverage(lesson: Lesson, met: set[SetbackId]) -> None:

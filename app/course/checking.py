@@ -6,7 +6,7 @@ from typing import NamedTuple
 from app.base.formatting import plural
 from app.course.claims import Examination, Refutation
 from app.course.lesson import Lesson, Setback
-from app.course.solving import FaultyLesson, SetbackId, try_lesson
+from app.course.solving import FaultyLesson, MetSetback, SetbackId, try_lesson
 
 
 class SeedResult(NamedTuple):
@@ -14,7 +14,7 @@ class SeedResult(NamedTuple):
 
     problem: str
     """What is wrong with the solution or a wrong solution; empty if nothing is."""
-    met: set[SetbackId]
+    met: set[MetSetback]
     refutations: list[Refutation]
 
 
@@ -29,7 +29,7 @@ def check_seed(lesson: Lesson, seed: int) -> SeedResult:
     """Play the solution and the wrong solutions to their ends, and test the claims. Raises ChainroomError."""
     examination = Examination(lesson, seed)
     problem = ""
-    met: set[SetbackId] = set()
+    met: set[MetSetback] = set()
     try:
         met = try_lesson(examination.get_stages()).met
     except FaultyLesson as fault:
@@ -38,7 +38,10 @@ def check_seed(lesson: Lesson, seed: int) -> SeedResult:
 
 
 def measure_coverage(lesson: Lesson, met: Set[SetbackId] | None) -> Coverage:
-    """``met`` has the setbacks that were shown while it was played; with None, they only need to have a claim."""
+    """Return which right answers and setbacks have a claim or a source.
+
+    ``met`` has the setbacks that were shown while the lesson was played. With None, they only need to have a claim.
+    """
     quoted = {claim.says for claim in lesson.claim}
     answers = [question.right_answer for question in (lesson.question, lesson.review) if question]
     open_answers = [f"the right answer “{answer}” has no claim" for answer in answers if answer not in quoted]

@@ -14,8 +14,8 @@ from msgspec.structs import replace
 from app.base.formatting import plural
 from app.course.conditions import evaluate
 from app.course.driver import LessonRun
-from app.course.evidence import describe_evidence, is_about_figure, probe_figures
 from app.course.lesson import Lesson, LessonClaim, Values, choose_rules, roll_lesson
+from app.course.evidence import describe_evidence, is_about_figure, may_be_reworded, probe_figures
 from app.course.probe import Probe
 from app.course.runs import perform
 from app.course.solving import Stages, play_entries
@@ -37,9 +37,11 @@ class Refutation(NamedTuple):
     """A run in which a claim is false."""
 
     position: int
-    """Of the claim among those of the lesson."""
+    """The claim's index among those of the lesson."""
     seed: int
     evidence: str
+    is_by_wording: bool = False
+    """Whether the claim is false only in what it says about a figure's words."""
 
 
 class ClaimVerdict(NamedTuple):
@@ -51,11 +53,20 @@ class ClaimVerdict(NamedTuple):
 
     @property
     def is_true(self) -> bool:
-        """Whether it holds on as many seeds as it claims. A fraction of a seed is not required."""
-        return self.seeds - len(self.refutations) >= max(1, self.seeds * self.claim.percent // 100)
+        """Whether the claim holds on as many seeds as it says."""
+        return self._allows(len(self.refutations))
+
+    @property
+    def is_refuted(self) -> bool:
+        """Whether the claim is false whatever the words of figures are."""
+        return not self._allows(sum(not refutation.is_by_wording for refutation in self.refutations))
+
+    def _allows(self, failures: int) -> bool:
+        """Return whether the claim may fail on so many seeds. A fraction of a seed is not required."""
+        return self.seeds - failures >= max(1, self.seeds * self.claim.percent // 100)
 
     def describe(self) -> str:
-        """Return on how many seeds it holds, and the first one on which it doesn't."""
+        """Return on how many seeds the claim holds, and the first one on which it doesn't."""
         text = f"holds on {self.seeds - len(self.refutations)} of {plural(self.seeds, 'seed')}"
         if self.is_true:
             return text
@@ -102,7 +113,7 @@ class Examination:
     """The claims of a lesson on one seed. Its methods raise ChainroomError."""
 
     def __init__(self, lesson: Lesson, seed: int, report: Report = ignore_progress) -> None:
-        """``report`` is told how far the run before the first step is."""
+        """Prepare the lesson's run. ``report`` is told how far the run before the first step is."""
         self.seed = seed
         self._written = lesson
         self._stages: dict[tuple[str, ...], Stages] = {(): Stages(lesson, seed, report)}
@@ -174,10 +185,16 @@ class Examination:
                 yield refutation
 
     def _judge(self, test: _Test, probe: Probe, *, is_control: bool) -> Iterator[Refutation]:
+        """Yield the refutation of a claim if it is false at a moment."""
         holds = test.claim.holds
         try:
-            if not evaluate(holds, probe):
-                yield Refutation(test.position, self.seed, "" if is_control else describe_evidence(holds, probe))
+            if evaluate(holds, probe):
+                return
+            if is_control:
+                yield Refutation(test.position, self.seed, "")
+            else:
+                evidence = describe_evidence(holds, probe)
+                yield Refutation(test.position, self.seed, evidence, may_be_reworded(holds, probe))
         except (InvalidInput, CommandRefused):
             if not is_control:
                 raise
@@ -202,7 +219,7 @@ def _prepare(position: int, claim: LessonClaim, run: LessonRun) -> _Test:
 
 
 def _build_control(test: _Test) -> _Test:
-    """Leave out the claim's own actions; or else its last solved step; or else its settings."""
+    """Return a test without the claim's own actions; or else without its last solved step; or else its settings."""
     settings, solved, _ = test.setup
     if test.claim.values or test.claim.do:
         setup = _Setup(settings, solved)
@@ -212,7 +229,10 @@ def _build_control(test: _Test) -> _Test:
 
 
 def _probe_claim(run: LessonRun, claim: LessonClaim) -> Probe:
-    """Return the end of the last solved step; or the next one with the claim's values, played if the claim waits."""
+    """Return the figures that a claim is about: those at the end of the last solved step.
+
+    A claim with values is about the next step instead, which is played if the claim waits.
+    """
     if run.progress.reached and not claim.values:
         run.seen -= 1
         return probe_figures(run)

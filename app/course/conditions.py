@@ -107,6 +107,16 @@ def list_terms(text: str) -> list[str]:
     return list(dict.fromkeys(terms))
 
 
+def list_requirements(text: str) -> list[str]:
+    """Return the conditions that ``and`` joins into one, or else the condition itself."""
+    source = text.strip()
+    match ast.parse(source, mode="eval").body:
+        case ast.BoolOp(ast.And(), operands):
+            joined = (f"({ast.get_source_segment(source, operand)})" for operand in operands)
+            return [requirement for operand in joined for requirement in list_requirements(operand)]
+    return [source]
+
+
 def list_names(text: str) -> set[str]:
     """Return the measurements and functions that a condition uses."""
     return {node.id for node in ast.walk(ast.parse(text.strip(), mode="eval")) if isinstance(node, ast.Name)}

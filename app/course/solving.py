@@ -6,7 +6,7 @@ from typing import Final, NamedTuple
 
 from app.course.conditions import evaluate, fill_template
 from app.course.driver import LessonRun
-from app.course.evidence import describe_evidence, is_about_figure, probe_figures
+from app.course.evidence import describe_evidence, is_about_figure, may_be_reworded, probe_figures
 from app.course.exploring import NoRoute, explore, find_route
 from app.course.gestures import build_moment, commit, list_figures
 from app.course.lesson import Lesson, Values, Wrong
@@ -37,13 +37,21 @@ SetbackId = tuple[int, int]
 """The numbers of a step and of one of its setbacks, from 1."""
 
 
+class MetSetback(NamedTuple):
+    """A setback that a learner would be told, and whose claim has been tested."""
+
+    id: SetbackId
+    doubt: str = ""
+    """The evidence against its claim, if that is false only in what it says about a figure's words."""
+
+
 class Trial(NamedTuple):
     """What a lesson's solutions have led to."""
 
     reached: list[Mark]
     setbacks: list[tuple[Wrong, str]]
     """What the learner is told after each wrong solution; empty if nothing happens."""
-    met: set[SetbackId]
+    met: set[MetSetback]
 
 
 class Outcome(NamedTuple):
@@ -54,7 +62,7 @@ class Outcome(NamedTuple):
     says: str
     captions: list[str]
     """The sentences of the figures, before the commit and at the end."""
-    met: set[SetbackId]
+    met: set[MetSetback]
 
 
 class Survey(NamedTuple):
@@ -143,7 +151,7 @@ def try_lesson(stages: Stages) -> Trial:
     if all(step.button for step in lesson.step) and graded.reached != progress.reached:
         raise FaultyLesson("grading and playing its solution disagree, so a goal depends on later events")
     setbacks = []
-    met: set[SetbackId] = set()
+    met: set[MetSetback] = set()
     for wrong in (Wrong("do nothing"), *solved.lesson.wrong):
         try:
             if wrong.step:
@@ -160,7 +168,7 @@ def try_lesson(stages: Stages) -> Trial:
     return Trial(progress.reached, setbacks[1:], met)
 
 
-def _test_setback(run: LessonRun) -> set[SetbackId]:
+def _test_setback(run: LessonRun) -> set[MetSetback]:
     """Return the setback that the learner is told, if it is one of the lesson's. Raises FaultyLesson if it is false."""
     progress = run.progress
     shown = progress.setback or progress.objection
@@ -171,9 +179,10 @@ def _test_setback(run: LessonRun) -> set[SetbackId]:
         if evaluate(setback.holds, probe) and fill_template(setback.says, probe) == shown:
             claim = setback.claim or "True"
             probe = probe_figures(run) if is_about_figure(claim) else probe
-            if not evaluate(claim, probe):
-                raise FaultyLesson(f"ends in “{shown}”, whose claim is false {describe_evidence(claim, probe)}")
-            return {(progress.number, number)}
+            doubt = "" if evaluate(claim, probe) else describe_evidence(claim, probe)
+            if doubt and not may_be_reworded(claim, probe):
+                raise FaultyLesson(f"ends in “{shown}”, whose claim is false {doubt}")
+            return {MetSetback((progress.number, number), doubt)}
     return set()
 
 
@@ -226,7 +235,7 @@ def iter_surveys(lesson: Lesson, limit: int = MAX_PLAYED, seed: int | None = Non
 
 
 def survey_step(lesson: Lesson, number: int) -> Survey:
-    """Do the same for one step, which the solution must reach."""
+    """Play what can be entered on the figure of one step, which the solution must reach."""
     solved = next(run for run in iter_solution(lesson) if run.progress.number == number)
     return _survey_step(lesson, solved, MAX_PLAYED)
 

@@ -1,10 +1,12 @@
 """The standard that every lesson on figures meets, for each value that its controls allow."""
 
 import os
+import re
 import runpy
 from collections import Counter
 from functools import cache
 from pathlib import Path
+from typing import get_args
 
 import pytest
 from click.testing import CliRunner
@@ -15,14 +17,18 @@ from app.course.lesson import fill_lesson
 from app.course.points import compute_percent, count_miss
 from app.course.solving import MAX_PLAYED, iter_surveys, solve
 from app.course.wording import Reader
+from app.figures.model import State
+from tests.app.figures.rewording import reword_figures
 
 LESSONS = {lesson.name: lesson for lesson in iter_lessons() if any(step.figure for step in lesson.step)}
+GALLERY = Path(__file__).parents[3] / "docs/figures.md"
 LIMIT = MAX_PLAYED if os.environ.get("CHAINROOM_FULL") else 6
 GUESSER_PERCENT = 40 if LIMIT == MAX_PLAYED else 50
 """The most that guessing may earn on average. A small sample can overrate the share of right values."""
 ABOVE_LETTERS = 150
 OUTCOME_LETTERS = 160
 CAPTION_LETTERS = 110
+OWN_CLAIM = "tagged('flipped') > tagged('flipped=0')"
 OWN_LESSON = """
 title = "Four"
 idea = "An edit changes the hash."
@@ -46,6 +52,12 @@ key = "n"
 label = "Number"
 max = 9
 """
+
+
+def check(folder, text):
+    path = folder / "mine.toml"
+    path.write_text(text, encoding="utf-8")
+    return CliRunner().invoke(cli, ["lesson", "check", str(path), "--seeds", "1"])
 
 
 @cache
@@ -103,7 +115,7 @@ def test_guessing_earns_clearly_less_than_knowing(lesson):
 def test_the_gallery_is_up_to_date():
     root = Path(__file__).parents[3]
     page = runpy.run_path(str(root / "tools" / "make_figures.py"))["build_page"]()
-    assert (root / "docs/figures.md").read_text(encoding="utf-8") == page, "run tools/make_figures.py"
+    assert GALLERY.read_text(encoding="utf-8") == page, "run tools/make_figures.py"
 
 
 @pytest.mark.parametrize(
@@ -118,7 +130,50 @@ def test_the_gallery_is_up_to_date():
     ],
 )
 def test_lesson_check_holds_a_teachers_lesson_to_its_figure(old, new, complaint, tmp_path):
-    path = tmp_path / "mine.toml"
-    path.write_text(OWN_LESSON.replace(old, new), encoding="utf-8")
-    checked = CliRunner().invoke(cli, ["lesson", "check", str(path), "--seeds", "1"])
+    checked = check(tmp_path, OWN_LESSON.replace(old, new))
     assert (checked.exit_code == 0, complaint in checked.output) == (old == new, True), checked.output
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "line"),
+    [
+        (OWN_CLAIM, "figure_has('flips') == 1 and number('n') == 4", "WORDS  “An edit changes the hash.” holds on 0"),
+        (OWN_CLAIM, "caption != 'The two texts are the same, and so are their hashes.'", "also holds when nothing"),
+        (
+            'not four."',
+            """not four.", claim = "figure_has('Before') == 1" """,
+            "WORDS  the claim of setback 1 of step 1",
+        ),
+    ],
+)
+def test_lesson_check_only_warns_once_the_words_of_a_figure_have_changed(old, new, line, tmp_path, monkeypatch):
+    text = OWN_LESSON.replace(old, new)
+    before = check(tmp_path, text)
+    assert (before.exit_code, "WORDS" in before.stdout, "Warning" in before.stderr) == (0, False, False), before.output
+    reword_figures(monkeypatch)
+    after = check(tmp_path, text)
+    assert (after.exit_code, line in after.stdout) == (0, True), after.output
+    assert "Warning: 1 claim could not be confirmed." in after.stderr
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "complaint"),
+    [
+        (OWN_CLAIM, "figure_has('gone') == 1 and (height >= 0 and number('n') == 5)", "refutes 1 claim"),
+        ('not four."', """not four.", claim = "figure_has('gone') and number('n') == 4" """, "whose claim is false"),
+    ],
+)
+def test_changed_words_excuse_nothing_else_in_a_claim(old, new, complaint, tmp_path):
+    checked = check(tmp_path, OWN_LESSON.replace(old, new))
+    assert (checked.exit_code, complaint in checked.stderr) == (1, True), checked.output
+
+
+@pytest.mark.parametrize("lesson", LESSONS.values(), ids=LESSONS)
+def test_claims_use_documented_tags_and_no_wording(lesson):
+    conditions = [claim.holds for claim in lesson.claim]
+    conditions += [setback.claim for step in lesson.step for setback in step.setback]
+    assert [holds for holds in conditions if re.search(r"\b(figure_has|caption)\b", holds)] == []
+    documented = " ".join(re.findall(r"^Tags: .*", GALLERY.read_text(encoding="utf-8"), re.MULTILINE))
+    arguments = " ".join(re.findall(r"tagged\(((?:(?:joined\()?'[^']*'(?:, )?)+)", " ".join(conditions)))
+    names = {re.sub(r"=.*|-\d.*", "", tag) for tag in re.findall(r"'([^']*)'", arguments)}
+    assert {name for name in names - {*get_args(State)} if f"`{name}" not in documented} == set()

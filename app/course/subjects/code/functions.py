@@ -29,8 +29,8 @@ class Subject(BaseSubject, frozen=True):
     """A contract's coins, its stored addresses and the learner's balance in it, above its functions. The learner picks
     functions in the order in which they are to be called, and then sees what each line did.
 
-    Tags: `coins`, and a table of balances under its name in the source, have an `amount=`. Lines have the tags of
-    `calls`. After a call, the caption has the `fee=`.
+    Tags: `coins` has an `amount=`, and so has a table under its name in the source, such as `balances`. Lines have the
+    tags of `calls`. After a call, the caption has the `fee=`.
     """
 
     contract: str
