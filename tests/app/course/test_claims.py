@@ -12,9 +12,15 @@ from app.cli.root import cli
 from app.course.catalogue import iter_lessons
 from app.course.checking import check_seed
 from app.course.claims import SEEDS, Examination, judge_claims, list_seeds
+from app.course.driver import LessonRun
+from app.course.exploring import find_route
+from app.course.gestures import find_control, list_figures
 from app.course.lesson import Lesson
+from app.course.points import compute_percent
 from app.course.public import read_public
-from app.course.solving import Stages, try_lesson
+from app.course.solving import Stages, play_entries, try_lesson
+from app.figures.model import COMMIT
+from tests.app.figures.rewording import reword_figures
 
 FULL_SEEDS = 100
 CRASHES = Path(__file__).with_name("crashes.toml").read_text(encoding="utf-8")
@@ -25,16 +31,43 @@ def check(path: Path, text: str) -> Result:
     return CliRunner().invoke(cli, ["lesson", "check", str(path), "--seeds", "2"])
 
 
+def solve_by_gestures(run: LessonRun) -> LessonRun:
+    """Enter each step's solution on its figure, as a learner does."""
+    while not run.progress.is_done:
+        number = run.progress.number
+        run.go_on()
+        run.leave_moment()
+        for control, value in find_route(run, run.progress.step.solution):
+            if control != COMMIT:
+                run.entries |= find_control(list_figures(run), control).apply(value)
+        assert play_entries(run), f"step {number}"
+        assert list_figures(run)
+    return run
+
+
+def summarize(run: LessonRun) -> tuple[object, ...]:
+    results = [(mark.time_us, mark.text) for mark in run.progress.reached]
+    return results, run.session.simulation.compute_digest(), compute_percent(run.progress, run.marks)
+
+
 @pytest.mark.statistics
 @pytest.mark.parametrize("lesson", [*iter_lessons()], ids=lambda lesson: lesson.name)
-def test_solutions_and_claims_hold(lesson: Lesson) -> None:
+def test_solutions_and_claims_hold_whatever_the_figures_say(lesson: Lesson, monkeypatch: pytest.MonkeyPatch) -> None:
     is_full = bool(os.environ.get("CHAINROOM_FULL"))
     seeds = list_seeds(lesson, FULL_SEEDS if is_full else 2)
-    results = [check_seed(lesson, seed) for seed in seeds[:SEEDS]]
+    own = Examination(lesson, lesson.seed)
+    stages = own.get_stages()
+    assert stages.reaches(len(lesson.step))
+
+    reword_figures(monkeypatch)
+    assert summarize(solve_by_gestures(stages.open(0))) == summarize(stages.last)
+    met = try_lesson(stages).met
+    results = [check_seed(lesson, seed) for seed in seeds[1:SEEDS]]
     assert [result.problem for result in results if result.problem] == []
-    verdicts = judge_claims(lesson, [result.refutations for result in results])
+    assert [setback for setback in met.union(*(result.met for result in results)) if setback.doubt] == []
+    verdicts = judge_claims(lesson, [own.find_refutations(), *(result.refutations for result in results)])
     assert [(verdict.claim.says, verdict.describe()) for verdict in verdicts if not verdict.is_true] == []
-    assert Examination(lesson, lesson.seed).find_empty_claims() == []
+    assert own.find_empty_claims() == []
     for seed in seeds[SEEDS:]:
         try_lesson(Stages(lesson, seed))
 
