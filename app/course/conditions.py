@@ -23,7 +23,7 @@ Expression = Callable[[Probe], Any]
 
 MAX_LENGTH: Final = 600
 MAX_WORK: Final = 10 * WORK_PER_S
-"""For one condition of a lesson from a link."""
+"""The work that one condition of a lesson from a link may take."""
 _OPERATORS: Final[dict[type, Callable[..., Any]]] = {
     ast.Add: lambda left, right: _as_number(left) + _as_number(right),
     ast.Sub: operator.sub,
@@ -44,7 +44,7 @@ _FUNCTIONS: Final[dict[str, Callable[..., Any]]] = {
     "max": max,
     "round": lambda number, digits=None: round(number, digits and max(digits, -MAX_LENGTH)),
 }
-"""Python's ``round`` computes 10 ** -digits, which can take for ever."""
+"""The functions that conditions may call. ``round`` is limited, since it computes 10 ** -digits."""
 _EARLIER: Final[dict[str, Callable[[Probe], Probe]]] = {
     "before": lambda probe: probe._replace(at_us=probe.since_us),
     "at_start": lambda probe: probe._replace(since_us=probe.begin_us, at_us=probe.begin_us),
@@ -180,7 +180,7 @@ def _apply(function: Callable[..., Any], arguments: list[Expression]) -> Express
 
 
 def _as_number(value: object) -> float:
-    """Refuse texts, whose repetition could fill the memory."""
+    """Return a value that is a number. A text is refused, since its repetition could fill the memory."""
     if not isinstance(value, int | float):
         raise TypeError("arithmetic needs numbers")
     return value

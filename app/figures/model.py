@@ -35,7 +35,7 @@ class Control(msgspec.Struct, frozen=True, kw_only=True, tag_field="gesture"):
 
     @property
     def keys(self) -> set[str]:
-        """The keys of all entries that it can change."""
+        """The keys of all entries that the control can change."""
         return set(self.sets)
 
     def apply(self, value: str) -> Entries:
@@ -134,7 +134,7 @@ class Figure(Tagged, frozen=True, kw_only=True, tag_field="kind"):
 
     @property
     def kind(self) -> str:
-        """The name of its painters."""
+        """The name of the figure's painters."""
         return str(self.__struct_config__.tag)
 
     def find_control(self, part_id: str) -> Control | None:

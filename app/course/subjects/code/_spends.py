@@ -35,7 +35,7 @@ class Search(NamedTuple):
 
     @classmethod
     def run(cls, trial: Trial, lock: str, seen: str) -> "Search":
-        """Return what is found; nothing for a lock that isn't Script."""
+        """Search for a script that opens a lock. Nothing is found for a lock that isn't Script."""
         with suppress(InvalidInput):
             if trial.owner:
                 return cls(trial, find_own_spend(lock, seen, trial.owner, trial.at or 0))
@@ -48,7 +48,7 @@ class Search(NamedTuple):
         return self.finding.spend is not None if self.trial.owner else self.finding.is_ruled_out
 
     def name_outcome(self) -> str:
-        """Return the label with a verb, unless an owner has simply been served."""
+        """Return the words on the trial's tab: its label and a verb. An owner who can spend needs no verb."""
         if self.trial.owner:
             return self.trial.label if self.finding.spend else f"{self.trial.label} fails"
         if self.finding.spend:
@@ -88,18 +88,18 @@ class Run:
     """Two scripts, and what each of their words has done."""
 
     def __init__(self, lock: str, spend: Spend, copies: dict[bytes, str] | None = None) -> None:
-        """``copies`` has the signatures that were copied from another transaction, and their words there."""
+        """Run the scripts. ``copies`` has the signatures taken from another transaction, with their words there."""
         self.spend = spend
         self.words = (split_words(spend.unlock), split_words(lock))
         self.result: OwnScript | None = None
-        """None if some word isn't Script."""
+        """The outcome of both scripts; None if some word isn't Script."""
         with suppress(InvalidInput):
             self.result = spend.run(lock)
         copies = copies or {}
         self.labels = dict(self.result.labels if self.result else {})
         self.labels |= {item: f"old {word}" for item, word in copies.items()}
         self._tags = {f"0x{item.hex()}": (f"copied={word}",) for item, word in copies.items()}
-        """By word."""
+        """The tags of the words that have any."""
         steps = self.result.trace.steps if self.result else ()
         self.steps: dict[Position, ScriptStep] = {Position(step.phase, step.position): step for step in steps}
         self.positions = [

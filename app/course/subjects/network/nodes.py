@@ -30,7 +30,7 @@ ROLES: Final = {"leader": "leader", "late": "late", "liar": "liar"}
 """The words beside a node, by their tags."""
 MAX_LISTED: Final = 4
 MAX_LINKS: Final = 300
-"""Of more, only those between named nodes are drawn."""
+"""The most links that are all drawn. Of more, only those between named nodes are."""
 
 
 class Subject(BaseSubject, frozen=True):

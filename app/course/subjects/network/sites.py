@@ -156,7 +156,7 @@ def _survives(moment: Moment, disaster: Disaster) -> bool:
 
 @lru_cache(maxsize=128)
 def _draw_end(trial: DesignTrial) -> NetworkFigure:
-    """Return the branches at the end of a trial. Their makers' numbers would mean nothing to the learner."""
+    """Return the branches at the end of a trial, without their makers, whose numbers mean nothing to the learner."""
     run = strike(trial)
     run.run_until(TimeUs(FAULT_US + trial.seconds * SECOND))
     figure = Branches(run.world, FAULT_US, run.now_us).build_figure((), None, names_makers=False)

@@ -18,7 +18,7 @@ from chain.ledger.transaction import SignedTransaction
 from chain.units import Address, NodeId
 
 MAX_ROWS: Final = 4
-"""In the ledger, and below it."""
+"""The most rows in the ledger, and also below it."""
 LEAST_ROOM: Final = 2
 NEW: Final = "new"
 """The id of the row with the step's payment."""

@@ -20,7 +20,7 @@ from chain.ledger.transaction import SignedTransaction
 from chain.node.mempool import NodeMempool
 
 MAX_ROWS: Final = 6
-"""In the block, and below it."""
+"""The most rows in the block, and also below it."""
 NOTES: Final = {
     "new": "new",
     "refused": "refused",

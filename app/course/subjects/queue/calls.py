@@ -42,9 +42,9 @@ class _Argument(NamedTuple):
 class _Call(NamedTuple):
     signed: SignedTransaction
     height: int = 0
-    """Of its block; 0 while it waits in the mempool."""
+    """The height of the call's block; 0 while it waits in the mempool."""
     is_success: bool | None = None
-    """None until it is in a block."""
+    """Whether the call has succeeded; None until it is in a block."""
     revert_reason: str = ""
 
     @property

@@ -20,7 +20,7 @@ from chain.simulation.commands import SetHashRate, StopNode
 from chain.units import TimeUs
 
 MAX_SEGMENTS: Final = 12
-"""For each side. More miners than that share one segment."""
+"""The most segments of each side. More miners than that share one segment."""
 PLANNED: Final = ("set-hash-rate", "spread", "stop-node")
 """The actions whose effect is shown before the commit."""
 Rates = dict[int, float]
@@ -157,7 +157,7 @@ def _keep_miners(rates: Rates) -> Rates:
 
 
 def _plan_rates(moment: Moment, before: Rates) -> Rates:
-    """Return the same once the step's actions are done."""
+    """Return the hash rate of each running node once the step's actions are done."""
     rates = dict(before)
     has_picks = all(len(list_picked(moment, field.key)) >= field.least for field in moment.step.input if field.choices)
     actions = moment.step.build_actions(moment.entries) if has_picks else []

@@ -30,7 +30,7 @@ class _Ballot(NamedTuple):
     """What one side has voted for."""
 
     block: bytes | None = None
-    """None before its first vote."""
+    """The block's hash; None before the side's first vote."""
     voters: tuple[int, ...] = ()
     is_final: bool = False
 

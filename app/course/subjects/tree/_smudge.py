@@ -16,7 +16,7 @@ MAX_CANDIDATES: Final = 6
 
 
 class Smudge(NamedTuple):
-    """The state of the input for that word."""
+    """The state of the input for the smudged word."""
 
     key: str
     beginning: str
@@ -41,12 +41,12 @@ class Smudge(NamedTuple):
         return replace(phrase, words=(*others, replace(last, state="yours" if self.chosen else "pending")))
 
     def build_tray(self) -> Tray:
-        """Return the candidates."""
+        """Return the row of candidates."""
         options = (Node(f"try-{word}", word, "yours" if word == self.chosen else "plain") for word in self.candidates)
         return Tray("", tuple(options))
 
     def build_picks(self) -> tuple[Pick, ...]:
-        """Return their controls."""
+        """Return a control for each candidate."""
         return tuple(
             Pick(id=f"try-{word}", label=word, sets={self.key: word}, is_on=word == self.chosen)
             for word in self.candidates

@@ -143,7 +143,7 @@ def _find_next(moment: Moment, accounts: list[_Account], picked: _Account | None
 
 @lru_cache(maxsize=8)
 def _stretch(words: str, passphrase: str) -> Secret[bytes]:
-    """This is slow by design, so all accounts share it."""
+    """Return the seed of a phrase. Computing it is slow by design, so all accounts share it."""
     return to_seed(check_phrase(words, "english"), Secret(passphrase))
 
 

@@ -82,7 +82,7 @@ def _list_lookalikes(warnings: Sequence[SigningWarning]) -> tuple[AddressLine, .
 
 
 def _list_addresses(holdings: Holdings, action: Action, known: Mapping[str, Address]) -> tuple[AddressLine, ...]:
-    """The wallet hasn't seen the known addresses, so it marks no difference."""
+    """Return the addresses to compare on a sheet. The wallet hasn't seen the known ones, so it marks no difference."""
     party = find_party(action)
     if party is None or (holdings.holders.get(party) and not known):
         return ()
