@@ -6,11 +6,13 @@ import subprocess
 import sys
 from importlib import import_module
 from pathlib import Path
+from types import SimpleNamespace
 from xml.etree import ElementTree
 
 import pytest
 
 import chainroom
+from chain.simulation.chain_picture import draw_chain
 from tests.released.test_surface import read_promised
 
 ROOT = Path(__file__).parents[1]
@@ -144,6 +146,24 @@ def list_states(run: chainroom.Simulation) -> list[set[str]]:
     """Return the states of the blocks in each picture."""
     pictures = ElementTree.fromstring(run._repr_html_()).findall("svg")
     return [{block.get("class") for block in picture.iter("rect")} for picture in pictures]
+
+
+def test_the_engine_alone_draws_a_run_for_a_notebook(tmp_path: Path) -> None:
+    script = """
+import sys
+from chain.scenario import build, load_scenario
+print("<svg" in build(load_scenario("", "mine"), 1)._repr_html_(), {"app", "chainroom"} & set(sys.modules))
+"""
+    assert run_script(tmp_path, {"main.py": script}).split() == ["True", "set()"]
+
+
+@pytest.mark.parametrize(
+    ("name", "shown"),
+    [("Jeanette", "Jeanette"), ("Annabelle", "Annabel…"), ("山田太郎子", "山田太…"), ("<i>\u202eA", "<i>A")],
+)
+def test_a_makers_name_fits_its_block(name: str, shown: str) -> None:
+    block = SimpleNamespace(id="1", parent=None, height=1, name=name, payments=0, state="chain")
+    assert ElementTree.fromstring(draw_chain([block], 1)).findall("g/text")[1].text == shown
 
 
 def test_a_notebook_shows_forks_and_final_blocks() -> None:

@@ -1,7 +1,5 @@
 """The block tree at a point in time, with canonical, competing and stale blocks."""
 
-from typing import Final
-
 from app.base.formatting import name_maker, name_node
 from app.base.models import BlockState, ChainBlock, Followers
 from app.run.cache import per_world
@@ -9,30 +7,24 @@ from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_
 from app.run.index import get_index
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
-from chain.simulation.facts import compute_heads, get_online_heads, is_ancestor, is_heaviest_followed
+from chain.simulation.facts import get_online_heads, is_ancestor, list_competing_tips
 from chain.simulation.world import World
-from chain.units import SECOND, TimeUs
+from chain.units import TimeUs
 
-SOON_US: Final = 10 * SECOND
 _rivals = per_world(dict[tuple[int, ...], set[int]])
 """Cache of the latest result, because lists request it for every row."""
 _conflicting = per_world(dict[tuple[int, ...], set[int]])
 
 
 def get_rivals(world: World, head: BlockRecord, at_us: TimeUs) -> set[int]:
-    """Return the indexes of blocks on competing branches that may still become canonical.
-
-    These are branches as heavy as the head's, and those of nodes that will not receive the head soon, such as the other
-    side of a partition. Under protocols without a heaviest-branch rule, they are the branches that running nodes
-    follow, and proposals above the head.
-    """
+    """Return the indexes of blocks on competing branches that may still become canonical."""
     key = (at_us, head.index, world.kernel.steps, len(world.history.records))
     known = _rivals(world)
     if (rivals := known.get(key)) is not None:
         return rivals
     index = get_index(world)
     rivals = set[int]()
-    for tip in _find_rival_tips(world, head, at_us):
+    for tip in list_competing_tips(world, head, index.get_at_height(head.height, at_us), at_us):
         record: BlockRecord | None = tip
         while record is not None and not index.is_on_branch(record, head):
             rivals.add(record.index)
@@ -40,22 +32,6 @@ def get_rivals(world: World, head: BlockRecord, at_us: TimeUs) -> set[int]:
     known.clear()
     known[key] = rivals
     return rivals
-
-
-def _find_rival_tips(world: World, head: BlockRecord, at_us: TimeUs) -> list[BlockRecord]:
-    if is_heaviest_followed(world):
-        same = get_index(world).get_at_height(head.height, at_us)
-        rivals = [tip for tip in same if tip.weight == head.weight and tip is not head]
-        is_apart = head.known_us > at_us + SOON_US
-        if is_apart.any():
-            online_heads = get_online_heads(world, at_us)
-            rivals += [world.tree.records[index] for node, index in online_heads.items() if is_apart[node]]
-        return rivals
-    records = world.tree.records
-    stop = world.tree.count_published(at_us)
-    above = [record for record in records[head.index + 1 : stop] if record.height > head.height]
-    heads = dict.fromkeys(compute_heads(world, at_us).tolist()) if stop > head.index + 1 else {}
-    return [*above, *(records[index] for index in heads)]
 
 
 def get_conflicting(world: World, at_us: TimeUs) -> set[int]:

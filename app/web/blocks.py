@@ -54,13 +54,10 @@ def get_leading_head(world: World, now_us: TimeUs) -> BlockRecord:
     return max(best, rival, key=weigh)
 
 
-def list_blocks(
-    world: World, now_us: TimeUs, leader: BlockRecord, node: int | None = None, *, heights: range | None = None
-) -> list[ClassBlockModel]:
+def list_blocks(world: World, now_us: TimeUs, leader: BlockRecord, node: int | None = None) -> list[ClassBlockModel]:
     """Return the recent blocks by height, those on the followed branch first, as seen by a node or the network.
 
-    ``leader`` comes from ``get_leading_head``, so that a branch has the same colour on all pages. ``heights``
-    replaces the recent ones.
+    ``leader`` comes from ``get_leading_head``, so that a branch has the same colour on all pages.
     """
     index = get_index(world)
     best = get_canonical(world, now_us)
@@ -78,7 +75,7 @@ def list_blocks(
             return "final" if index.is_on_branch(record, final) else "chain"
         return "rival" if record.index in rivals else "lost"
 
-    for height in heights or range(max(0, top - HEIGHTS + 1), top + 1):
+    for height in range(max(0, top - HEIGHTS + 1), top + 1):
         records = index.get_at_height(height, now_us)
         for record in sorted(records, key=lambda record: (not index.is_on_branch(record, head), record.origin != node)):
             block = ClassBlockModel(

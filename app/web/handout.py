@@ -17,11 +17,11 @@ from app.run.last_run import continue_document
 from app.run.lesson_marks import read_mark, read_marks
 from app.run.session import Session
 from app.timeline.captions import build_caption, is_caption
-from app.web.blocks import get_leading_head, list_blocks
-from app.web.chain_picture import CHAIN_STYLE, draw_chain, draw_key
+from app.web.blocks import HEIGHTS, get_leading_head, list_blocks
 from app.web.files import read_colours
 from app.web.nodes import BRANCH_LETTERS, HEIGHT, OTHER_BRANCHES, WIDTH, build_map, group_nodes
 from chain.errors import ChainroomError
+from chain.simulation.chain_picture import CHAIN_STYLE, draw_chain, draw_key
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -150,7 +150,7 @@ def _draw_pictures(world: World, at_us: TimeUs) -> str:
         for letter, text in legend.items()
     )
     keys = f'<div class="key">{draw_key(blocks)}</div><div class="key">{map_key}</div>'
-    return f'<div class="pictures">{draw_chain(blocks)}{_draw_map(world, groups)}{keys}</div>'
+    return f'<div class="pictures">{draw_chain(blocks, HEIGHTS)}{_draw_map(world, groups)}{keys}</div>'
 
 
 def _draw_map(world: World, groups: str) -> str:

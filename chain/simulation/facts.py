@@ -25,12 +25,14 @@ from chain.consensus.block_tree import BlockRecord, BlockTree
 from chain.consensus.gasper import GasperRules
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.world import World
-from chain.units import NEVER, NodeId, TimeUs
+from chain.units import NEVER, SECOND, NodeId, TimeUs
 
 LOOKBACK_BLOCKS: Final = 400
 """Number of recent blocks that are searched for reverted ones."""
 RECENT_BLOCKS: Final = 128
 """Blocks examined for the heads of all nodes at once. Nodes that know none of them are processed one by one."""
+SOON_US: Final = 10 * SECOND
+"""A node that receives a block within this time isn't cut off from it."""
 
 Indices = npt.NDArray[np.int64]
 
@@ -190,6 +192,28 @@ def get_online_heads(world: World, at_us: TimeUs) -> dict[int, int]:
 def is_ancestor(world: World, record: BlockRecord, head: BlockRecord) -> bool:
     """Return whether a block is an ancestor of ``head``, or ``head`` itself."""
     return record.height <= head.height and world.tree.get_ancestor(head, record.height) is record
+
+
+def list_competing_tips(
+    world: World, head: BlockRecord, same_height: Iterable[BlockRecord], at_us: TimeUs
+) -> list[BlockRecord]:
+    """Return the tips of the branches that may still replace that of ``head``, given the blocks at its height.
+
+    These are branches as heavy as the head's, and those of nodes that will not receive the head soon, such as the other
+    side of a partition. Under protocols without a heaviest-branch rule, they are the branches that running nodes
+    follow, and proposals above the head.
+    """
+    records = world.tree.records
+    if is_heaviest_followed(world):
+        tips = [tip for tip in same_height if tip.weight == head.weight and tip is not head]
+        is_apart = head.known_us > at_us + SOON_US
+        if is_apart.any():
+            tips += [records[index] for node, index in get_online_heads(world, at_us).items() if is_apart[node]]
+        return tips
+    stop = world.tree.count_published(at_us)
+    above = [record for record in records[head.index + 1 : stop] if record.height > head.height]
+    heads = dict.fromkeys(compute_heads(world, at_us).tolist()) if stop > head.index + 1 else {}
+    return [*above, *(records[index] for index in heads)]
 
 
 # Payments and rewards --------------------------------------------------------------------------------------------

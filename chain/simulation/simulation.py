@@ -8,7 +8,6 @@ import hashlib
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from importlib import import_module
 from typing import Any, Literal, NamedTuple, NoReturn, Protocol
 
 from chain.consensus.protocol_file import describe_file_error
@@ -21,6 +20,7 @@ from chain.simulation.event_queue import ScheduledEvent
 from chain.simulation.faults import on_fault
 from chain.simulation.history import History, Record
 from chain.simulation.messaging import repeat_messages
+from chain.simulation.notebook import draw_run
 from chain.simulation.rows import build_rows
 from chain.simulation.world import World, WorldSetup
 from chain.simulation.world_base import forward
@@ -78,8 +78,8 @@ class Simulation:
         return f"<Simulation of {self.scenario.name}, seed {self.seed}: {format_time(self.now_us)}, {blocks} blocks>"
 
     def _repr_html_(self) -> str:
-        """Let notebooks show the chain. They ask the run itself, so this is the engine's one call to a layer above."""
-        return str(import_module("chainroom._notebook").draw_run(self))
+        """Let notebooks show the chain."""
+        return draw_run(self.world, self.scenario.name)
 
     def __reduce__(self) -> NoReturn:
         raise TypeError("A run can't be pickled. Pass on its scenario and seed and build it there, or use run_sweep.")

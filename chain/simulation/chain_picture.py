@@ -1,10 +1,9 @@
 """A stretch of the chain as SVG, for handouts and notebooks."""
 
+from collections.abc import Sequence
 from html import escape
-from typing import Final
-
-from app.base.text import clean_lines, cut
-from app.web.blocks import HEIGHTS, ClassBlockModel
+from typing import Final, Protocol
+from unicodedata import category, east_asian_width
 
 MAX_ROWS: Final = 4
 COLUMN: Final = 60
@@ -31,7 +30,37 @@ CHAIN_STYLE: Final = """
 """Uses only the colour of the text around it, so it suits any theme, and a photocopier."""
 
 
-def _assign_rows(blocks: list[ClassBlockModel]) -> dict[str | None, int]:
+class DrawnBlock(Protocol):
+    """What the picture shows of a block."""
+
+    id: str
+    parent: str | None
+    height: int
+    name: str
+    """The name of the block's maker, or nothing for genesis."""
+    payments: int
+
+    @property
+    def state(self) -> str:
+        """A key of ``STATES``."""
+
+
+def _count_cells(text: str) -> int:
+    letters = [letter for letter in text if category(letter) not in ("Mn", "Me")]  # an accent takes no room
+    return sum(2 if east_asian_width(letter) in ("W", "F") else 1 for letter in letters)
+
+
+def _shorten(name: str) -> str:
+    """Return the printable part of a name, cut to the width of a block."""
+    shown = "".join(filter(str.isprintable, name))
+    if _count_cells(shown) <= NAME_CELLS:
+        return shown
+    while _count_cells(shown) >= NAME_CELLS:
+        shown = shown[:-1]
+    return f"{shown.rstrip()}…"
+
+
+def _assign_rows(blocks: Sequence[DrawnBlock]) -> dict[str | None, int]:
     """Give each block the row of its parent, or the first free one below."""
     rows: dict[str | None, int] = {}
     ends: dict[int, int] = {}
@@ -45,7 +74,7 @@ def _assign_rows(blocks: list[ClassBlockModel]) -> dict[str | None, int]:
     return rows
 
 
-def draw_chain(blocks: list[ClassBlockModel], columns: int = HEIGHTS) -> str:
+def draw_chain(blocks: Sequence[DrawnBlock], columns: int) -> str:
     """Return an SVG picture with a column for each height, and at most ``MAX_ROWS`` branches."""
     rows = _assign_rows(blocks)
     shown = [block for block in blocks if rows[block.id] < MAX_ROWS]
@@ -62,7 +91,7 @@ def draw_chain(blocks: list[ClassBlockModel], columns: int = HEIGHTS) -> str:
             f'<g transform="translate({x + BLOCK_WIDTH // 2} {y})">'
             f'<rect class="{block.state}" x="{-BLOCK_WIDTH // 2}" {size} rx="4"/>'
             f'<text class="height" y="15">{block.height}</text>'
-            f'<text y="26">{escape(cut(clean_lines(block.name or "start"), NAME_CELLS))}</text>'
+            f'<text y="26">{escape(_shorten(block.name or "start"))}</text>'
             f'<text y="36">{block.payments} tx</text></g>'
         )
     height = (max(rows[block.id] for block in shown) + 1) * ROW
@@ -70,7 +99,7 @@ def draw_chain(blocks: list[ClassBlockModel], columns: int = HEIGHTS) -> str:
     return f'<svg role="img" aria-label="{label}" viewBox="0 0 {columns * COLUMN + 2} {height}">{"".join(parts)}</svg>'
 
 
-def draw_key(blocks: list[ClassBlockModel], labels: dict[str, str] = STATES) -> str:
+def draw_key(blocks: Sequence[DrawnBlock], labels: dict[str, str] = STATES) -> str:
     """Return HTML that explains the states of these blocks."""
     states = {block.state for block in blocks}
     return "".join(
