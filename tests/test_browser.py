@@ -19,6 +19,8 @@ from app.base.storage.keystore import Keystore
 from app.run.sharing import read_line
 from chain.consensus.registry import PROTOCOLS
 from chain.wallet.secret import Secret
+from tests.web_player import swipe
+from tests.web_waiting import poll
 
 PATIENCE_S = int(os.environ.get("CHAINROOM_PATIENCE", "300"))
 """Maximum time for a step without a limit of its own, on a busy machine."""
@@ -80,9 +82,7 @@ async () => {
 
 
 async def wait_until_kept(page: Page, text: str) -> None:
-    async with wait_for(f"“{text}” in the browser's files"):
-        while text not in await page.evaluate(KEPT):
-            await page.wait_for_timeout(200)
+    await poll(lambda: page.evaluate(KEPT), lambda files: text in files)
 
 
 async def tap(page: Page, text: str) -> None:
@@ -296,13 +296,8 @@ async def test_a_phone_visitor_shares_a_picture_keeps_coins_and_takes_a_lesson(
     await phone.get_by_role("button", name="menu").tap()
     await see(phone, "Search for commands", "Send coins")
     first = await phone.locator(".xterm-rows > div").nth(9).inner_text()
-    moves = [("touchMove", y) for y in range(580, 300, -20)]
-    for kind, *heights in ("touchStart", 600), *moves, ("touchEnd",):
-        points = [{"x": 200, "y": y} for y in heights]
-        await keyboard.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": points})
-        await phone.wait_for_timeout(16)
+    await swipe(phone, *((200, y) for y in range(600, 300, -20)))
     await expect(phone.locator(".xterm-rows > div").nth(9)).not_to_have_text(first)
-    await phone.wait_for_timeout(500)  # the browser ignores a tap sooner after a swipe
     await phone.get_by_role("button", name="esc").tap()
     await see(phone, "← faucet")
 

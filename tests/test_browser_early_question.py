@@ -15,10 +15,11 @@ from app.course.lesson import fill_lesson
 from app.web.history import read_visits
 from app.web.web_lesson import WebLesson
 from tests.conftest import IS_FULL
-from tests.test_browser import wait_for, wait_until_kept
+from tests.test_browser import wait_until_kept
 from tests.test_browser_storage import run_python
 from tests.web_host import serve_folder
 from tests.web_tab import Tab
+from tests.web_waiting import poll
 from tools.site.story import describe_first_view
 
 NAME = "your-first-payment"
@@ -71,9 +72,7 @@ async def test_an_early_guess_is_recorded_once_and_as_it_was_read(url: str, phon
     assert await Tab(page).ask(GUESSES) == [guess]
     assert not await run_python(page, "import sys; 'textual' in sys.modules")
     await wait_until_kept(page, "Your guess")
-    async with wait_for("Python's memory to be stored"):
-        while not await page.evaluate(HAS_MEMORY):
-            await page.wait_for_timeout(200)
+    await poll(lambda: page.evaluate(HAS_MEMORY))
 
     await page.reload()
     await expect_no_question(page)

@@ -13,7 +13,7 @@ from app.course.subjects.chart import formula
 from app.figures.model import Type
 from tests.web_bridge import Bridge
 from tests.web_lessons import FIGURE_LESSON, STORY_LESSON
-from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist
+from tests.web_player import FIND_SPOT, OPENING_MS, SIDEWAYS, UPRIGHT, Player, Typist, stop_clock, wait_until_ready
 
 ON_FIGURES = [
     path.stem
@@ -112,29 +112,74 @@ async def test_a_held_button_repeats_until_the_end_of_the_scale(page: Page) -> N
     await page.mouse.up()
 
 
-async def test_the_second_of_a_double_tap_does_not_skip_the_outcome(bridge: Bridge, player: Player, page: Page) -> None:
+async def test_lifting_the_finger_from_a_held_button_is_no_further_press(bridge: Bridge, page: Page) -> None:
+    await page.get_by_role("button", name="Node: more").hover()
+    await stop_clock(page)
+    await page.mouse.down()
+    await page.clock.run_for(360)
+    await expect(page.locator(".figure-caption")).to_have_text("2 would stop.")
+    await page.mouse.up()
+    await wait_until_ready(page)
+    assert list_touched(bridge) == ["1"]
+
+
+@pytest.fixture
+async def commit_spot(bridge: Bridge, player: Player, page: Page) -> list[float]:
+    """Where a finger has just committed the solution, and “Go on” has appeared. The page's clock stands still."""
     await player.perform(Gesture(await page.get_by_role("slider").get_attribute("data-control"), "5"))
-    await page.evaluate("addEventListener('click', (event) => (window.tap ??= event), true)")
-    await player.tap(player.find("commit"))
-    await bridge.finish_attempt()
-    await page.locator("#continue").evaluate("""(button) => {
-      const second = new MouseEvent("click", { bubbles: true, detail: 1, clientX: tap.x, clientY: tap.y });
-      button.dispatchEvent(Object.defineProperty(second, "timeStamp", { value: tap.timeStamp + 200 }));
-    }""")
+    await stop_clock(page)
+    spot = await player.find("commit").evaluate(FIND_SPOT)
+    await page.touchscreen.tap(*spot)
     await player.settle()
-    await expect(page.locator("#lesson")).to_have_attribute("data-stage", "reached", timeout=1)
-
-
-async def test_a_tap_elsewhere_ends_a_double_tap(bridge: Bridge, player: Player, page: Page) -> None:
-    await player.perform(Gesture(await page.get_by_role("slider").get_attribute("data-control"), "5"))
-    await page.evaluate("Object.defineProperty(Event.prototype, 'timeStamp', { value: 0 })")  # all taps come at once
-    await player.tap(player.find("commit"))
     await bridge.finish_attempt()
-    await player.tap(page.locator("#continue"))
-    assert list_touched(bridge)[-1] == "commit"
+    return spot
+
+
+async def test_the_second_of_a_double_tap_does_not_skip_the_outcome(
+    bridge: Bridge, player: Player, page: Page, commit_spot: list[float]
+) -> None:
+    for elapsed_ms, last_action in ((OPENING_MS - 1, "commit"), (1, "continue")):
+        await page.clock.run_for(elapsed_ms)
+        await page.touchscreen.tap(*commit_spot)
+        await player.settle()
+        assert list_touched(bridge)[-1] == last_action
+
+
+async def test_a_tap_elsewhere_ends_a_double_tap(
+    bridge: Bridge, player: Player, page: Page, commit_spot: list[float]
+) -> None:
     await player.tap(page.locator(".figure-caption"))
-    await player.tap(page.locator("#continue"))
+    await page.touchscreen.tap(*commit_spot)
+    await player.settle()
     assert list_touched(bridge)[-1] == "continue"
+
+
+async def test_quick_taps_on_a_stepper_and_elsewhere_all_count(bridge: Bridge, player: Player, page: Page) -> None:
+    await stop_clock(page)
+    for name in ("more", "more", "more", "less"):
+        await player.tap(page.get_by_role("button", name=f"Node: {name}"))
+    await player.tap(player.find("commit"))
+    assert list_touched(bridge) == ["1", "2", "3", "2", "commit"]
+
+
+async def test_a_held_enter_and_a_busy_button_press_once(bridge: Bridge, player: Player, page: Page) -> None:
+    await player.find("commit").focus()
+    for _ in range(2):
+        await page.keyboard.down("Enter")
+        await player.settle()
+    await page.keyboard.up("Enter")
+    assert list_touched(bridge) == ["commit"]
+    await page.evaluate(HOLD)
+    for _ in range(2):
+        await page.get_by_role("button", name="Faster").press("Enter")
+    await page.evaluate("release()")
+    await player.settle()
+    assert list_touched(bridge) == ["commit", "faster"]
+
+
+async def test_a_report_about_an_earlier_run_is_not_drawn(page: Page) -> None:
+    await page.evaluate("deliver(JSON.stringify([['page', { ticket: 0, problem: 'It is gone.' }]]))")
+    assert await page.get_by_role("alert").count() == 0
 
 
 async def test_the_figure_is_beside_the_words_when_there_is_room(player: Player, page: Page) -> None:

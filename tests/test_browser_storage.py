@@ -13,6 +13,7 @@ from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from chain.wallet.secret import Secret
 from tests.test_browser import OTHER, PASSWORD, PHRASE, load_wallet, press, see, wait_for, wait_until_kept
+from tests.web_waiting import poll
 
 pytestmark = pytest.mark.usefixtures("site")
 
@@ -120,9 +121,7 @@ async def test_page_and_wallet_warn_while_storage_fails(serve: Callable[..., Any
     await page.goto(f"{site}{WALLET_VIEW}")
     await see(page, "You have no wallet yet")
     assert await page.evaluate("window.hasAsked")
-    async with wait_for("the earlier version's memory to be deleted"):
-        while await page.evaluate("caches.has('chainroom-/try/')"):
-            await page.wait_for_timeout(200)
+    await poll(lambda: page.evaluate("async () => !(await caches.has('chainroom-/try/'))"))
 
     await page.workers[0].evaluate(FILL_DISK)
     await make_wallet(page)

@@ -10,6 +10,7 @@ from playwright.async_api import Page, expect
 
 from tests.test_browser import wait_for
 from tests.web_host import Host, serve_folder
+from tests.web_waiting import poll
 from tools.site.offline import write_service_worker
 
 RELEASED_WORKER = Path(__file__).parent / "released/files/f298316f/offline.js"
@@ -62,9 +63,7 @@ async def install(page: Page, host: Host) -> bool:
 
 
 async def wait_until(page: Page, expression: str) -> None:
-    async with wait_for(expression):
-        while not await page.evaluate(f"async () => Boolean({expression})"):
-            await page.wait_for_timeout(200)
+    await poll(lambda: page.evaluate(f"async () => Boolean({expression})"))
 
 
 async def see_python_start(page: Page) -> None:

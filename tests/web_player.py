@@ -1,7 +1,5 @@
 """Plays a lesson's figures on the web page with a finger, and finds what is wrong with their layout."""
 
-import asyncio
-import math
 import time
 from collections.abc import AsyncIterator
 from typing import Protocol
@@ -16,8 +14,8 @@ SIDEWAYS = {"width": 844, "height": 390}
 MAX_TABS = 200
 REST_S = 0.15
 """A finger that is lifted while it moves starts a fling, and the next tap would only stop that."""
-DOUBLE_TAP_S = 0.4
-FINGER_PX = 22
+OPENING_MS = 400
+"""How long the page takes a second tap for part of a double tap."""
 FIND_FLAWS = """() => {
   const TARGET = 43.5, SLACK = 2, BLEED = 8;
   const flaws = [];
@@ -66,6 +64,7 @@ FIND_SPOT = """(control) => {
   return spots.find((spot) => control.contains(document.elementFromPoint(...spot)));
 }"""
 """Returns where a finger reaches a button, without scrolling."""
+IS_SHIELDED = "(spot) => document.elementFromPoint(...spot)?.id === 'shield'"
 FIND_STROKE = """(input, target) => {
   const { x, y, width, height } = input.getBoundingClientRect();
   const locate = (value) => {
@@ -84,12 +83,25 @@ class Engine(Protocol):
     async def finish_attempt(self) -> None: ...
 
 
+async def wait_until_ready(page: Page) -> None:
+    """Wait until the page takes a tap anywhere. A locator's ``tap`` and ``click`` wait by themselves."""
+    await page.wait_for_selector("html[data-phase=ready]", state="attached")
+
+
+async def stop_clock(page: Page) -> None:
+    """Stop the page's timers, so that all taps come at once until ``page.clock.run_for``, however slow the machine."""
+    await wait_until_ready(page)
+    await page.clock.install(time=0)
+    await page.clock.pause_at(3600)
+
+
 async def swipe(page: Page, *points: tuple[float, float]) -> None:
+    """Move a finger through points. The moves are dated back, so that it has rested when it is lifted."""
     finger = await page.context.new_cdp_session(page)
     for index, (x, y) in enumerate(points):
         kind = "touchMove" if index else "touchStart"
-        await finger.send("Input.dispatchTouchEvent", {"type": kind, "touchPoints": [{"x": x, "y": y}]})
-    await asyncio.sleep(REST_S)
+        event = {"type": kind, "touchPoints": [{"x": x, "y": y}], "timestamp": time.time() - REST_S}
+        await finger.send("Input.dispatchTouchEvent", event)
     await finger.send("Input.dispatchTouchEvent", {"type": "touchEnd", "touchPoints": []})
     await finger.detach()
 
@@ -107,8 +119,6 @@ class Player:
     def __init__(self, page: Page, engine: Engine) -> None:
         self.page = page
         self.engine = engine
-        self._last_spot = (0.0, 0.0)
-        self._last_tap_s = 0.0
 
     def find(self, control: str) -> Locator:
         return self.page.locator(f'[data-control="{control}"]').first
@@ -121,16 +131,18 @@ class Player:
 
     async def tap(self, button: Locator) -> None:
         spot = await button.evaluate(FIND_SPOT)
+        if not spot:
+            await wait_until_ready(self.page)
+            spot = await button.evaluate(FIND_SPOT)
         assert spot, f"a finger can't reach {button}"
-        if math.dist(spot, self._last_spot) < FINGER_PX:
-            await asyncio.sleep(self._last_tap_s + DOUBLE_TAP_S - time.monotonic())
         await self.page.touchscreen.tap(*spot)
-        self._last_spot = spot
-        self._last_tap_s = time.monotonic()
         await self.settle()
 
     async def drag(self, slider: Locator, value: int) -> None:
-        await swipe(self.page, *await slider.evaluate(FIND_STROKE, value))
+        stroke = await slider.evaluate(FIND_STROKE, value)
+        if await self.page.evaluate(IS_SHIELDED, stroke[0]):
+            await wait_until_ready(self.page)
+        await swipe(self.page, *stroke)
 
     async def type(self, field: Locator, text: str) -> None:
         await self.tap(field)

@@ -1,17 +1,17 @@
 """What the browser tests of the stage share: opening the projector, pressing “Next”, and checking legibility."""
 
-import asyncio
-from contextlib import suppress
-
 import httpx2
 from playwright.async_api import Page, expect
 
-from tests.conftest import PATIENCE_MS
+from tests.web_waiting import poll
 
 PROJECTOR = {"viewport": {"width": 1280, "height": 720}}
 SMALLEST_PX = 21
 PATIENT = "AbortSignal.timeout = undefined"
 """With this, a page waits for a busy server for as long as the test does."""
+HURRY = "window.setTimeout = ((wait) => (act, ms) => wait(act, ms < 1000 ? ms : ms / 5))(window.setTimeout)"
+"""Most steps wait for the page's next look at the class. With this, it looks five times as often. Guards keep their
+duration."""
 FIND_ILLEGIBLE = """(smallestPx) => {
   const problems = [];
   const texts = document.createTreeWalker(document.getElementById("screen"), NodeFilter.SHOW_TEXT);
@@ -53,12 +53,7 @@ def connect(url: str = "", token: str = "", **options: object) -> httpx2.AsyncCl
 async def expect_legible(screen: Page, scene: str) -> None:
     """Wait for a scene in which all texts are large and whole. Only names may end in an ellipsis."""
     await expect(screen.locator("#screen")).to_have_attribute("data-scene", scene)
-    problems = None
-    with suppress(TimeoutError):
-        async with asyncio.timeout(PATIENCE_MS / 1000):
-            while problems := await screen.evaluate(FIND_ILLEGIBLE, SMALLEST_PX):
-                await asyncio.sleep(0.5)
-    assert problems == []
+    await poll(lambda: screen.evaluate(FIND_ILLEGIBLE, SMALLEST_PX), lambda problems: not problems)
 
 
 async def open_projector(teacher: Page, screen: Page) -> None:
@@ -68,7 +63,7 @@ async def open_projector(teacher: Page, screen: Page) -> None:
 
 
 async def press_next(teacher: Page, label: str) -> None:
-    """Press “Next” once it has this label. With the keyboard, since two quick clicks would count as one."""
+    """Press “Next” once it has this label. The keyboard needn't wait for a double click to pass."""
     await expect(teacher.locator("#next [aria-busy]")).to_have_count(0)
     async with teacher.expect_response("**/class/next") as sent:
         await teacher.get_by_role("button", name=f"Next: {label}", exact=True).press("Enter")

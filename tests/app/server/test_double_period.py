@@ -25,7 +25,8 @@ from chain.wallet.address import encode_address
 from tests.app.server.nginx import TRUSTING, Proxy
 from tests.app.server.stage_pages import PATIENT, PROJECTOR, connect, expect_legible, open_projector, press_next
 from tests.app.server.test_class_lifecycle import find_traces
-from tests.conftest import DESKTOP, PATIENCE_MS, PHONE
+from tests.conftest import DESKTOP, PHONE
+from tests.web_waiting import poll
 
 PHONES = ("Ana Ruiz", "Ben Okafor", "Zoë", "Nguyễn Thị Hà", "Maximilian Schneider")
 TRICKSTER = "=1+1<b>Leo</b>"
@@ -57,7 +58,7 @@ class School:
         while (
             response := await self.client.request(method, path, json=body or None, headers=headers)
         ).status_code == 429:
-            await asyncio.sleep(1)
+            await asyncio.sleep(1)  # the rate limit
         assert response.is_success or (response.is_client_error and response.json()["detail"]), response.text
         return response
 
@@ -149,9 +150,8 @@ class School:
             await self.phones[name].get_by_role("button", name="Find a block").tap()
 
     async def pay_in_lesson(self, name: str) -> None:
-        async with asyncio.timeout(PATIENCE_MS / 1000):
-            while not (step := (await self.do(name, "GET", "/class/me"))["step_form"]):  # until the coins have come
-                await asyncio.sleep(0.5)
+        own = await poll(lambda: self.do(name, "GET", "/class/me"), lambda own: own["step_form"])  # needs coins
+        step = own["step_form"]
         amount = re.search(r"\d+", step["label"])[0]
         if name not in self.phones:
             await self.do(name, "POST", "/class/me/step", values={"to": "Zoë", "amount": amount})
@@ -173,10 +173,10 @@ class School:
 
     async def read_class(self) -> dict:
         """Return the teacher's state, once “Next” can be pressed."""
-        async with asyncio.timeout(PATIENCE_MS / 1000):
-            while (state := await self.do("teacher", "GET", "/class"))["next"]["is_waiting"]:
-                await asyncio.sleep(0.3)
-        return state
+        return await poll(lambda: self.do("teacher", "GET", "/class"), lambda state: not state["next"]["is_waiting"])
+
+    async def wait_for_height(self, height: int) -> None:
+        await poll(lambda: self.do("teacher", "GET", "/class"), lambda state: state["best_height"] >= height)
 
     async def wait_for_payments(self) -> None:
         """Wait until each payment is in the chain, and stop the clock."""
@@ -184,9 +184,7 @@ class School:
         for _ in range(20):
             deep = 10 + (await self.do("teacher", "GET", "/class"))["best_height"]
             await self.do("teacher", "POST", "/class/clock", is_playing=True, speed=100)
-            async with asyncio.timeout(PATIENCE_MS / 1000):
-                while (await self.do("teacher", "GET", "/class"))["best_height"] < deep:
-                    await asyncio.sleep(0.5)
+            await self.wait_for_height(deep)
             await self.do("teacher", "POST", "/class/clock", is_playing=False)
             if waiting <= {row["memo"] for row in await self.list_all("/transactions") if row["confirmations"]}:
                 return
@@ -304,7 +302,7 @@ async def race(school: School, screen: Page) -> None:
         if (await school.do("teacher", "GET", "/class/screen"))["race"]["winner"]:
             break
         await asyncio.gather(*(school.send(name, "POST", "/class/me/taps", count=12) for name in SCRIPTED))
-        await asyncio.sleep(2)
+        await asyncio.sleep(2)  # the server allows so many taps a second
     await expect(screen.locator("#winner > code")).to_have_text(re.compile("^0[0-9a-f]{63}$"))
     await expect_scene(school, screen, "mining")
 

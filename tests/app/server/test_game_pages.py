@@ -4,8 +4,8 @@ from hashlib import sha256
 
 from playwright.async_api import expect
 
-from tests.app.server.stage_pages import PROJECTOR, connect, expect_legible, open_projector, press_next
-from tests.app.server.test_page import HURRY, join
+from tests.app.server.stage_pages import HURRY, PROJECTOR, connect, expect_legible, open_projector, press_next
+from tests.app.server.test_page import join
 
 PLAN = """
 title = "Game"

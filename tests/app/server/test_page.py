@@ -13,16 +13,15 @@ from app.run.actions.accounts import LOOK_ALIKES
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
 from tests.app.lesson_files import FIRST_EDITION
-from tests.app.server.stage_pages import connect, press_next
+from tests.app.server.stage_pages import HURRY, connect, press_next
 from tests.web_lessons import CLASS_LESSON
+from tests.web_player import wait_until_ready
 
 NAMES = ("Ana", "Ben", "Noah", "Clara", "Zoë")
 """Some simulated people have the same names."""
 DOUBLE_TAP = """it => [1, 2].forEach((detail) =>
   it.dispatchEvent(new MouseEvent("click", {detail, bubbles: true, cancelable: true})))"""
 """At once: on a busy machine, two clicks of a test can be seconds apart."""
-HURRY = "window.setTimeout = ((wait) => (act, ms) => wait(act, ms / 5))(window.setTimeout)"
-"""Most steps wait for the page's next look at the class. With this, it looks five times as often."""
 LONG_NAME = """({firstChild: number, lastChild: name}) => {
   [number.textContent, name.textContent] = ["100", "Maximiliane"];
   return number.offsetHeight < 2 * parseFloat(getComputedStyle(number).fontSize);
@@ -56,6 +55,7 @@ async def pay_while_the_page_moves(phone: Page, to: str, amount: str) -> None:
     await (button := phone.get_by_role("button", name="Sign and send")).scroll_into_view_if_needed()
     box = await button.bounding_box()
     centre = box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
+    await wait_until_ready(phone)
     for gap in "6rem", "":
         await phone.locator("#pay").evaluate("(it, gap) => it.style.paddingTop = gap", gap)
         await phone.touchscreen.tap(*centre)
@@ -63,6 +63,7 @@ async def pay_while_the_page_moves(phone: Page, to: str, amount: str) -> None:
 
 async def tap_while_the_page_moves(phone: Page, name: str) -> None:
     """The page moves between the start and the end of the touch, so that something else is below the finger."""
+    await wait_until_ready(phone)
     box = await phone.get_by_role("button", name=name).bounding_box()
     touch = await phone.context.new_cdp_session(phone)
     points = [{"x": box["x"] + box["width"] / 2, "y": box["y"] + box["height"] / 2}]

@@ -5,8 +5,43 @@ from hashlib import sha256
 
 from playwright.async_api import expect
 
-from tests.app.server.stage_pages import connect
-from tests.app.server.test_page import HURRY, join
+from tests.app.server.stage_pages import HURRY, connect
+from tests.app.server.test_page import join
+from tests.web_player import FIND_SPOT, OPENING_MS, stop_clock, wait_until_ready
+
+
+async def test_a_double_tap_acts_once_and_answers_no_question(serve, phone, desktop) -> None:
+    served = serve("--class", "--seed", "5")
+    sent = []
+    for page in (phone, desktop):
+        page.on("request", lambda request: request.method in ("POST", "PATCH") and sent.append(request.url))
+    await desktop.goto(served.teacher)
+    await join(phone, served.url, served.code, "Ana")
+    async with connect(served.url, served.teacher.rpartition("=")[2]) as api:
+        mine = phone.get_by_role("button", name="Find a block")
+        await mine.scroll_into_view_if_needed()
+        await stop_clock(phone)
+        spot = await mine.evaluate(FIND_SPOT)
+        await phone.touchscreen.tap(*spot)
+        await api.put("/class/question", json={"ask": "Who checks?", "answers": ["Banks", "All nodes"]})
+    await phone.evaluate("import('./web/class/api.js').then(({ refresh }) => refresh())")  # its clock stands still
+    await expect(phone.locator("#answers")).to_be_visible()
+    await phone.touchscreen.tap(*spot)
+    await phone.clock.run_for(OPENING_MS)
+    await phone.touchscreen.tap(*spot)
+    await expect(phone.locator("#voted")).to_contain_text("1 of 1")
+    assert sum(url.endswith("/vote") for url in sent) == 1
+
+    await expect(desktop.locator("#participants")).to_contain_text("Ana")
+    await stop_clock(desktop)
+    lock = desktop.locator("#lock")
+    await lock.click()
+    await expect(lock).to_have_text("Unlock the class")
+    box = await lock.bounding_box()
+    await desktop.mouse.click(box["x"] + 10, box["y"] + box["height"] / 2)  # far from the first click
+    await desktop.clock.run_for(OPENING_MS)
+    await wait_until_ready(desktop)
+    assert sum(url.endswith("/controls") for url in sent) == 1
 
 
 async def test_a_student_mines_pays_and_hands_the_tablet_on(serve, phone, desktop) -> None:
@@ -53,7 +88,7 @@ async def test_a_student_mines_pays_and_hands_the_tablet_on(serve, phone, deskto
     await phone.get_by_label("Your name").fill("Chen")
     await phone.get_by_role("button", name="Join").tap()
     await expect(phone.get_by_role("alert")).to_contain_text("The class is locked.")
-    await desktop.get_by_role("button", name="Unlock the class").press("Enter")  # two quick clicks would count as one
+    await desktop.get_by_role("button", name="Unlock the class").click()
     await expect(desktop.locator("#door")).to_contain_text("Anyone with the code")
     await phone.get_by_role("button", name="Join").click()
     await expect(phone.locator("#name")).to_have_text("Chen")

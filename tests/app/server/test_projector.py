@@ -6,9 +6,8 @@ import msgspec
 from playwright.async_api import Route, expect
 
 from app.run.attacks.race import Race, build_race_figure
-from tests.app.server.stage_pages import PROJECTOR, connect, expect_legible, open_projector, press_next
+from tests.app.server.stage_pages import HURRY, PROJECTOR, connect, expect_legible, open_projector, press_next
 
-HURRY = "window.setTimeout = ((wait) => (act, ms) => wait(act, ms / 5))(window.setTimeout)"
 WORDS = "Whoever owns most of the computing power would demand more money, and nobody knows when. "
 
 

@@ -1,7 +1,7 @@
 // Requests to the class's server, and their effects on the state.
 import { byId } from "../components/dom.js";
 import { revealMessage } from "../components/form.js";
-import { forgetPress } from "./presses.js";
+import { Run } from "../components/life-cycle.js";
 import { getRole, IS_ALONE, store } from "./state.js";
 
 export const AGAIN = "press the button again. It will count only once";
@@ -36,19 +36,16 @@ export async function request(method, path, body = /** @type {any} */ (undefined
   return content;
 }
 
-let latestLoad = 0;
+/** The request for the page's state. It is closed when the page learns something newer. */
+export const loading = new Run();
 /** @type {number | null} The number of commands in the run, unless an order has just changed it. */
 let commands = null;
 
-/** Ignore the answers that are under way, since the page has learnt something newer. */
-export function discardLoads() {
-  latestLoad += 1;
-}
+store.subscribe((state, before) => state.token !== before.token && loading.close());
 
-async function load() {
+/** Fetch and show all that this role sees. */
+async function load(ticket = loading.open()) {
   const role = getRole();
-  latestLoad += 1;
-  const number = latestLoad;
   const seen = await request("GET", PATHS[role]);
   let { geography, choices, ownCode } = store.state;
   if (role === "participant" && seen.name !== store.state.seen?.name) ownCode = await request("GET", "/class/me/code");
@@ -64,18 +61,17 @@ async function load() {
     if (byId("messages")?.open) seen.messages = await request("GET", "/class/messages");
   }
   const shown = (role === "reader" || projected) && seen.shown !== null ? await request("GET", "/class/shown") : null;
-  if (number !== latestLoad) return;
+  loading.receive(ticket, () => showLoaded({ seen, geography, choices, ownCode, projected, shown }, isNewRun));
+}
+
+function showLoaded(loaded, isNewRun) {
+  const { seen } = loaded;
   commands = seen.commands;
   const { message } = store.state;
   const isOver = { node: seen.is_online, coins: seen.coins !== "0 CR" }[message?.field ?? ""];
-  const isOutdated = role === "participant" && (isNewRun || isOver);
+  const isOutdated = getRole() === "participant" && (isNewRun || isOver);
   store.update({
-    seen,
-    geography,
-    choices,
-    ownCode,
-    projected,
-    shown,
+    ...loaded,
     connection: "",
     isOut: false,
     message: isOutdated ? null : message,
@@ -105,9 +101,9 @@ async function loadEntrance() {
 }
 
 export async function refresh() {
-  const { token } = store.state;
-  const onLoss = (error) => token === store.state.token && showLoss(error);
-  if (getRole() in PATHS) await load().catch(onLoss);
+  const ticket = loading.open();
+  const onLoss = (error) => loading.receive(ticket, () => showLoss(error));
+  if (getRole() in PATHS) await load(ticket).catch(onLoss);
   if (store.state.isOut || !(getRole() in PATHS)) await loadEntrance().catch(onLoss);
 }
 
@@ -118,13 +114,11 @@ export function showMessage(message) {
 }
 
 /** Do the work of the form or button with this id. A problem is shown next to it until the next action. */
-export async function act(near, work, { canRepeat = false } = {}) {
-  if (store.state.busy.includes(near) && !canRepeat) return;
+export async function act(near, work) {
   store.update({ busy: [...store.state.busy, near], message: null });
   try {
     await work();
   } catch (error) {
-    forgetPress(); // another press tries again
     const message = { text: error.message, near, field: error.field || "", candidates: error.candidates };
     if (!byId(near)?.elements && !["node", "coins"].includes(message.field)) message.field = "";
     showMessage(message);

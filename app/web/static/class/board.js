@@ -2,7 +2,7 @@
 import { h } from "../components/dom.js";
 import { anticipate, enqueue } from "../components/figures/gestures.js";
 import { FigureBar, Figures } from "../components/figures/index.js";
-import { discardLoads, refresh, request, showMessage, TOP } from "./api.js";
+import { loading, refresh, request, showMessage, TOP } from "./api.js";
 import { VoteTally, VoteTurnout } from "./scenes/vote.js";
 import { getRole, store } from "./state.js";
 
@@ -29,7 +29,7 @@ async function sendGestures({ path, gapMs }, { number }) {
       const [{ id, value, commits }] = store.state.gestures;
       const gap = new Promise((resolve) => setTimeout(resolve, gapMs));
       const board = await request("POST", path, { number, control: id, value });
-      discardLoads();
+      loading.close();
       store.update({ seen: { ...store.state.seen, board } });
       if (!commits) await gap;
       store.update({ gestures: store.state.gestures.slice(1) });

@@ -27,7 +27,7 @@ export function HandCount({ label, hands, path, body }) {
     unsent.set(key, count);
     const sent = sending.then(() => request("PUT", path, { ...body, count }));
     sending = sent.catch(() => {}); // `act` shows it
-    await act("hands", () => sent, { canRepeat: true });
+    await act("hands", () => sent);
     if (unsent.get(key) === count) unsent.delete(key);
   };
   const drawStep = (sign, word, change) => {

@@ -95,7 +95,11 @@ export function JoinPage(state) {
   const program = h(
     "div",
     { id: "whole" },
-    h("button", { type: "button", onclick: () => act("join", openProgram) }, "Open the whole program in this tab"),
+    h(
+      "button",
+      { type: "button", "aria-busy": state.busy.includes("join") || null, onclick: () => act("join", openProgram) },
+      "Open the whole program in this tab",
+    ),
     h(
       "p",
       { class: "weak" },

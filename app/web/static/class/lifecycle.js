@@ -1,6 +1,6 @@
 // The class as a whole: its name, and ending it, deleting it, or beginning another one.
 import { h } from "../components/dom.js";
-import { discardLoads, request } from "./api.js";
+import { loading, request } from "./api.js";
 import { changeControls } from "./controls.js";
 import { ReportButtons } from "./report.js";
 import { Action } from "./sections.js";
@@ -22,7 +22,7 @@ async function end(controls) {
 /** The new class has its own token. */
 async function replaceClass(method, body, news) {
   const token = await request(method, "/class", body);
-  discardLoads();
+  loading.close();
   restartWith(token, news);
 }
 

@@ -2,11 +2,11 @@
 import { byId, h, render } from "../components/dom.js";
 import { placeCounts } from "../components/figures/counts.js";
 import { Notice } from "../components/form.js";
+import { startScreen } from "../components/life-cycle.js";
 import { refresh, TOP } from "./api.js";
 import { JoinPage, watchEntrance } from "./join.js";
 import { EndedPage } from "./lifecycle.js";
 import { OneScreenPage } from "./one-screen.js";
-import { watchPresses } from "./presses.js";
 import { ProjectorPage } from "./projector.js";
 import { chooseOwnScene, PupilPage } from "./pupil.js";
 import { OwnCode, SlipsPage } from "./rejoining.js";
@@ -99,10 +99,9 @@ async function follow() {
   setTimeout(follow, choosePollMs());
 }
 
-watchPresses();
 addEventListener("invalid", onInvalid, true);
 addEventListener("input", () => store.state.message?.isGood && store.update({ message: null }));
 addEventListener("resize", fitTexts);
-store.subscribe(draw);
+startScreen(store, draw);
 store.subscribe(watchEntrance);
 follow();

@@ -222,7 +222,7 @@ export function Withholding({ can_find_blocks: canFindBlocks, is_withholding: is
  */
 export function TapForClass(state) {
   if (state.seen.scene !== "mining") return null;
-  const onclick = () => act("class-tap", () => request("POST", "/class/taps"), { canRepeat: true });
+  const onclick = () => act("class-tap", () => request("POST", "/class/taps"));
   const props = { id: "class-tap", type: "button", "data-repeats": true, onclick };
   return [h("button", props, "Tap for the class"), Notice(state, "class-tap")];
 }

@@ -55,7 +55,7 @@ export function NamingChoice(state) {
   const value = state.seen.controls.naming;
   const onchange = ({ target }) => {
     const naming = target.value;
-    act("naming", () => request("PATCH", "/class/controls", { naming }), { canRepeat: true });
+    act("naming", () => request("PATCH", "/class/controls", { naming }));
   };
   return [
     Field({

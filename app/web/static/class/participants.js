@@ -47,7 +47,7 @@ export function Participants(state) {
     const onchange = ({ target }) => {
       const action = ACTIONS[target.value];
       target.selectedIndex = 0;
-      act(id, () => action(person), { canRepeat: true });
+      act(id, () => action(person));
     };
     const options = ["…", ...Object.keys(ACTIONS)].map((title) => h("option", null, title));
     const name = [person.name, person.team].filter(Boolean).join(" · ");

@@ -1,5 +1,6 @@
 // What a student's payment or call would do, and the wallet's warnings about it.
 import { h } from "../components/dom.js";
+import { Run } from "../components/life-cycle.js";
 import { AGAIN, refresh, request } from "./api.js";
 import { confirmFirst, store } from "./state.js";
 
@@ -20,19 +21,18 @@ function listLines({ effects, warnings }) {
   return [...warnings.flatMap(({ text, details }) => [`▲ ${text}`, ...details]), ...effects];
 }
 
-let latestRequest = 0;
+const previewing = new Run();
 
 export function clearPreview() {
-  latestRequest += 1;
+  previewing.close();
   store.update({ preview: [] });
 }
 
 /** Show what the payment in a form would do. */
 export async function updatePreview(form) {
-  latestRequest += 1;
-  const number = latestRequest;
+  const ticket = previewing.open();
   const preview = await fetchPreview(Object.fromEntries(new FormData(form))).catch(() => null);
-  if (number === latestRequest) store.update({ preview: preview ? listLines(preview) : [] });
+  previewing.receive(ticket, () => store.update({ preview: preview ? listLines(preview) : [] }));
 }
 
 /** Return whether to send a payment or call. If a warning is serious, the student decides. */

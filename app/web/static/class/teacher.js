@@ -140,7 +140,7 @@ function Room(state) {
       options: speeds.map((speed) => [speed, describeSpeed(speed)]),
       onchange: ({ target }) => {
         const speed = Number(target.value);
-        act("speed", () => setClock({ speed }), { canRepeat: true });
+        act("speed", () => setClock({ speed }));
       },
     }),
     Notice(state, "speed"),
@@ -155,7 +155,7 @@ function OpenQuestion(state) {
   const reveal = (index) => request("POST", "/class/question/answer", { right: index });
   return ClassQuestion(
     room,
-    { hint: room.expected, onChoose: (index) => act("answers", () => reveal(index), { canRepeat: true }) },
+    { hint: room.expected, onChoose: (index) => act("answers", () => reveal(index)) },
     isOpen && h("p", { class: "weak" }, "Press the right answer to reveal it, with all votes."),
     Notice(state, "answers"),
     isOpen && Action("withdraw", "Close it without a result", () => request("DELETE", "/class/question")),

@@ -1,6 +1,7 @@
 // Starts Python in a worker, makes it run what the route asks for, and puts what it reports into the state.
 import { COMMIT, enqueue } from "../components/figures/gestures.js";
 import { revealMessage } from "../components/form.js";
+import { Run } from "../components/life-cycle.js";
 import { createWorker } from "./create-worker.js";
 import { parseLesson, remember, SITE } from "./routes.js";
 import { keepVisits, NEW_PAGE, NEW_PROGRAM, showNotice, store, updateDesk } from "./state.js";
@@ -20,9 +21,8 @@ let worker = null;
 let failures = 0;
 let isKept = false;
 let silenceTimer = 0;
-/** Counts what Python was asked to run. Reports about an earlier run are dropped. */
-let ticket = 0;
-/** @type {{kind: string, key: string} | null} What Python runs. */
+const run = new Run();
+/** @type {{kind: string, key: string} | null} What that run is. */
 let running = null;
 /** The link that the program had open before a web page took its place. */
 let lastTarget = "";
@@ -33,17 +33,19 @@ export function call(/** @type {string} */ name, ...values) {
 
 /** Pass on what the visitor has done with the control `near` of a lesson or the live network. */
 export function act(near, action, values = {}) {
-  const { busy, page } = store.state;
-  if (!page.view) return;
-  call("act", action, JSON.stringify(values));
-  store.update({ busy: [...busy, near], message: null });
+  run.send(() => {
+    call("act", action, JSON.stringify(values));
+    store.update({ busy: [...store.state.busy, near], message: null });
+  });
 }
 
 /** Pass on a gesture on a lesson's figures, once those before it have been answered. */
 export function touch(/** @type {string} */ id, value = "") {
-  const { gestures, page } = store.state;
-  store.update({ gestures: enqueue(gestures, page.view.step.figures, id, value) });
-  if (gestures.length === 0) sendGesture();
+  run.send(() => {
+    const { gestures, page } = store.state;
+    store.update({ gestures: enqueue(gestures, page.view.step.figures, id, value) });
+    if (gestures.length === 0) sendGesture();
+  });
 }
 
 function sendGesture() {
@@ -79,9 +81,9 @@ const RECEIVERS = {
   history: keepVisits,
   changed(isOutdated) {
     const { route } = store.state;
-    if (route.kind === "set") call("open_set", ticket, route.target, store.state.hosted?.state);
+    if (route.kind === "set") call("open_set", run.ticket, route.target, store.state.hosted?.state);
     if (!isOutdated || !(route.kind === "lesson" || (route.kind === "program" && parseLesson(route.target)))) return;
-    running = null;
+    closeRun();
     showNotice("This lesson has gone on in another tab.");
   },
   desk: (view) => updateDesk({ view }),
@@ -95,15 +97,8 @@ const RECEIVERS = {
   unsaved(unsaved) {
     if (!store.state.hosted) store.update({ unsaved });
   },
-  page({ ticket: number, ...parts }) {
-    if (number !== ticket) return;
-    const { page, route } = store.state;
-    const { line, stage } = parts.view ?? {};
-    const isNewLine = line && line !== (page.view?.line ?? line);
-    if (route.kind === "network" && isNewLine) remember({ line });
-    if (stage === "summary" && page.view?.stage !== stage) call("report_history");
-    store.update({ page: { ...page, ...parts } });
-  },
+  page: ({ ticket, ...parts }) => run.receive(ticket, () => showPage(parts)),
+  program: ({ ticket, ...parts }) => run.receive(ticket, () => showProgram(parts)),
   acted(refusal) {
     const [near, ...busy] = store.state.busy;
     const message = refusal && near ? { text: refusal, near } : null;
@@ -112,19 +107,14 @@ const RECEIVERS = {
     if (near === FIGURE && gestures.length > 0) sendGesture();
     if (message && near !== "playground") revealMessage(message); // there it sticks to the screen
   },
-  program({ ticket: number, hasThrowaway = store.state.hasThrowaway, ...parts }) {
-    if (number !== ticket) return;
-    store.update({ hasThrowaway, program: { ...store.state.program, ...parts } });
-    if (parts.hasMoved && running?.key !== OWN) moveToOwn(); // the link names another run
-  },
   ended(code) {
-    running = null;
+    if (running?.kind === "program") closeRun();
     if (code) fail("The program has failed.", { canRetry: false });
     else if (store.state.route.kind === "program") location.hash = "";
   },
   imported(text) {
     const { route } = store.state;
-    running = null;
+    closeRun();
     showNotice(text);
     if (route.kind === "program" && !route.target.startsWith("join=")) remember({}, `#${OWN}`); // a class goes on
     const target = location.hash.slice(1);
@@ -140,6 +130,22 @@ const RECEIVERS = {
   error: (problem) => fail(problem),
 };
 
+/** Show what Python reports about a lesson or the live network. */
+function showPage(parts) {
+  const { page, route } = store.state;
+  const { line, stage } = parts.view ?? {};
+  const isNewLine = line && line !== (page.view?.line ?? line);
+  if (route.kind === "network" && isNewLine) remember({ line });
+  if (stage === "summary" && page.view?.stage !== stage) call("report_history");
+  store.update({ page: { ...page, ...parts } });
+}
+
+/** Show what the terminal program reports. */
+function showProgram({ hasThrowaway = store.state.hasThrowaway, ...parts }) {
+  store.update({ hasThrowaway, program: { ...store.state.program, ...parts } });
+  if (parts.hasMoved && running?.key !== OWN) moveToOwn(); // the link names another run
+}
+
 function moveToOwn() {
   running = { kind: "program", key: OWN };
   if (store.state.route.kind !== "program") return;
@@ -152,7 +158,7 @@ function fail(problem, { canRetry = true } = {}) {
   if (!worker) return;
   worker.terminate();
   worker = null;
-  running = null;
+  closeRun();
   clearTimeout(silenceTimer);
   const pause = canRetry ? RETRY_MS[failures] : undefined;
   failures += 1;
@@ -204,14 +210,14 @@ export function keepForLater({ engine, route, page, earlyGuess }) {
 /** Let the lesson of the link compute as much as it needs, and open it again. */
 export function trustLesson() {
   call("trust", parseLesson(location.hash.slice(1))?.target);
-  running = null;
+  closeRun();
   store.update({});
 }
 
 /** Stop preparing a lesson, and go to the course. */
 export function giveUpLesson() {
   call("give_up");
-  running = null;
+  closeRun();
   store.update({ route: { kind: "course" } }); // at once, or the next report would open the lesson again
   location.assign("#course");
 }
@@ -242,12 +248,18 @@ function openProgram({ isRevisit }, target) {
   call("open_program", JSON.stringify(opening));
 }
 
-function begin(run) {
-  running = run;
-  ticket += 1;
+/** Open a run, and return its ticket. */
+function begin(subject) {
+  running = subject;
+  const ticket = run.open();
   store.update({ page: NEW_PAGE, program: NEW_PROGRAM, isCaptionClosed: false, busy: [], gestures: [], message: null });
   if (ticket === 1) navigator.storage?.persist?.().catch(() => false); // or the browser may evict the files
   return ticket;
+}
+
+function closeRun() {
+  running = null;
+  run.close();
 }
 
 /** @type {State["route"] | null} The route whose lessons the desk has taken over. */
@@ -285,7 +297,7 @@ export function followRoute(state, before) {
     if (running?.kind !== kind || running.key !== key)
       call("open_page", begin({ kind, key }), kind, key, state.hosted?.state);
   } else if (route.kind !== before.route.kind) {
-    if (running?.kind !== "program") running = null;
+    if (running?.kind !== "program") closeRun();
     call("close_page");
     call("report_history");
   }

@@ -3,7 +3,6 @@ import { classes, h } from "../components/dom.js";
 import { anticipate, COMMIT } from "../components/figures/gestures.js";
 import { FigureBar, Figures } from "../components/figures/index.js";
 import { Sentence } from "../components/figures/parts.js";
-import { ignoreSecondTap } from "../components/figures/pointer.js";
 import { FIGURE, touch } from "./engine.js";
 import { Action, Continue, GoBack, Onward, SeeSolution } from "./lesson-frame.js";
 
@@ -51,13 +50,10 @@ export function FigureStep(state, view) {
   const { step } = view;
   const figures = anticipate(step.figures, state.gestures);
   const onkeydown = (event) => {
-    if (event.key !== "Enter" || event.isComposing) return;
-    if (event.repeat && !event.target.matches("[data-repeats]")) event.preventDefault();
-    else if (event.target.matches("input")) {
-      event.preventDefault(); // or the same key would press the button that gets the focus
-      if (step.button) touch(COMMIT);
-      else findControl(getFocus(state))?.focus();
-    }
+    if (event.key !== "Enter" || event.isComposing || !event.target.matches("input")) return;
+    event.preventDefault(); // or the same key would press the button that gets the focus
+    if (step.button) touch(COMMIT);
+    else findControl(getFocus(state))?.focus();
   };
   const onCommit = () => touch(COMMIT);
   return h(
@@ -94,8 +90,8 @@ function fitAboveKeyboard({ target: { height, scale, offsetTop } }) {
   style.setProperty("--seen-height", `${height}px`);
 }
 
-export function watchFigures() {
-  addEventListener("click", ignoreSecondTap, true);
+/** Keep the step in view while a phone's keyboard is open. */
+export function watchKeyboard() {
   for (const name of ["resize", "scroll"])
     visualViewport?.addEventListener(name, /** @type {any} */ (fitAboveKeyboard));
 }

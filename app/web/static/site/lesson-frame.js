@@ -10,7 +10,7 @@ import { store } from "./state.js";
 export const linkInside = (route) => `#lesson=${route.target}&view=network`;
 
 export function Action(action, label, props = {}) {
-  const onclick = () => store.state.busy.includes(action) || act(action, action);
+  const onclick = () => act(action, action);
   return Button({ id: action, feedback: store.state, onclick, ...props }, label);
 }
 
@@ -49,7 +49,12 @@ function StepHelp({ step, rule, is_exam: isExam }) {
       "div",
       { key: "asking", class: "row" },
       // It stays after the last hint, or Show me would move under the finger.
-      !isExam && Action("hint", "Hint", step.has_more_hints ? { class: "main" } : { "aria-disabled": true }),
+      !isExam &&
+        Action(
+          "hint",
+          "Hint",
+          step.has_more_hints ? { class: "main", "data-counts": true } : { "aria-disabled": true },
+        ),
       step.lead !== "program" && h("button", { id: "ask-to-show", type: "button", onclick }, "Show me"),
     ),
     h("p", { class: "weak" }, rule || "Hints are free."),

@@ -97,7 +97,7 @@ function Controls(state, { step, is_playing: isPlaying }) {
     "div",
     { class: "row minor" },
     Action("clock", isPlaying ? "Pause" : "Let the clock run", { class: !isPlaying && "main" }),
-    Action("faster", "Faster"),
+    Action("faster", "Faster", { "data-counts": true }),
     step.can_go_back && GoBack(),
   );
 }

@@ -1,11 +1,12 @@
 // Draws the page from its state, and keeps the state in step with the address.
 import { byId, h, render } from "../components/dom.js";
+import { startScreen } from "../components/life-cycle.js";
 import { Course } from "./course.js";
 import { DESK_TITLE, DeskPage } from "./desk.js";
 import { findEarlyView, noteStoredLessons, passOnGuess } from "./early-question.js";
 import { Cover, confine, IS_FRAMED, joinHost, mayTakeFocus } from "./embedding.js";
 import { call, followRoute, keepForLater, startEngine } from "./engine.js";
-import { isOnFigures, keepFocus, watchFigures } from "./figure-step.js";
+import { isOnFigures, keepFocus, watchKeyboard } from "./figure-step.js";
 import { Doors, Footer } from "./front.js";
 import { getLessonTitle, LessonPage } from "./lesson.js";
 import { LiveNetwork, QUESTION, Story } from "./opening.js";
@@ -156,10 +157,10 @@ function start() {
     addEventListener(name, claimStorage, true);
   addEventListener("hashchange", followAddress);
   addEventListener("online", () => store.state.engine.phase === "failed" && startEngine());
-  watchFigures();
+  watchKeyboard();
   byId("fallback").remove();
   remember({});
-  store.subscribe(draw);
+  startScreen(store, draw);
   if (!IS_FRAMED && !(/** @type {any} */ (navigator).connection?.saveData)) startEngine();
   store.subscribe(followRoute);
   store.subscribe(passOnGuess);

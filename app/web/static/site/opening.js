@@ -55,12 +55,16 @@ export function Story({ guess }, index) {
     h(
       "div",
       { class: "row controls" },
-      h("button", { id: "next", type: "button", class: "main", onclick: next.onclick }, next.label),
+      h(
+        "button",
+        { id: "next", type: "button", class: "main", "data-counts": true, onclick: next.onclick },
+        next.label,
+      ),
     ),
     h(
       "div",
       { class: "row minor" },
-      h("button", { type: "button", onclick: () => goTo(index - 1) }, "Back"),
+      h("button", { type: "button", "data-counts": true, onclick: () => goTo(index - 1) }, "Back"),
       ShareButton(QUESTION, linkToScene(index)),
       LinkButton(`#${line}&view=${story.payment}`, "Look inside", { id: "inside" }),
     ),

@@ -28,7 +28,16 @@ export function Playground(state, { playground }, isSolved) {
       spellcheck: "false",
     });
   const drawButton = ([button, label]) =>
-    h("button", { type: "button", value: button, onclick: () => act(ID, "press", { ...readFields(), button }) }, label);
+    h(
+      "button",
+      {
+        type: "button",
+        value: button,
+        "data-counts": true,
+        onclick: () => act(ID, "press", { ...readFields(), button }),
+      },
+      label,
+    );
   const drawLine = ({ label, text, tone }) =>
     h(
       "p",

@@ -23,6 +23,7 @@ const KEYS = {
 const THROWAWAY = "Importing ends your throwaway account. To keep it, cancel and press w in the wallet. Import anyway?";
 
 const BarButton = (label, onclick, title = "") => h("button", { type: "button", title: title || null, onclick }, label);
+const KeyButton = (label, onclick) => h("button", { type: "button", "data-counts": true, onclick }, label);
 
 async function importFile({ target }) {
   const [file] = target.files;
@@ -37,9 +38,9 @@ function Bar({ route, program, unsaved }) {
   const lesson = route.kind === "program" && parseLesson(route.target)?.target;
   const drawAsked = (name) => {
     const [key, title] = name.split("  ");
-    return BarButton(title ? `${title} (${key})` : key, () => call("press", key));
+    return KeyButton(title ? `${title} (${key})` : key, () => call("press", key));
   };
-  const drawKey = ([label, data]) => BarButton(label, () => getTerminal()?.type(data));
+  const drawKey = ([label, data]) => KeyButton(label, () => getTerminal()?.type(data));
   return h(
     "nav",
     { id: "bar", "aria-label": "Program", onmousedown: (event) => event.preventDefault() }, // the terminal keeps the focus

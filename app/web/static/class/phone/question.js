@@ -47,5 +47,5 @@ let latestVote = Promise.resolve();
 function vote(question, answer) {
   const send = () => request("POST", "/class/me/vote", { answer, question: question.ask }, AGAIN);
   latestVote = latestVote.then(send, send);
-  act("answers", () => latestVote, { canRepeat: true });
+  act("answers", () => latestVote);
 }

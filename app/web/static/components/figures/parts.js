@@ -48,7 +48,8 @@ export function Part(hands, { id, state = "plain" }, props, ...children) {
  */
 export function describePick(hands, { id, is_on: isOn, commits, repeats }) {
   const pick = () => hands.touch(id);
-  const handlers = repeats ? repeatWhileHeld(pick) : { onclick: pick };
+  const isPlain = !commits && typeof isOn !== "boolean";
+  const handlers = repeats ? repeatWhileHeld(pick) : { onclick: pick, "data-counts": isPlain };
   return { type: "button", "data-control": id, "data-commits": commits, "aria-pressed": isOn, ...handlers };
 }
 

@@ -1,10 +1,9 @@
 // Gestures that last: dragging along a scale, and holding a button. The window follows the pointer, because the
 // element that was touched may be moved or replaced meanwhile.
+import { pressAgain } from "../life-cycle.js";
 
 const FIRST_REPEAT_MS = 350;
 const REPEAT_MS = 70;
-const DOUBLE_TAP_MS = 350;
-const DOUBLE_TAP_PX = 20;
 
 /** Return a signal that aborts when the pointer is lifted. */
 function untilLifted({ pointerId }) {
@@ -37,9 +36,6 @@ export function followPointer(start, { least, most, value, is_vertical: isVertic
   move(start);
 }
 
-/** Whether the button that is down has been repeating. Lifting the finger is then no further press. */
-let hasRepeated = false;
-
 /** Return the props of a button that is pressed again and again while it is held. */
 export function repeatWhileHeld(/** @type {() => void} */ press) {
   const onpointerdown = (event) => {
@@ -48,37 +44,10 @@ export function repeatWhileHeld(/** @type {() => void} */ press) {
     const lifted = untilLifted(event);
     const repeat = () => {
       if (lifted.aborted || !button.matches(":root [data-repeats]")) return;
-      hasRepeated = true;
-      button.click(); // its handler is that of the newest figure
+      pressAgain(button); // its handler is that of the newest figure
       setTimeout(repeat, REPEAT_MS);
     };
-    hasRepeated = false;
     setTimeout(repeat, FIRST_REPEAT_MS);
   };
-  const onclick = (event) => {
-    const isByPointer = event.detail > 0;
-    if (!(isByPointer && hasRepeated)) press();
-  };
-  return { "data-repeats": true, onpointerdown, onclick, oncontextmenu: (event) => event.preventDefault() };
-}
-
-/** @type {{button: Element, x: number, y: number, timeStamp: number} | null} */
-let lastTap = null;
-
-/** Stop the second click of a double tap on a step, unless it repeats a button that simply does something. */
-export function ignoreSecondTap(event) {
-  const { x, y, timeStamp } = event;
-  const button = event.target.closest?.(".figures button, .figure-bar button");
-  if (event.detail === 0) return;
-  const isSecond =
-    lastTap &&
-    timeStamp - lastTap.timeStamp < DOUBLE_TAP_MS &&
-    Math.hypot(x - lastTap.x, y - lastTap.y) < DOUBLE_TAP_PX;
-  if (!button) {
-    if (!isSecond) lastTap = null; // the finger has been elsewhere, such as in a field
-    return;
-  }
-  const isRepeat = button === lastTap?.button && !button.matches("[aria-pressed], [data-commits], .leading");
-  if (isSecond && !isRepeat) event.stopPropagation();
-  else lastTap = { button, x, y, timeStamp };
+  return { "data-repeats": true, onpointerdown, onclick: press, oncontextmenu: (event) => event.preventDefault() };
 }
