@@ -46,7 +46,9 @@ STALL_AFTER_DELETING = """
 
 
 async def press_next(page: Page, label: str) -> None:
-    await page.get_by_role("button", name=re.compile(f"^Next: {label}")).press("Enter")
+    """Press “Next” once it has this label, and is no longer busy with the press before."""
+    button = page.get_by_role("button", name=re.compile(f"^Next: {label}"))
+    await button.and_(page.locator(":not([aria-busy])")).press("Enter")
 
 
 async def count_hands(page: Page, *counts: int) -> None:
