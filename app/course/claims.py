@@ -14,8 +14,8 @@ from msgspec.structs import replace
 from app.base.formatting import plural
 from app.course.conditions import evaluate
 from app.course.driver import LessonRun
-from app.course.lesson import Lesson, LessonClaim, Values, choose_rules, roll_lesson
 from app.course.evidence import describe_evidence, is_about_figure, may_be_reworded, probe_figures
+from app.course.lesson import Lesson, LessonClaim, Values, choose_rules, roll_lesson
 from app.course.probe import Probe
 from app.course.runs import perform
 from app.course.solving import Stages, play_entries
