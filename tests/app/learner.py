@@ -208,7 +208,6 @@ class Learner:
 @asynccontextmanager
 async def begin_lesson(
     still_app: Callable[..., Any],
-    monkeypatch: pytest.MonkeyPatch,
     lesson: Lesson,
     seed: int | None = None,
     *,

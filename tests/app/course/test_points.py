@@ -213,17 +213,17 @@ def test_an_exam_begins_with_the_rule_and_takes_one_answer_without_hints():
 
 
 @pytest.mark.parametrize("name", ["look-alike", "sign-or-reject"])
-async def test_the_terminal_shows_the_whole_rule_before_the_guess(name, still_app, monkeypatch):
+async def test_the_terminal_shows_the_whole_rule_before_the_guess(name, still_app):
     lesson = find_lesson(name)
-    async with begin_lesson(still_app, monkeypatch, lesson, guesses=False) as learner:
+    async with begin_lesson(still_app, lesson, guesses=False) as learner:
         texts = (describe_rule(lesson), learner.attempt.lesson.question.ask, *learner.attempt.lesson.question.answers)
         screen = learner.read_screen().replace("▎ ", "")
         assert [text for text in texts if text not in screen] == []
 
 
-async def test_homework_asks_before_it_shows_and_keeps_the_notes_closed(still_app, monkeypatch):
+async def test_homework_asks_before_it_shows_and_keeps_the_notes_closed(still_app):
     fees = find_lesson("fees")
-    async with begin_lesson(still_app, monkeypatch, fees, choose_seed(fees, "Ana"), student="Ana") as learner:
+    async with begin_lesson(still_app, fees, choose_seed(fees, "Ana"), student="Ana") as learner:
         await learner.follow("Press i. Choose “Show me”.")
         assert "It costs this step's point." in learner.app.get_text()
         await learner.follow("Press Enter. Press i. Choose “Notes for the teacher”.")
@@ -232,9 +232,9 @@ async def test_homework_asks_before_it_shows_and_keeps_the_notes_closed(still_ap
 
 
 @pytest.mark.parametrize("has_figures", [True, False])
-async def test_the_terminal_leads_through_an_exam(has_figures, still_app, monkeypatch):
+async def test_the_terminal_leads_through_an_exam(has_figures, still_app):
     exam = adopt_text("mine", to_exam(OWN_LESSON if has_figures else SCORED))
-    async with begin_lesson(still_app, monkeypatch, exam, guesses=False) as learner:
+    async with begin_lesson(still_app, exam, guesses=False) as learner:
         read = learner.read_screen if has_figures else learner.read_column
         assert describe_rule(exam) in read()
         await learner.press("E")

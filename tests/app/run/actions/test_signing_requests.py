@@ -40,9 +40,9 @@ def test_a_web_page_shows_the_requests(tmp_path: Path) -> None:
 
 
 @pytest.mark.usefixtures("second_edition")
-async def test_a_learner_who_signs_everything_sees_what_was_wrong(still_app, monkeypatch) -> None:
+async def test_a_learner_who_signs_everything_sees_what_was_wrong(still_app) -> None:
     seed = next(seed for seed in range(50) if draw_requests(seed)[0].flaw)
-    async with begin_lesson(still_app, monkeypatch, find_lesson("sign-or-reject"), seed) as learner:
+    async with begin_lesson(still_app, find_lesson("sign-or-reject"), seed) as learner:
         await learner.press("E")
         for _ in range(3):
             assert "If you sign: " in learner.app.get_text()

@@ -31,7 +31,7 @@ async def test_a_run_with_bookmarks_becomes_a_lesson_that_can_be_played(tmp_path
     assert draft.step[1].do == ("3.0s pay 5 to Omar",)
     assert [step.text for step in draft.step] == ["A “new” (account)", ""]
     assert draft.notes == ("0m Who asks the faucet?",)
-    async with begin_lesson(still_app, monkeypatch, draft) as learner:
+    async with begin_lesson(still_app, draft) as learner:
         for _ in draft.step:
             await learner.commit({})
             await learner.press("enter")

@@ -55,14 +55,14 @@ async def play_class(saves, entries):
 
 
 @pytest.mark.parametrize("case", CASES)
-async def test_an_entry_has_one_outcome(case, still_app, monkeypatch, tmp_path):
+async def test_an_entry_has_one_outcome(case, still_app, tmp_path):
     entries, outcome = CASES[case]
     values = "".join(f"values.{key} = '{entry}'\n" for key, entry in entries.items())
     wrong = f"[[wrong]]\nname = '{case}'\nstep = 1\n{values}"
     get_own().mkdir(parents=True, exist_ok=True)
     (get_own() / "outage.toml").write_text(OUTAGE if case == "right" else OUTAGE + wrong, encoding="utf-8")
 
-    async with begin_lesson(still_app, monkeypatch, find_lesson("outage")) as learner:
+    async with begin_lesson(still_app, find_lesson("outage")) as learner:
         await learner.follow(f"Press E. Type “{entries['miner']}”. Press Enter. Choose “{LABELS[entries['when']]}”.")
         await learner.wait_for_outcome(0)
         assert outcome in learner.read_column()

@@ -13,8 +13,8 @@ LESSONS = choose_sample(list_second_edition())
 
 
 @pytest.mark.parametrize("lesson", LESSONS, ids=lambda lesson: lesson.name)
-async def test_a_learner_finishes_the_lesson_by_its_hints(lesson: Lesson, still_app, monkeypatch) -> None:
-    async with begin_lesson(still_app, monkeypatch, lesson) as learner:
+async def test_a_learner_finishes_the_lesson_by_its_hints(lesson: Lesson, still_app) -> None:
+    async with begin_lesson(still_app, lesson) as learner:
         for _ in lesson.step:
             await learner.solve_step()
         review = learner.attempt.lesson.review
@@ -28,8 +28,8 @@ async def test_a_learner_finishes_the_lesson_by_its_hints(lesson: Lesson, still_
 
 
 @pytest.mark.parametrize("lesson", ON_FIGURES, ids=lambda lesson: lesson.name)
-async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still_app, monkeypatch) -> None:
-    async with begin_lesson(still_app, monkeypatch, lesson) as learner:
+async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still_app) -> None:
+    async with begin_lesson(still_app, lesson) as learner:
         attempt = learner.attempt
         progress = attempt.progress
         mistake = next((wrong for wrong in attempt.lesson.wrong if wrong.values), None)
@@ -61,8 +61,8 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
 
 
 @pytest.mark.parametrize("name", ["your-first-payment", "free-token", "forks"])
-async def test_enter_alone_leads_to_an_outcome_of_every_step(name, still_app, monkeypatch) -> None:
-    async with begin_lesson(still_app, monkeypatch, find_lesson(name)) as learner:
+async def test_enter_alone_leads_to_an_outcome_of_every_step(name, still_app) -> None:
+    async with begin_lesson(still_app, find_lesson(name)) as learner:
         attempt = learner.attempt
         progress = attempt.progress
         for number in range(1, len(attempt.lesson.step) + 1):

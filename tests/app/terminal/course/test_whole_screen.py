@@ -30,8 +30,8 @@ async def show(learner):
     return learner.read_screen()
 
 
-async def test_stray_keys_change_nothing_and_the_program_is_one_key_away(fees, still_app, monkeypatch):
-    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+async def test_stray_keys_change_nothing_and_the_program_is_one_key_away(fees, still_app):
+    async with begin_lesson(still_app, fees) as learner:
         session = learner.app.run_shown
         before = session.changes, session.now_us
         await learner.press("z", "space", "full_stop", "s", "f", "B", "home", *"77")
@@ -44,8 +44,8 @@ async def test_stray_keys_change_nothing_and_the_program_is_one_key_away(fees, s
         assert (learner.attempt.entries["tip"], len(learner.app.screen_stack)) == ("77", 2)
 
 
-async def test_a_double_press_skips_no_outcome_and_enter_hurries_the_clock(fees, still_app, monkeypatch):
-    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+async def test_a_double_press_skips_no_outcome_and_enter_hurries_the_clock(fees, still_app):
+    async with begin_lesson(still_app, fees) as learner:
         attempt = learner.attempt
         with USER_TIME.hurry():
             await learner.press("enter")
@@ -61,8 +61,8 @@ async def test_a_double_press_skips_no_outcome_and_enter_hurries_the_clock(fees,
         assert attempt.session.speed == speed
 
 
-async def test_the_mouse_alone_completes_a_step(fees, still_app, monkeypatch):
-    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+async def test_the_mouse_alone_completes_a_step(fees, still_app):
+    async with begin_lesson(still_app, fees) as learner:
         figure = learner.figure
         drag, _ = find_route(learner.attempt, fees.step[0].solution)
 
@@ -84,8 +84,8 @@ async def test_the_mouse_alone_completes_a_step(fees, still_app, monkeypatch):
         assert "Next" in learner.read_screen()
 
 
-async def test_hints_appear_on_it_and_homework_names_its_file(fees, still_app, monkeypatch):
-    async with begin_lesson(still_app, monkeypatch, fees, choose_seed(fees, "Ana"), student="Ana") as learner:
+async def test_hints_appear_on_it_and_homework_names_its_file(fees, still_app):
+    async with begin_lesson(still_app, fees, choose_seed(fees, "Ana"), student="Ana") as learner:
         await learner.press("i", "enter")
         assert f"Hint: {learner.attempt.hints[0]}" in learner.read_screen()
         for step in learner.attempt.lesson.step:
@@ -97,8 +97,8 @@ async def test_hints_appear_on_it_and_homework_names_its_file(fees, still_app, m
         assert "Ana.json" in learner.read_screen().replace(" ", "")
 
 
-async def test_a_saved_lesson_goes_on_at_its_figure_and_a_replay_has_the_column(fees, still_app, monkeypatch):
-    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+async def test_a_saved_lesson_goes_on_at_its_figure_and_a_replay_has_the_column(fees, still_app):
+    async with begin_lesson(still_app, fees) as learner:
         app = learner.app
         await learner.commit(fees.step[0].solution)
         for kind, text in (("save", "help · step 1 of"), (LIVE, "step 2 of")):
@@ -123,8 +123,8 @@ async def test_a_link_to_a_view_opens_that_view(fees, still_app):
         assert "your guess" in app.get_text()
 
 
-async def test_a_second_screen_shows_the_same_figure(fees, still_app, monkeypatch):
-    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+async def test_a_second_screen_shows_the_same_figure(fees, still_app):
+    async with begin_lesson(still_app, fees) as learner:
         await learner.press(*"77")
         await learner.app.write_journal()
         second = Audience(learner.app.saves.directory)
@@ -135,8 +135,8 @@ async def test_a_second_screen_shows_the_same_figure(fees, still_app, monkeypatc
             assert (attempt.entries, attempt.progress.attempt) == (learner.attempt.entries, None)
 
 
-async def test_undo_takes_back_the_entries_and_then_the_previous_step(fees, still_app, monkeypatch):
-    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+async def test_undo_takes_back_the_entries_and_then_the_previous_step(fees, still_app):
+    async with begin_lesson(still_app, fees) as learner:
         await learner.commit(fees.step[0].solution)
         await learner.press("enter")
         untouched = learner.read_screen()
@@ -160,9 +160,9 @@ def write_mixed_lesson(folder, figure):
     return adopt_lesson(str(path))
 
 
-async def test_steps_without_figures_return_to_the_column(fees, still_app, monkeypatch, tmp_path):
+async def test_steps_without_figures_return_to_the_column(fees, still_app, tmp_path):
     lesson = write_mixed_lesson(tmp_path, fees.step[0].figure)
-    async with begin_lesson(still_app, monkeypatch, lesson) as learner:
+    async with begin_lesson(still_app, lesson) as learner:
         await learner.commit(lesson.step[0].solution)
         await learner.press("enter")
         for _ in lesson.step[1:]:
@@ -178,15 +178,15 @@ async def test_a_figure_that_does_not_fit_its_step_is_reported(fees, still_app, 
         raise InvalidInput("node", "n99", "n00 to n11")
 
     monkeypatch.setattr("app.course.view.list_figures", refuse)
-    async with begin_lesson(still_app, monkeypatch, fees) as learner:
+    async with begin_lesson(still_app, fees) as learner:
         await learner.press("enter", "right")
         assert "can't be drawn" in learner.read_screen()
 
 
-async def test_a_lessons_texts_reach_the_terminal_without_control_characters(still_app, monkeypatch):
+async def test_a_lessons_texts_reach_the_terminal_without_control_characters(still_app):
     text = (COURSE / "look-alike.toml").read_text(encoding="utf-8")
     for words in ("Bike shop", "Your bike is", "Pay it the 40", "You paid the bike"):
         text = text.replace(words, f"\\u001b[2J{words}")
-    async with begin_lesson(still_app, monkeypatch, adopt_text("mine", text)) as learner:
+    async with begin_lesson(still_app, adopt_text("mine", text)) as learner:
         assert "[2JYour bike is" in learner.app.get_text()
         assert "\x1b" not in learner.app.get_text()
