@@ -178,8 +178,8 @@ async def test_a_held_enter_and_a_busy_button_press_once(bridge: Bridge, player:
 
 
 async def test_a_report_about_an_earlier_run_is_not_drawn(page: Page) -> None:
-    await page.evaluate("deliver(JSON.stringify([['page', { ticket: 0, problem: 'It is gone.' }]]))")
-    assert await page.get_by_role("alert").count() == 0
+    await page.evaluate("deliver(JSON.stringify([['page', { ticket: 0, view: null }]]))")
+    assert await page.locator(".figure-step").count() == 1
 
 
 async def test_the_figure_is_beside_the_words_when_there_is_room(player: Player, page: Page) -> None:

@@ -6,16 +6,16 @@ from typing import Any
 
 from tests.conftest import PATIENCE_MS
 
-BETWEEN_LOOKS_S = 0.2
+POLL_INTERVAL_S = 0.2
 
 
-async def poll(look: Callable[[], Awaitable[Any]], is_reached: Callable[[Any], object] = bool) -> Any:
-    """Look at a state, such as the server's, until it is reached, and return it."""
+async def poll(read: Callable[[], Awaitable[Any]], is_reached: Callable[[Any], object] = bool) -> Any:
+    """Read a state, such as the server's, until it is reached, and return it."""
     state = None
     try:
         async with asyncio.timeout(PATIENCE_MS / 1000):
-            while not is_reached(state := await look()):
-                await asyncio.sleep(BETWEEN_LOOKS_S)
+            while not is_reached(state := await read()):
+                await asyncio.sleep(POLL_INTERVAL_S)
     except TimeoutError:
         raise AssertionError(f"waited in vain, and last saw {str(state)[:2000]}") from None
     return state

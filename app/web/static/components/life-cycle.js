@@ -170,6 +170,7 @@ function rememberPress({ isShielded }) {
 function forgetPress() {
   press?.control.removeAttribute("data-pressed");
   press = null;
+  clearTimeout(openingTimer);
   shield.hidden = true;
   showPhase();
 }
