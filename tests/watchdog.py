@@ -23,12 +23,12 @@ def iter_awaited(coroutine: object) -> Iterator[str]:
 
 
 def describe_tasks() -> str:
-    """Return where the unfinished tasks of all event loops wait, each place once."""
+    """Return where the unfinished tasks of all event loops wait, each location once."""
     names = {}
     for task in gc.get_objects():
         if issubclass(type(task), asyncio.Task) and not task.done():
             names.setdefault("\n".join(iter_awaited(task.get_coro())), []).append(task.get_name())
-    return "".join(f"{len(waiting)} × such as {waiting[0]}\n{place}\n" for place, waiting in names.items())
+    return "".join(f"{len(waiting)} × such as {waiting[0]}\n{location}\n" for location, waiting in names.items())
 
 
 @contextmanager

@@ -61,24 +61,24 @@ class UserTime:
     def get_time(self) -> float:
         return self._now_s
 
-    def look(self) -> None:
-        """Let the user look at the screen."""
+    def read_screen(self) -> None:
+        """Let the user take the time to read the screen."""
         self._now_s = max(self._now_s, self._pressed_s) + self._step_s
 
     def stamp(self, press: Message) -> None:
-        """Date a press after everything that the program does until the user looks again."""
+        """Date a press after everything that the program does until the user reads the screen again."""
         self._pressed_s = press.time = max(self._now_s, self._pressed_s) + self._step_s
 
     @contextmanager
     def hurry(self) -> Iterator[None]:
-        """Let everything in a block happen at one instant, which comes after a look."""
-        self.look()
+        """Let everything in a block happen at one instant, before which the user has read the screen."""
+        self.read_screen()
         self._step_s = 0.0
         try:
             yield
         finally:
             self._step_s = READING_S
-            self.look()
+            self.read_screen()
 
 
 USER_TIME = UserTime()
@@ -124,9 +124,9 @@ def get_text(app: App[Any]) -> str:
 
 
 async def wait_for_rest(app: App[Any]) -> None:
-    """Run the program until it waits for input, and look at it."""
+    """Run the program until it waits for input, and let the user read the screen."""
     await _wait_until_idle(app)
-    USER_TIME.look()
+    USER_TIME.read_screen()
 
 
 async def _wait_until_idle(app: App[Any]) -> None:
@@ -180,7 +180,7 @@ async def wait_until(holds: Callable[[], object], what: Callable[[], str] = lamb
         if waited_s > PATIENCE_S:
             raise AssertionError(f"{what()} never came in {PATIENCE_S:.0f} s")
         await asyncio.sleep(0.01 + min(0.1, waited_s / 10))  # on a busy machine, leave time for what is awaited
-    USER_TIME.look()
+    USER_TIME.read_screen()
 
 
 async def wait_for_posted(app: Program) -> None:
@@ -216,7 +216,9 @@ class QuietPilot(Pilot[ReturnType]):
         """Report the mouse as a terminal does. Textual's pilot would pass its events to the screen, past the guard."""
         app = self.app
         await self.pause()
-        target = widget if isinstance(widget, Widget) else app.screen.query_one(widget) if widget else app.screen
+        target = app.screen if widget is None else widget
+        if not isinstance(target, Widget):
+            target = app.screen.query_one(target)
         cell = target.region.offset + offset
         if cell not in app.screen.size.region:
             raise OutOfBounds(f"{cell} is outside the screen")
