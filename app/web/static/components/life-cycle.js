@@ -97,7 +97,9 @@ function refuseHeldEnter(event) {
   if (event.key === "Enter" && event.repeat && isOnControl) refuse(event);
 }
 
-function onFingerDown({ target, clientX: x, clientY: y }) {
+function onFingerDown({ target: chosen, clientX: x, clientY: y }) {
+  // Browsers move a touch to a small target nearby, which the shield must not profit from.
+  const target = chosen === shield ? (document.elementFromPoint(x, y) ?? shield) : chosen;
   finger = { target, x, y, isSpent: target === shield };
   if (target !== shield) forgetPress(); // a tap elsewhere is no double tap
 }
