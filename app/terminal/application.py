@@ -431,6 +431,11 @@ class ChainroomApp(WalletProgram):
         """Return a numbered view; by default, the visible one."""
         return self.home.get_view(name)
 
+    def get_view_name(self) -> str:
+        """Return the name of the visible numbered view; empty before there is one."""
+        view = self.get_view()
+        return "" if view is None else str(view.id)
+
     def action_go(self, name: str) -> None:
         """Show a numbered view."""
         self.last_refusal = None

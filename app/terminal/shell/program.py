@@ -54,7 +54,6 @@ if TYPE_CHECKING:
     from app.base.storage.settings import Settings
     from app.run.session import Session
     from app.run.starting import Source
-    from app.terminal.shell.view import View
     from chain.ledger.parameters import LedgerParameters
     from chain.simulation.commands import Command
     from chain.simulation.world import World
@@ -345,13 +344,8 @@ class Program(BaseApp):
         """Copy an entity's name or hash."""
 
     @abstractmethod
-    def get_view(self, name: str = "") -> "View | None":
-        """Return a numbered view; by default, the visible one."""
-
     def get_view_name(self) -> str:
         """Return the name of the visible numbered view; empty before there is one."""
-        view = self.get_view()
-        return "" if view is None else str(view.id)
 
     @abstractmethod
     def action_go(self, name: str) -> None:

@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from app.base.storage.keystore import Keystore
     from app.run.payment import Payment
     from app.run.signing_warnings import Preview
+    from app.terminal.shell.view import View
     from app.views.wallet.payments import Payments
     from app.views.wallet.wallet import Wallets
     from chain.ledger.actions import Call, Create
@@ -102,6 +103,10 @@ class WalletProgram(Program):
             write_whole(get_home() / UNFINISHED_FILE, text.encode())
         except StorageError as error:
             self.show_notice(f"This payment is only remembered until you quit: {error}", "warning")
+
+    @abstractmethod
+    def get_view(self, name: str = "") -> "View | None":
+        """Return a numbered view; by default, the visible one."""
 
     async def run_in_wallet(self, action: str) -> None:
         """Go to the wallet and run one of its actions."""

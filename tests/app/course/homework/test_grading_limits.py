@@ -91,7 +91,7 @@ def test_rejects_a_save_with_one_change(edit, reason):
     document = play()
     edit(document)
     row = hand_in(document)
-    assert (row.result, row.is_accepted, row.completed, row.edition) == ("rejected", False, 0, 0)
+    assert (row.result, row.is_accepted, row.completed, row.edition) == ("rejected", False, 0, (0, 0))
     assert reason in row.reason
 
 
