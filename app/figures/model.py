@@ -19,7 +19,7 @@ State = Literal["plain", "yours", "holds", "broken", "pending", "faded"]
 """``yours`` is amber, ``holds`` green, ``broken`` red (also for what is hostile), and ``pending`` dashed: it hasn't
 happened. ``faded`` no longer counts. Painters add a mark or a word, so that colour never stands alone."""
 Tags = tuple[str, ...]
-"""Facts under stable names, some with a value: ``pushed-out``, ``tip=80``. Subjects document theirs for teachers."""
+"""Facts under stable names, some with a value: ``pushed-out``, ``offer=80``. Subjects document theirs for teachers."""
 COMMIT: Final = "commit"
 """The id of the button that commits the entries."""
 

@@ -1,6 +1,6 @@
 """The one place through which input, ticks of the clock, drawing and writes reach a screen or a run.
 
-Each goes only to what is ready, so screens don't have to check whether they are still being built or already gone.
+Each goes only to what is ready, and never to a screen that is still being built or already gone.
 
 ======== ================================== =========================================================
 what     needs                              otherwise
