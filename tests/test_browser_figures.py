@@ -145,6 +145,17 @@ async def test_the_second_of_a_double_tap_does_not_skip_the_outcome(
         assert list_touched(bridge)[-1] == last_action
 
 
+async def test_only_the_keyboard_gets_a_ring_around_the_focus(page: Page, commit_spot: list[float]) -> None:
+    has_ring = """() => {
+        const { outlineStyle, outlineWidth } = getComputedStyle(document.activeElement);
+        return outlineStyle !== "none" && outlineWidth !== "0px";
+    }"""
+    await expect(page.locator("button:focus")).to_be_visible()
+    assert not await page.evaluate(has_ring)
+    await page.keyboard.press("Shift+Tab")
+    assert await page.evaluate(has_ring)
+
+
 async def test_a_tap_elsewhere_ends_a_double_tap(
     bridge: Bridge, player: Player, page: Page, commit_spot: list[float]
 ) -> None:

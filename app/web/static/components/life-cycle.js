@@ -63,6 +63,8 @@ export class Run {
 export function startScreen(store, draw) {
   addEventListener("pointerdown", onFingerDown, true);
   addEventListener("pointercancel", onScroll, true);
+  addEventListener("pointerdown", noteDevice, true);
+  addEventListener("keydown", noteDevice, true);
   addEventListener("touchend", onFingerUp, { capture: true, passive: false });
   addEventListener("click", onFingerUp, true);
   addEventListener("click", refuseIfBusy, true);
@@ -80,6 +82,11 @@ export function startScreen(store, draw) {
 export function pressAgain(/** @type {HTMLElement} */ button) {
   if (finger) finger.isSpent = true;
   button.click();
+}
+
+/** Tell the styles whether a pointer is in use. The browser can't know, because it doesn't get the taps on buttons. */
+function noteDevice({ type }) {
+  document.documentElement.toggleAttribute("data-pointing", type === "pointerdown");
 }
 
 function refuse(event) {
