@@ -10,12 +10,10 @@ from tests.app.server.test_page import join
 from tests.web_player import FIND_SPOT, OPENING_MS, stop_clock, wait_until_ready
 
 
-async def test_a_double_tap_acts_once_and_answers_no_question(serve, phone, desktop) -> None:
+async def test_a_double_tap_acts_once_and_answers_no_question(serve, phone) -> None:
     served = serve("--class", "--seed", "5")
     sent = []
-    for page in (phone, desktop):
-        page.on("request", lambda request: request.method in ("POST", "PATCH") and sent.append(request.url))
-    await desktop.goto(served.teacher)
+    phone.on("request", lambda request: request.method == "POST" and sent.append(request.url))
     await join(phone, served.url, served.code, "Ana")
     async with connect(served.url, served.teacher.rpartition("=")[2]) as api:
         mine = phone.get_by_role("button", name="Find a block")
@@ -32,16 +30,23 @@ async def test_a_double_tap_acts_once_and_answers_no_question(serve, phone, desk
     await expect(phone.locator("#voted")).to_contain_text("1 of 1")
     assert sum(url.endswith("/vote") for url in sent) == 1
 
-    await expect(desktop.locator("#participants")).to_contain_text("Ana")
-    await stop_clock(desktop)
+
+async def test_a_double_click_on_two_spots_of_a_button_acts_once(serve, desktop) -> None:
+    """The class is empty, because news of a student would move the buttons between the clicks."""
+    served = serve("--class", "--seed", "5")
+    sent = []
+    desktop.on("request", lambda request: request.method == "PATCH" and sent.append(request.post_data_json))
+    await desktop.goto(served.teacher)
     lock = desktop.locator("#lock")
+    await lock.evaluate("(button) => button.scrollIntoView({ block: 'center' })")  # the text above it will grow
+    await stop_clock(desktop)
     await lock.click()
     await expect(lock).to_have_text("Unlock the class")
     box = await lock.bounding_box()
     await desktop.mouse.click(box["x"] + 10, box["y"] + box["height"] / 2)  # far from the first click
     await desktop.clock.run_for(OPENING_MS)
     await wait_until_ready(desktop)
-    assert sum(url.endswith("/controls") for url in sent) == 1
+    assert sent == [{"is_locked": True}]
 
 
 async def test_a_student_mines_pays_and_hands_the_tablet_on(serve, phone, desktop) -> None:
