@@ -142,12 +142,20 @@ async def _wait_until_idle(app: App[Any]) -> None:
             return
         if not is_loop_idle() or app.animator._animations or any(map(_is_at_work, (app, *app._registry))):
             continue
+        _update_background(app)
         if app._resize_event is not None:
             app._check_resize()
         elif _is_to_paint(app.screen):
             app.screen._on_timer_update()
         else:
-            is_at_rest = True
+            is_at_rest = is_loop_idle()
+
+
+def _update_background(app: App[Any]) -> None:
+    """Pass the changes of the screens behind a dialog on to it, which otherwise happens at their next frame."""
+    for screen in app._background_screens:
+        if screen._dirty_widgets or screen._layout_required:
+            screen._on_timer_update()
 
 
 async def _wait_for_queues(app: App[Any]) -> None:
@@ -157,6 +165,7 @@ async def _wait_for_queues(app: App[Any]) -> None:
         await _wait_for_keys(app)
         app._check_resize()
         if app._screen_stack:
+            _update_background(app)
             app.screen._on_timer_update()
 
 
