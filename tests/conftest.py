@@ -42,7 +42,9 @@ if TYPE_CHECKING:
 
 os.environ.pop("PYTHONDONTWRITEBYTECODE", None)  # otherwise each program that a test starts compiles all modules again
 sys.dont_write_bytecode = False
-gc.set_threshold(2_000_000, 10, 10)  # collecting tests and building screens make many objects, but little garbage
+gc.set_threshold(8_000_000, 10, 10)  # hardly ever during a test; see ``collect_garbage``
+COLLECT_ABOVE = 1_000_000
+"""New objects above which garbage is collected before the next test."""
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 settings.register_profile(
@@ -133,8 +135,15 @@ def pytest_configure(config: pytest.Config) -> None:
     config.stash[STDERR] = os.dup(sys.__stderr__.fileno())
 
 
+def collect_garbage() -> None:
+    """Collect between tests. A collection takes seconds, which the program and its pilot would take for work."""
+    if gc.get_count()[0] > COLLECT_ABOVE:
+        gc.collect(1)
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
+    collect_garbage()
     with watchdog.watch(item.nodeid, item.config.stash[STDERR]):
         return (yield)
 

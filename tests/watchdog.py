@@ -23,12 +23,16 @@ def iter_awaited(coroutine: object) -> Iterator[str]:
 
 
 def describe_tasks() -> str:
-    """Return where the unfinished tasks of all event loops wait, each location once."""
+    """Return where the unfinished tasks of all event loops wait, each location once.
+
+    Those in a test's own code come last, because only the end of a long log may be kept.
+    """
     names = {}
     for task in gc.get_objects():
         if issubclass(type(task), asyncio.Task) and not task.done():
             names.setdefault("\n".join(iter_awaited(task.get_coro())), []).append(task.get_name())
-    return "".join(f"{len(waiting)} × such as {waiting[0]}\n{location}\n" for location, waiting in names.items())
+    ordered = sorted(names.items(), key=lambda item: " in test_" in item[0])
+    return "".join(f"{len(waiting)} × such as {waiting[0]}\n{location}\n" for location, waiting in ordered)
 
 
 @contextmanager
@@ -36,8 +40,8 @@ def watch(name: str, descriptor: int) -> Iterator[None]:
     """End the process if a block takes too long. The report goes to a file descriptor."""
 
     def end() -> None:
-        os.write(descriptor, f"\n{name} hangs.\n{describe_tasks()}".encode())
         faulthandler.dump_traceback(descriptor)
+        os.write(descriptor, f"\n{name} hangs.\n{describe_tasks()}".encode())
         os._exit(1)
 
     timer = threading.Timer(LIMIT_S, end)
