@@ -146,8 +146,10 @@ async def search_and_tamper(app: StillApp, pilot: Pilot[None], simulation: Simul
     for text in (HOSTILE, MARKUP, "[/x", "\u202e", "\ud800", "x" * 500):
         app.action_find()
         await pilot.pause()
+        earlier = app.screen._found
         app.screen.query_one(Input).value = text
-        await pilot.pause(0.15)
+        await app.wait_until(lambda earlier=earlier: app.screen._found is not earlier)
+        await pilot.pause()
         check_harmless(app, "search", text)
         await pilot.press("escape")
     record = next(record for record in simulation.world.tree.records if record.block.transactions)
