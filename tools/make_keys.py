@@ -14,8 +14,9 @@ does. It lists what can be done now, beginning with the selected item. Choose an
 arrows and `enter`. Everything else is under **All commands**, and typing searches all of it, including the commands
 without a key (–). An entry that can't be chosen says why. In dialogs, the arrows move between fields and buttons.
 
-The bottom line shows keys that work at the moment. `h` lists all of them, and `ctrl+p` searches all commands. `ctrl+z`
-suspends the program. An `enter` that comes before you can have read a question is dropped, and the program says so.
+The bottom line shows up to six keys that work at the moment. `h` lists all of them, and `ctrl+p` searches all commands.
+`ctrl+z` suspends the program. An `enter` that comes before you can have read a question is dropped, and the program
+says so.
 
 ## On a figure
 

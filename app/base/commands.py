@@ -248,11 +248,10 @@ MENU_GROUPS: Final = {
 """The groups under “All commands”, with beginnings of command ids. The longest match counts."""
 
 HINTED: Final = (
-    ("pause", "run.pause"), ("why", "thing.why"), ("jump", "go.jump"),
-    ("commands", "app.palette"), ("step", "run.back", "run.step"), ("speed", "run.slower", "run.faster"),
-    ("find", "go.find"), ("send", "do.send"), ("mine", "do.mine"), ("branch", "run.branch"),
+    ("pause", "run.pause"), ("why", "thing.why"), ("send", "do.send"), ("speed", "run.slower", "run.faster"),
+    ("help", "app.help"),
 )  # fmt: skip
-"""General key hints, shown after those of the panel: a label, and the commands whose keys precede it."""
+"""General key hints, for the places that the panel's own leave: a label, and the commands whose keys precede it."""
 
 PANEL_KEYS: Final = {
     "wallet-history": ("do.send", "wallet.faucet", "wallet.speed-up", "wallet.cancel", "wallet.label"),

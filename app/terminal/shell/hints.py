@@ -10,8 +10,8 @@ from app.terminal.shell.program import Program
 from app.terminal.widgets.key_hints import Hint
 from app.terminal.widgets.modal import Modal
 
-MAX_OWN: Final = 5
-"""Maximum number of hints for the focused panel."""
+COMMON: Final = ("why", "copy")
+"""What many widgets can do. It follows what only this page can."""
 ARROWS: Final = {"left": "←", "right": "→", "up": "↑", "down": "↓"}
 
 
@@ -26,6 +26,7 @@ def build_hints(screen: Screen[Any]) -> list[Hint]:
         return _build_dialog_hints(screen)
     keyed = {command.id: command for command in list_available(screen) if command.key and not command.obstacle}
     own = _list_widget_keys(screen) + [_build_hint(command) for command in _list_panel_commands(screen, keyed)]
+    own.sort(key=lambda hint: hint.title in COMMON)
     is_paused = app.session is not None and not app.session.is_playing
     titles = {"pause": "play"} if is_paused else {}
     general = [
@@ -33,10 +34,10 @@ def build_hints(screen: Screen[Any]) -> list[Hint]:
         for title, *ids in HINTED
         if keyed.keys() >= set(ids) and work is None
     ]
-    always = ["app.help", MENU] if screen is app.screen_stack[0] else ["go.back", "app.help", MENU]
+    always = [MENU] if screen is app.screen_stack[0] else ["go.back", MENU]
     pinned = [_build_hint(keyed[command_id])._replace(is_pinned=True) for command_id in always if command_id in keyed]
     hints = dict[str, Hint]()
-    for hint in cancel + own[:MAX_OWN] + general + pinned:
+    for hint in cancel + own + general + pinned:
         hints.setdefault(hint.key, hint)
     return list(hints.values())
 
@@ -71,7 +72,7 @@ def _list_panel_commands(screen: Screen[Any], keyed: dict[str, Available]) -> li
         if node.id in PANEL_KEYS:
             return [keyed[command_id] for command_id in PANEL_KEYS[node.id] if command_id in keyed]
     found = [command for command in keyed.values() if command.scope not in ("", *GLOBAL)]
-    return sorted(found, key=lambda command: bool(command.back_key))
+    return sorted(found, key=lambda command: command.id.endswith(".next"))
 
 
 def _build_hint(command: Available) -> Hint:

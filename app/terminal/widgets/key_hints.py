@@ -1,14 +1,17 @@
-"""The bottom line: the screen's most useful keys, as many as fit. Click one to press it."""
+"""The bottom line: the screen's most useful keys, at most six. Click one to press it."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from rich.cells import cell_len
 from textual.message import Message
 from textual.reactive import reactive
 
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
+
+MAX_HINTS: Final = 6
+"""With those at the right end. The menu has the rest."""
 
 
 class Hint(NamedTuple):
@@ -30,7 +33,7 @@ class Hint(NamedTuple):
 
 
 class KeyHints(CanvasWidget):
-    """``space pause  , . step  ? why``."""
+    """``enter open  space pause  ? why          M menu``."""
 
     DEFAULT_CSS = "KeyHints { height: 1; }"
     hints: reactive[tuple[Hint, ...]] = reactive(())
@@ -42,7 +45,10 @@ class KeyHints(CanvasWidget):
         key: str
 
     def show(self, hints: Sequence[Hint]) -> None:
-        self.hints = tuple(hints)
+        """Show the pinned hints, and the first of the others."""
+        pinned = [hint for hint in hints if hint.is_pinned]
+        others = [hint for hint in hints if not hint.is_pinned]
+        self.hints = (*others[: MAX_HINTS - len(pinned)], *pinned)
 
     def draw(self, canvas: Canvas) -> None:
         pinned = [hint for hint in self.hints if hint.is_pinned]

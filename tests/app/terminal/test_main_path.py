@@ -29,7 +29,7 @@ ESCAPE = "\x1b"
 PASSWORD = "violet tractor 81"
 DEFAULT = "proof-of-work"
 NAMES = list(PROTOCOLS)
-NO_DIALOG = r"(?s)\A(?!.* esc \w+ ─).*h help"
+NO_DIALOG = r"(?s)\A(?!.* esc \w+ ─).*(M|f10) menu"
 MINED = re.compile(r"▎ \w+ in block #|Press esc to go back")
 """The caption of the block. A busy machine may paint only the last one."""
 READING_S = MOMENT_S + 0.3

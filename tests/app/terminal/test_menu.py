@@ -139,7 +139,7 @@ async def test_offers_only_keys_that_work(start_still: Any) -> None:
         app.open_entity(Entity("address", app.world.faucet.address))
         await pilot.pause()
         keys = app.get_text().splitlines()[-1]
-        assert keys.endswith("esc back  h help  M menu")
+        assert keys.endswith("esc back  M menu")
         assert ("proof" in keys, "tamper" in keys) == (True, False)
 
         await pilot.press("t")

@@ -6,7 +6,6 @@ from typing import Any
 import pytest
 
 from app.terminal.shell.help import HelpScreen, build_sections
-from app.terminal.widgets.key_hints import KeyHints
 
 VIEWS = ("network",)
 
@@ -16,8 +15,6 @@ async def test_mining_is_offered_only_if_the_protocol_supports_it(
     start_still: Callable[..., Any], scenario: str, is_offered: bool
 ) -> None:
     async with start_still(size=(160, 40), scenario=scenario) as (app, pilot):
-        titles = [hint.title for hint in app.screen.query_one(KeyHints).hints]
-        assert ("mine" in titles, "branch" in titles) == (is_offered, True)
         assert ("Mine now" in [command.title for command in app.get_system_commands(app.screen)]) == is_offered
         keys = [key for _, _, rows in build_sections(app.screen) for key, _ in rows]
         assert ("z" in keys, "B" in keys) == (is_offered, True)

@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from textual import on
 from textual.app import ComposeResult
 from textual.binding import Binding
 from textual.containers import Horizontal
@@ -12,7 +13,9 @@ from textual.widgets import Static
 from app.base.commands import name_key
 from app.base.text import clean
 from app.terminal.shell.bindings import get_bindings
-from app.terminal.widgets.keys import bind, build_key_link
+from app.terminal.shell.hints import ARROWS
+from app.terminal.widgets.key_hints import Hint, KeyHints
+from app.terminal.widgets.keys import bind
 from app.views.explorer.inspector.narration import (
     Labels,
     describe_verdict,
@@ -33,7 +36,6 @@ KEYS: Final = {
     "debugger.last": "last",
 }
 """The debugger's commands that work here, and their words in the key line."""
-SYMBOLS: Final = {"right": "→", "left": "←", "escape": "esc"}
 
 
 class ScriptScreen(Screen[None]):
@@ -47,7 +49,6 @@ class ScriptScreen(Screen[None]):
         border: round $line; border-title-color: $primary;
     }
     ScriptScreen #script-sentence { height: 4; padding: 0 1; }
-    ScriptScreen #script-keys { height: 1; padding: 0 1; color: $muted; }
     """
     BINDINGS = [
         *(binding for binding in get_bindings("debugger") if isinstance(binding, Binding) and binding.id in KEYS),
@@ -76,15 +77,21 @@ class ScriptScreen(Screen[None]):
             yield Static(id="script-code", markup=False)
             yield Static(id="script-stack", markup=False)
         yield Static(id="script-sentence", markup=False)
-        keys = [(name_key(command), words) for command, words in KEYS.items() if words]
-        links = [build_key_link(f"{SYMBOLS.get(key, key)} {words}", key) for key, words in (*keys, ("escape", "leave"))]
-        yield Static(Content("   ").join(links), id="script-keys")
+        yield KeyHints()
 
     def on_mount(self) -> None:
         """Show the first step."""
         self.query_one("#script-code").border_title = "Scripts"
         self.query_one("#script-stack").border_title = "Stack, top first"
+        keys = [(command, name_key(command), words) for command, words in KEYS.items() if words]
+        hints = [Hint(command, ARROWS.get(key, key), words, key) for command, key, words in keys]
+        self.query_one(KeyHints).show([*hints, Hint("script.close", "esc", "leave", "escape", is_pinned=True)])
         self._show()
+
+    @on(KeyHints.HintChosen)
+    def on_hint_chosen(self, message: KeyHints.HintChosen) -> None:
+        """Press the hint's key."""
+        self.app.simulate_key(message.key)
 
     def on_resize(self) -> None:
         """Keep the current instruction in view."""
