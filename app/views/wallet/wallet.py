@@ -72,7 +72,7 @@ class Wallets:
         self._unlocked: Unlocked | None = None
         self._password: PasswordMark | None = None
         self.throwaway: Secret[str] | None = None
-        """The recovery phrase of an account that exists only in memory."""
+        """The recovery phrase of the accounts that exist only in memory."""
         self._state: tuple[object, ...] = ()
         self.reload()
 
@@ -192,12 +192,24 @@ class Wallets:
             language = None if phrase else "english"  # detecting it loads every word list
             phrase = phrase or build_new_phrase(12, "english")
             self._unlocked = Unlocked(to_seed(check_phrase(phrase.reveal(), language)), self._clock, math.inf)
-            key = self._unlocked.derive(get_path(0, DEFAULT_PRESET))
-            account = WalletAccount(
-                number=0, label="Throwaway", address=key.address, path=key.path, public_key=key.public_key
-            )
-            self._all = (account,)
             self.throwaway = phrase
+            account = self.add_throwaway()
+        return account
+
+    def add_throwaway(self) -> WalletAccount:
+        """Derive another throwaway account, or the first, and select it. Raises ChainroomError if a wallet is open."""
+        if not self.exists and self.throwaway is None:
+            return self.take_account()
+        if self.throwaway is None:
+            raise ChainroomError("You have a wallet, so add the account to it.")
+        number = len(self._all)
+        key = self._get_unlocked().derive(get_path(number, DEFAULT_PRESET))
+        label = f"Throwaway {number + 1}" if number else "Throwaway"
+        account = WalletAccount(
+            number=number, label=label, address=key.address, path=key.path, public_key=key.public_key
+        )
+        self._all = (*self._all, account)
+        self.chosen = number
         return account
 
     def get_account(self, address: Address) -> WalletAccount | None:
@@ -214,7 +226,7 @@ class Wallets:
         preset: str = DEFAULT_PRESET,
         name: str = "",
     ) -> WalletAccount:
-        """Create another wallet from a phrase, then select and unlock it.
+        """Create another wallet from a phrase, then select and unlock it. Throwaway accounts of the phrase are kept.
 
         An unreadable file is renamed, never deleted. Slow on purpose (Argon2id). Raises InvalidMnemonic, WeakPassword,
         InvalidInput, ExistingFile, StorageError.
@@ -228,8 +240,12 @@ class Wallets:
             check_name_is_free(keystore, name)
         account = keystore.create(phrase, password, passphrase, label=label, preset=preset, name=name)
         seed = to_seed(check_phrase(phrase.reveal()), passphrase)  # avoids a second Argon2id run
-        self._open_keystore(keystore)
-        self._unlocked = Unlocked(seed, self._clock, self.keystore.auto_lock_s)
+        unlocked = Unlocked(seed, self._clock, keystore.auto_lock_s)
+        is_kept = self.throwaway is not None and self._all[0].address == account.address
+        for other in self._all[1:] if is_kept else ():
+            keystore.add_account(unlocked, f"{label[:30].strip()} {other.number + 1}", other.path)
+        self._open_keystore(keystore, self.chosen if is_kept else 0)
+        self._unlocked = unlocked
         self._password = PasswordMark(password)
         return account
 
@@ -268,7 +284,7 @@ class Wallets:
     def _get_free_keystore(self) -> Keystore:
         return self.keystore.at(get_free_path(self.keystore)) if self.keystore.exists() else self.keystore
 
-    def _open_keystore(self, keystore: Keystore) -> None:
+    def _open_keystore(self, keystore: Keystore, number: int = 0) -> None:
         self.lock()
         self.keystore = keystore
         if self.settings is not None:
@@ -276,7 +292,7 @@ class Wallets:
                 self.settings.change("wallet", keystore.path.name)
             except StorageError as error:  # the wallet is open even if the choice cannot be saved
                 self._on_notice(f"The selected wallet could not be saved; another one may open next time: {error}")
-        self.reload(0)
+        self.reload(number)
 
     def unlock(self, password: Secret[str]) -> None:
         """Unlock the wallet. Slow on purpose. Raises WrongPassword, MissingFile, DamagedFile, StorageError."""
@@ -284,7 +300,7 @@ class Wallets:
         self._password = PasswordMark(password)
 
     def lock(self) -> None:
-        """Forget the keys, and a throwaway account altogether."""
+        """Forget the keys, and throwaway accounts altogether."""
         if self._unlocked is not None:
             self._unlocked.lock()
         self._unlocked = None

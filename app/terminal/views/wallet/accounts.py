@@ -31,7 +31,11 @@ from chain.wallet.payment_link import LABEL_LIMIT, PaymentLink, format_link
 
 
 async def add_account(app: WalletProgram) -> None:
-    """Add the phrase's next account, or a watch-only address."""
+    """Add the phrase's next account, or a watch-only address. A throwaway account gets another one beside it."""
+    if app.wallets.throwaway is not None and app.lesson_account is None:
+        account = app.wallets.add_throwaway()
+        app.show_notice(f"{account.label} is selected. Press {name_key('wallet.faucet')} for coins.")
+        return
     need_wallet(app)
     if await unlock(app, "Unlock the wallet to derive a new account."):
         app.push_screen(AccountDialog(app.wallets))

@@ -9,7 +9,7 @@ import pytest
 from quiet_pilot import PATIENCE_S
 from textual import events
 from textual.widgets import Input
-from wallet_player import PASSWORD, Player, play
+from wallet_player import PASSWORD, Player, keep_account, play
 
 from app.terminal.shell.forms import Field
 from app.terminal.wallet_dialogs.create import CreateWallet
@@ -146,3 +146,14 @@ async def test_input_during_key_derivation_is_harmless(home: Path, monkeypatch: 
         assert not dialog.query(WordGrid), "the words are gone"
         await player.press("escape")
         await player.until(lambda: player.payments, "coins all the same")
+
+
+async def test_keeping_the_key_keeps_all_throwaway_accounts(tmp_path: Path) -> None:
+    async with play(tmp_path, (80, 24), scenario="quiet") as player:
+        await player.press("3", "f", "W")
+        await player.see("Throwaway 2")
+        addresses = [account.address for account in player.app.wallets.accounts]
+        await keep_account(player)
+        assert len(set(addresses)) == 2
+        assert [account.address for account in player.app.keystore.get_accounts()] == addresses
+        assert player.app.account.address == addresses[1]
