@@ -2,7 +2,7 @@
 
 from typing import Literal, NamedTuple
 
-from app.base.models import BlockState, Tone
+from app.base.models import Tone
 
 
 class Heading(NamedTuple):
@@ -42,27 +42,3 @@ class Caption(NamedTuple):
     lesson: str = ""
     """The rule behind it, of which as many sentences are shown as fit."""
     gauges: tuple[Gauge, ...] = ()
-
-
-class Crate(NamedTuple):
-    """A block or a mempool, with a dot for each transaction."""
-
-    title: str
-    note: str
-    state: BlockState
-    transactions: int = 0
-    marked: int | None = None
-    """Position of the followed transaction."""
-    block: bytes | None = None
-    height: int = 0
-    is_involved: bool = False
-    """Whether it includes the transaction, or confirms it."""
-
-
-class Conveyor(NamedTuple):
-    """A mempool and the blocks that it feeds."""
-
-    mempool: Crate
-    blocks: tuple[Crate, ...]
-    next: Crate | None = None
-    """The outline of the block that is awaited."""

@@ -120,13 +120,15 @@ class ChainBlock(NamedTuple):
     """Identifier, unique in the view."""
     parent: str | None
     height: int
-    label: str
-    """Short hash, such as ``9f3a``."""
     proposer: str
     transactions: int = 0
     state: BlockState = "canonical"
     is_conflicting: bool = False
     """Whether some nodes consider it final, although it is not on the chain."""
+    mine: tuple[int, ...] = ()
+    """The positions of the user's transactions in it."""
+    is_proposal: bool = False
+    """Whether it counts only after a vote. One that loses has failed, and nobody has followed it."""
 
 
 class Followers(NamedTuple):
@@ -136,6 +138,38 @@ class Followers(NamedTuple):
     """Identifier of its tip."""
     height: int
     nodes: tuple[str, ...]
+
+
+class Load(NamedTuple):
+    """Some transactions."""
+
+    transactions: int = 0
+    mine: tuple[int, ...] = ()
+    """The positions of the user's."""
+
+
+class Intake(NamedTuple):
+    """What waits at a node for a block."""
+
+    node: str
+    head: str
+    """Identifier of the block that the node builds on."""
+    next: Load
+    """What the node would put into its next block."""
+    mempool: Load
+
+
+class ChainPicture(NamedTuple):
+    """What the strip of blocks shows."""
+
+    blocks: tuple[ChainBlock, ...] = ()
+    followers: tuple[Followers, ...] = ()
+    """The canonical chain comes first."""
+    intake: Intake | None = None
+    anchor: int | None = None
+    """A height that stays in view. By default, that is where the followed chains part."""
+    undone: str = ""
+    """Identifier of the block whose loss has undone the user's payment."""
 
 
 class Column(NamedTuple):

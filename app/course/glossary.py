@@ -50,7 +50,7 @@ VARIANTS: Final = {
     "Double spend": ("double spending",),
     "Eclipse attack": ("eclipse", "eclipsed"),
     "Equivocation": ("equivocate",),
-    "Finality (▣)": ("final", "finalise", "finalised", "finalising", "finalize", "finalized"),
+    "Finality (✔)": ("final", "finalise", "finalised", "finalising", "finalize", "finalized"),
     "Finality by depth": ("probabilistic finality",),
     "FLP impossibility": ("FLP",),
     "Front-running": ("front-run",),

@@ -1,15 +1,24 @@
-"""The block tree at a point in time, with canonical, competing and stale blocks."""
+"""The block tree at a point in time, with canonical, competing and stale blocks, and what waits for the next one."""
+
+from collections.abc import Collection, Iterable, Sequence
+from typing import Final
 
 from app.base.formatting import name_maker, name_node
-from app.base.models import BlockState, ChainBlock, Followers
+from app.base.models import BlockState, ChainBlock, Followers, Intake, Load
+from app.run.block_projection import iter_fillings
 from app.run.cache import per_world
 from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
 from app.run.index import get_index
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
+from chain.ledger.transaction import SignedTransaction
+from chain.node.transaction_records import TransactionRecord
 from chain.simulation.facts import get_online_heads, is_ancestor, list_competing_tips
 from chain.simulation.world import World
-from chain.units import TimeUs
+from chain.units import Address, Hash, TimeUs
+
+MAX_MARKED: Final = 200
+"""Of an account's transactions, so many of the latest are marked as the user's."""
 
 _rivals = per_world(dict[tuple[int, ...], set[int]])
 """Cache of the latest result, because lists request it for every row."""
@@ -57,7 +66,15 @@ def get_conflicting(world: World, at_us: TimeUs) -> set[int]:
     return conflicting
 
 
-def build_tree(world: World, at_us: TimeUs, low: int, high: int, node: int | None = None) -> tuple[ChainBlock, ...]:
+def list_own_transactions(world: World, addresses: Iterable[Address], at_us: TimeUs) -> list[TransactionRecord]:
+    """Return the latest transactions from and to some accounts."""
+    index = get_index(world)
+    return [record for address in addresses for record in index.get_payments(address, at_us)[-MAX_MARKED:]]
+
+
+def build_tree(
+    world: World, at_us: TimeUs, low: int, high: int, node: int | None = None, *, mine: Sequence[TransactionRecord] = ()
+) -> tuple[ChainBlock, ...]:
     """Return the published blocks with heights from ``low`` to ``high``, by height.
 
     With ``node``, return only the blocks it knows, with their states relative to its head.
@@ -73,6 +90,8 @@ def build_tree(world: World, at_us: TimeUs, low: int, high: int, node: int | Non
     rivals = get_rivals(world, head, at_us)
     conflicting = get_conflicting(world, at_us) if node is None else set()
     branch = index.get_branch(head)
+    own_ids = {record.signed.id for record in mine}
+    carriers = {block for record in mine for block in record.blocks}
     for height in range(max(0, low), min(high, len(index.heights) - 1) + 1):
         for record in index.get_at_height(height, at_us):
             if node is not None and record.known_us[node] > at_us:
@@ -80,24 +99,41 @@ def build_tree(world: World, at_us: TimeUs, low: int, high: int, node: int | Non
             state: BlockState = "pending" if record.index in rivals else "stale"
             if height <= head.height and branch[height] is record:
                 state = "final" if height <= final.height else "canonical"
-            blocks.append(_build_block(world, record, state)._replace(is_conflicting=record.index in conflicting))
+            transactions = record.block.transactions
+            block = ChainBlock(
+                block=record.hash.hex(),
+                parent=record.parent.hash.hex() if record.parent is not None else None,
+                height=height,
+                proposer=name_maker(world, record) if height else "genesis",
+                transactions=len(transactions),
+                state=state,
+                is_conflicting=record.index in conflicting,
+                mine=_measure_load(transactions, own_ids).mine if record.index in carriers else (),
+                is_proposal=world.consensus.rules.finality is Finality.INSTANT,
+            )
+            blocks.append(block)
     return tuple(blocks)
 
 
-def _build_block(world: World, record: BlockRecord, state: BlockState) -> ChainBlock:
-    digits = record.hash.hex()
-    parent = record.parent.hash.hex() if record.parent is not None else None
-    proposer = name_maker(world, record) if record.height else "genesis"
-    count = len(record.block.transactions)
-    return ChainBlock(
-        block=digits,
-        parent=parent,
-        height=record.height,
-        label=digits[-4:],
-        proposer=proposer,
-        transactions=count,
-        state=state,
+def build_intake(world: World, node: int, at_us: TimeUs, mine: Iterable[TransactionRecord]) -> Intake:
+    """Return a node's mempool, and the part of it that its next block would take."""
+    view = world.view(node, at_us)
+    head = view.get_head()
+    mempool = view.compute_mempool(head)
+    fillings = iter_fillings(mempool.pending, world.ledger.next_base_fee(head.hash), world.setup.ledger.gas_limit)
+    taken = next((filling.transactions for filling in fillings), ())
+    waiting = [*mempool.pending, *(hindrance.signed for hindrance in mempool.queued)]
+    own_ids = {record.signed.id for record in mine}
+    return Intake(
+        node=name_node(world, node),
+        head=head.hash.hex(),
+        next=_measure_load(taken, own_ids),
+        mempool=_measure_load(waiting, own_ids),
     )
+
+
+def _measure_load(transactions: Sequence[SignedTransaction], own_ids: Collection[Hash]) -> Load:
+    return Load(len(transactions), tuple(place for place, signed in enumerate(transactions) if signed.id in own_ids))
 
 
 def list_followers(world: World, at_us: TimeUs) -> tuple[Followers, ...]:

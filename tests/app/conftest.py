@@ -21,9 +21,8 @@ from textual.widgets import Input
 from app.run.session import Session
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.themes import DEFAULT_THEME, get_variable_defaults, install_themes
-from app.terminal.views.explorer.chain import ChainView
+from app.terminal.views.explorer.chain import ChainStrip, ChainView
 from app.terminal.views.mempool.mempool import MempoolView
-from app.terminal.widgets.block_tree import BlockTreeWidget
 from app.terminal.widgets.internals import keep_numbers_on_one_line
 from chain.ledger.transaction import SignedTransaction, encode_transaction
 from chain.scenario import build, load_scenario
@@ -293,8 +292,7 @@ async def story_app(story: Story, tmp_path_factory: pytest.TempPathFactory) -> A
                 app.session.seek(story.moments[moment])
                 if app.size != size:
                     await pilot.resize_terminal(*size)
-                tree = app.home.query_one(BlockTreeWidget)
-                tree.post_message(BlockTreeWidget.EndAsked(1))
+                app.home.query_one(ChainStrip).chosen = None
                 chain = app.home.query_one(ChainView)
                 mempool = app.home.query_one(MempoolView)
                 mempool.query_one(Input).value = ""

@@ -25,7 +25,6 @@ _TITLES = {
     "EntityPage": "Page",
     "ContractDesk": "Functions",
     "ExplanationModal": "Explanation",
-    "BlockStrip": "Newest blocks",
 }
 """Titles for parts that have none and whose class name would be unclear."""
 ABOUT = {
@@ -34,7 +33,8 @@ ABOUT = {
     f"payment; a ring is a block just found, ✕ a cut link. Press {name_key('app.glossary')} for all terms.",
     "NetworkView": "Where the nodes are, what travels between them, and one node's own view of it.",
     "NodePanel": "One node's own view: head, hash rate, mempool, peers, rewards, then what it saw, newest first.",
-    "BlockStrip": "The newest blocks: ┏ heavy boxes are final by depth, dashed ones stale. Several rows are a fork.",
+    "LiveStrip": "The chain grows to the right. A dot is a transaction, and ◆ one of yours. ✔ marks a final block, and "
+    "′ one that is not on the chain. Dashed boxes are still to come. Several rows are a fork.",
     "TransportBar": "Playback controls and the timeline, at whose cursor all screens show the run. Marks: ◆ fork, "
     "✕ fault, ▲ change, ⚑ bookmark.",
     "NodePage": "Everything this node knows, and commands to change it.",

@@ -21,7 +21,7 @@ from app.base.models import Explanation
 from app.base.text import clean
 from app.run.session import Session
 from app.terminal.shell.clipboard import copy_text
-from app.terminal.widgets.block_picker import BlockPicker
+from app.terminal.widgets.block_strip import BlockStrip
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import build_key_link
 from app.terminal.widgets.node_panel import NodePanel
@@ -146,8 +146,8 @@ class Choosing(_Base):
             return event.entity, event.why
         if isinstance(focused, NodePanel) and (milestone := focused.get_chosen()) is not None:
             return milestone.entity, milestone.why
-        if isinstance(focused, BlockPicker) and focused.chosen is not None:
-            return Entity("block", bytes.fromhex(focused.chosen)), None
+        if isinstance(focused, BlockStrip) and focused.selected is not None:
+            return Entity("block", bytes.fromhex(focused.selected.block)), None
         return None, None
 
     def get_focused_entity(self) -> Entity | None:

@@ -48,6 +48,7 @@ from app.terminal.widgets.internals import (
 )
 from app.terminal.widgets.keys import link_keys
 from chain.errors import ChainroomError, InvalidReplay, RuleBroken
+from chain.units import Address
 
 if TYPE_CHECKING:
     from app.base.storage.saves import Saves
@@ -135,6 +136,11 @@ class Program(BaseApp):
 
     def choose_entry(self, title: str) -> None:
         """Do what an entry of the menu does."""
+
+    @property
+    def own_addresses(self) -> tuple[Address, ...]:
+        """The accounts whose keys the user has."""
+        return ()
 
     @property
     def cursor_position(self) -> Offset:

@@ -81,8 +81,8 @@ class RunScreen(Phased, BaseScreen):
         width: 1fr; height: 1fr; padding: 0;
         border: round $line; border-title-color: $primary; border-subtitle-color: $muted;
     }
-    RunScreen BlockStrip.panel { height: 7; }
-    RunScreen.-short BlockStrip.panel { height: 5; }
+    RunScreen BlockStrip.panel { height: 8; }
+    RunScreen.-short BlockStrip.panel { height: 6; }
     RunScreen .panel:focus, RunScreen .panel:focus-within { border: round $primary; }
     RunScreen.-too-small > * { display: none; }
     RunScreen.-too-small > #too-small { display: block; }

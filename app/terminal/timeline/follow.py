@@ -13,7 +13,7 @@ from textual.containers import Container
 from app.base.commands import get_command, get_key
 from app.base.entities import Entity
 from app.base.journey_models import Caption, RailStop
-from app.base.models import Explanation
+from app.base.models import ChainPicture, Explanation
 from app.run.healing import can_heal, heal
 from app.run.liveness import get_interval_us
 from app.run.reasons import Outage
@@ -24,13 +24,13 @@ from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.network.network import GLOW_S
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.widgets.journey import CaptionCard, ConveyorBelt, StageRail
+from app.terminal.widgets.block_strip import BlockStrip
+from app.terminal.widgets.journey import CaptionCard, StageRail
 from app.terminal.widgets.network_map import NetworkMap
 from app.timeline.follow.captions import Captioner
 from app.timeline.follow.journey import Journey, Stage, build_journey, find_rival
 from app.timeline.follow.pacing import Pacer, is_shared
-from app.timeline.follow.pictures import build_conveyor, build_heading, build_map, build_stops
-from app.views.mempool.mempool import get_mempool
+from app.timeline.follow.pictures import build_chain, build_heading, build_map, build_stops
 from app.views.network.map import NetworkPresenter
 from chain.errors import ChainroomError
 from chain.units import NEVER, SECOND, Hash, TimeUs
@@ -58,15 +58,17 @@ class FollowPage(RunScreen):
     FollowPage NetworkMap { width: 1fr; height: 1fr; }
     FollowPage.-stacked #follow-scene { layout: vertical; }
     FollowPage.-stacked CaptionCard { width: 1fr; height: 6; margin-top: 0; }
-    FollowPage ConveyorBelt { height: 5; }
-    FollowPage.-stacked.-short ConveyorBelt { height: 3; }
-    FollowPage.-tall ConveyorBelt { height: 6; margin-bottom: 1; }
+    FollowPage BlockStrip { height: 4; }
+    FollowPage.-forked BlockStrip { height: 6; }
+    FollowPage.-stacked.-short BlockStrip { height: 3; }
+    FollowPage.-tall BlockStrip { height: 6; }
+    FollowPage.-tall.-forked BlockStrip { height: 9; }
     """
 
     rail = getters.query_one(StageRail)
     card = getters.query_one(CaptionCard)
     map = getters.query_one(NetworkMap)
-    belt = getters.query_one(ConveyorBelt)
+    strip = getters.query_one(BlockStrip)
 
     def __init__(self, session: Session, traveller: Submission, *, is_from_start: bool = True) -> None:
         super().__init__()
@@ -89,7 +91,7 @@ class FollowPage(RunScreen):
         with Container(id="follow-scene"):
             yield CaptionCard()
             yield NetworkMap()
-        yield ConveyorBelt()
+        yield BlockStrip()
 
     def on_mount(self) -> None:
         """Clear the stage, and begin."""
@@ -97,6 +99,7 @@ class FollowPage(RunScreen):
         scenario: Any = session.simulation.scenario
         self.map.node_layout = scenario.view.layout
         self.map.can_focus = False
+        self.strip.can_focus = False
         self.app.withdraw(lambda notice: notice.severity == "information")
         self.begin(self.traveller)
 
@@ -148,10 +151,11 @@ class FollowPage(RunScreen):
         subject = (traveller.signed.id, journey.stage, journey.dead_end, journey.view.confirmations, session.is_playing)
         if self._words_pace.is_due(session, *subject):
             holders = get_holders(self.app, world)
-            mempool = get_mempool(world, traveller.origin, journey.at_us)
             self.rail.show(build_heading(holders, journey.view), build_stops(world, journey))
             self.card.show(Captioner(world, holders, journey).build(), self._build_prompt(session, journey))
-            self.belt.show(build_conveyor(world, journey, mempool))
+            chain = build_chain(world, journey)
+            self.strip.show(chain)
+            self.set_class(len(chain.followers) > 1 or journey.view.lost_block is not None, "-forked")
 
     def _move_to(self, session: Session) -> None:
         """Go on in another future, which may not have the transaction."""
@@ -169,7 +173,7 @@ class FollowPage(RunScreen):
         self.rail.show(self.rail.heading, tuple(RailStop(stop.name, "ahead") for stop in self.rail.stops))
         self.card.show(Caption("Not signed", "accent", "At this moment of the run, the transaction doesn't exist."))
         self.map.show(self._presenter.build_network(session.cursor_us))
-        self.belt.show(None)
+        self.strip.show(ChainPicture())
 
     def _build_prompt(self, session: Session, journey: Journey) -> str:
         """Return what the user can do, if nothing more happens without them."""
@@ -249,10 +253,10 @@ class FollowPage(RunScreen):
             return {}
         return build_journey(session.simulation.world, self.traveller, session.now_us).starts_us
 
-    @on(ConveyorBelt.BlockOpened)
-    def on_block_opened(self, message: ConveyorBelt.BlockOpened) -> None:
-        """Open the page of a block."""
-        self.app.open_entity(Entity("block", message.block))
+    @on(BlockStrip.BlockChosen)
+    def on_block_chosen(self, message: BlockStrip.BlockChosen) -> None:
+        """Open the page of a block that was clicked."""
+        self.app.open_entity(Entity("block", bytes.fromhex(message.block)))
 
     @on(NetworkMap.NodeOpened)
     def on_node_opened(self, message: NetworkMap.NodeOpened) -> None:

@@ -88,6 +88,11 @@ class WalletProgram(Program):
         return self.lesson_account or self.wallets.account
 
     @property
+    def own_addresses(self) -> "tuple[Address, ...]":
+        accounts = (self.lesson_account,) if self.lesson_account else self.wallets.get_all()
+        return tuple(account.address for account in accounts if not account.is_watch_only)
+
+    @property
     def unfinished(self) -> str:
         """The latest partially signed payment that the user left, as text. It is stored beside the wallets."""
         if self._unfinished is None:

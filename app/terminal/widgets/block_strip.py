@@ -1,91 +1,175 @@
-"""The newest blocks as a row of boxes, with the current mining or proposing activity in the border."""
+"""The strip of blocks, on which every screen shows a chain. Arrows and clicks select a block, and enter opens it."""
 
-from typing import Final
+from dataclasses import dataclass
+from typing import Any, Final
 
+from textual import events
 from textual.actions import SkipAction
 from textual.content import Content
+from textual.message import Message
+from textual.reactive import reactive
 
-from app.base.glyphs import FINAL
-from app.base.models import ChainBlock
-from app.base.text import clean, fit, set_in
-from app.terminal.widgets.block_picker import BlockPicker
-from app.terminal.widgets.canvas import Canvas
+from app.base.models import ChainBlock, ChainPicture
+from app.terminal.widgets.block_box import LARGE, SIZES
+from app.terminal.widgets.block_layout import compute_lanes
+from app.terminal.widgets.block_painter import NEXT, StripPainter, Viewpoint
+from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.keys import bind
 
-BOX_CELLS: Final = 8
-STEP_CELLS: Final = 11
-_EDGES: Final = {"canonical": "┌─┐│└┘", "final": "┏━┓┃┗┛", "stale": "┌┄┐┆└┘", "pending": "┌┄┐┆└┘"}
+LEAP: Final = 10
+"""Blocks that an arrow with shift passes."""
 
 
-class BlockStrip(BlockPicker):
-    """The newest blocks, as many as fit."""
+class BlockStrip(CanvasWidget, can_focus=True):
+    """The chain and its rivals. It follows the newest block until another one is chosen."""
 
     BORDER_TITLE = "Blocks"
-    DEFAULT_CSS = "BlockStrip { height: 5; }"
-    _working = ""
-    """Current activity, in the border, such as ``9 miners at work · about 7.6 s a block``."""
+    DEFAULT_CSS = "BlockStrip { height: 6; }"
+    BINDINGS = [
+        bind("left", "move(-1)", "blocks.left", "Choose the previous block"),
+        bind("right", "move(1)", "blocks.right", "Choose the next block"),
+        bind("shift+left", f"move({-LEAP})", "blocks.back", "Go ten blocks back"),
+        bind("shift+right", f"move({LEAP})", "blocks.on", "Go ten blocks on"),
+        bind("up", "lane(-1)", "blocks.up", "Choose the branch above"),
+        bind("down", "lane(1)", "blocks.down", "Choose the branch below"),
+        bind("end", "follow", "blocks.follow", "Go to the tip and stay there"),
+        bind("plus,equals_sign", "zoom(1)", "blocks.in", "Larger blocks"),
+        bind("minus", "zoom(-1)", "blocks.out", "Smaller blocks"),
+        bind("enter", "open", "blocks.open", "Open the selected block", show=True),
+    ]
+    picture = ChainPicture()
+    chosen: reactive[str | None] = reactive(None)
+    """The block that is held in view; None follows the tip."""
+    is_always_marked = False
+    """Whether the tip is shown as selected even without the focus."""
+    _largest = LARGE
+    _drawn_rows = LARGE.rows
+    _first = 0
+    _activity = ""
 
-    def show(self, blocks: tuple[ChainBlock, ...], working: str = "") -> None:
-        """Update the blocks. Passing the same tuple again is free."""
-        if blocks is not self.blocks:
-            self._take(blocks)
-            self.chosen = self.chosen if self.chosen in self._known else None
-            self.refresh()
-        if working != self._working:
-            self._working = working
-            self.border_subtitle = Content(working)
+    @dataclass
+    class BlockChosen(Message):
+        """Another block was selected."""
 
-    def draw_blocks(self, canvas: Canvas) -> None:
-        tip = max(block.height for block in self.blocks)
-        columns = max(1, (canvas.width - 4) // STEP_CELLS)
-        chosen_height = next((block.height for block in self.blocks if block.block == self.chosen), tip)
-        first = max(0, min(tip - columns + 1, chosen_height))
-        shown = [block for block in self.blocks if first <= block.height < first + columns]
-        is_forked = any(self._lanes[block.block] for block in shown)
-        rows = 2 if is_forked and canvas.height < 5 else 3
-        for block in shown:
-            x = 3 + (block.height - first) * STEP_CELLS
-            if lane := self._lanes[block.block]:
-                self._draw_side(canvas, block, x, y=rows + (lane - 1) * (rows - 1), rows=rows - 1)
-            else:
-                canvas.put(x - 3, 1, "  ╺" if block.height == first else "━━━", block.state)
-                self._draw_box(canvas, block, x, 0, rows)
+        block: str
 
-    def _draw_box(self, canvas: Canvas, block: ChainBlock, x: int, y: int, rows: int) -> None:
-        """Draw a block in one to three rows."""
-        state = "final" if block.is_conflicting else block.state
-        pen: str = "bad" if block.is_conflicting else state
-        if block.block == self.chosen:
-            pen = self.cursor_pen
-        left, flat, right, side, low_left, low_right = tuple(_EDGES[state])
-        room = BOX_CELLS - 2
-        title = f"{block.height}′" if self._lanes[block.block] > 0 else str(block.height)
-        if rows == 1:
-            canvas.put(x, y, fit(f"{title} {block.proposer}", BOX_CELLS, "center"), pen, block.block)
+    class NextOpened(Message):
+        """The block that is still to come was clicked."""
+
+    def __init__(self, *shown: Any, **options: Any) -> None:
+        self._take(())
+        super().__init__(*shown, **options)
+
+    @property
+    def blocks(self) -> tuple[ChainBlock, ...]:
+        return self.picture.blocks
+
+    @property
+    def selected(self) -> ChainBlock | None:
+        """The chosen block, or else the tip."""
+        return self._known.get(self.chosen or "", self._tip)
+
+    def show(self, picture: ChainPicture) -> None:
+        if picture == self.picture:
             return
-        if state == "final" and len(title) < 5:
-            title = f"{FINAL} {title}"
-        name = "stale" if block.state == "stale" else clean(block.proposer, BOX_CELLS - 4)
-        canvas.put(x, y, left + set_in(title, room, flat) + right, pen, block.block)
-        if rows == 3:
-            canvas.put(x, y + 1, side + fit(f"{block.transactions} tx", room, "center") + side, pen, block.block)
-        below = set_in(name, room, flat) if block.height else flat * room  # nobody made the first one
-        canvas.put(x, y + rows - 1, low_left + below + low_right, pen, block.block)
+        if picture.blocks is not self.blocks:
+            self._take(picture.blocks)
+        self.picture = picture
+        self.redraw()
 
-    def _draw_side(self, canvas: Canvas, block: ChainBlock, x: int, y: int, rows: int) -> None:
-        """Draw a block of another branch, with the line from its parent in the same lane or from the fork above."""
-        if y + rows > canvas.height:
-            canvas.put(x + BOX_CELLS, canvas.height - 1, "⋮", block.state)  # another branch is hidden below
+    def show_activity(self, activity: str) -> None:
+        """Say in the border who makes blocks, such as ``9 miners at work · about 7.6 s a block``."""
+        if activity != self._activity:
+            self._activity = activity
+            self.border_subtitle = Content(activity)
+
+    def _take(self, blocks: tuple[ChainBlock, ...]) -> None:
+        self._lanes = compute_lanes(blocks)
+        self._known = {block.block: block for block in blocks}
+        chain = (block for block in blocks if block.state in ("canonical", "final"))
+        self._tip = max(chain, key=lambda block: block.height, default=None)
+
+    def draw(self, canvas: Canvas) -> None:
+        if not self.blocks:
             return
-        if self._lanes.get(block.parent or "") == self._lanes[block.block]:
-            canvas.put(x - 3, y, "┄┄┄", block.state)
-        else:
-            for row in range(2, y):
-                canvas.put(x - 2, row, "┆", block.state)
-            canvas.put(x - 2, y, "└┄", block.state)
-        self._draw_box(canvas, block, x, y, rows)
+        is_held = self.chosen in self._known
+        viewpoint = Viewpoint(
+            largest=self._largest,
+            selected=self.selected,
+            cursor_pen=self.cursor_pen if is_held or self.has_focus or self.is_always_marked else "",
+            first=self._first if is_held else None,
+        )
+        painter = StripPainter(self.picture, self._lanes, canvas, viewpoint)
+        painter.paint()
+        heights = painter.plan.heights
+        self._first = heights[-1] - len(heights) + 1
+        self._drawn_rows = painter.plan.main.rows
+
+    # Selection --------------------------------------------------------------------------------------------------------
+
+    def choose(self, entity: str) -> bool:
+        if entity == NEXT:
+            return self.post_message(self.NextOpened())
+        if self.can_focus:
+            if self.selected is not None and entity == self.selected.block:
+                return False
+            self.chosen = None if self._tip is not None and entity == self._tip.block else entity
+        return self.post_message(self.BlockChosen(entity))
+
+    def action_move(self, step: int) -> None:
+        """Select a block so many heights on, or the last one that way: a relative, or else one in the same lane."""
+        here = self.selected
+        if here is None:
+            return
+        lanes = self._lanes
+
+        def get_rank(block: ChainBlock) -> tuple[int, bool, bool, int]:
+            is_related = block.block == here.parent or block.parent == here.block
+            is_beside = lanes[block.block] != lanes[here.block]
+            return abs(here.height + step - block.height), not is_related, is_beside, lanes[block.block]
+
+        if there := [block for block in self.blocks if (block.height - here.height) * step > 0]:
+            self.choose(min(there, key=get_rank).block)
+
+    def action_lane(self, step: int) -> None:
+        """Select a block on another branch, at the nearest height."""
+        here = self.selected
+        if here is None:
+            return
+        lanes = self._lanes
+
+        def get_rank(block: ChainBlock) -> tuple[int, int, int]:
+            return abs(block.height - here.height), abs(lanes[block.block] - lanes[here.block]), block.height
+
+        if there := [block for block in self.blocks if (lanes[block.block] - lanes[here.block]) * step > 0]:
+            self.choose(min(there, key=get_rank).block)
 
     def action_follow(self) -> None:
-        """Clear the selection to show the newest blocks. If there is none, pass the key on (go to now)."""
-        if self.chosen is None:
+        """Follow the tip. If it is followed already, pass the key on (go to now)."""
+        if self.chosen is None or self._tip is None:
             raise SkipAction
         self.chosen = None
+        self.post_message(self.BlockChosen(self._tip.block))
+
+    def action_zoom(self, step: int) -> None:
+        """Go to the next size from the one that is drawn."""
+        drawn = [size.rows for size in SIZES].index(self._drawn_rows)
+        self._largest = SIZES[max(0, min(len(SIZES) - 1, drawn + step))]
+        self.refresh()
+
+    def action_open(self) -> None:
+        if self.selected is not None:
+            self.post_message(self.Opened())
+
+    def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:
+        """Go back along the chain."""
+        self._scroll(event, -1)
+
+    def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:
+        """Go on along the chain."""
+        self._scroll(event, 1)
+
+    def _scroll(self, event: events.MouseEvent, step: int) -> None:
+        if self.can_focus:
+            event.stop()
+            self.action_move(step)

@@ -21,7 +21,7 @@ _PENS: Final = {
     "◆": "attack",
     "✕": "attack",
     "□": "stale",
-    "▣": "key",
+    "✔": "key",
 }
 
 

@@ -1,4 +1,4 @@
-"""Widgets that show the journey of a transaction: a rail of stages, a caption, and a row of blocks."""
+"""Widgets that show the journey of a transaction: a rail of stages and a caption."""
 
 import re
 from dataclasses import dataclass
@@ -8,8 +8,8 @@ from rich.cells import cell_len
 from textual.message import Message
 
 from app.base.glyphs import EIGHTHS, FINAL, PAYMENT
-from app.base.journey_models import Caption, Conveyor, Crate, Gauge, Heading, RailStop
-from app.base.text import clean, cut, set_in, wrap
+from app.base.journey_models import Caption, Gauge, Heading, RailStop
+from app.base.text import clean, cut, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
 
@@ -168,99 +168,3 @@ def _fit_sentences(text: str, width: int, rows: int) -> list[str]:
         if len(lines) <= rows:
             return lines
     return []
-
-
-# The blocks ----------------------------------------------------------------------------------------------------------
-
-_EDGES: Final = {"canonical": "╭─╮│╰╯", "final": "┏━┓┃┗┛", "stale": "╭┄╮┆╰╯", "pending": "╭┄╮┆╰╯"}
-_ROOMY_CELLS: Final = 114
-"""Width from which larger boxes still leave room for six confirmations and the next block."""
-
-
-class ConveyorBelt(CanvasWidget):
-    """The mempool, and the blocks that take the transaction and bury it. ◆ is the transaction, dots are others."""
-
-    conveyor: Conveyor | None = None
-
-    @dataclass
-    class BlockOpened(Message):
-        """The user has clicked a block."""
-
-        block: bytes
-
-    def show(self, conveyor: Conveyor | None) -> None:
-        if conveyor != self.conveyor:
-            self.conveyor = conveyor
-            self.redraw()
-
-    def draw(self, canvas: Canvas) -> None:
-        """Draw the mempool on the right, and the chain that grows towards it."""
-        conveyor = self.conveyor
-        if conveyor is None:
-            return
-        middle = (canvas.height - 1) // 2
-        is_roomy = canvas.width >= _ROOMY_CELLS
-        pool_cells, cells = (24, 11) if is_roomy else (18, 8)
-        end = canvas.width - pool_cells - 1
-        is_waiting = conveyor.mempool.marked is not None
-        _draw_crate(canvas, conveyor.mempool, end, pool_cells, "pending" if is_waiting else "muted")
-        canvas.put(end - 2, middle, "◀", "payment" if is_waiting else "border")
-        crates = _choose_crates(conveyor, slots=(end - 3) // (cells + 1))
-        x = end - 3 - len(crates) * (cells + 1)
-        for crate in crates:
-            if isinstance(crate, int):
-                x = canvas.put(x, middle, set_in(f"+{crate}", cells + 1, "┄"), "muted")
-                continue
-            pen = _choose_pen(crate)
-            if crate.height and crate.state != "stale":
-                canvas.put(x, middle, "┄" if crate.state == "pending" else "━", pen)
-            x = _draw_crate(canvas, crate, x + 1, cells, pen)
-
-    def choose(self, entity: bytes) -> bool:
-        return self.post_message(self.BlockOpened(entity))
-
-
-def _choose_crates(conveyor: Conveyor, slots: int) -> list[Crate | int]:
-    """Return the newest blocks that fit, and always the transaction's. A number stands for blocks in between."""
-    blocks = list(conveyor.blocks)
-    own = next((index for index, crate in enumerate(blocks) if crate.marked is not None), len(blocks))
-    if conveyor.next is not None and len(blocks) - own < slots:
-        blocks.append(conveyor.next)
-    latest = blocks[max(0, len(blocks) - slots) :]
-    if own >= len(blocks) - slots or slots < 3:
-        return [*latest]
-    return [blocks[own], latest[2].height - blocks[own].height - 1, *latest[2:]]
-
-
-def _choose_pen(crate: Crate) -> str:
-    """Return the colour of a block's state. Blocks that don't matter to the transaction stay in the background."""
-    return crate.state if crate.is_involved else "border"
-
-
-def _draw_crate(canvas: Canvas, crate: Crate, x: int, width: int, pen: str) -> int:
-    """Draw a box with its transactions, and return the column after it."""
-    left, flat, right, side, low_left, low_right = tuple(_EDGES[crate.state])
-    inner = width - 2
-    note = "stale" if crate.state == "stale" else clean(crate.note, inner)
-    top = set_in(clean(crate.title, inner), inner, flat) if crate.title else flat * inner
-    bottom = set_in(note, inner, flat) if note else flat * inner
-    rows = canvas.height - 2
-    canvas.put(x, 0, left + top + right, pen, crate.block)
-    for y in range(1, rows + 1):
-        canvas.put(x, y, side + " " * inner + side, pen, crate.block)
-    canvas.put(x, rows + 1, low_left + bottom + low_right, pen, crate.block)
-    if pen == "border":  # too faint for text
-        for y, edge in ((0, top), (rows + 1, bottom)):
-            text = edge.strip(flat)
-            canvas.put(x + 1 + edge.index(text), y, text, "muted", crate.block)
-    columns = (inner - 1) // 2 if inner > 8 else inner
-    spacing = 2 if inner > 8 else 1
-    shown = min(crate.transactions, columns * rows)
-    marked = (
-        None if crate.marked is None else crate.marked * shown // crate.transactions
-    )  # dots stand for several if need be
-    for index in range(shown):
-        row, column = divmod(index, columns)
-        glyph, dot_pen = (PAYMENT, "payment") if index == marked else ("•", "stale")
-        canvas.put(x + spacing * (column + 1), 1 + row, glyph, dot_pen, crate.block)
-    return x + width

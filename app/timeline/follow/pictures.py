@@ -1,38 +1,33 @@
 """The pictures of a journey: its stages, the map, and the way from the mempool into the chain."""
 
 from collections import Counter
-from collections.abc import Iterable
-from itertools import islice
 from typing import Final
 
 import numpy as np
 
-from app.base.formatting import format_coins, format_span, name_maker, name_node
+from app.base.formatting import format_coins, format_span
 from app.base.glyphs import BLOCK, FINAL, PAYMENT
-from app.base.journey_models import Conveyor, Crate, Heading, RailStop
-from app.base.models import MapKey, MapView, Pulse
+from app.base.journey_models import Heading, RailStop
+from app.base.models import ChainPicture, MapKey, MapView, Pulse
 from app.run.action_words import describe_action
 from app.run.address_holders import Holders
 from app.run.heads import get_canonical, get_node_finalized
-from app.run.index import get_index
 from app.run.transaction_view import TransactionView, TransactionViews
 from app.run.transaction_words import name_cancelled
+from app.run.tree import build_intake, build_tree, list_followers
 from app.timeline.follow.journey import Journey, Stage, measure_wave
-from app.timeline.follow.wording import get_wording, name_carrier, name_stages
-from app.views.explorer.status import get_block_status
-from app.views.mempool.mempool import Mempool
+from app.timeline.follow.wording import get_wording, name_stages
 from app.views.network.map import MAX_FLIGHTS, MAX_TRAILS, NetworkPresenter, build_pulses, iter_hops
 from chain.consensus.block_tree import BlockRecord
-from chain.ledger.transaction import SignedTransaction
 from chain.network.propagation import Spread
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.facts import compute_heads, is_ancestor
 from chain.simulation.world import World
-from chain.units import Hash, NodeId, TimeUs
+from chain.units import NodeId, TimeUs
 
 MAX_ASKED_NODES: Final = 64
 """In larger networks, nodes are not asked one by one whether they have dropped it, or consider it final."""
-MAX_CRATES: Final = 16
+SHOWN_HEIGHTS: Final = 24
 """More blocks than the widest screen shows."""
 _MARKS: Final = {
     "unaware": ("●", "stale"),
@@ -165,45 +160,25 @@ def _is_final_for(world: World, journey: Journey, node: int, block: BlockRecord)
 # From the mempool into the chain -------------------------------------------------------------------------------------
 
 
-def build_conveyor(world: World, journey: Journey, mempool: Mempool) -> Conveyor:
-    """Return the mempool of the transaction's node, and the chain up to its newest confirmation."""
-    transaction = journey.view.id
-    waiting = (*mempool.view.pending, *(hindrance.signed for hindrance in mempool.view.queued))
-    title = f"mempool of {name_node(world, mempool.node)}"
-    pool = Crate(title, f"{len(waiting)} waiting", "pending", len(waiting), _find_position(waiting, transaction))
-    end_us = TimeUs(journey.starts_us.get(Stage.FINAL, journey.at_us))  # later blocks are not part of the journey
-    head = get_canonical(world, journey.at_us)
-    top = min(head.height, world.get_canonical(end_us).height) if end_us < journey.at_us else head.height
-    records = get_index(world).get_branch(head)[max(0, top - MAX_CRATES) : top + 1]
-    block = journey.block
-    if block is not None and not journey.view.confirmations:
-        records = [*islice(world.tree.iter_branch(block), MAX_CRATES)][::-1]
-    elif block is not None and block.height < records[0].height:
-        records = [block, *records]
-    crates = [_build_crate(world, journey, record) for record in records]
-    if block is None and journey.view.lost_block is not None:
-        crates.append(_build_crate(world, journey, journey.view.lost_block))
-        crates.sort(key=lambda crate: (crate.height, crate.state != "stale"))
-    is_over = bool(journey.dead_end) or journey.stage is Stage.FINAL
-    is_awaited = not is_over and (block is None or bool(journey.view.confirmations))
-    return Conveyor(pool, tuple(crates), Crate("next", "", "pending", height=top + 1) if is_awaited else None)
-
-
-def _build_crate(world: World, journey: Journey, block: BlockRecord) -> Crate:
-    transactions = block.block.transactions
-    marked = _find_position(transactions, journey.view.id)
-    is_on_top = journey.block is not None and block.height > journey.block.height
-    return Crate(
-        title=name_carrier(world, block, journey.at_us),
-        note=name_maker(world, block) if block.height else "",
-        state=get_block_status(world, block, journey.at_us).state,
-        transactions=len(transactions),
-        marked=marked,
-        block=block.hash,
-        height=block.height,
-        is_involved=marked is not None or is_on_top,
+def build_chain(world: World, journey: Journey) -> ChainPicture:
+    """Return the mempool of the transaction's node, and all branches up to its newest confirmation."""
+    view = journey.view
+    at_us = journey.at_us
+    mine = () if view.record is None else (view.record,)
+    end_us = TimeUs(journey.starts_us.get(Stage.FINAL, at_us))  # later blocks are not part of the journey
+    head = get_canonical(world, at_us)
+    top = min(head.height, world.get_canonical(end_us).height) if end_us < at_us else head.height
+    is_current = top == head.height
+    low = top - SHOWN_HEIGHTS
+    blocks = build_tree(world, at_us, low=low, high=top + SHOWN_HEIGHTS if is_current else top, mine=mine)
+    carrier = journey.block or view.lost_block
+    if carrier is not None and carrier.height <= low:
+        high = min(carrier.height, low - 1)
+        blocks = (*build_tree(world, at_us, low=carrier.height - 1, high=high, mine=mine), *blocks)
+    return ChainPicture(
+        blocks=blocks,
+        followers=list_followers(world, at_us) if is_current else (),
+        intake=build_intake(world, view.submission.origin, at_us, mine) if is_current else None,
+        anchor=None if carrier is None else carrier.height,
+        undone=view.lost_block.hash.hex() if view.lost_block is not None and view.is_undone else "",
     )
-
-
-def _find_position(transactions: Iterable[SignedTransaction], transaction: Hash) -> int | None:
-    return next((index for index, signed in enumerate(transactions) if signed.id == transaction), None)

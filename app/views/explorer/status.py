@@ -24,7 +24,7 @@ from chain.units import TimeUs
 
 _BLOCK_LOOKS: Final[dict[BlockState, tuple[str, Tone]]] = {
     "canonical": ("■", "good"),
-    "final": ("▣", "final"),
+    "final": ("✔", "final"),
     "pending": ("◌", "pending"),
     "stale": ("□", "stale"),
 }

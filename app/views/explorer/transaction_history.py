@@ -104,7 +104,7 @@ def _list_confirmations(world: World, view: TransactionView, block: BlockRecord)
         is_final = count == depth
         text = f"{count} confirmations" + (" · final by depth" if is_final else "")
         entity = Entity("block", on_top.hash)
-        mark = "▣" if is_final else "│"
+        mark = "✔" if is_final else "│"
         tone: Tone = "final" if is_final else "text"
         steps.append(
             Milestone(
@@ -128,7 +128,7 @@ def _build_decision(world: World, view: TransactionView) -> Milestone:
     """Return whether a block is final, for protocols in which this does not depend on depth."""
     promise = get_promise(world)
     if view.final_us is not None:
-        return Milestone("▣", format_clock(view.final_us), promise.final, "final")
+        return Milestone("✔", format_clock(view.final_us), promise.final, "final")
     return Milestone("◌", "", promise.waits, "pending")
 
 

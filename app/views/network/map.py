@@ -13,12 +13,11 @@ import numpy as np
 
 from app.base.commands import name_key
 from app.base.formatting import format_span, name_node, plural
-from app.base.models import BlockSpread, ChainBlock, HeadGroup, MapFlight, MapLink, MapNode, MapView, Pulse
+from app.base.models import BlockSpread, HeadGroup, MapFlight, MapLink, MapNode, MapView, Pulse
 from app.run.byzantine import list_dishonest
-from app.run.heads import get_canonical, get_finalized, name_block
+from app.run.heads import get_canonical, name_block
 from app.run.liveness import get_interval_us, is_halted
 from app.run.protocols.presentation import count_proposers, get_hash_rate, get_making, get_presentation
-from app.run.tree import build_tree
 from chain.adversary.double_spending import DoubleSpending
 from chain.consensus.block_tree import BlockRecord
 from chain.network.propagation import Spread
@@ -34,7 +33,6 @@ RECENT_BLOCKS: Final = 12
 RECENT_TRANSACTIONS: Final = 80
 BLOCK_WINDOW_US: Final = HOUR
 TRANSACTION_WINDOW_US: Final = MINUTE
-STRIP_HEIGHTS: Final = 24
 
 
 class Mining(NamedTuple):
@@ -104,8 +102,6 @@ class NetworkPresenter:
         self._nodes_key: object = None
         self._links: tuple[MapLink, ...] = ()
         self._links_key: object = None
-        self._strip: tuple[ChainBlock, ...] = ()
-        self._strip_key: object = None
 
     def build_network(self, at_us: TimeUs) -> MapView:
         """Return the nodes and links at a point in time."""
@@ -165,16 +161,6 @@ class NetworkPresenter:
                 for index, (one, other) in enumerate(links.topology.links)
             ) + tuple(MapLink(one, other, False) for one, other in links.get_new_links(at_us))
         return self._links
-
-    def build_strip(self, at_us: TimeUs) -> tuple[ChainBlock, ...]:
-        """Return the newest blocks of every branch, with final and stale ones marked."""
-        head = get_canonical(self.world, at_us)
-        final = get_finalized(self.world, at_us)
-        key = head.index, final.index, self.world.tree.count_published(at_us), len(self.world.history.commands)
-        if key != self._strip_key:  # commands include people who join, and so name blocks
-            self._strip_key = key
-            self._strip = build_tree(self.world, at_us, head.height - STRIP_HEIGHTS, head.height + STRIP_HEIGHTS)
-        return self._strip
 
 
 def is_cut(world: World, link: int, at_us: TimeUs) -> bool:

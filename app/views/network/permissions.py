@@ -220,7 +220,7 @@ def build_anchors(world: World, at_us: TimeUs) -> Table[AnchorRecord]:
         elif inclusion is None:
             state = Cell("◔ on its way", "pending")
         else:
-            state = Cell("▣ final there", "final") if inclusion.is_final else Cell("✓ in a block", "good")
+            state = Cell("✔ final there", "final") if inclusion.is_final else Cell("✓ in a block", "good")
         public = f"#{inclusion.block.height}" if inclusion else "–"
         count = str(inclusion.confirmations) if inclusion else "0"
         return (Cell(f"#{anchor.height}", "strong"), shorten_hash(anchor.block), public, count, state)

@@ -29,7 +29,7 @@ def test_search_ranks_prefix_matches_first() -> None:
 
 
 @pytest.mark.parametrize(
-    "word", ["blockchain", "ledger", "node", "wallet", "tx", "PoW", "proof of stake", "finality", "▣", "peer", "miner"]
+    "word", ["blockchain", "ledger", "node", "wallet", "tx", "PoW", "proof of stake", "finality", "✔", "peer", "miner"]
 )
 def test_words_of_the_first_screens_have_an_entry_of_their_own(word: str) -> None:
     assert word.lower() in find_entries(word)[0].term.lower()
@@ -40,7 +40,7 @@ def test_words_of_the_first_screens_have_an_entry_of_their_own(word: str) -> Non
     [
         ("double spending", "Double spend"),
         ("proof-of-work", "Proof of work (PoW)"),
-        ("finalise", "Finality (▣)"),
+        ("finalise", "Finality (✔)"),
         ("UTXOs", "UTXO"),
         ("Soft forks", "Soft fork"),
         ("maximal extractable value", "MEV (maximal extractable value)"),

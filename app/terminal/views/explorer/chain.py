@@ -1,11 +1,7 @@
-"""The chain view: a block tree, and the selected block with fields, transactions and Merkle tree.
+"""The chain view: the strip of blocks, and the selected block with fields, transactions and Merkle tree.
 
-It follows the newest block until the user selects another one, and ``end`` follows again. The tree gets only a window
-of heights, which moves when the user scrolls near its edge, so that long chains are as fast as short ones. Data is
-recomputed only when the branch, the window or the selection changes.
+It follows the newest block until the user selects another one, and ``end`` follows again.
 """
-
-from typing import Any, Final
 
 from textual import getters, on
 from textual.app import ComposeResult
@@ -17,14 +13,13 @@ from app.base.models import Explanation
 from app.run.heads import get_canonical, get_finalized
 from app.run.index import get_block
 from app.run.session import Session
-from app.run.tree import build_tree, list_followers
 from app.terminal.shell.bindings import get_bindings
+from app.terminal.shell.live_strip import LiveStrip
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.explorer.merkle_tree import MerkleTree
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.widgets.block_tree import BlockTreeWidget
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.virtual_table import VirtualTable
@@ -32,10 +27,15 @@ from app.views.explorer.block import build_block_fields, build_transactions_tabl
 from chain.consensus.block_tree import BlockRecord
 from chain.crypto.merkle import compute_levels
 
-WINDOW_HEIGHTS: Final = 120
-WINDOW_STEP: Final = 40
-"""The window moves in steps of this many heights, so that it does not change with every block."""
-EDGE_HEIGHTS: Final = 6
+
+class ChainStrip(LiveStrip):
+    """The strip whose selected block the panels below show."""
+
+    BINDINGS = [bind("home", "first", "blocks.first", "Choose the first block")]
+    is_always_marked = True
+
+    def action_first(self) -> None:
+        self.choose(self.app.world.tree.records[0].hash.hex())
 
 
 class ChainView(Panels, View):
@@ -54,27 +54,23 @@ class ChainView(Panels, View):
     ChainView { layout: vertical; }
     ChainView #chain-block { height: 1fr; }
     ChainView #chain-right { width: 47%; max-width: 84; }
-    ChainView BlockTreeWidget.panel { height: 11; }
-    ChainView.-branching BlockTreeWidget.panel { height: 14; }
+    ChainView #chain-strip.panel { height: 11; }
     ChainView MerkleTree.panel { height: 11; max-height: 60%; }
-    .-wide ChainView BlockTreeWidget.panel { height: 17; max-height: 40%; }
+    .-wide ChainView #chain-strip.panel { height: 14; max-height: 40%; }
     ChainView.-folded #chain-right { width: 1fr; max-width: 100%; }
-    ChainView.-folded BlockTreeWidget.panel { height: 10; }
-    ChainView.-folded.-branching BlockTreeWidget.panel { height: 13; }
+    ChainView.-folded #chain-strip.panel { height: 9; }
     ChainView.-folded MerkleTree.panel { height: 1fr; max-height: 100%; }
     """
 
-    _tree = getters.query_one(BlockTreeWidget)
+    _strip = getters.query_one(ChainStrip)
     _fields = getters.query_one(FieldList)
     _merkle = getters.query_one(MerkleTree)
     _transactions = getters.query_one(VirtualTable)
-    _is_pinned = False
-    _window = (0, WINDOW_HEIGHTS)
     _chosen: BlockRecord | None = None
 
     def compose(self) -> ComposeResult:
-        """Lay out the tree in full width above the block's three panels, which are tabs on small screens."""
-        yield BlockTreeWidget(classes="panel")
+        """Lay out the strip in full width above the block's three panels, which are tabs on small screens."""
+        yield ChainStrip(id="chain-strip", classes="panel")
         with Horizontal(id="chain-block"):
             yield FieldList(empty="No block selected", classes="panel")
             with Vertical(id="chain-right", classes="panels"):
@@ -84,74 +80,24 @@ class ChainView(Panels, View):
     # Display ---------------------------------------------------------------------------------------------------------
 
     def show(self, session: Session) -> None:
-        """Update the tree and the block to the cursor."""
+        """Update the strip and the block to the cursor."""
         world = session.simulation.world
         at_us = session.cursor_us
         if self.is_new("world", world):
             self._parts = {"world": world}
-            self._is_pinned = False
             self._chosen = None
+        self._strip.show_run(session)
         head = get_canonical(world, at_us)
-        published = world.tree.count_published(at_us)
+        chosen = get_block(world, self._strip.chosen or "", at_us) or head
         final = get_finalized(world, at_us)
-        chosen = get_block(world, self._chosen.hash, at_us) if self._is_pinned and self._chosen is not None else None
-        if chosen is None:
-            self._is_pinned = False
-            chosen = head
-        self._move_window(head, chosen)
-        if self.is_new("tree", (published, head.index, final.index, self._window)):
-            self._show_tree(build_tree(world, at_us, *self._window))
-        if self.pace.is_due(session, published):
-            followers = list_followers(world, at_us)
-            self._tree.show_followers(followers)
-            self.set_class(len(followers) > 2, "-branching")
-        if self.is_new("block", (chosen.index, published, head.index, final.index)):
+        if self.is_new("block", (chosen.index, world.tree.count_published(at_us), head.index, final.index)):
             self._show_block(session, chosen)
-
-    def _move_window(self, head: BlockRecord, chosen: BlockRecord) -> None:
-        """Update the tree's window: the newest heights, or those around the visible part."""
-        if not self._is_pinned and self._tree.is_following:
-            low = max(0, head.height - WINDOW_HEIGHTS) // WINDOW_STEP * WINDOW_STEP
-            self._window = (low, low + WINDOW_HEIGHTS + WINDOW_STEP)
-            return
-        low, high = self._window
-        if not low <= chosen.height <= high:
-            low = max(0, chosen.height - WINDOW_HEIGHTS // 2) // WINDOW_STEP * WINDOW_STEP
-        first_seen, last_seen = self._get_visible_heights()
-        near_low = min(first_seen, chosen.height) if self._is_pinned else first_seen
-        if low > 0 and near_low < low + EDGE_HEIGHTS:
-            low = max(0, low - WINDOW_STEP * 2)
-        elif (
-            head.height > low + WINDOW_HEIGHTS + WINDOW_STEP
-            and last_seen > low + WINDOW_HEIGHTS + WINDOW_STEP - EDGE_HEIGHTS
-        ):
-            low += WINDOW_STEP * 2
-        self._window = (low, low + WINDOW_HEIGHTS + WINDOW_STEP)
-
-    def _get_visible_heights(self) -> tuple[int, int]:
-        tree = self._tree
-        step = tree.step
-        first = tree.first + tree.scroll_offset.x // step
-        return first, first + tree.size.width // step
-
-    def _show_tree(self, blocks: tuple[Any, ...]) -> None:
-        tree = self._tree
-        first = tree.first
-        is_following = tree.is_following and not self._is_pinned
-        left = tree.scroll_offset.x
-        tree.is_following = is_following
-        tree.show(blocks)
-        if not is_following and tree.first != first:
-            left += (first - tree.first) * tree.step
-            tree.scroll_to(x=left, animate=False, force=True, immediate=True)
-            tree.is_following = False
 
     def _show_block(self, session: Session, record: BlockRecord) -> None:
         world = session.simulation.world
         at_us = session.cursor_us
         holders = get_holders(self.app, world)
         self._fields.show(build_block_fields(world, holders, record, at_us))
-        self._mark_chosen(record)
         if record is not self._chosen:
             self._chosen = record
             self._transactions.cursor = 0
@@ -159,12 +105,6 @@ class ChainView(Panels, View):
             ids = [signed.id for signed in record.block.transactions]
             self._merkle.show(tuple(tuple(digest.hex()[:4] for digest in level) for level in compute_levels(ids)), 0)
         self.fold()
-
-    def _mark_chosen(self, record: BlockRecord) -> None:
-        """Mark the selected block in the tree without triggering a message."""
-        if self._tree.chosen != record.hash.hex():
-            self._tree.chosen = record.hash.hex()
-            self._tree.refresh()
 
     def get_panels(self) -> list[Panel]:
         """Return the panels of the selected block."""
@@ -174,7 +114,7 @@ class ChainView(Panels, View):
 
     def action_turn(self, step: int) -> None:
         """Select a neighbouring block."""
-        self._tree.action_move(step)
+        self._strip.action_move(step)
 
     def action_tamper(self) -> None:
         """Open the tampering page for the selected block."""
@@ -192,12 +132,9 @@ class ChainView(Panels, View):
         return Entity("block", self._chosen.hash) if self._chosen is not None else None
 
     def choose(self, record: BlockRecord) -> None:
-        """Select a block, and scroll to it."""
-        session = self.app.run_shown
-        self._is_pinned = True
-        self._show_block(session, record)
-        self.show(session)
-        self._tree.show_chosen()
+        """Select a block, and stay on it."""
+        self._strip.chosen = record.hash.hex()
+        self.show(self.app.run_shown)
 
     def get_chosen(self) -> tuple[Entity | None, Explanation | None]:
         """Return the selected entity, including the transaction of a Merkle leaf."""
@@ -207,39 +144,15 @@ class ChainView(Panels, View):
             return table.get_entity(index), None
         return super().get_chosen()
 
-    @on(BlockTreeWidget.BlockChosen)
-    def on_block_chosen(self, message: BlockTreeWidget.BlockChosen) -> None:
-        """Stay on the selected block unless it is the tip."""
-        session = self.app.run_shown
-        at_us = session.cursor_us
-        record = get_block(session.simulation.world, message.block, at_us)
-        if record is None:
-            return
-        self._is_pinned = record is not get_canonical(session.simulation.world, at_us)
-        self._tree.is_following = not self._is_pinned
-        self._show_block(session, record)
-        self._parts.pop("block", None)
-        self.show(session)
-
-    @on(BlockTreeWidget.EndAsked)
-    def on_end_asked(self, message: BlockTreeWidget.EndAsked) -> None:
-        """Go to the first block, or follow the tip again."""
-        session = self.app.run_shown
-        self._is_pinned = message.end < 0
-        if message.end < 0:
-            self._show_block(session, session.simulation.world.tree.records[0])
-            self._window = (0, WINDOW_HEIGHTS + WINDOW_STEP)
-        self._tree.is_following = message.end > 0
-        self._parts = {"world": session.simulation.world}
-        self.show(session)
-        if message.end < 0:
-            self._tree.scroll_to(x=0, animate=False, force=True, immediate=True)
-            self._tree.is_following = False
+    @on(LiveStrip.BlockChosen)
+    def on_block_chosen(self) -> None:
+        """Show the selected block."""
+        self.show(self.app.run_shown)
 
     @on(VirtualTable.RowChosen)
     def on_row_chosen(self, message: VirtualTable.RowChosen) -> None:
         """Highlight the Merkle path of the selected transaction, and stay on its block."""
-        self._is_pinned = True
+        self._strip.chosen = self._chosen.hash.hex() if self._chosen is not None else None
         self._merkle.show(self._merkle.levels, message.row)
 
     @on(MerkleTree.LeafChosen)

@@ -13,9 +13,9 @@ from app.base.entities import Entity
 from app.run.faults import write_fault
 from app.run.session import Session
 from app.terminal.shell.bindings import get_bindings
+from app.terminal.shell.live_strip import FAST, LiveStrip
 from app.terminal.shell.panels import Pace, Panel, Panels
 from app.terminal.shell.view import View
-from app.terminal.widgets.block_strip import BlockStrip
 from app.terminal.widgets.network_map import NetworkMap
 from app.terminal.widgets.node_panel import NodePanel
 from app.views.network.map import NetworkPresenter, compute_mining, describe_mining
@@ -29,10 +29,8 @@ STRIP_EVERY: Final = 2
 """Frames between updates of the block strip, as of the clock."""
 PANEL_EVERY: Final = 10
 """Frames between updates of the node panel and the titles."""
-FAST: Final = 100
-"""Speed above which single blocks are too fast to follow."""
 FAST_PACE: Final = 3
-"""Factor by which strip and panel are then updated less often, to keep the keyboard responsive."""
+"""Factor by which strip and panel are updated less often at a high speed, to keep the keyboard responsive."""
 
 
 class NetworkView(Panels, View):
@@ -51,7 +49,7 @@ class NetworkView(Panels, View):
         super().__init__(**options)
         self._map = NetworkMap(classes="panel")
         self._panel = NodePanel(classes="panel")
-        self._strip = BlockStrip(classes="panel")
+        self._strip = LiveStrip(classes="panel")
         self._presenter: NetworkPresenter | None = None
         self._mean_us = 0
         self._strip_pace = Pace(STRIP_EVERY)
@@ -79,7 +77,8 @@ class NetworkView(Panels, View):
         if self._strip_pace.is_due(session):
             mining = compute_mining(world, at_us)
             self._mean_us = mining.mean_us
-            self._strip.show(self._presenter.build_strip(at_us), describe_mining(mining))
+            self._strip.show_run(session)
+            self._strip.show_activity(describe_mining(mining))
         glow_us = max(round(GLOW_S * session.speed * SECOND), 1)
         glow_us = min(glow_us, self._mean_us or glow_us)  # avoid overlapping rings at high speed
         self._map.is_large = self.app.is_presenting

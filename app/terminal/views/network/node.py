@@ -8,16 +8,13 @@ from textual.widgets import Button
 
 from app.base.commands import name_key
 from app.base.entities import Entity
-from app.run.heads import get_node_finalized, get_node_head
 from app.run.session import Session
-from app.run.tree import build_tree
 from app.terminal.shell.bindings import CommandButtons, get_bindings
+from app.terminal.shell.live_strip import LiveStrip
 from app.terminal.shell.panels import Choosing
 from app.terminal.shell.run_screen import RunScreen
-from app.terminal.widgets.block_strip import BlockStrip
 from app.terminal.widgets.node_panel import NodePanel
 from app.terminal.widgets.virtual_table import VirtualTable
-from app.views.network.map import STRIP_HEIGHTS
 from app.views.network.node import (
     build_events,
     build_fields,
@@ -64,7 +61,6 @@ class NodePage(Choosing, RunScreen):
     def __init__(self, node: int) -> None:
         super().__init__()
         self.node = node
-        self._head: object = None
 
     def compose_body(self) -> ComposeResult:
         """Lay out panel, lists, strip and buttons."""
@@ -73,7 +69,7 @@ class NodePage(Choosing, RunScreen):
             with Vertical(id="lists"):
                 yield VirtualTable((), id="peers", classes="panel")
                 yield VirtualTable((), id="mempool", classes="panel")
-        strip = BlockStrip(classes="panel")
+        strip = LiveStrip(classes="panel")
         strip.border_title = "Its chain"
         yield strip
         yield CommandButtons("node", also=("do.mine",))
@@ -97,14 +93,7 @@ class NodePage(Choosing, RunScreen):
         at_us = session.cursor_us
         world = simulation.world
         self.node = min(self.node, world.node_count - 1)
-        head = get_node_head(world, self.node, at_us)
-        final = get_node_finalized(world, self.node, at_us)
-        key = (world, self.node, head.index, final.index, world.tree.count_published(at_us))
-        if key != self._head:
-            self._head = key
-            first = head.height - STRIP_HEIGHTS
-            last = head.height + STRIP_HEIGHTS
-            self.query_one(BlockStrip).show(build_tree(world, at_us, low=first, high=last, node=self.node))
+        self.query_one(LiveStrip).show_run(session, self.node)
         if self.pace.is_due(session, self.node):
             panel = self.query_one(NodePanel)
             panel.border_title = describe_node(world, self.node)

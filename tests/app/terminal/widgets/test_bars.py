@@ -16,7 +16,7 @@ TABS = ["Network", "Chain", "Wallet", "Mempool", "Contracts", "Lab", "Analytics"
     [
         (120, "Proof of Work ▾ · public · 24 nodes", "height 812 · final 806   day 0  02:14:37.250   ● live"),
         (80, "Proof of Work ▾", "#812 · final 806   day 0  02:14:37.250   ● live"),
-        (60, "PoW ▾", "#812 ▣806   day 0  02:14:37.250   ●"),
+        (60, "PoW ▾", "#812 ✔806   day 0  02:14:37.250   ●"),
     ],
 )
 async def test_the_header_drops_what_does_not_fit(stage, width, left, right) -> None:

@@ -1,23 +1,27 @@
-"""Lanes, the strip of recent blocks, and the block tree."""
+"""The strip of blocks: its lanes, its boxes and its keys."""
 
 import pytest
 
-from app.base.models import BlockState, ChainBlock
-from app.terminal.widgets.block_picker import compute_lanes
+from app.base.models import BlockState, ChainBlock, ChainPicture, Followers, Intake, Load
+from app.terminal.widgets.block_box import LARGE, SMALL, Box, draw_box
+from app.terminal.widgets.block_layout import compute_lanes
+from app.terminal.widgets.block_painter import StripPainter, Viewpoint
 from app.terminal.widgets.block_strip import BlockStrip
-from app.terminal.widgets.block_tree import BlockTreeWidget
+from app.terminal.widgets.canvas import Canvas
+
+WAITING = Intake("n00", "b812", Load(2, (1,)), Load(3, (1,)))
 
 
 def make_chain(low: int = 800, high: int = 812, rival: BlockState = "stale") -> tuple[ChainBlock, ...]:
     """A main chain with a branch of two blocks at 811 and another at 812."""
     main = [
-        ChainBlock(f"b{h}", f"b{h - 1}", h, f"{h:04x}", f"n{h % 7:02d}", h % 50, "final" if h < 807 else "canonical")
+        ChainBlock(f"b{h}", f"b{h - 1}", h, f"n{h % 7:02d}", h % 50, "final" if h < 807 else "canonical")
         for h in range(low, high + 1)
     ]
     stale = [
-        ChainBlock("s811", "b810", 811, "77aa", "n03", 22, rival),
-        ChainBlock("s812", "s811", 812, "41bc", "n03", 9, rival),
-        ChainBlock("x812", "b811", 812, "0bd0", "n05", 1, "stale"),
+        ChainBlock("s811", "b810", 811, "n03", 22, rival),
+        ChainBlock("s812", "s811", 812, "n03", 9, rival),
+        ChainBlock("x812", "b811", 812, "n05", 1, "stale"),
     ]
     return tuple(main + stale)
 
@@ -34,130 +38,133 @@ def test_both_halves_of_a_split_network_keep_their_own_lane() -> None:
         block._replace(block=block.block.replace("s", "a"), parent=block.parent.replace("s", "a"))
         for block in make_chain(rival="pending")
     ]
-    ahead = ChainBlock("a813", "a812", 813, "0bd1", "n03", 1, "pending")  # longer, but with less work
+    ahead = ChainBlock("a813", "a812", 813, "n03", 1, "pending")  # longer, but with less work
     lanes = compute_lanes([*blocks, ahead])
     assert {lanes[block.block] for block in blocks if block.state in ("final", "canonical")} == {0}
     assert lanes["a811"] == lanes["a812"] == lanes["a813"] == 1
 
 
 def test_a_lane_is_free_again_after_the_branch() -> None:
-    blocks = (*make_chain(), ChainBlock("s803", "b802", 803, "aaaa", "n01", 0, "stale"))
+    blocks = (*make_chain(), ChainBlock("s803", "b802", 803, "n01", 0, "stale"))
     assert compute_lanes(blocks)["s803"] == 1
 
 
 def test_orphans_without_a_known_parent_have_a_lane_too() -> None:
-    lanes = compute_lanes([ChainBlock("o", "?", 5, "aaaa", "n", 0, "stale"), ChainBlock("m", None, 5, "bbbb", "n")])
+    lanes = compute_lanes([ChainBlock("o", "?", 5, "n", 0, "stale"), ChainBlock("m", None, 5, "n")])
     assert lanes == {"m": 0, "o": 1}
 
 
-async def test_a_branch_that_follows_a_lower_lane_is_joined_to_it(stage) -> None:
-    blocks = make_chain(high=811)[:-1]
-    widget = BlockTreeWidget((*blocks, ChainBlock("b813", "s812", 813, "0bd1", "n05", 1, "canonical")))
-    app = stage(widget)
-    async with app.run_test(size=(60, 12)):
-        lines = app.get_lines()
-        (upper,) = [line for line in lines if "┏" in line]
-        (lower,) = [line for line in lines if "┛" in line]
-        assert upper.index("┏") == lower.index("┛")
-        assert lines.index(upper) < lines.index(lower)
+def draw(picture: ChainPicture, width: int, height: int) -> list[str]:
+    canvas = Canvas(width, height)
+    StripPainter(picture, compute_lanes(picture.blocks), canvas, Viewpoint()).paint()
+    return ["".join(row) for row in canvas.rows]
 
 
-@pytest.mark.parametrize("rows", [7, 3])
+def make_split(high: int) -> ChainPicture:
+    """Two nodes are left on a branch with the user's payment, while the others go on to ``high``."""
+    *blocks, first, second, _ = make_chain(high=high, rival="pending")
+    followers = (Followers(f"b{high}", high, ("n02", "n04", "n05")), Followers("s812", 812, ("n00", "n01")))
+    return ChainPicture((*blocks, first._replace(mine=(20,)), second), followers, WAITING._replace(head="s812"))
+
+
+@pytest.mark.parametrize("size", [SMALL, LARGE])
+@pytest.mark.parametrize("count", [1, 6, 7, 9, 10, 13, 108, 1500])
+def test_dots_and_the_number_of_the_rest_add_up_and_yours_is_among_them(size, count: int) -> None:
+    canvas = Canvas(*size)
+    draw_box(canvas, 0, 0, Box("7", "canonical", Load(count, (count - 1,))), size)
+    inside = " ".join("".join(row[1:-1]) for row in canvas.rows[1:-1])
+    dots, _, rest = inside.partition("+")
+    assert dots.count("◆") == 1
+    assert dots.count("•") + 1 + int(rest or 0) == count
+
+
+@pytest.mark.parametrize("rows", [9, 6, 4, 1])
 async def test_the_strip_matches_its_golden(stage, check_golden, rows: int) -> None:
-    app = stage(BlockStrip(make_chain()))
+    app = stage(BlockStrip(ChainPicture(make_chain()[:-1], intake=WAITING)))
     app.widget.styles.height = rows
-    async with app.run_test(size=(110, rows + 1)):
-        check_golden(app, f"strip_110x{rows + 1}")
+    async with app.run_test(size=(100, rows + 1)):
+        check_golden(app, f"strip_100x{rows + 1}")
 
 
-async def test_the_strip_follows_the_tip_until_a_block_is_selected(stage) -> None:
-    widget = BlockStrip(make_chain())
+@pytest.mark.parametrize("high", [812, 814, 830])
+def test_a_fork_stays_in_view_with_both_tips_and_your_payment(high: int) -> None:
+    rows = draw(make_split(high), 78, 6)
+    upper = " ".join(rows[:3])
+    lower = " ".join(rows[3:])
+    assert all(text in upper for text in ("810", "811", str(high), "◂ 3 nodes"))
+    assert all(text in lower for text in ("811′", "◆+", "◂ 2 nodes", "mempool n00"))
+    assert "mempool" not in upper, "it feeds the branch that its node follows"
+
+
+def test_names_a_followed_branch_that_is_out_of_sight() -> None:
+    picture = make_split(900)
+    rows = draw(picture._replace(blocks=picture.blocks[60:-2]), 78, 4)
+    assert rows[-1].strip() == "◂ 812′ is followed by 2 nodes: n00 n01"
+
+
+def test_a_proposal_that_lost_has_failed_and_is_not_stale() -> None:
+    blocks = tuple(block._replace(is_proposal=True) for block in make_chain()[:-1])
+    text = " ".join(draw(ChainPicture(blocks), 78, 6))
+    assert "failed" in text
+    assert "stale" not in text
+
+
+def test_draws_at_every_size_and_always_has_the_tip() -> None:
+    for picture in (make_split(830), ChainPicture(make_chain(), intake=WAITING)):
+        tip = str(max(block.height for block in picture.blocks))
+        for width in range(1, 130, 3):
+            for height in range(1, 13):
+                assert tip in draw(picture, width, height)[0] or width < 8
+
+
+async def test_follows_the_tip_until_a_block_is_selected(stage) -> None:
+    widget = BlockStrip(ChainPicture(make_chain()))
     app = stage(widget)
     async with app.run_test(size=(60, 8), message_hook=app.watch) as pilot:
-        await pilot.press("left", "left", "down", "enter")
-        await pilot.pause()
+        await pilot.press("left", "down", "enter")
         assert widget.chosen == "s811"
-        assert any(isinstance(m, BlockStrip.Opened) for m in app.seen)
-        widget.show(make_chain(high=830))
+        assert any(isinstance(message, BlockStrip.Opened) for message in app.seen)
+        widget.show(ChainPicture(make_chain(high=830)))
         await pilot.pause()
-        assert "811" in "\n".join(app.get_lines())
+        assert "811′" in "\n".join(app.get_lines())
         await pilot.press("end")
-        await pilot.pause()
-        assert "830" in "\n".join(app.get_lines())
+        assert "830" in app.get_lines()[0]
 
 
-async def test_clicking_a_box_selects_it(stage) -> None:
-    widget = BlockStrip(make_chain())
+async def test_keys_walk_along_and_between_branches(stage) -> None:
+    widget = BlockStrip(ChainPicture(make_chain()))
     app = stage(widget)
     async with app.run_test(size=(60, 8)) as pilot:
-        lines = app.get_lines()
-        await pilot.click(widget, offset=(lines[0].index("810"), 0))
-        assert widget.chosen == "b810"
-
-
-@pytest.mark.parametrize("widget", [BlockStrip(), BlockTreeWidget()])
-async def test_shows_a_placeholder_without_blocks(stage, widget) -> None:
-    app = stage(widget)
-    async with app.run_test(size=(60, 8)) as pilot:
-        await pilot.press("left", "down", "enter", "end", "home")
-        assert "no blocks yet" in "\n".join(app.get_lines())
-
-
-async def test_the_tree_matches_its_golden(stage, check_golden) -> None:
-    app = stage(BlockTreeWidget(make_chain()))
-    async with app.run_test(size=(100, 16)) as pilot:
-        await pilot.pause()
-        check_golden(app, "tree_100x16")
-
-
-async def test_the_tree_follows_the_tip_unless_scrolled_away(stage) -> None:
-    widget = BlockTreeWidget(make_chain())
-    app = stage(widget)
-    async with app.run_test(size=(60, 16)) as pilot:
-        widget.show(make_chain(high=840))
-        await pilot.pause()
-        assert "840" in app.get_lines()[0]
-        widget.scroll_to(x=0, animate=False)
-        await pilot.pause()
-        widget.show(make_chain(high=860))
-        await pilot.pause()
-        assert "800" in app.get_lines()[0]
-
-
-async def test_keys_navigate_the_tree(stage) -> None:
-    widget = BlockTreeWidget(make_chain())
-    app = stage(widget)
-    async with app.run_test(size=(60, 16), message_hook=app.watch) as pilot:
         walk = []
-        for key in ("left", "down", "left", "right", "up", "left"):
+        for key in ("down", "down", "up", "left", "right", "up", "left", "shift+left", "shift+left", "shift+right"):
             await pilot.press(key)
-            walk.append(widget.chosen)
-        assert walk == ["b812", "s812", "s811", "s812", "b812", "b811"]
-        await pilot.press("home", "end", "enter", "plus", "plus", "minus", "minus", "minus")
-        await pilot.pause()
-        assert any(isinstance(m, BlockTreeWidget.Opened) for m in app.seen)
-        assert list(dict.fromkeys(m.end for m in app.seen if isinstance(m, BlockTreeWidget.EndAsked))) == [-1, 1]
-        assert "810" in "\n".join(app.get_lines())
+            walk.append(widget.selected.block)
+            assert str(widget.selected.height) in "\n".join(app.get_lines())
+        assert walk == ["s812", "x812", "s812", "s811", "s812", "b812", "b811", "b801", "b800", "b810"]
 
 
-async def test_clicking_a_block_in_the_tree_selects_it(stage) -> None:
-    widget = BlockTreeWidget(make_chain())
+async def test_plus_and_minus_go_through_three_sizes(stage) -> None:
+    app = stage(BlockStrip(ChainPicture(make_chain()[:-3])))
+    async with app.run_test(size=(60, 8)) as pilot:
+        heights = []
+        for key in ("minus", "minus", "minus", "plus", "plus", "plus"):
+            await pilot.press(key)
+            heights.append(sum(bool(line.strip()) for line in app.get_lines()[:5]))
+        assert heights == [3, 1, 1, 3, 5, 5]
+
+
+async def test_a_click_selects_a_box_or_asks_for_the_next_block(stage) -> None:
+    widget = BlockStrip(ChainPicture(make_chain(), intake=WAITING))
     app = stage(widget)
-    async with app.run_test(size=(100, 16)) as pilot:
-        await pilot.pause()
-        y = next(y for y, line in enumerate(app.get_lines()) if "77aa" in line)
-        await pilot.click(widget, offset=(app.get_lines()[y].index("77aa"), y))
-        assert widget.chosen == "s811"
+    async with app.run_test(size=(80, 8), message_hook=app.watch) as pilot:
+        await pilot.click(widget, offset=(app.get_lines()[0].index("810"), 0))
+        assert widget.chosen == "b810"
+        await pilot.click(widget, offset=(app.get_lines()[0].index("next"), 0))
+        assert any(isinstance(message, BlockStrip.NextOpened) for message in app.seen)
 
 
-async def test_a_long_chain_draws_only_what_is_visible(stage) -> None:
-    widget = BlockTreeWidget(make_chain(low=0, high=6000))
-    app = stage(widget)
-    async with app.run_test(size=(80, 16)) as pilot:
-        await pilot.pause()
-        drawn = []
-        draw = widget._draw_block
-        widget._draw_block = lambda *arguments: drawn.append(1) or draw(*arguments)  # type: ignore[method-assign]
-        widget.scroll_to(x=300, animate=False)
-        await pilot.pause()
-        assert 0 < len(drawn) < 60
+async def test_keys_do_nothing_without_blocks(stage) -> None:
+    widget = BlockStrip()
+    async with stage(widget).run_test(size=(60, 8)) as pilot:
+        await pilot.press("left", "down", "enter", "end", "plus")
+        assert widget.selected is None

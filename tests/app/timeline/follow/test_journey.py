@@ -11,9 +11,8 @@ from app.run.transaction_view import find_submission
 from app.timeline.follow.captions import Captioner
 from app.timeline.follow.journey import Stage, build_journey, estimate_final_us
 from app.timeline.follow.pacing import Pacer
-from app.timeline.follow.pictures import build_conveyor
+from app.timeline.follow.pictures import build_chain
 from app.timeline.follow.wording import get_wording
-from app.views.mempool.mempool import get_mempool
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import RequestCoins
 from chain.units import COIN, SECOND, Address, Hash, TimeUs
@@ -49,10 +48,8 @@ def test_every_stage_can_be_watched_and_is_named_in_the_protocol_s_terms(protoco
         journey = build_journey(world, traveller, session.cursor_us)
         frames[journey.stage] += 1
         if journey.stage not in captions:
-            mempool = get_mempool(world, traveller.origin, journey.at_us)
             captions[journey.stage] = Captioner(world, Holders(world), journey).build()
-            conveyor = build_conveyor(world, journey, mempool)
-            is_in_a_block = any(crate.marked is not None for crate in conveyor.blocks)
+            is_in_a_block = any(block.mine for block in build_chain(world, journey).blocks)
             assert is_in_a_block == (journey.stage >= Stage.BLOCK)
         session.tick(FRAME_S)
 

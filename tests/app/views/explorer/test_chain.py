@@ -103,7 +103,7 @@ def test_genesis_has_no_links_and_is_labelled(story: Any) -> None:
     world = story.simulation.world
     fields = build_block_fields(world, Holders(world), world.tree.records[0], story.moments["deep"])
     assert not any(field.entity for field in fields)
-    assert fields[0].value == "▣ genesis"
+    assert fields[0].value == "✔ genesis"
 
 
 def test_a_stale_block_shows_its_lost_reward(story: Any, lost: BlockRecord) -> None:
@@ -167,7 +167,7 @@ async def test_a_rival_chain_stays_in_the_picture_with_its_followers(start_still
         app.play(100)
         await app.wait_until(lambda: "◂ 3 nodes n03 n04 n05" in app.get_text())
         app.play(900)
-        await app.wait_until(lambda: "′ is followed by 3 nodes n03 n04 n05" in app.get_text())
+        await app.wait_until(lambda: "′ is followed by 3 nodes: n03 n04 n05" in app.get_text())
         digits = app.world.get_canonical().hash.hex()
         assert digits[:32] in app.get_text()
         assert digits[32:] in app.get_text()
@@ -185,6 +185,6 @@ async def test_a_conflicting_final_block_is_not_shown_as_pending(start_still: An
         first = next(block for block in build_tree(app.world, at_us, 0, 99) if block.is_conflicting)
         await pilot.press("2")
         app.show()
-        await app.wait_until(lambda: "┗━▣" in app.get_text())
+        await app.wait_until(lambda: f"✔{first.height}′" in app.get_text())
         app.open_entity(Entity("block", bytes.fromhex(first.block)))
-        await app.wait_until(lambda: "▣ conflict: final for some nodes" in app.get_text())
+        await app.wait_until(lambda: "✔ conflict: final for some nodes" in app.get_text())

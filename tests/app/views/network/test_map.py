@@ -167,14 +167,13 @@ def test_unchanged_data_is_reused(run: Simulation) -> None:
     one, two = (presenter.build_view(TimeUs(200 * SECOND + tick), SECOND) for tick in range(2))
     assert one.nodes is two.nodes
     assert one.links is two.links
-    assert presenter.build_strip(run.now_us) is presenter.build_strip(run.now_us)
 
 
 # The strip -------------------------------------------------------------------------------------------------------
 
 
 def test_the_strip_has_one_canonical_block_per_height_and_the_stale_ones(run: Simulation) -> None:
-    strip = NetworkPresenter(run.world).build_strip(run.now_us)
+    strip = build_tree(run.world, run.now_us, 0, 999)
     kept = [block.height for block in strip if block.state in ("canonical", "final")]
     assert len(set(kept)) == len(kept)
     assert any(block.state == "stale" for block in strip)
@@ -190,7 +189,7 @@ def test_a_rival_as_heavy_as_the_head_is_undecided_then_stale(run: Simulation) -
 
     def get_state(at_us: int) -> set[str]:
         pair = {world.tree.records[rival.index - 1].hash.hex(), rival.hash.hex()}
-        return {block.state for block in NetworkPresenter(world).build_strip(TimeUs(at_us)) if block.block in pair}
+        return {block.state for block in build_tree(world, TimeUs(at_us), 0, 999) if block.block in pair}
 
     assert get_state(rival.published_us) == {"canonical", "pending"}
     assert get_state(run.now_us) & {"stale"}

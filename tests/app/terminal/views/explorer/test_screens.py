@@ -16,7 +16,7 @@ from app.terminal.views.explorer.entity import EntityPage
 from app.terminal.views.explorer.merkle_tree import MerkleTree
 from app.terminal.views.explorer.search import SearchScreen
 from app.terminal.views.mempool.mempool import MempoolView
-from app.terminal.widgets.block_tree import BlockTreeWidget
+from app.terminal.widgets.block_strip import BlockStrip
 from app.terminal.widgets.explanation import ExplanationModal
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.timeline import Timeline
@@ -59,7 +59,7 @@ async def test_the_chain_screen_fits_the_window(opened: Opened, size: tuple[int,
     async with opened(size) as (app, pilot):
         await press(app, pilot, "2")
         text = get_text(app)
-        assert "Blocks by height" in text
+        assert "mempool n00" in text
         assert "≤ target ✓" in text
         assert "v next" in text if size[0] < 100 else "Merkle tree" in text
 
@@ -72,7 +72,7 @@ async def test_panels_fold_into_tabs(opened: Opened) -> None:
         visible = []
         for _ in range(4):
             visible.append(
-                [type(w).__name__ for w in view.query(".panel") if w.display and not isinstance(w, BlockTreeWidget)]
+                [type(w).__name__ for w in view.query(".panel") if w.display and not isinstance(w, BlockStrip)]
             )
             await press(app, pilot, "v")
         assert visible == [["FieldList"], ["VirtualTable"], ["MerkleTree"], ["FieldList"]]
@@ -87,7 +87,7 @@ async def test_selecting_a_block_pins_it_until_end_is_pressed(opened: Opened, st
         head = world.tree.get_best(story.moments["deep"])
         assert fields.fields[1].value == str(head.height - 2)
         await press(app, pilot, "home")
-        assert fields.fields[0].value == "▣ genesis"
+        assert fields.fields[0].value == "✔ genesis"
         await press(app, pilot, "end")
         assert fields.fields[1].value == str(head.height)
         assert view.get_focused_entity() == Entity("block", head.hash)
@@ -110,7 +110,7 @@ async def test_the_stale_branch_can_be_reached_by_keys(opened: Opened, story: An
 async def test_rewinding_hides_later_blocks(opened: Opened, story: Any) -> None:
     async with opened(moment="lost") as (app, pilot):
         await press(app, pilot, "2")
-        tree = app.home.get_view().query_one(BlockTreeWidget)
+        tree = app.home.get_view().query_one(BlockStrip)
         assert [block.height for block in tree.blocks] == [0, 1, 2]
         app.session.seek(story.moments["ahead"])
         await press(app, pilot)

@@ -102,7 +102,7 @@ def test_an_anchor_goes_from_pending_to_final_and_verifies() -> None:
         present.build_anchors(world, TimeUs(at_us)).build_row(first)[-1].text
         for at_us in (first.sent_us, simulation.now_us)
     ]
-    assert states == ["◔ on its way", "▣ final there"]
+    assert states == ["◔ on its way", "✔ final there"]
     assert "on its way" in explain_anchor(world, first, first.sent_us).text
     why = explain_anchor(world, first, simulation.now_us)
     assert all(name.startswith("✓") for name, _ in why.numbers)

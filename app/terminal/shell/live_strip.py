@@ -1,0 +1,70 @@
+"""The strip of blocks, fed by the open run."""
+
+from typing import Any, Final
+
+from app.base.models import ChainPicture
+from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
+from app.run.index import get_block
+from app.run.session import Session
+from app.run.tree import build_intake, build_tree, list_followers, list_own_transactions
+from app.terminal.shell.panels import Pace
+from app.terminal.shell.program import Program
+from app.terminal.widgets.block_strip import BlockStrip
+
+WINDOW_HEIGHTS: Final = 40
+"""Only so many heights on each side of the selected block are read, so long chains are as fast as short ones."""
+WAITING_EVERY: Final = 5
+"""Calls between updates of the mempool and the followers, which are slower to compute than blocks."""
+FAST: Final = 100
+"""Speed from which single blocks are too fast to follow."""
+
+
+class LiveStrip(BlockStrip):
+    """The chain at the cursor, with the user's transactions marked."""
+
+    app: Program
+
+    def __init__(self, **options: Any) -> None:
+        super().__init__(**options)
+        self._node: int | None = None
+        self._read: object = None
+        """What the blocks were built from."""
+        self._waiting_pace = Pace(WAITING_EVERY)
+
+    def show_run(self, session: Session, node: int | None = None) -> None:
+        """Show the blocks that a node knows, and its mempool. Without a node: all blocks, and the user's mempool."""
+        self._node = node
+        world = session.simulation.world
+        at_us = session.cursor_us
+        head = get_canonical(world, at_us) if node is None else get_node_head(world, node, at_us)
+        final = get_finalized(world, at_us) if node is None else get_node_finalized(world, node, at_us)
+        chosen = get_block(world, self.chosen, at_us) if self.chosen is not None else None
+        if chosen is None:
+            self.chosen = None
+        middle = (chosen or head).height
+        commands = len(world.history.commands)  # people who join give their names to blocks
+        addresses = self.app.own_addresses if commands else ()  # without a command, the wallet needn't be loaded
+        read = (world, node, head.index, final.index, world.tree.count_published(at_us), middle, commands, addresses)
+        watched = min(self.app.own_node, world.node_count - 1) if node is None else node
+        emptied_by = get_node_head(world, watched, at_us).index if session.speed < FAST else None
+        is_waiting_due = self._waiting_pace.is_due(session, node, watched, commands, emptied_by)
+        if read == self._read and not is_waiting_due:
+            return
+        picture = self.picture
+        mine = list_own_transactions(world, addresses, at_us)
+        if read != self._read:
+            self._read = read
+            low = middle - WINDOW_HEIGHTS
+            blocks = build_tree(world, at_us, low=low, high=middle + WINDOW_HEIGHTS, node=node, mine=mine)
+            picture = picture._replace(blocks=blocks)
+        if is_waiting_due:
+            picture = ChainPicture(
+                blocks=picture.blocks,
+                followers=list_followers(world, at_us) if node is None else (),
+                intake=build_intake(world, watched, at_us, mine),
+            )
+        self.show(picture)
+
+    def on_block_strip_block_chosen(self) -> None:
+        """Read the blocks around the new selection."""
+        self.show_run(self.app.run_shown, self._node)
