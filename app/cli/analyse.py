@@ -10,11 +10,12 @@ from msgspec import to_builtins
 from app.base.formatting import format_value
 from app.base.models import Cell, Table
 from app.base.storage.import_export import read_text
-from app.cli.base import json_option, print_json, print_table, print_text, protocol_option, saves_option
+from app.cli.base import json_option, print_json, print_table, print_text, saves_option
 from app.cli.completion import offer
 from app.cli.root import cli
 from app.cli.run import reopen
-from app.cli.sources import is_scenario, read_scenario, run_to
+from app.cli.scenario_options import scenario_options
+from app.cli.sources import ignore_protocol, is_scenario, read_scenario, refuse_changes, run_to
 from app.cli.wallet import open_keystore
 from app.run.csv_export import build_csv, make_harmless
 from app.views.analytics.market_tables import build_backtest_table, build_frontier_table, describe_portfolio
@@ -68,17 +69,26 @@ class AnalysisReport(NamedTuple):
 @click.option("--node", type=int, metavar="N", help="Node to diagnose from [default: the last running one].")
 @json_option
 @click.option("--csv", "as_csv", is_flag=True, help="Print CSV.")
-@protocol_option
+@scenario_options
 @saves_option
 def analyse(
-    run: str, names: tuple[str, ...], file: str, basis: str, address: str, node: int | None, as_json: bool, as_csv: bool
+    run: str,
+    names: tuple[str, ...],
+    file: str,
+    basis: str,
+    address: str,
+    node: int | None,
+    as_json: bool,
+    as_csv: bool,
+    settings: tuple[str, ...],
 ) -> None:
     """Run a scenario, or replay a saved run, and print the verdict, grades and metrics of its chain."""
     metrics = find_metrics(names)
     [watched] = find_metrics([basis or "price"])
     weights = read_weights(read_text(file) if file else WEIGHTS)
     owner = _find_owner(address) if address else None
-    report = compute_report(_open_run(run), metrics=metrics, weights=weights, watched=watched, owner=owner, node=node)
+    simulation = _open_run(run, settings)
+    report = compute_report(simulation, metrics=metrics, weights=weights, watched=watched, owner=owner, node=node)
     if as_json:
         print_json(_build_json(report))
         return
@@ -105,11 +115,12 @@ def _find_owner(address: str) -> Address:
     return open_keystore().get_account(address).address
 
 
-def _open_run(run: str) -> Simulation:
+def _open_run(run: str, settings: tuple[str, ...]) -> Simulation:
     """Return a scenario or a save, run to its end."""
     if not is_scenario(run):
+        refuse_changes(None, ignore_protocol(settings))
         return reopen(run).simulation
-    scenario = read_scenario(run)
+    scenario = read_scenario(run, settings)
     simulation = build(scenario)
     run_to(simulation, TimeUs(int(scenario.until)))
     return simulation

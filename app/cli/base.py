@@ -43,8 +43,6 @@ class GlobalOptions:
     """``--saves DIR``: folder of the user's saved runs."""
     ascii: bool = False
     """``--ascii``: use only ASCII glyphs in the interface."""
-    protocol: str = ""
-    """``--protocol FILE``: the loaded file's value for ``consensus.protocol``."""
 
 
 class LazyGroup(click.Group):
@@ -117,6 +115,16 @@ class RootGroup(LazyGroup):
                 for line in text.split("\n") if has_many else [text]:
                     click.echo(f"chainroom: {clean_text(line)}", err=True)
         sys.exit(code if isinstance(code, int) else 0)
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        """Pass on the options of a run that came before the command, so that it takes or refuses them."""
+        name, command, rest = super().resolve_command(ctx, args)
+        for option in self.params:
+            if given := ctx.params.get(option.name or ""):
+                rest += [f"{option.opts[0]}={value}" for value in (given if option.multiple else [given])]
+        return name, command, rest
 
     def invoke(self, ctx: click.Context) -> Any:
         """Explain broken pipes. Click hides them all, which is right only for standard output, as in ``| head``."""
@@ -246,21 +254,6 @@ def _store(name: str) -> Callable[[click.Context, click.Parameter, Any], None]:
     return callback
 
 
-def _load_settings(ctx: click.Context, _parameter: click.Parameter, settings: tuple[str, ...]) -> tuple[str, ...]:
-    if not settings or ctx.resilient_parsing:  # completing a word must not run a file
-        return settings
-    from app.cli.protocol_files import resolve_setting
-
-    return tuple(map(resolve_setting, settings))
-
-
-def _load_protocol(ctx: click.Context, _parameter: click.Parameter, argument: str | None) -> None:
-    if argument and not ctx.resilient_parsing:
-        from app.cli.protocol_files import resolve_protocol
-
-        ctx.find_root().ensure_object(GlobalOptions).protocol = resolve_protocol(argument)
-
-
 debug_option = click.option(
     "--debug",
     is_flag=True,
@@ -286,22 +279,6 @@ ascii_option = click.option(
 )
 json_option = click.option("--json", "as_json", is_flag=True, help="Print JSON.")
 force_option = click.option("--force", is_flag=True, help="Overwrite an existing one.")
-settings_option = click.option(
-    "--set",
-    "settings",
-    multiple=True,
-    metavar="A.B=VALUE",
-    callback=_load_settings,
-    help="Set a key of the scenario. May be repeated.",
-)
-protocol_option = click.option(
-    "--protocol",
-    metavar="FILE",
-    type=click.Path(),
-    expose_value=False,
-    callback=_load_protocol,
-    help="Run the consensus protocol in this Python file.",
-)
 fault_option = click.option(
     "--fault",
     "faults",

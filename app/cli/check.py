@@ -34,6 +34,7 @@ EXAMPLE = (
 )
 @click.option(
     "--protocol",
+    "--consensus",
     default="",
     metavar="NAME|PATH",
     help="With --chaos: test one protocol, or each file in a folder. Runs the files' code.",

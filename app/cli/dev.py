@@ -10,18 +10,10 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 
 from app.base.storage.paths import get_home
-from app.cli.base import (
-    note,
-    open_saves,
-    print_text,
-    protocol_option,
-    saves_option,
-    seed_option,
-    settings_option,
-    show_progress,
-)
+from app.cli.base import note, open_saves, print_text, saves_option, seed_option, show_progress
 from app.cli.completion import offer
 from app.cli.root import cli, version_option
+from app.cli.scenario_options import scenario_options
 
 if TYPE_CHECKING:
     from socket import socket
@@ -277,8 +269,7 @@ async def _serve(server: "Server", service: "Service", listeners: list["socket"]
 @click.option("--log", "has_log", is_flag=True, help="Log requests and errors to standard error as JSON lines.")
 @version_option
 @seed_option
-@settings_option
-@protocol_option
+@scenario_options
 @saves_option
 def dev(
     source: str,

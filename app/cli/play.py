@@ -4,24 +4,16 @@ import sys
 
 import click
 
-from app.cli.base import (
-    ascii_option,
-    get_state,
-    open_saves,
-    protocol_option,
-    saves_option,
-    seed_option,
-    settings_option,
-)
+from app.cli.base import ascii_option, get_state, open_saves, saves_option, seed_option
 from app.cli.completion import offer
 from app.cli.root import cli, open_interface
+from app.cli.scenario_options import scenario_options
 
 
 @cli.command("play")
 @click.argument("source", metavar="SCENARIO|SAVE|MOMENT", default="classroom", shell_complete=offer("scenario save"))
 @seed_option
-@settings_option
-@protocol_option
+@scenario_options
 @saves_option
 @ascii_option
 def play(source: str, seed: int | None, settings: tuple[str, ...]) -> None:

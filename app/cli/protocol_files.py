@@ -4,9 +4,8 @@ from collections.abc import Iterable
 
 from app.base.storage.installation import name_command
 from app.base.storage.protocol_files import is_protocol_path, load_protocol
+from app.cli.scenario_options import PROTOCOL_KEY
 from chain.consensus.protocol_file import find_file_name
-
-KEY = "consensus.protocol"
 
 
 def resolve_protocol(argument: str) -> str:
@@ -17,7 +16,7 @@ def resolve_protocol(argument: str) -> str:
 
 def resolve_value(key: str, value: str) -> str:
     """Return the value of a setting, after loading the protocol file that it may name."""
-    return resolve_protocol(value) if key.strip() == KEY else value
+    return resolve_protocol(value) if key.strip() == PROTOCOL_KEY else value
 
 
 def resolve_setting(setting: str) -> str:
@@ -35,8 +34,8 @@ def name_without_files(arguments: Iterable[str]) -> str:
     """Return a command line without the options that choose a protocol."""
     kept: list[str] = []
     for argument in arguments:
-        if kept and (kept[-1] == "--protocol" or argument.startswith(f"{KEY}=")):
+        if kept and (kept[-1] in ("--protocol", "--consensus") or argument.startswith(f"{PROTOCOL_KEY}=")):
             kept.pop()
-        elif not argument.startswith(("--protocol=", f"--set={KEY}=")):
+        elif not argument.startswith(("--protocol=", "--consensus=", f"--set={PROTOCOL_KEY}=")):
             kept.append(argument)
     return name_command(*kept)

@@ -5,11 +5,13 @@ import os
 import sys
 import time
 from functools import partial
+from typing import Any
 
 import click
 
 from app.base.storage.installation import name_program
 from app.cli.base import RootGroup, ascii_option, debug_option, get_state, open_saves, saves_option
+from app.cli.scenario_options import build_settings, consensus_option, nodes_option, settings_option
 
 COMMANDS = {
     "play": ("play", "Open the interface on a scenario or a saved run.", "scenario save"),
@@ -64,18 +66,21 @@ To complete commands and names with Tab, add a line to your shell's start file:
     epilog=COMPLETION,
     context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100},
 )
+@consensus_option
+@nodes_option
+@settings_option
 @version_option
 @debug_option
 @saves_option
 @ascii_option
 @click.pass_context
-def cli(ctx: click.Context) -> None:
+def cli(ctx: click.Context, **given: Any) -> None:
     """A blockchain network in your terminal.
 
     Without a command it opens the interface.
     """
     if ctx.invoked_subcommand is None:
-        open_interface()
+        open_interface(settings=build_settings(**given))
 
 
 TYPING_PAUSE_S = 1.0
@@ -92,8 +97,8 @@ def open_interface(
 ) -> None:
     """Run the interface and exit with its exit code.
 
-    Without a ``source``, opens the default scenario and the first-run tour. Errors in the source are raised before the
-    screen switches.
+    Without a ``source``, continues the last run or offers the tour, unless settings ask for a new run of the default
+    scenario. Errors in the source are raised before the screen switches.
     """
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         raise click.ClickException(f"The interface needs a terminal. Without one, use '{name_program()} run'.")
@@ -107,6 +112,10 @@ def open_interface(
     scenario = None
     document = None
     entry = ""
+    if source is None and settings:
+        from app.run.starting import DEFAULT_SCENARIO
+
+        source = DEFAULT_SCENARIO
     if source is not None:
         from app.cli.sources import read_source
         from app.run.sharing import read_entry

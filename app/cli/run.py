@@ -18,14 +18,13 @@ from app.cli.base import (
     print_json,
     print_table,
     print_text,
-    protocol_option,
     saves_option,
     seed_option,
-    settings_option,
     show_progress,
 )
 from app.cli.completion import offer
 from app.cli.root import cli
+from app.cli.scenario_options import protocol_file_option, scenario_options
 from app.cli.sources import SLICE_EVENTS, read_save, read_scenario, reporting_failure, run_to
 from app.run.checkpoints import Checkpoints
 from app.run.faults import add_faults, write_fault
@@ -47,8 +46,7 @@ from chain.units import COIN_SYMBOL, TimeUs, format_time, parse_span
 @click.argument("scenario", shell_complete=offer("scenario"))
 @seed_option
 @click.option("--until", metavar="SPAN", help="Virtual time to run, such as 30m or 2h [default: set by the scenario]")
-@settings_option
-@protocol_option
+@scenario_options
 @fault_option
 @click.option("--save", metavar="NAME", help="Save the run under this name.")
 @force_option
@@ -168,7 +166,7 @@ def _show(value: float | None, unit: str) -> str:
 @click.argument("save", shell_complete=offer("save"))
 @click.option("--verify", is_flag=True, help="Print only whether all digests match.")
 @json_option
-@protocol_option
+@protocol_file_option
 @saves_option
 def replay_save(save: str, verify: bool, as_json: bool) -> None:
     """Replay SAVE, a name or the path of a .json file, and compare every digest.

@@ -2,9 +2,10 @@
 
 import click
 
-from app.cli.base import json_option, print_result, print_text, settings_option
+from app.cli.base import json_option, print_result, print_text
 from app.cli.completion import offer
 from app.cli.root import cli
+from app.cli.scenario_options import scenario_options
 
 
 @cli.group("scenario")
@@ -47,7 +48,7 @@ def show_scenario(scenario: str, as_json: bool) -> None:
 
 @scenario.command("check", short_help="Check a scenario and its settings.")
 @click.argument("scenario", shell_complete=offer("scenario"))
-@settings_option
+@scenario_options
 def check_scenario(scenario: str, settings: tuple[str, ...]) -> None:
     """Check that SCENARIO is valid. An error names the invalid key and the allowed values."""
     from app.cli.sources import read_scenario

@@ -15,18 +15,10 @@ import click
 from app.base.formatting import plural
 from app.base.storage.errors import StorageError
 from app.base.storage.paths import get_home
-from app.cli.base import (
-    note,
-    open_saves,
-    print_text,
-    protocol_option,
-    saves_option,
-    seed_option,
-    settings_option,
-    show_progress,
-)
+from app.cli.base import note, open_saves, print_text, saves_option, seed_option, show_progress
 from app.cli.completion import offer
 from app.cli.root import cli
+from app.cli.scenario_options import scenario_options
 from app.server.public_url import PublicUrl, read_public_url
 
 if TYPE_CHECKING:
@@ -225,8 +217,7 @@ async def serve_until_signal(
 @click.option("--quiet", "is_quiet", is_flag=True, help="With --dev: don't print transactions and calls.")
 @click.option("--log", "has_log", is_flag=True, help="Log requests and errors to standard error as JSON lines.")
 @seed_option
-@settings_option
-@protocol_option
+@scenario_options
 @saves_option
 def serve(
     source: str | None,
@@ -245,7 +236,10 @@ def serve(
     settings: Texts,
     **tls: str | None,
 ) -> None:
-    """Serve a run over HTTP. Without SCENARIO or SAVE, the last run continues, or with --class the last class."""
+    """Serve a run over HTTP. Without SCENARIO or SAVE, the last run continues, or with --class the last class.
+
+    With --consensus or --nodes, the default scenario begins instead of the last run.
+    """
     if None in tls.values() and any(tls.values()):
         raise click.UsageError("--certificate and --key need each other")
     from app.cli.served_run import ServeRequest, open_served

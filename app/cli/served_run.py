@@ -13,10 +13,12 @@ from app.base.storage.errors import StorageError
 from app.base.storage.saves import LAST, SaveDocument, Saves
 from app.cli.base import note
 from app.cli.protocol_files import leave_out_files
-from app.cli.sources import is_scenario, read_save, read_scenario
+from app.cli.scenario_options import list_short_options
+from app.cli.sources import ignore_protocol, is_scenario, read_save, read_scenario, refuse_changes
 from app.run.last_run import find_save, get_notes, is_requested, open_session, read_run, save_killed
 from app.run.saved_classes import ClassRun, continue_class, list_class_runs, open_class, to_class_run
 from app.run.session import Session
+from app.run.starting import DEFAULT_SCENARIO
 from app.server.classroom.room import name_serve
 from app.server.rpc.chains import build_dev_chain, give_chain_id
 from chain.replay import read
@@ -46,16 +48,21 @@ class ServeRequest(NamedTuple):
 
     def read_run(self) -> Scenario | SaveDocument | None:
         """Return the requested scenario or save; None for the last run."""
-        source = self.source or ("class" if self.is_class else None)
+        source = self.source or self._choose_scenario()
         if source is not None and is_scenario(source):
             return read_scenario(source, self.settings)
-        if self.seed is not None or leave_out_files(self.settings):
-            raise click.UsageError("--seed and --set need a SCENARIO")
+        refuse_changes(self.seed, ignore_protocol(self.settings))
         if source is None:
             return None
         document = read_save(source)
         read(document)  # the callers rely on its keys
         return document
+
+    def _choose_scenario(self) -> str | None:
+        """Return the scenario for a request that names none; None if the last run continues."""
+        if self.is_class:
+            return "class"
+        return DEFAULT_SCENARIO if leave_out_files(self.settings) and list_short_options() else None
 
 
 def open_served(

@@ -7,7 +7,7 @@ other file, unless a scenario or a save is called that. Without a suffix, its co
 
 import os
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from difflib import get_close_matches
 from functools import partial
@@ -20,8 +20,9 @@ from app.base.storage.file_names import has_suffix, remove_suffix
 from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.saves import SaveDocument, read_save_file
 from app.base.storage.texts import read_text
-from app.cli.base import get_state, note, open_saves, show_progress
-from app.cli.protocol_files import KEY, leave_out_files
+from app.cli.base import note, open_saves, show_progress
+from app.cli.protocol_files import leave_out_files
+from app.cli.scenario_options import PROTOCOL_KEY, SHORT_FOR, list_short_options, note_own_protocol
 from app.run.checkpoints import Checkpoints
 from app.run.new_run import warn_of_line, warn_of_memory
 from app.run.run_cache import cache_run
@@ -43,7 +44,7 @@ _SAVE_SUFFIX = ".json"
 
 
 def read_source(
-    source: str, seed: int | None, settings: Iterable[str]
+    source: str, seed: int | None, settings: Sequence[str]
 ) -> tuple[Scenario | str | None, SaveDocument | None]:
     """Return the scenario, or a moment's or link's line, or the document of a saved run."""
     if warning := warn_of_line(source):
@@ -52,21 +53,49 @@ def read_source(
         from app.cli.waiting import wait_or_ask
         from app.course.homework.links import prepare_link, trust_link  # slow to import
 
+        _note_unchanged(seed, settings)
         return wait_or_ask(partial(prepare_link, source, open_saves()), partial(trust_link, source))
     if is_line(source):
         read_line(source)  # raises errors before the screen switches
+        _note_unchanged(seed, settings)
         return source, None
     if is_scenario(source):
         return read_scenario(source, settings), None
-    if seed is not None or leave_out_files(settings):
-        raise click.UsageError("A saved run has its own seed and settings", click.get_current_context())
+    refuse_changes(seed, settings)
     document = read_save(source)
-    _check_protocol(document, is_given=bool(settings or _get_given_protocol()))
+    _check_protocol(document, is_given=bool(settings))
     return None, document
 
 
-def _get_given_protocol() -> str:
-    return get_state().protocol if click.get_current_context(silent=True) else ""
+def _name_changes(seed: int | None, settings: Sequence[str]) -> str:
+    """Return the given options that only a scenario can follow, or an empty string."""
+    keys = [setting.partition("=")[0] for setting in leave_out_files(settings)]
+    options = {SHORT_FOR[name]: f"--{name}" for name in list_short_options()} if keys else {}
+    names = [options.get(key, "--set") for key in keys]
+    if seed is not None:
+        names.append("--seed")
+    return " and ".join(dict.fromkeys(names))
+
+
+def _note_unchanged(seed: int | None, settings: Sequence[str]) -> None:
+    if names := _name_changes(seed, settings):
+        note(f"A shared run has its own seed and settings, so it opens without {names}.")
+
+
+def refuse_changes(seed: int | None, settings: Sequence[str]) -> None:
+    """Raise UsageError if options would change a saved run."""
+    if names := _name_changes(seed, settings):
+        raise click.UsageError(f"A saved run has its own seed and settings. Leave out {names}, or name a scenario")
+
+
+def ignore_protocol(settings: Sequence[str]) -> list[str]:
+    """Return the settings that would change a saved run. ``--consensus`` is left out, with a note."""
+    changes = leave_out_files(settings)
+    others = [setting for setting in changes if not setting.startswith(f"{PROTOCOL_KEY}=")]
+    if others == changes or "consensus" not in list_short_options():
+        return changes
+    note_own_protocol()
+    return others
 
 
 def _check_protocol(document: SaveDocument, *, is_given: bool) -> None:
@@ -98,8 +127,6 @@ def read_scenario(source: str, settings: Iterable[str] = ()) -> Scenario:
     Raises MissingFile, StorageError, InvalidScenario.
     """
     path = find_scenario(source)
-    if protocol := _get_given_protocol():
-        settings = [*settings, f"{KEY}={protocol}"]
     name = remove_suffix(path.name, _SCENARIO_SUFFIX if has_suffix(path.name, _SCENARIO_SUFFIX) else path.suffix)
     scenario = apply_settings(load_scenario(read_text(path, SCENARIO_LIMIT_BYTES), name), settings)
     if warning := warn_of_memory(scenario):

@@ -12,9 +12,10 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from app.cli.base import note, print_text, protocol_option, saves_option, seed_option, settings_option, show_progress
+from app.cli.base import note, print_text, saves_option, seed_option, show_progress
 from app.cli.completion import offer
 from app.cli.root import cli
+from app.cli.scenario_options import scenario_options
 from app.run.advice import explain_mistake
 from chain.errors import ChainroomError
 
@@ -30,8 +31,7 @@ PIPE_S = 0.5
 @click.argument("source", metavar="SCENARIO|SAVE|MOMENT", default="classroom", shell_complete=offer("scenario save"))
 @click.option("--until", metavar="SPAN", help="Virtual time to tell, such as 30m or 2h [default: set by the scenario]")
 @seed_option
-@settings_option
-@protocol_option
+@scenario_options
 @saves_option
 def narrate_run(source: str, until: str | None, seed: int | None, settings: tuple[str, ...]) -> None:
     """Describe what happens in a run, one sentence per line.

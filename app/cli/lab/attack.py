@@ -12,9 +12,10 @@ import click
 from app.base.chart_export import DataPoint, DataSeries, build_csv, build_svg
 from app.base.formatting import format_clock, format_count
 from app.base.storage.atomic import write_new
-from app.cli.base import json_option, print_result, print_table, print_text, seed_option, settings_option, show_progress
+from app.cli.base import json_option, print_result, print_table, print_text, seed_option, show_progress
 from app.cli.lab import lab
 from app.cli.lab.selfish_mining import BuildStrategy, SelfishMiningResult, SelfishMiningSetup, compute_selfish_mining
+from app.cli.scenario_options import scenario_options
 from chain.errors import InvalidInput
 from chain.lab import experiments, uncle_race
 from chain.lab.attack_races import check_selfish_mining
@@ -262,7 +263,7 @@ def trace_payments(spies: float, dandelion: bool, payments: int, seed: int | Non
     "--until", metavar="SPAN", default="30m", show_default=True, help="Virtual time at which the attack is judged."
 )
 @seed_option
-@settings_option
+@scenario_options
 @json_option
 def run_attack(
     name: str | None,
@@ -276,7 +277,7 @@ def run_attack(
     """Start the attack NAME after one minute and print its progress. Without NAME, list all attacks."""
     from app.cli.sources import read_scenario
     from app.run.attacks import NETWORK_ATTACKS, describe_attack, list_attacks
-    from chain.scenario import apply_settings, build
+    from chain.scenario import build
 
     if name is None:
         rows = [(attack.name, f"chainroom play {attack.scenario}", attack.summary) for attack in list_attacks()]
@@ -286,7 +287,7 @@ def run_attack(
     if name not in attacks:
         raise InvalidInput("attack", name, f"one of {', '.join(attacks)}; attacks on contracts have scenarios")
     attack = attacks[name]
-    simulation = build(apply_settings(read_scenario(scenario), settings), seed)
+    simulation = build(read_scenario(scenario, settings), seed)
     simulation.run_until(TimeUs(MINUTE))
     refusal = attack.refuse(simulation)
     if refusal:

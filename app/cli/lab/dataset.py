@@ -18,12 +18,13 @@ from chain.analytics.diagnosis.dataset import COLUMNS, iter_windows
 @lab.command("dataset", epilog="Example: chainroom lab dataset --protocol tendermint --runs 50 --csv tendermint.csv")
 @click.option(
     "--protocol",
+    "--consensus",
     "protocols",
     type=click.Choice(list(MAX_NODES)),
     multiple=True,
     default=["proof-of-work"],
     show_default=True,
-    help="May be repeated.",
+    help="Protocol of the networks. May be repeated.",
 )
 @click.option("--runs", type=click.IntRange(1, 10**5), default=100, show_default=True, help="Runs of each protocol.")
 @click.option("--balanced", "is_balanced", is_flag=True, help="Make that many runs of each fault, by skipping seeds.")

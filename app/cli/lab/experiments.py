@@ -6,6 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -15,20 +16,13 @@ from app.base.chart_export import DataPoint, DataSeries, build_svg
 from app.base.formatting import plural
 from app.base.storage.atomic import explain_errors, write_new
 from app.base.storage.database import get_free_name, lock_file
-from app.cli.base import (
-    json_option,
-    print_result,
-    print_text,
-    protocol_option,
-    saves_option,
-    seed_option,
-    settings_option,
-    show_progress,
-)
+from app.base.storage.saves import SaveDocument
+from app.cli.base import json_option, print_result, print_text, saves_option, seed_option, show_progress
 from app.cli.completion import offer
 from app.cli.lab import lab
 from app.cli.protocol_files import resolve_protocol, resolve_value
-from app.cli.sources import is_scenario, read_save, read_scenario
+from app.cli.scenario_options import scenario_options
+from app.cli.sources import ignore_protocol, is_scenario, read_save, read_scenario, refuse_changes
 from app.views.lab.cluster import WorkInterrupted
 from app.views.lab.scoreboard import MEASURES
 from app.views.lab.sweep_table import read_table, write_table
@@ -48,6 +42,9 @@ PROGRESS_STEPS = 1000
 SHIPPED = {"scaling": ("network.block_bytes=250000,1000000,4000000", "consensus.interval=600s,150s,60s,30s,15s")}
 """Settings that a scenario varies by default."""
 _COMMA = re.compile(r",(?![^\[]*\])")
+further_protocol_option = click.option(
+    "--protocol", "consensus", metavar="FILE", type=click.Path(), help="Also compare the protocol in this Python file."
+)
 
 
 @lab.command(
@@ -55,17 +52,16 @@ _COMMA = re.compile(r",(?![^\[]*\])")
     epilog="Example: chainroom lab compare classroom --consensus proof-of-work,tendermint,raft --seed 7 --until 1h",
 )
 @click.argument("scenario", shell_complete=offer("scenario"))
-@click.option("--consensus", required=True, metavar="A,B,C", help="Protocols to compare: names or .py files.")
+@click.option("--consensus", "listed", required=True, metavar="A,B,C", help="Protocols to compare: names or .py files.")
 @seed_option
 @click.option("--until", metavar="SPAN", default="1h", show_default=True, help="Virtual time to run each protocol.")
-@settings_option
-@protocol_option
+@partial(scenario_options, protocol_option=further_protocol_option)
 @json_option
 def compare_protocols(
-    scenario: str, consensus: str, seed: int | None, until: str, settings: tuple[str, ...], as_json: bool
+    scenario: str, listed: str, seed: int | None, until: str, settings: tuple[str, ...], as_json: bool
 ) -> None:
     """Run SCENARIO under several protocols with the same seed, payments and network, and print a scoreboard."""
-    protocols = tuple(resolve_protocol(name.strip()) for name in consensus.split(",") if name.strip())
+    protocols = tuple(resolve_protocol(name.strip()) for name in listed.split(",") if name.strip())
     described = read_scenario(scenario, settings)
     chosen = described.consensus.get("protocol", "")
     if find_file_name(chosen) and chosen not in protocols:
@@ -101,15 +97,15 @@ def build_table(scores: list[dict[str, Any]]) -> list[tuple[str, ...]]:
 @click.option("--until", metavar="SPAN", required=True, help="End of each future, such as 20m.")
 @click.option("--count", type=click.IntRange(1, 100_000), default=100, show_default=True, help="Number of futures.")
 @json_option
-@protocol_option
+@scenario_options
 @saves_option
-def sample_futures(run: str, at: str, until: str, count: int, as_json: bool) -> None:
+def sample_futures(run: str, at: str, until: str, count: int, as_json: bool, settings: tuple[str, ...]) -> None:
     """Continue SAVE, a saved run or a scenario, many times from one moment with different randomness."""
     at_us = TimeUs(parse_span(at))
     until_us = TimeUs(parse_span(until))
     if until_us <= at_us:
         raise InvalidInput("--until", until, f"more than --at {at}")
-    document = json.dumps(record(build(read_scenario(run))) if is_scenario(run) else read_save(run)).encode()
+    document = json.dumps(_read_run(run, settings)).encode()
     start = open_run(document, at_us)()
     found = []
     with show_progress("looking ahead", count) as advance:
@@ -118,6 +114,13 @@ def sample_futures(run: str, at: str, until: str, count: int, as_json: bool) -> 
             advance(len(found))
     summary = summarize(start, found, until_us)
     print_result(as_json, summary, f"{summary['answer'].capitalize()}.")
+
+
+def _read_run(run: str, settings: Sequence[str]) -> SaveDocument:
+    if is_scenario(run):
+        return record(build(read_scenario(run, settings)))
+    refuse_changes(None, ignore_protocol(settings))
+    return read_save(run)
 
 
 @lab.command(
@@ -136,8 +139,7 @@ def sample_futures(run: str, at: str, until: str, count: int, as_json: bool) -> 
 @click.option("--svg", type=click.Path(path_type=Path), metavar="FILE", help="New file for a plot of the means.")
 @click.option("--plot", metavar="X,Y", default="capacity_per_s,stale_rate", show_default=True, help="Columns to plot.")
 @click.option("--dask", default="", metavar="ADDRESS", help="Run on a Dask cluster, such as tcp://127.0.0.1:8786.")
-@settings_option
-@protocol_option
+@scenario_options
 def sweep_settings(
     scenario: str,
     vary: tuple[str, ...],

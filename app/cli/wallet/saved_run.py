@@ -12,8 +12,9 @@ from app.base.formatting import format_coins
 from app.base.storage.database import Tables
 from app.base.storage.errors import StorageBusy, StorageError
 from app.base.storage.saves import get_other_tables, open_save_file
-from app.cli.base import note, open_saves, print_result, protocol_option, saves_option
+from app.cli.base import note, open_saves, print_result, saves_option
 from app.cli.run import check_is_free, reopen
+from app.cli.scenario_options import protocol_file_option
 from app.cli.sources import is_path, read_save, run_to
 from app.run.address_holders import Holders
 from app.run.last_run import extend_document
@@ -148,7 +149,7 @@ def run_options(function: Callable[..., Any]) -> Callable[..., Any]:
 
     @click.option("--run", "save", required=True, metavar="SAVE", help="Saved run: a name or the path of a .json file.")
     @click.option("--node", type=NodeType(min=0), default=0, show_default=True, help="Node to query.")
-    @protocol_option
+    @protocol_file_option
     @saves_option
     @functools.wraps(function)
     def wrapper(*args: Any, save: str, node: int, span: str = "0s", save_as: str | None = None, **options: Any) -> Any:
