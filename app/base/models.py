@@ -379,7 +379,8 @@ class Grid(NamedTuple):
     title: str = ""
     columns: tuple[str, ...] = ()
     """Headings; empty for none."""
-    rows: tuple[GridRow, ...] = ()
+    rows: Sequence[GridRow] = ()
+    """They may be built on demand, so read only those that are shown."""
     legend: str = ""
     """Meaning of the glyphs."""
     empty: str = "Nothing to show yet"

@@ -189,11 +189,15 @@ class ChoiceDialog(Dialog):
         if self._list.highlighted is None:
             return  # the list has changed since
         chosen = next((choice for choice in self._found if choice.key and choice.key == message.option_id), None)
-        self._in_full.update("" if chosen is None else clean(f"{chosen.title}: {chosen.detail or chosen.note}", 400))
+        self._in_full.update("" if chosen is None else clean(self.describe(chosen), 400))
         if self._preview is not None and chosen is not None:
             if self._rest is not None:
                 self._rest.stop()
             self._rest = self.set_timer(REST_S, partial(self._preview, chosen.key))
+
+    def describe(self, choice: Choice) -> str:
+        """Return what is said below the list about the highlighted line."""
+        return f"{choice.title}: {choice.detail or choice.note}"
 
     @on(OptionList.OptionSelected)
     def on_selected(self, message: OptionList.OptionSelected) -> None:
