@@ -1,17 +1,16 @@
-"""A gallery of small diagrams, each in a frame with a title and a caption."""
+"""A gallery of small diagrams, each on a card with a title and a caption. Arrows and clicks choose one."""
 
-from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from textual.message import Message
 
-from app.base.text import set_in, wrap
-from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.base.text import wrap
+from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
+from app.terminal.widgets.keys import bind
 
 PICTURE_CELLS: Final = 22
 PICTURE_ROWS: Final = 5
-CARD_ROWS: Final = PICTURE_ROWS + 4
-"""With the frame and two rows of caption."""
+MAX_CARD_ROWS: Final = 13
 MAX_COLUMNS: Final = 3
 _PENS: Final = {
     "■": "canonical",
@@ -31,59 +30,82 @@ class Exhibit(NamedTuple):
     title: str
     picture: str
     caption: str
+    key: str = ""
+    """The key that opens it from anywhere."""
 
 
-class Gallery(CanvasWidget):
-    """Shows as many diagrams as fit, always with the selected one."""
+class Gallery(LinesWidget, CanvasWidget, can_focus=True):
+    """Shows all cards. Low ones leave out their diagram."""
 
+    BINDINGS = [
+        bind("left", "move(-1)", "gallery.left", "Choose the previous card"),
+        bind("right", "move(1)", "gallery.right", "Choose the next card"),
+        bind("up", "move_rows(-1)", "gallery.up", "Choose the card above"),
+        bind("down", "move_rows(1)", "gallery.down", "Choose the card below"),
+        bind("enter", "open", "gallery.open", "Open the selected card", show=True),
+    ]
     exhibits: tuple[Exhibit, ...] = ()
-    chosen = 0
 
-    @dataclass
     class ExhibitChosen(Message):
-        """The user has clicked another diagram."""
+        """The user has selected another card."""
 
-        index: int
+    def show(self, exhibits: tuple[Exhibit, ...]) -> None:
+        self.exhibits = exhibits
+        self.refresh()
 
-    def show(self, exhibits: tuple[Exhibit, ...], chosen: int) -> None:
-        if (exhibits, chosen) != (self.exhibits, self.chosen):
-            self.exhibits = exhibits
-            self.chosen = chosen
-            self.refresh()
+    @property
+    def count(self) -> int:
+        return len(self.exhibits)
 
     def draw(self, canvas: Canvas) -> None:
-        columns = max(1, min(MAX_COLUMNS, canvas.width // (PICTURE_CELLS + 4)))
-        rows = max(1, min(canvas.height // CARD_ROWS, -(-len(self.exhibits) // columns)))
+        columns = _count_columns(canvas.width)
+        rows = max(1, -(-self.count // columns))
         width = canvas.width // columns
-        height = min(canvas.height // rows, CARD_ROWS + 3)
-        first = self.chosen - self.chosen % (rows * columns)
-        for index in range(first, min(len(self.exhibits), first + rows * columns)):
-            row, column = divmod(index - first, columns)
-            self._draw_card(canvas, index, x=column * width, y=row * height, width=width, height=height)
+        height = max(2, min(canvas.height // rows, MAX_CARD_ROWS))
+        top = max(0, canvas.height - rows * height) // 2
+        for index in range(self.count):
+            row, column = divmod(index, columns)
+            self._draw_card(canvas, index, x=column * width, y=top + row * height, width=width, height=height)
 
     def _draw_card(self, canvas: Canvas, index: int, x: int, y: int, width: int, height: int) -> None:
         exhibit = self.exhibits[index]
-        is_chosen = index == self.chosen
+        is_chosen = index == self.cursor
         pen = "fill" if is_chosen else "border"
         inner = width - 2
+        bottom = y + height - 1
         canvas.put(x, y, f"╭{'─' * inner}╮", pen, index)
-        for row in range(1, height - 1):
-            canvas.put(x, y + row, f"│{' ' * inner}│", pen, index)
-        canvas.put(x, y + height - 1, f"╰{'─' * inner}╯", pen, index)
-        title = set_in(exhibit.title, inner, "─").strip("─")
-        canvas.put(x + (width - len(title)) // 2, y, title, "brand" if is_chosen else "strong", index)
+        for row in range(y + 1, bottom):
+            canvas.put(x, row, f"│{' ' * inner}│", pen, index)
+        canvas.put(x, bottom, f"╰{'─' * inner}╯", pen, index)
+        title = f" {exhibit.title} "
+        title_y = y + 1 if height == 3 else y  # there is no room for anything else inside
+        canvas.put(x + (width - len(title)) // 2, title_y, title, "brand" if is_chosen else "strong", index)
+        if exhibit.key:
+            canvas.put(x + inner - len(exhibit.key) - 2, bottom, f" {exhibit.key} ", "key", index)
+        room = height - 2
+        picture = exhibit.picture.split("\n") if room >= PICTURE_ROWS else []
+        room -= PICTURE_ROWS if picture else 0
         caption = wrap(exhibit.caption, inner - 2)
-        top = y + 1 + max(0, height - 2 - PICTURE_ROWS - len(caption)) // 2
-        picture = exhibit.picture.split("\n")[: height - 2]
-        for row, line in enumerate(picture):
-            for column, char in enumerate(line):
-                canvas.put(x + (width - PICTURE_CELLS) // 2 + column, top + row, char, _PENS.get(char, "muted"), index)
-        if height - 2 >= PICTURE_ROWS + len(caption):
-            for row, line in enumerate(caption, height - 1 - len(caption)):
-                canvas.put(x + (width - len(line)) // 2, y + row, line, "text", index)
+        caption = caption if len(caption) <= room else []
+        margin = (room - len(caption)) // 2
+        for row, line in enumerate(picture, y + 1 + margin):
+            for column, char in enumerate(line, x + (width - PICTURE_CELLS) // 2):
+                canvas.put(column, row, char, _PENS.get(char, "muted"), index)
+        for row, line in enumerate(caption, bottom - len(caption) - margin // 2):
+            canvas.put(x + (width - len(line)) // 2, row, line, "text", index)
 
     def choose(self, entity: int) -> bool:
-        return entity != self.chosen and self.post_message(self.ExhibitChosen(entity))
+        return super().choose(entity) and self.post_message(self.ExhibitChosen())
+
+    def action_move_rows(self, step: int) -> None:
+        """Choose the card above or below, if there is one."""
+        index = self.cursor + step * _count_columns(self.size.width)
+        if 0 <= index < self.count:
+            self.choose(index)
 
     def action_open(self) -> None:
         self.post_message(self.Opened())
+
+
+def _count_columns(width: int) -> int:
+    return max(1, min(MAX_COLUMNS, width // (PICTURE_CELLS + 4)))

@@ -31,7 +31,6 @@ class Experiment(NamedTuple):
     title: str
     key: str
     """Key that starts it on any screen."""
-    help: str
     page: str
     """Page or function that starts it; empty for the comparison, which is part of the Lab."""
     unit: str
@@ -150,7 +149,6 @@ EXPERIMENTS: Final = (
     Experiment(
         title="Attack it",
         key=name_key("go.attack"),
-        help="Undo a payment, or mine selfishly.",
         page="views.lab.attack_picker:ask_attack",
         unit="share of the rewards since it began, %",
         measure=measure_attack,
@@ -160,7 +158,6 @@ EXPERIMENTS: Final = (
     Experiment(
         title="Break it",
         key=name_key("do.fault"),
-        help="Cut links, stop nodes, slow them down.",
         page="views.network.strikes:ask_fault",
         unit="nodes that agreed on a block",
         measure=measure_fault,
@@ -170,7 +167,6 @@ EXPERIMENTS: Final = (
     Experiment(
         title=FUTURES,
         key=name_key("run.ahead"),
-        help="Continue it a hundred times from here.",
         page="timeline.futures:sample_futures",
         unit="futures in which it happens",
         why="The same past, continued with other luck each time. Counting the futures in which something "
@@ -179,7 +175,6 @@ EXPERIMENTS: Final = (
     Experiment(
         title=COMPARE,
         key=name_key("lab.compare"),
-        help="Run it under several protocols.",
         page="",
         unit="seconds until a payment is final",
         why="The same scenario, from its beginning and with the same seed, once under each protocol.",
@@ -187,7 +182,6 @@ EXPERIMENTS: Final = (
     Experiment(
         title=SIZES,
         key="",
-        help="See how many go stale.",
         page="timeline.futures:enlarge_blocks",
         unit="stale blocks, %",
         why="Larger blocks have room for more payments, but take longer to reach everyone. Meanwhile others "
@@ -196,7 +190,6 @@ EXPERIMENTS: Final = (
     Experiment(
         title=SPIES,
         key="",
-        help="Let nodes spy on where payments come from.",
         page="timeline.futures:trace_payers",
         unit="payments whose sender is found, %",
         why="A payment names an address, not a person. But it starts at its payer's computer. Among 200 nodes, "

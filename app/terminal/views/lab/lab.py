@@ -169,29 +169,22 @@ class LabView(Panels, View):
 
     # Actions ---------------------------------------------------------------------------------------------------------
 
-    @on(VirtualTable.RowChosen, "#lab-experiments")
+    @on(Gallery.ExhibitChosen)
     def on_experiment_chosen(self) -> None:
         """Show the selected experiment's latest result."""
         self.app.show()
 
-    @on(VirtualTable.RowOpened, "#lab-experiments")
-    def on_experiment_opened(self, message: VirtualTable.RowOpened) -> None:
-        """Start an experiment."""
-        message.prevent_default()
-        self._start_experiment()
-
-    @on(Gallery.ExhibitChosen)
-    def on_sketch_chosen(self, message: Gallery.ExhibitChosen) -> None:
-        """Select the experiment of a picture."""
-        self.query_one("#lab-experiments", VirtualTable).choose(message.index)
+    def get_why(self) -> Explanation | None:
+        """Return what the selected experiment shows, or the explanation of a row of the comparison."""
+        if self.has_class("-comparing"):
+            return super().get_why()
+        experiment = self.query_one(ExperimentMenu).chosen
+        return Explanation(experiment.title, text=experiment.why)
 
     @on(Gallery.Opened)
-    def on_sketch_opened(self, message: Gallery.Opened) -> None:
-        """Start the experiment of a picture."""
+    def on_experiment_opened(self, message: Gallery.Opened) -> None:
+        """Start the selected experiment."""
         message.prevent_default()
-        self._start_experiment()
-
-    def _start_experiment(self) -> None:
         if page := self.query_one(ExperimentMenu).chosen.page:
             self.app.action_page(page)
         else:
@@ -333,31 +326,29 @@ def read_span(text: str) -> TimeUs:
 
 
 FRAMES_PER_MEASUREMENT: Final = 10
-COLUMNS: Final = (Column("", 3), Column("try", 20), Column("description", 30, is_flexible=True))
 
 
 @cache
 def read_sketches() -> tuple[Exhibit, ...]:
     """Return a diagram of each experiment."""
     sketches = tomllib.loads(Path(__file__).with_name("sketches.toml").read_text(encoding="utf-8"))
-    titles = (experiment.title for experiment in EXPERIMENTS)
-    return tuple(Exhibit(title, sketches[title]["picture"], sketches[title]["question"]) for title in titles)
-
-
-def _explain(experiment: Experiment) -> Explanation:
-    return Explanation(experiment.title, text=experiment.why)
+    pairs = ((experiment, sketches[experiment.title]) for experiment in EXPERIMENTS)
+    return tuple(
+        Exhibit(experiment.title, sketch["picture"], sketch["question"], experiment.key) for experiment, sketch in pairs
+    )
 
 
 class ExperimentMenu(Vertical):
-    """The experiments. Below them is the selected one's latest result or, until there is one, what they show."""
+    """A card for each experiment. Below them is the selected one's latest result, if it has one."""
 
     SCOPED_CSS = False  # a rule matches classes of the screen
     DEFAULT_CSS = """
-    ExperimentMenu #lab-experiments { height: 9; }
-    .-short.-captioned ExperimentMenu #lab-experiments { height: 6; }
     ExperimentMenu Static { height: auto; max-height: 4; padding: 0 1; }
     ExperimentMenu Histogram, ExperimentMenu Gallery { height: 1fr; }
-    ExperimentMenu #lab-result, ExperimentMenu.-tried Gallery { display: none; }
+    ExperimentMenu.-tried Gallery { height: 16; }
+    .-short ExperimentMenu.-tried Gallery { height: 8; }
+    .-short.-captioned ExperimentMenu.-tried Gallery { height: 6; }
+    ExperimentMenu #lab-result { display: none; }
     ExperimentMenu.-tried #lab-result { display: block; }
     """
 
@@ -367,30 +358,21 @@ class ExperimentMenu(Vertical):
         self._known = set[str]()
 
     def compose(self) -> ComposeResult:
-        yield VirtualTable((), id="lab-experiments", classes="panel")
+        yield Gallery(read_sketches(), id="lab-experiments")
         with Vertical(id="lab-result", classes="panel"):
             yield Static(markup=False)
             yield Histogram(empty="")
-        yield Gallery()
-
-    def on_mount(self) -> None:
-        table = self.query_one(VirtualTable)
-        table.show_table(Table("", COLUMNS, EXPERIMENTS, self._build_row, explain=_explain))
-        table.border_title = "Experiments with this run"
-
-    def _build_row(self, experiment: Experiment) -> tuple[Cell, ...]:
-        return Cell(experiment.key, "key"), Cell(experiment.title, "strong"), Cell(experiment.help)
 
     @property
     def chosen(self) -> Experiment:
         """The selected experiment."""
-        return EXPERIMENTS[self.query_one(VirtualTable).cursor]
+        return EXPERIMENTS[self.query_one(Gallery).cursor]
 
     def show(self, session: Session) -> None:
         """Show the latest result of the selected experiment. One started by its key is selected."""
         if started := session.results.keys() - self._known:
             self._known |= started
-            self.query_one(VirtualTable).cursor = next(
+            self.query_one(Gallery).cursor = next(
                 n for n, experiment in enumerate(EXPERIMENTS) if experiment.title in started
             )
         chosen = self.chosen
@@ -400,7 +382,6 @@ class ExperimentMenu(Vertical):
         result = kept or chosen.measure(session.simulation.world, session.cursor_us)
         self.set_class(result is not None, "-tried")
         if result is None:
-            self.query_one(Gallery).show(read_sketches(), EXPERIMENTS.index(chosen))
             return
         text, bars, unit = result
         self.query_one("#lab-result").border_title = f"Last result · {unit or chosen.unit}" if bars else "Last result"

@@ -20,7 +20,7 @@ Start = Callable[..., AbstractAsyncContextManager[tuple[Any, Pilot[None]]]]
 
 
 async def open_lab(app: Any, pilot: Pilot[None], span: str = "40s") -> LabView:
-    await pilot.press("6", "down", "down", "down", "enter")
+    await pilot.press("6", "down", "enter")
     view = app.home.get_view("lab")
     assert isinstance(view, LabView)
     view.query_one("Input").value = span  # type: ignore[attr-defined]

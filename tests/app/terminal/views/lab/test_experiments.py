@@ -39,7 +39,7 @@ async def test_every_experiment_produces_a_chart(start_still: Start, monkeypatch
             await app.wait_until(is_seen)
 
         await pilot.press("6")
-        await see("Experiments with this run", "mined in secret", "Can a payment be")
+        await see("mined in secret", "Can a payment be", "Can spies find the")
         await pilot.press("enter", "enter")  # the first attack
         app.play(60)
         await see("share of the rewards", "█")
@@ -49,24 +49,24 @@ async def test_every_experiment_produces_a_chart(start_still: Start, monkeypatch
         await see("┄ the attacker's", "% of the hash rate")
         share = round(next(bar.reference for bar in result.bars if bar.note == "attacker"))
         assert any(f"{share} ┤" in line and "┄" in line for line in app.get_text().splitlines())
-        await pilot.press("down", "enter", *"half", "enter")
+        await pilot.press("right", "enter", *"half", "enter")
         app.play(60)
         await see("nodes that agreed on a block", "The last fault was: partition half")
-        await pilot.press("down", "enter")
+        await pilot.press("right", "enter")
         await see("A hundred futures")
         await pilot.press("escape")
         await see("futures in which it happens")
-        await pilot.press("down", "enter")
+        await pilot.press("right", "enter")
         app.home.get_view("lab").query_one("Input").value = "40s"
         await pilot.press("c")
         await see("Nakamoto coefficient")
         await pilot.press("escape")
         await see("seconds until a payment is final", "3 protocols compared")
-        await pilot.press("down", "enter")
+        await pilot.press("right", "enter")
         await see("stale blocks, %", "Proof of Work with 12 nodes", "64.0 MB")
-        await pilot.press("down", "enter")
+        await pilot.press("right", "enter")
         await see("payments whose sender is found, %", "10 % spies", "Dandelion")
-        await pilot.press("1", "6", "up", "up")
+        await pilot.press("1", "6", "up", "down", "left", "left")
         await see("3 protocols compared")
         kept = continue_document(build_document(app.session), lambda _: None, 10**9)  # as after a restart
         assert kept.results == app.session.results
@@ -86,12 +86,13 @@ async def test_the_timeline_lists_the_outcome_of_an_attack(start_still: Start) -
         assert not find_faults(app.world, app.session.now_us), "the eclipse ends with the attack"
 
 
-async def test_a_click_on_a_picture_selects_its_experiment_and_another_starts_it(start_still: Any) -> None:
-    async with start_still((120, 36), views=("network", "lab")) as (app, pilot):
+@pytest.mark.parametrize("size", [(80, 24), (120, 36)])
+async def test_a_click_on_a_picture_selects_its_experiment_and_another_starts_it(start_still: Any, size: Any) -> None:
+    async with start_still(size, views=("network", "lab")) as (app, pilot):
         await pilot.press("6")
-        await app.wait_until(lambda: all(sketch.caption in app.get_text() for sketch in read_sketches()))
+        await app.wait_until(lambda: all(sketch.title in app.get_text() for sketch in read_sketches()))
         for _ in range(2):
-            await pilot.click(offset=app.find_text("Which one is final first?"))
+            await pilot.click(offset=app.find_text("Which one is final"))
         await app.wait_until(lambda: "duration of each run" in app.get_text())
 
 
