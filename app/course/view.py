@@ -3,13 +3,15 @@
 from dataclasses import dataclass, field
 from typing import Literal
 
+from msgspec.structs import replace
+
 from app.course.driver import LessonRun, Stage
 from app.course.forms import StepFormModel, build_form, is_offered
 from app.course.gestures import is_complete, list_figures
 from app.course.hints import count_hints
 from app.course.lesson import Question, Step, Values
 from app.course.marks import compute_independence, find_choice, find_first
-from app.course.playgrounds.figures import list_playground_figures
+from app.course.playgrounds.figures import build_output
 from app.course.playgrounds.playground import RULES, get_playground
 from app.course.points import compute_score, describe_price, describe_rule
 from app.course.wording import Reader
@@ -257,13 +259,14 @@ def _describe_playground(run: LessonRun, step: Step, given: Values, entries: Val
         return None
     usual = {box.key: box.value for box in playground.boxes}
     values = usual | entries | {RULES: str(run.session.simulation.rules_version)}
+    lines, figures = build_output(playground, values)
     return PlaygroundView(
         title=playground.title,
         revision=run.revision,
         boxes=[BoxView(box.key, box.label, given.get(box.key, box.value)) for box in playground.boxes],
         buttons=playground.buttons,
-        lines=[LineView(*line) for line in playground.compute(values)],
-        figures=list_playground_figures(playground.key, values),
+        lines=[LineView(*line) for line in lines],
+        figures=[replace(figure, controls=()) for figure in figures],  # a page has only the fields
         has_reply=not step.is_puzzle,
     )
 

@@ -30,7 +30,7 @@ from chain.rules_version import RULES_VERSION
 from chain.wallet.address import compute_address, encode_address
 from chain.wallet.derivation import DEFAULT_PATH, derive_key
 from chain.wallet.message_signing import is_valid_bytes, sign_bytes
-from chain.wallet.mnemonic import ENTROPY_BYTES, build_phrase, check_phrase, complete_word, get_word_list, to_seed
+from chain.wallet.mnemonic import ENTROPY_BYTES, build_phrase, check_phrase, complete_word, to_seed
 from chain.wallet.secret import Secret
 
 MAX_NONCE: Final = 10**15
@@ -65,8 +65,12 @@ class Playground(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     boxes: tuple[Box, ...]
     buttons: tuple[tuple[str, str], ...] = ()
     """Action and label of each button."""
+    drawn: frozenset[str] = frozenset()
+    """The labels of the lines that its figure shows. Lessons can ask for them like any other."""
+    is_exercise: bool = False
+    """Whether it appears only in the lessons that name it."""
     is_for_bitcoin: bool = False
-    """Whether it is in app/course/playgrounds/bitcoin.py. Such a playground appears only in its lessons."""
+    """Whether it is in app/course/playgrounds/bitcoin.py."""
 
     def compute(self, values: Values) -> tuple[OutputLine, ...]:
         """Return the output for the input values."""
@@ -161,9 +165,7 @@ def _compute_signature(values: Values) -> tuple[OutputLine, ...]:
         OutputLine("public key", public_key.hex(), "accent"),
         OutputLine("address", encode_address(compute_address(public_key)), "accent"),
         OutputLine("signature", signature.hex()[:64], "strong"),
-        OutputLine("", signature.hex()[64:], "strong"),
         OutputLine("verdict", verdict, "good" if holds else "bad"),
-        OutputLine("", "The private key makes it; the public key is enough to check it.", "muted"),
     )
 
 
@@ -217,20 +219,13 @@ def _compute_keys(values: Values) -> tuple[OutputLine, ...]:
     words = phrase.text.reveal().split()
     bits = len(entropy) * 8
     public_key = get_public_key(key.private_key.reveal())
-    number = get_word_list("english").index(words[0])
-    half = len(words) // 2
     return (
         OutputLine("1 entropy", f"{bits} bits and a checksum of {bits // 32}: {len(words)} numbers of 11 bits"),
-        OutputLine("2 words", " ".join(words[:half]), "strong"),
-        OutputLine("", " ".join(words[half:]), "strong"),
-        OutputLine("", f"the first 11 bits are {number:011b} = {number}: “{words[0]}”", "muted"),
-        OutputLine("3 seed", f"{seed.reveal().hex()[:64]}…", "accent"),
-        OutputLine("", "2048 rounds of PBKDF2 over words and passphrase (BIP-39)", "muted"),
-        OutputLine("4 key", key.private_key.reveal().hex(), "warning"),
-        OutputLine("", f"SLIP-0010 along {key.path}: one HMAC per step", "muted"),
-        OutputLine("5 public", public_key.hex(), "accent"),
-        OutputLine("6 address", encode_address(compute_address(public_key)), "good"),
-        OutputLine("", "For play only: a key that has been on a screen is no longer secret.", "muted"),
+        OutputLine("2 words", " ".join(words)),
+        OutputLine("3 seed", f"{seed.reveal().hex()[:64]}…"),
+        OutputLine("4 key", key.private_key.reveal().hex()),
+        OutputLine("5 public", public_key.hex()),
+        OutputLine("6 address", encode_address(compute_address(public_key))),
     )
 
 

@@ -1,6 +1,6 @@
 """The playgrounds: choose one, type, and see the result change with every key."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 import msgspec
 from textual import events, on
@@ -11,25 +11,15 @@ from textual.screen import Screen
 from textual.widgets import Button, Input, Label, Static
 
 from app.base.text import clean
-from app.course.playgrounds.fields import OutputLine, read_number
-from app.course.playgrounds.figures import list_playground_figures
-from app.course.playgrounds.playground import (
-    PLAYGROUNDS,
-    RULES,
-    Box,
-    Playground,
-    act,
-    build_levels,
-    get_typed,
-    split_leaves,
-)
+from app.course.playgrounds.fields import OutputLine
+from app.course.playgrounds.figures import build_output
+from app.course.playgrounds.playground import PLAYGROUNDS, RULES, Box, Playground, act, get_typed
 from app.course.playgrounds.task import Task
 from app.run.lesson_marks import REPLY
 from app.terminal.figures.layout import import_painter
 from app.terminal.figures.view import FigureView
 from app.terminal.shell.forms import Refused
 from app.terminal.shell.program import Program
-from app.terminal.views.explorer.merkle_tree import MerkleTree
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.pens import get_style
 from app.terminal.widgets.plain_input import PlainInput
@@ -52,13 +42,12 @@ class PlaygroundScreen(Screen[None]):
     PlaygroundScreen .play-row Input { width: 1fr; height: 1; border: none; padding: 0 1; background: $panel; }
     PlaygroundScreen .play-row Input:focus { background: $boost; }
     PlaygroundScreen .play-row Input.-given { background: transparent; }
-    PlaygroundScreen #play-boxes { height: auto; padding: 1 0; }
+    PlaygroundScreen #play-boxes { height: auto; padding: 1 0 0 0; }
     PlaygroundScreen #play-buttons { height: auto; padding: 0 1; }
-    PlaygroundScreen #play-buttons Button { margin-right: 1; min-width: 8; width: auto; }
+    PlaygroundScreen #play-buttons Button { margin: 1 1 0 0; min-width: 8; width: auto; }
     PlaygroundScreen #play-verdict { height: auto; padding: 1 1 0 1; color: $error; text-style: bold; }
     PlaygroundScreen #play-answer { height: auto; padding: 1 1 0 1; }
-    PlaygroundScreen FigureView { margin: 0 1; max-height: 20; }
-    PlaygroundScreen MerkleTree { height: 14; margin: 1; border: round $line; border-title-color: $primary; }
+    PlaygroundScreen FigureView { margin: 1 1 0 1; max-height: 20; }
     PlaygroundScreen #play-hint { dock: bottom; height: 1; padding: 0 1; color: $muted; }
     """
     BINDINGS = [
@@ -95,7 +84,7 @@ class PlaygroundScreen(Screen[None]):
         return msgspec.structs.replace(playground, boxes=boxes, buttons=buttons)
 
     def compose(self) -> ComposeResult:
-        """Yield tabs, input fields, buttons, output, figure and Merkle tree."""
+        """Yield tabs, input fields, buttons, output and figure."""
         with Horizontal(id="play-tabs"):
             for index, playground in enumerate(PLAYGROUNDS):
                 yield Button(playground.tab, id=f"play-tab-{index}", compact=True)
@@ -106,7 +95,6 @@ class PlaygroundScreen(Screen[None]):
             yield Static(id="play-verdict", markup=False)
             yield Static(id="play-answer", markup=False)
             yield FigureView(has_foot=False)
-            yield MerkleTree()
         yield Static(id="play-hint", markup=False)
 
     async def on_mount(self) -> None:
@@ -132,7 +120,7 @@ class PlaygroundScreen(Screen[None]):
         for number, other in enumerate(PLAYGROUNDS):
             tab = self.query_one(f"#play-tab-{number}")
             tab.set_class(number == index, "-chosen")
-            tab.display = other.is_for_bitcoin == playground.is_for_bitcoin
+            tab.display = not other.is_exercise or other.key in (playground.key, self._wanted.page)
         boxes = self.query_one("#play-boxes")
         buttons = self.query_one("#play-buttons")
         await boxes.remove_children()
@@ -145,7 +133,6 @@ class PlaygroundScreen(Screen[None]):
             field.set_class(not field.can_focus, "-given")
             await boxes.mount(Horizontal(Label(box.label, markup=False), field, classes="play-row"))
         await buttons.mount(*(Button(words, id=f"play-do-{key}", compact=True) for key, words in playground.buttons))
-        self.query_one(MerkleTree).display = playground.key == "merkle"
         press = [f"ctrl+g {words}" for _, words in playground.buttons[:1]]
         hint = " · ".join(("enter next field", "f2 next playground", *press, "esc back"))
         if self._is_puzzle:
@@ -176,18 +163,16 @@ class PlaygroundScreen(Screen[None]):
         return typed | {RULES: self._wanted.rules}
 
     def _compute(self) -> None:
-        values = self._get_values()
-        self.query_one("#play-answer", Static).update(build_answer(self._playground.compute(values)))
-        figures = list_playground_figures(self._playground.key, values)
+        lines, figures = build_output(self._playground, self._get_values())
+        answer = self.query_one("#play-answer", Static)
+        answer.update(build_answer(lines))
+        answer.display = bool(lines)
         view = self.query_one(FigureView)
         view.display = bool(figures)
         for figure in figures:
             view.styles.min_height = import_painter(figure).count_rows(figure, self.app.size.width - 2)
+        view.can_focus = any(figure.controls for figure in figures)
         view.show(figures)
-        if self._playground.key == "merkle":
-            leaves = max(1, len(split_leaves(values["leaves"])))
-            tree = self.query_one(MerkleTree)
-            tree.show(build_levels(values["leaves"]), read_number(values["place"], 1, leaves) - 1)
 
     # User input ------------------------------------------------------------------------------------------------------
 
@@ -276,10 +261,13 @@ class PlaygroundScreen(Screen[None]):
         tabs = [number for number in range(len(PLAYGROUNDS)) if self.query_one(f"#play-tab-{number}").display]
         await self._open(tabs[(tabs.index(self._index) + step) % len(tabs)])
 
-    @on(MerkleTree.LeafChosen)
-    def on_leaf_chosen(self, message: MerkleTree.LeafChosen) -> None:
-        """Prove the selected leaf."""
-        self.query_one("#play-box-place", Input).value = str(message.leaf + 1)
+    @on(FigureView.Touched)
+    def on_part_picked(self, message: FigureView.Touched) -> None:
+        """Fill in the fields that a part of the figure stands for."""
+        control = self.query_one(FigureView).control
+        entries = control.apply(message.value) if control else {}
+        for box, value in entries.items():
+            self.query_one(f"#play-box-{box}", Input).value = value
 
     def action_close(self) -> None:
         """Return to the previous screen."""
@@ -287,7 +275,7 @@ class PlaygroundScreen(Screen[None]):
         self.app.show()
 
 
-def build_answer(lines: tuple[OutputLine, ...]) -> Content:
+def build_answer(lines: Sequence[OutputLine]) -> Content:
     """Return the lines of output, each in the colour of its tone."""
     return Content("\n").join(
         Content.assemble((line.label.ljust(LABEL_CELLS), "$muted"), (clean(line.text, 200), get_style(line.tone)))

@@ -3,7 +3,8 @@ from mnemonic import Mnemonic
 
 from app.course.catalogue import find_lesson
 from app.course.gestures import commit, touch
-from app.course.playgrounds.figures import list_playground_figures
+from app.course.playgrounds.figures import build_output
+from app.course.playgrounds.playground import get_playground
 from app.course.solving import iter_solution
 from app.run.actions.backups import draw_backup
 from app.terminal.figures import tree as painter
@@ -104,6 +105,7 @@ def test_a_stranger_can_compute_only_what_lies_below(shared, states):
 
 @pytest.mark.parametrize("block", ["5", "5 8 3 12 7", "1 " * 26])
 def test_the_playground_draws_a_tree_of_any_shape(block):
-    [figure] = list_playground_figures("prove", {"block": block, "leaf": "a", "siblings": "b, [/x]"})
+    values = {"block": block, "leaf": "a", "siblings": "b, [/x]", "amount": "5"}
+    _, [figure] = build_output(get_playground("prove"), values)
     assert [node.note for node in figure.levels[-1]] == block.split()
     assert "root" in read(draw(painter, figure))

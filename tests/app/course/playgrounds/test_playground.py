@@ -3,7 +3,10 @@
 import pytest
 
 from app.base.formatting import count_zeros
+from app.course.playgrounds.figures import build_output
 from app.course.playgrounds.playground import PLAYGROUNDS, Playground, act, count_flipped, hash_text, hunt
+from app.terminal.figures.layout import paint_figure
+from app.terminal.widgets.canvas import Canvas
 from chain.crypto.merkle import compute_root
 
 BY_KEY = {playground.key: playground for playground in PLAYGROUNDS}
@@ -45,7 +48,7 @@ def test_every_leaf_has_a_valid_merkle_proof() -> None:
 
 def test_entropy_becomes_the_words_of_bip_39() -> None:
     lines = answer("keys", entropy="00" * 16)
-    assert lines["2 words"] == "abandon abandon abandon abandon abandon abandon"
+    assert lines["2 words"] == "abandon " * 11 + "about"
     assert lines["6 address"].startswith("cr1q")
     assert "problem" in answer("keys", entropy="00" * 15)
     assert "problem" in answer("keys", path="m/x")
@@ -62,8 +65,19 @@ def test_spends_whole_coins_until_the_price_is_covered() -> None:
 @pytest.mark.parametrize("playground", PLAYGROUNDS, ids=lambda playground: playground.key)
 @pytest.mark.parametrize("text", HOSTILE)
 def test_playgrounds_handle_any_input(playground: Playground, text: str) -> None:
-    lines = playground.compute({box.key: text for box in playground.boxes})
-    assert lines
+    assert any(build_output(playground, {box.key: text for box in playground.boxes}))
+
+
+@pytest.mark.parametrize("key", ["hash", "nonce", "sign", "merkle", "keys"])
+def test_a_figure_shows_the_lines_that_it_replaces_since_lessons_ask_for_them(key: str) -> None:
+    playground = BY_KEY[key]
+    lines, [figure] = build_output(playground, {box.key: box.value for box in playground.boxes})
+    canvas = Canvas(78, 12)
+    paint_figure(canvas, figure)
+    seen = "\n".join([*map("".join, canvas.rows), *(line.text for line in lines)])
+    for label, text in answer(key).items():
+        is_elsewhere = (key, label) in (("keys", "1 entropy"), ("merkle", "verdict"))
+        assert is_elsewhere or text[:4] in seen, label
 
 
 def test_buttons_change_their_fields() -> None:
