@@ -1,39 +1,72 @@
-"""Content of the tampering page: an editable block, the validity of the blocks above it, and the cost of re-mining."""
+"""Content of the tampering page: a copy of the chain as a figure, a block's fields, and the cost of re-mining."""
 
 from typing import Any, Final
 
-from app.base.formatting import format_coins, format_count, format_hashes, format_span, name_node, plural, shorten_hash
-from app.base.models import Cell, Column, Explanation, NamedValue, Table, Tone
+from app.base.formatting import (
+    format_clock,
+    format_coins,
+    format_count,
+    format_hashes,
+    format_span,
+    name_node,
+    plural,
+    shorten_hash,
+)
+from app.base.models import Explanation, NamedValue, Tone
 from app.base.text import clean
+from app.figures.blocks import BlocksFigure
+from app.figures.model import Pick
 from app.run.address_holders import Holders, write_address
 from app.run.heads import get_canonical, get_node_head
 from app.run.index import get_index
 from app.run.protocols.mining import compute_network_hash_rate
 from app.run.protocols.presentation import get_hash_rate, get_presentation
-from app.views.explorer.wagons import VERDICTS
+from app.views.explorer.wagons import build_copied_wagon, build_wagon, describe_break, identify_wagon, list_refused
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
+from chain.ledger.actions import Transfer
+from chain.ledger.block import Block
 from chain.simulation.tampering import EDITABLE, StoredCopy, get_parts
 from chain.simulation.world import World
 from chain.units import SECOND, Address, Hash, TimeUs
 
 MAX_TRANSACTIONS: Final = 60
 """Maximum number of transactions whose fields are shown."""
-_LABELS: Final = {
+WAGONS: Final = 9
+"""Blocks in the figure: as many as a wide window shows."""
+WAGONS_BEFORE: Final = 2
+DEPTHS: Final = range(3, 30)
+"""How many blocks may follow the one that is suggested."""
+_NAMES: Final = {
+    "time_us": "time",
+    "parent": "parent's hash",
+    "proposer": "made by",
+    "state_root": "balances hash",
+    "transactions_root": "payments hash",
+    "receipts_root": "receipts hash",
+    "gas_limit": "gas limit",
+    "gas_used": "gas used",
+    "base_fee_per_gas": "base fee",
+    "consensus": "seal",
+    "recipient": "paid to",
     "max_fee_per_gas": "fee cap",
-    "authority": "key",
     "max_tip_per_gas": "tip",
-    "gas_limit": "gas",
-    "chain_id": "chain",
+    "chain_id": "network",
+    "authority": "public key",
 }
+"""What people call the fields, where that isn't their key."""
 
-_REASONS: Final = {
-    "ledger/transactions-root": "the first has a hash of its payments, now wrong",
-    "ledger/state-root": "the first has a hash of the balances, now wrong",
-    "ledger/signature": "the signature no longer matches the payment",
-    "consensus/parent": "the next block refers to another parent",
-    "proof-of-work/target": "the hash no longer meets the difficulty",
-}
+
+def suggest_block(head: BlockRecord) -> BlockRecord:
+    """Return a recent block with blocks after it, whose links can break, and if possible with a payment."""
+    older = [head.get_ancestor(head.height - depth) for depth in DEPTHS if depth < head.height]
+    paying = (record for record in older if _list_payments(record.block))
+    return next(paying, older[0] if older else head.get_ancestor(min(1, head.height)))
+
+
+def _list_payments(block: Block) -> list[int]:
+    transactions = enumerate(block.transactions[:MAX_TRANSACTIONS])
+    return [index for index, signed in transactions if isinstance(signed.transaction.action, Transfer)]
 
 
 def open_copy(world: World, node: int, block: BlockRecord, at_us: TimeUs) -> StoredCopy | str:
@@ -50,8 +83,40 @@ def open_copy(world: World, node: int, block: BlockRecord, at_us: TimeUs) -> Sto
         return f"{error.thing}: {error.allowed}"
 
 
+def find_payment(copy: StoredCopy, preferred: Hash | None = None) -> int | None:
+    """Return the index of the first block's payment to work on: an edited one, the preferred one, or the first."""
+    block = copy.blocks[0]
+    originals = {signed.id for signed in copy.records[0].block.transactions}
+
+    def rank(index: int) -> tuple[bool, bool]:
+        signed = block.transactions[index]
+        return signed.id in originals, signed.id != preferred
+
+    return min(_list_payments(block), key=rank, default=None)
+
+
+def build_figure(copy: StoredCopy, holders: Holders, height: int, preferred: Hash | None = None) -> BlocksFigure:
+    """Return the blocks around a height close up, as the lesson on tampering shows them."""
+    first = copy.records[0]
+    top = copy.records[-1].height
+    lowest = max(1, min(height - WAGONS_BEFORE, top - 2 * WAGONS_BEFORE - 1))
+    wagons = []
+    for shown in range(lowest, min(top + 1, lowest + WAGONS)):
+        if shown < first.height:
+            wagons.append(build_wagon(first.get_ancestor(shown), holders))
+        else:
+            payment = find_payment(copy, preferred) if shown == first.height else None
+            wagons.append(build_copied_wagon(copy, shown - first.height, holders, payment=payment or 0))
+    return BlocksFigure(
+        sentence=describe_verdict(copy),
+        controls=tuple(Pick(id=wagon.id, label=f"Edit block {wagon.label}") for wagon in wagons),
+        focus=identify_wagon(height),
+        wagons=tuple(wagons),
+    )
+
+
 def build_fields(copy: StoredCopy, holders: Holders, payment: Hash | None = None) -> tuple[NamedValue, ...]:
-    """Return the editable fields of the first block, starting with the payment's or the first amount.
+    """Return the editable fields of the first block, starting with the amount of ``find_payment``.
 
     Edited ones are highlighted.
     """
@@ -59,20 +124,26 @@ def build_fields(copy: StoredCopy, holders: Holders, payment: Hash | None = None
     original = copy.records[0].block
     fields = []
     for name in EDITABLE:
-        value, before = (_show(copy, getattr(version.header, name)) for version in (block, original))
-        fields.append(_build_field(name, name.replace("_", " "), value, is_changed=value != before))
+        value = getattr(block.header, name)
+        shown = format_clock(value) if name == "time_us" else _show(copy, value)
+        is_changed = value != getattr(original.header, name)
+        fields.append(_build_field(name, _NAMES.get(name, name), shown, is_changed=is_changed))
     for index, signed in enumerate(block.transactions[:MAX_TRANSACTIONS]):
-        was = get_parts(original.transactions[index]) if index < len(original.transactions) else {}
+        was = get_parts(signed if signed in original.transactions else original.transactions[index])
         for key, value in get_parts(signed).items():
             shown = holders.describe_long(value) if key == "recipient" else clean(_show_part(copy, key, value), 80)
-            label = f"tx {index} {_LABELS.get(key, key)}"[:14]
+            label = f"{index + 1}. {_NAMES.get(key, key)}"
             fields.append(_build_field(f"{key}-{index}", label, shown or "–", is_changed=was.get(key) != value))
-    amounts = [field for field in fields if field.key.startswith("amount-")]
-    own = next(
-        (f"amount-{index}" for index, transaction in enumerate(original.transactions) if transaction.id == payment), ""
-    )
-    amount = next((amount for amount in amounts if amount.key == own), next(iter(amounts), None))
-    return tuple(sorted(fields, key=lambda field: field is not amount))
+    amount = f"amount-{find_payment(copy, payment)}"
+    return tuple(sorted(fields, key=lambda field: field.key != amount))
+
+
+def name_field(copy: StoredCopy, key: str) -> str:
+    """Return a field's name for a title: ``“amount” of payment 2 in block 7``."""
+    name, _, number = key.partition("-")
+    within = f"payment {int(number) + 1} in " if number else ""
+    unit = ", in microseconds" if name == "time_us" else ""
+    return f"“{_NAMES.get(name, name)}” of {within}block {copy.records[0].height}{unit}"
 
 
 def _build_field(key: str, label: str, value: str, *, is_changed: bool) -> NamedValue:
@@ -101,51 +172,7 @@ def _show_part(copy: StoredCopy, key: str, value: Any) -> str:
     return value.hex() if key == "authority" else _show(copy, value)
 
 
-_COLUMNS: Final = (
-    Column("", 1),
-    Column("height", 6, "right"),
-    Column("hash", 9),
-    Column("other nodes say", 22, is_flexible=True),
-    Column("parent", 8),
-)
-
-
-def build_stored_table(copy: StoredCopy, node: int) -> Table[int]:
-    """Return the stored blocks with the other nodes' verdicts."""
-
-    def build_row(index: int) -> tuple[Cell, ...]:
-        block = copy.blocks[index]
-        opinion = copy.get_opinion(index)
-        is_original = block is copy.records[index].block
-        tone: Tone
-        if opinion.rule:
-            mark = "✗"
-            tone = "bad"
-        elif is_original:
-            mark = "✓"
-            tone = "good"
-        else:
-            mark = "◆"
-            tone = "warning"
-        reason = VERDICTS.get(opinion.rule, opinion.message) if opinion.rule else ""
-        return (
-            Cell(mark, tone),
-            Cell(f"#{block.header.height}", tone),
-            Cell(shorten_hash(block.hash), tone),
-            Cell(reason or ("valid" if is_original else "valid, but not their block"), tone),
-            Cell("✓ linked" if opinion.is_linked else "✗ broken", "good" if opinion.is_linked else "bad"),
-        )
-
-    return Table(
-        f"Stored by {name_node(copy.world, node)}: {plural(len(copy.blocks), 'block')}",
-        _COLUMNS,
-        range(len(copy.blocks)),
-        build_row,
-        explain=lambda index: explain_row(copy, index),
-    )
-
-
-def explain_row(copy: StoredCopy, index: int) -> Explanation:
+def explain_block(copy: StoredCopy, index: int) -> Explanation:
     """Return why other nodes would accept or refuse a stored block."""
     block = copy.blocks[index]
     record = copy.records[index]
@@ -163,16 +190,15 @@ def explain_row(copy: StoredCopy, index: int) -> Explanation:
 
 def describe_verdict(copy: StoredCopy) -> str:
     """Return the other nodes' verdict on the edited blocks; empty before any edit."""
-    opinions = [copy.get_opinion(index) for index in range(len(copy.blocks))]
-    refused = [opinion for opinion in opinions if opinion.rule]
+    refused = list_refused(copy)
     if not refused:
         return "The other nodes would accept these blocks, but prefer their own chain." if copy.is_changed else ""
-    every = "All" if len(refused) == len(opinions) else f"{len(refused)} of"
-    count = f"{every} {len(opinions)} blocks" if len(opinions) > 1 else "This block"
-    count = "Both blocks" if count == "All 2 blocks" else count
-    first = refused[0]
-    chain = " Each block names the hash of the one before." if len(refused) > 1 else ""
-    return f"{count} would be rejected: {_REASONS.get(first.rule, first.message)}.{chain}"
+    total = len(copy.blocks)
+    if len(refused) < total:
+        count = f"{len(refused)} of {total} blocks"
+    else:
+        count = {1: "This block", 2: "Both blocks"}.get(total, f"All {total} blocks")
+    return f"{count} would be rejected. {describe_break(copy, refused[0])}"
 
 
 _LINKS: Final = Explanation(
@@ -186,7 +212,7 @@ _LINKS: Final = Explanation(
 def build_cost(copy: StoredCopy, node: int, at_us: TimeUs) -> tuple[NamedValue, ...]:
     """Return the cost of re-mining so far and in total: hashes, time and energy."""
     world = copy.world
-    refused = sum(bool(copy.get_opinion(index).rule) for index in range(len(copy.blocks)))
+    refused = len(list_refused(copy))
     broken = sum(not copy.get_opinion(index).is_linked for index in range(len(copy.blocks)))
     count = len(copy.blocks)
     later = "until you mine again" if refused and not broken and copy.can_mine() else ""
@@ -231,7 +257,7 @@ def _build_race(copy: StoredCopy, at_us: TimeUs, rate: int) -> NamedValue:
     world = copy.world
     total = max(1, compute_network_hash_rate(copy.world, at_us))
     share = f"{rate * 100 // total} % of all hash rate"
-    if any(copy.get_opinion(index).rule for index in range(len(copy.blocks))):
+    if list_refused(copy):
         return NamedValue("race", "outcome", "refused by all others", "bad", note=share, has_why=True)
     if not copy.is_changed:
         return NamedValue("race", "outcome", "not edited", "good", note=share)

@@ -27,6 +27,13 @@ VERDICTS: Final = {
     "consensus/parent": "its parent was refused",
 }
 """Why a block is refused, in a few words."""
+_BREAKS: Final = {
+    "ledger/transactions-root": "Block {height}'s payments no longer match its header.",
+    "ledger/state-root": "Block {height}'s header no longer matches the balances.",
+    "ledger/signature": "Block {height} has a new header, but the old signature doesn't fit the edited payment.",
+    "ledger/nonce": "A payment in block {height} no longer has its sender's next number.",
+    "proof-of-work/target": "Block {height}'s hash no longer meets the target.",
+}
 
 
 def build_edited_copy(world: World, branch: Sequence[BlockRecord], edit: str, mined: int) -> StoredCopy:
@@ -44,6 +51,22 @@ def build_edited_copy(world: World, branch: Sequence[BlockRecord], edit: str, mi
     for index in range(min(mined, len(copy.blocks))):
         copy.mine_again(index)
     return copy
+
+
+def list_refused(copy: StoredCopy) -> list[int]:
+    """Return the positions of the blocks that other nodes refuse."""
+    return [position for position in range(len(copy.blocks)) if copy.get_opinion(position).rule]
+
+
+def describe_break(copy: StoredCopy, position: int) -> str:
+    """Return why other nodes refuse a block whose parent they accept."""
+    opinion = copy.get_opinion(position)
+    height = copy.records[position].height
+    if not opinion.is_linked and position - 1 in copy.mined:
+        new = abbreviate(copy.blocks[position - 1].hash)
+        old = abbreviate(copy.blocks[position].header.parent)
+        return f"Mining gave block {height - 1} the hash {new}. Block {height} still points to {old}."
+    return _BREAKS.get(opinion.rule, "Block {height}: {message}.").format(height=height, message=opinion.message)
 
 
 def abbreviate(digest: bytes) -> str:
@@ -73,13 +96,15 @@ def build_wagon(record: BlockRecord, holders: Holders, names: Mapping[str, str] 
     )
 
 
-def build_copied_wagon(copy: StoredCopy, position: int, holders: Holders, names: Mapping[str, str] = NO_NAMES) -> Wagon:
-    """Return a block of a copy, with the verdict of other nodes."""
+def build_copied_wagon(
+    copy: StoredCopy, position: int, holders: Holders, names: Mapping[str, str] = NO_NAMES, payment: int = 0
+) -> Wagon:
+    """Return a block of a copy, with the verdict of other nodes. ``payment`` is the index of the one to show."""
     record = copy.records[position]
     block = copy.blocks[position]
     opinion = copy.get_opinion(position)
     is_struck = len(block.transactions) < len(record.block.transactions)
-    content, tags = _describe_content(record.block if is_struck else block, holders, names)
+    content, tags = _describe_content(record.block if is_struck else block, holders, names, payment)
     change = "" if block is record.block else "edited"
     return Wagon(
         identify_wagon(record.height),
@@ -97,16 +122,16 @@ def build_copied_wagon(copy: StoredCopy, position: int, holders: Holders, names:
     )
 
 
-def _describe_content(block: Block, holders: Holders, names: Mapping[str, str]) -> tuple[str, Tags]:
-    """Return the words and tags of a block's first payment, which is the one that gets edited."""
+def _describe_content(block: Block, holders: Holders, names: Mapping[str, str], payment: int = 0) -> tuple[str, Tags]:
+    """Return the words and tags of one of a block's payments."""
     if not block.transactions:
         return "no payments", ()
-    first = block.transactions[0]
-    action = first.transaction.action
+    signed = block.transactions[payment]
+    action = signed.transaction.action
     if not isinstance(action, Transfer):
         return plural(len(block.transactions), "transaction"), ()
     amount = format_amount(action.amount, holders.ledger)
-    people = map(holders.describe, (first.sender, action.recipient))
+    people = map(holders.describe, (signed.sender, action.recipient))
     payer, payee = (names.get(name.removesuffix(MARK), name) for name in people)
     words = f"You pay {payee} {amount}" if payer == YOU else f"{payer} pays {payee} {amount}"
     return words, (f"payer={payer}", f"payee={payee}", f"amount={amount}")

@@ -12,7 +12,14 @@ from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import BlocksFigure, Wagon
 from app.figures.model import COMMIT, Caption, Part, Pick
 from app.run.address_holders import Holders
-from app.views.explorer.wagons import build_copied_wagon, build_edited_copy, build_wagon, identify_wagon
+from app.views.explorer.wagons import (
+    build_copied_wagon,
+    build_edited_copy,
+    build_wagon,
+    describe_break,
+    identify_wagon,
+    list_refused,
+)
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
 from chain.ledger.actions import Transfer
@@ -21,11 +28,6 @@ MAX_WAGONS: Final = 7
 EDITS: Final = ("amount", "recipient", "remove")
 MINE: Final = "mine"
 UNDO: Final = "undo"
-_BREAKS: Final = {
-    "ledger/transactions-root": "Block {height}'s payments no longer match its header. Nodes refuse {refused}.",
-    "ledger/signature": "Block {height} has a new header, but the old signature doesn't fit the edited payment.",
-    "ledger/parent": "Mining gave block {before} the hash {hash}. Block {height} still points to {parent}.",
-}
 
 
 class Subject(BaseSubject, frozen=True):
@@ -154,16 +156,12 @@ def _tamper(
     copy = build_edited_copy(moment.world, branch[len(untouched) :], edit, mined)
     copied = [build_copied_wagon(copy, position, holders) for position in range(len(copy.blocks))]
     wagons = (*untouched, *copied)
-    refused = [position for position, wagon in enumerate(copied) if wagon.state == "broken"]
+    refused = list_refused(copy)
     if not refused:
         return wagons, Caption(f"All links hold again, after mining {plural(len(copy.mined), 'block')}.")
     first = refused[0]
     rule = copy.get_opinion(first).rule
-    sentence = _BREAKS.get(rule, "Nodes refuse {refused}, from block {height} on.").format(
-        height=height + first,
-        before=height + first - 1,
-        hash=copied[first - 1].hash,
-        parent=copied[first].parent,
-        refused=plural(len(refused), "block"),
-    )
+    sentence = describe_break(copy, first)
+    if not copy.mined:
+        sentence += f" Nodes refuse {plural(len(refused), 'block')}."
     return wagons, Caption(sentence, (f"first-refused={height + first}", f"rule={rule}"))

@@ -1,24 +1,27 @@
 """The tampering page: edit a block in one node's storage, and see how other nodes react.
 
-It shows the block's fields, the node's chain from there on, and the cost of re-mining. All edits are made in a copy, so
-the run is not affected. ``u`` restores the original blocks, like a re-sync.
+It shows the node's chain close up, the edited block's fields, and the cost of re-mining. All edits are made in a copy,
+so the run is not affected. Until the first edit, the copy follows the run. ``u`` restores it, like a re-sync.
 """
 
 from typing import Final
 
 from textual import getters, on
 from textual.app import ComposeResult
-from textual.containers import Horizontal, Vertical
+from textual.containers import Horizontal
 from textual.content import Content
 from textual.widgets import Static
 
 from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.formatting import format_bytes, name_node, plural
-from app.base.models import Explanation, Table
+from app.base.models import Explanation
 from app.base.text import clean
+from app.figures.blocks import BlocksFigure
+from app.run.heads import get_node_head
 from app.run.index import get_block
 from app.run.session import Session
+from app.terminal.figures.view import FigureView
 from app.terminal.shell.bindings import CommandButtons, get_bindings
 from app.terminal.shell.dialogs import NameDialog
 from app.terminal.shell.panels import Panel, Panels
@@ -26,17 +29,19 @@ from app.terminal.shell.run_screen import RunScreen
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
-from app.terminal.widgets.virtual_table import VirtualTable
+from app.terminal.widgets.transport_bar import TransportBar
 from app.views.explorer.tampering import (
     build_cost,
     build_fields,
-    build_stored_table,
-    describe_verdict,
+    build_figure,
+    explain_block,
     explain_cost,
-    explain_row,
+    find_payment,
     get_value,
+    name_field,
     open_copy,
 )
+from chain.consensus.block_tree import BlockRecord
 from chain.simulation.tampering import StoredCopy
 from chain.units import Hash
 
@@ -50,16 +55,15 @@ class TamperPage(Panels, RunScreen):
     app: WalletProgram
 
     BINDINGS = get_bindings("tamper")
-    BESIDE = (2, 2)
+    BESIDE = (0, 2)
     DEFAULT_CSS = """
-    TamperPage #tamper-title { height: auto; max-height: 5; padding: 0 1; }
-    TamperPage #tamper-right { width: 1fr; height: 1fr; }
-    TamperPage #tamper-cost.panel { height: 10; }
-    TamperPage.-narrow #tamper-cost.panel { height: 1fr; }
+    TamperPage #tamper-title { height: auto; min-height: 3; max-height: 5; padding: 0 1; }
+    TamperPage #tamper-chain.panel { height: 16; }
+    TamperPage.-folded #tamper-chain.panel { height: 1fr; }
     """
 
+    _chain = getters.query_one(FigureView)
     _fields = getters.query_one("#tamper-fields", FieldList)
-    _table = getters.query_one(VirtualTable)
     _cost = getters.query_one("#tamper-cost", FieldList)
 
     def __init__(self, block: Hash, node: int = 0, payment: Hash | None = None) -> None:
@@ -70,22 +74,24 @@ class TamperPage(Panels, RunScreen):
         self._payment = payment
         self._copy: StoredCopy | None = None
         self._problem = ""
+        self._height = 0
+        """That of the selected block. Until there is an edit, the copy begins with it."""
+        self._head: BlockRecord | None = None
+        """The node's head when the copy was made."""
         self._is_mining = False
 
     def compose_body(self) -> ComposeResult:
-        """Lay out the title and buttons above the fields, chain and cost."""
+        """Lay out the title and buttons above the chain, the fields and the cost."""
         yield Static(id="tamper-title", markup=False)
         yield CommandButtons("tamper")
-        with Horizontal(id="tamper-body"):
-            yield FieldList(id="tamper-fields", classes="panel")
-            with Vertical(id="tamper-right", classes="panels"):
-                yield VirtualTable((), id="tamper-chain", classes="panel")
-                yield FieldList(id="tamper-cost", classes="panel")
+        yield FigureView(has_foot=False, id="tamper-chain", classes="panel")
+        with Horizontal(classes="panels"):
+            yield FieldList(id="tamper-fields", classes="panel", empty="There is no stored block to change")
+            yield FieldList(id="tamper-cost", classes="panel")
 
     def on_mount(self) -> None:
-        """Open the copy at the current moment. It does not follow the clock."""
+        """Open the copy at the current moment."""
         self._open()
-        self._fields.focus()
 
     def _open(self) -> None:
         session = self.app.run_shown
@@ -93,47 +99,56 @@ class TamperPage(Panels, RunScreen):
         at_us = session.cursor_us
         record = get_block(world, self._block, at_us)
         found = open_copy(world, self._node, record, at_us) if record is not None else "this block does not exist yet"
+        was_missing = self._copy is None
         self._copy, self._problem = (None, found) if isinstance(found, str) else (found, "")
+        self._height = 0 if record is None else record.height
+        self._head = get_node_head(world, self._node, at_us)
         self._is_mining = False
         self._refresh()
+        if (was_missing or self._copy is None) and not isinstance(self.focused, TransportBar):
+            self.active = 0
+            self.fold()
+            (self._fields if self._copy is None else self._chain).focus()
 
     def show_body(self, session: Session) -> None:
-        """Reopen the copy after a switch to another run."""
-        if self._copy is not None and self._copy.world is not session.simulation.world:
+        """Take the node's new blocks, unless that would discard an edit."""
+        world = session.simulation.world
+        is_edited = self._copy is not None and self._copy.world is world and self._copy.is_changed
+        if is_edited or not self.pace.is_due(session):
+            return
+        self._node %= world.node_count
+        if get_node_head(world, self._node, session.cursor_us) is not self._head:
             self._open()
 
     def _refresh(self) -> None:
-        session = self.app.run_shown
         copy = self._copy
         title = self.query_one("#tamper-title", Static)
         if copy is None:
             title.update(Content.assemble(("Tamper", "bold"), (f"\n{clean(self._problem, 160)}", "$warning")))
             self._fields.show(())
-            self._cost.show(())
-            empty = "No blocks are stored from here on"
-            name = name_node(self.app.world, self._node)
-            self._table.show_table(Table(f"Stored by {name}", (), (), list, empty=empty))
         else:
-            heading = f"Tamper with #{copy.records[0].height} as {name_node(self.app.world, self._node)} stores it"
-            words = "A copy of this node's blocks, to try it out: esc drops your changes. Press enter to edit a field"
-            fields = build_fields(copy, get_holders(self.app, session.simulation.world), self._payment)
-            if not fields[0].key.startswith("amount-"):
-                words = (
-                    "This block has no payment to change. Press esc, choose another block, "
-                    f"and press {name_key('chain.tamper')} again."
-                )
-            verdict = clean(describe_verdict(copy), 300)
-            notice = (f"\n{verdict}", "$warning") if verdict else (f"\n{words}", "$muted")
-            title.update(Content.assemble((heading, "bold"), notice))
-            self._fields.show(fields)
-            self._cost.show(build_cost(copy, self._node, session.cursor_us))
-            self._table.show_table(build_stored_table(copy, self._node))
+            holders = get_holders(self.app, copy.world)
+            figure = build_figure(copy, holders, self._height, self._payment)
+            heading = f"Tamper with #{copy.records[0].height} as {name_node(copy.world, self._node)} stores it"
+            notice = (clean(figure.sentence, 300), "$warning") if figure.sentence else (self._invite(copy), "$muted")
+            title.update(Content.assemble((heading, "bold"), "\n", notice))
+            self._chain.show([figure])
+            self._fields.show(build_fields(copy, holders, self._payment))
+            self._cost.show(build_cost(copy, self._node, self.app.run_shown.cursor_us))
         self.fold()
 
+    def _invite(self, copy: StoredCopy) -> str:
+        edited = "time, since it has no payment" if find_payment(copy) is None else "payment"
+        return f"Choose a block with ← →, and press enter to change its {edited}. The run is not affected."
+
     def get_panels(self) -> list[Panel]:
-        """Return the block's fields, the stored chain and the cost."""
-        chain = Panel(self._table, self._table.model.title)
-        return [Panel(self._fields, "Fields"), chain, Panel(self._cost, "What it takes")]
+        """Return the stored chain, the block's fields and the cost."""
+        has_copy = self._copy is not None
+        return [
+            Panel(self._chain, "Blocks", has_copy),
+            Panel(self._fields, "Fields"),
+            Panel(self._cost, "What it takes", has_copy),
+        ]
 
     # Actions ---------------------------------------------------------------------------------------------------------
 
@@ -142,31 +157,44 @@ class TamperPage(Panels, RunScreen):
         self._node = (self._node + step) % self.app.world.node_count
         self._open()
 
+    def _find_field(self) -> str:
+        """Return the key of the selected field, or on the figure, of its block's amount. Say why if there is none."""
+        copy = self._copy
+        if copy is None:
+            return ""
+        if self._fields.has_focus:
+            return self._fields.fields[self._fields.cursor].key
+        edited = copy.records[0].height
+        if self._chain.has_focus and self._height != edited:
+            resync = name_key("tamper.resync")
+            self.app.show_notice(f"You have changed block {edited}. To change another, press {resync} first.")
+            return ""
+        payment = find_payment(copy, self._payment)
+        return "time_us" if payment is None else f"amount-{payment}"
+
     def action_edit(self) -> None:
         """Ask for a new value of the selected field."""
         copy = self._copy
-        fields = self._fields
-        if copy is None or not fields.fields:
+        key = self._find_field()
+        if copy is None or not key:
             return
-        field = fields.fields[fields.cursor]
         lead = "This changes the block in a copy of one node's storage. All other nodes keep the original."
-        value = get_value(copy, field.key)
 
         def edit(text: str) -> None:
-            copy.edit(field.key, text)
+            copy.edit(key, text)
             self._refresh()
 
-        self.app.push_screen(NameDialog(f"Edit {field.label}", lead, value, edit))
+        self.app.push_screen(NameDialog(f"Edit {name_field(copy, key)}", lead, get_value(copy, key), edit))
 
     def action_drop(self) -> None:
         """Remove the selected transaction from the block."""
         copy = self._copy
-        fields = self._fields
-        if copy is None or not fields.fields:
+        key = self._find_field()
+        if copy is None or not key:
             return
-        _, _, number = fields.fields[fields.cursor].key.partition("-")
+        _, _, number = key.partition("-")
         if not number:
-            self.app.show_notice(f"Select a field of a transaction, then press {name_key('tamper.drop')}.")
+            self.app.show_notice(f"Select a payment or one of its fields, then press {name_key('tamper.drop')}.")
             return
         copy.drop(int(number))
         self._refresh()
@@ -193,13 +221,13 @@ class TamperPage(Panels, RunScreen):
             return False
         index = copy.find_broken()
         if index is None:
-            self.app.show_notice("All blocks have been mined again." if copy.mined else "Edit a field first.")
+            self.app.show_notice("All blocks have been mined again." if copy.mined else "Edit a block first.")
             return False
         if not copy.can_mine():
             self.app.show_notice("This is not possible: each block needs the key of its proposer.", "warning")
             return False
         copy.mine_again(index)
-        self._table.choose(index)
+        self._height = copy.records[index].height
         self._refresh()
         return True
 
@@ -207,27 +235,46 @@ class TamperPage(Panels, RunScreen):
         """Discard the edits, as if the node had synced again."""
         if self._copy is not None:
             size = sum(record.block.size_bytes for record in self._copy.records)
-            self._copy.heal()
-            self._is_mining = False
             count = plural(len(self._copy.blocks), "block")
             name = name_node(self.app.world, self._node)
             self.app.show_notice(f"{name} restored {count} ({format_bytes(size)}) from its peers.")
-            self._refresh()
+            self._open()
 
     # Selection -------------------------------------------------------------------------------------------------------
 
+    def on_descendant_focus(self) -> None:
+        """Select the block that the figure's cursor has moved to."""
+        copy = self._copy
+        figures = (figure for figure in self._chain.figures if isinstance(figure, BlocksFigure))
+        wagons = (wagon for figure in figures for wagon in figure.wagons)
+        height = next((int(wagon.label) for wagon in wagons if wagon.id == self._chain.cursor), self._height)
+        if copy is None or height == self._height:
+            return
+        self._height = height
+        if copy.is_changed:
+            self._refresh()
+        else:
+            self._block = copy.records[-1].get_ancestor(height).hash
+            self._open()
+
+    @on(FigureView.Touched)
+    def on_block_picked(self) -> None:
+        """Edit the block under the cursor."""
+        self.action_edit()
+
     def get_subject(self) -> Entity | None:
         """Return the network's block at the selected height."""
-        if self._copy is None:
-            return None
-        index = self._table.cursor if self._table.has_focus else 0
-        return Entity("block", self._copy.records[min(index, len(self._copy.records) - 1)].hash)
+        return None if self._copy is None else Entity("block", self._copy.records[-1].get_ancestor(self._height).hash)
 
     def get_why(self) -> Explanation | None:
         """Return an explanation of the selected block's verdict, or of the cost."""
-        if self._copy is None:
+        copy = self._copy
+        if copy is None:
             return None
-        return super().get_why() or (explain_cost(self._copy) if self._cost.has_focus else explain_row(self._copy, 0))
+        if self._cost.has_focus:
+            return super().get_why() or explain_cost(copy)
+        position = self._height - copy.records[0].height if self._chain.has_focus else 0
+        return explain_block(copy, position) if position >= 0 else None
 
     @on(FieldList.Opened)
     def on_field_opened(self, message: FieldList.Opened) -> None:

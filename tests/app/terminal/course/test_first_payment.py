@@ -68,8 +68,9 @@ async def test_a_new_user_pays_by_hand_and_keeps_the_throwaway_account(
         await player.press("t")
         await player.expect(TamperPage)
         await player.press("enter", *"99", "enter")
-        await player.see("would be rejected", "hash of the one before.")
-        stored = re.search(r"Stored by n00: (\d+) blocks", player.text)[1]  # the newest may still be on its way
+        await player.see("would be rejected", "no longer match", "✗ refused")
+        await player.press("v", "v")
+        stored = re.search(r"refused +\d+ of (\d+) blocks", player.text)[1]  # the newest may still be on its way
         assert f"All {stored} blocks would be rejected" in player.text
         await player.press("E")
         await player.see("Who signs the refund?")

@@ -17,7 +17,7 @@ from app.views.explorer.model import Page
 from app.views.explorer.pages import LISTS, build_page
 from app.views.explorer.raw import build_parts, build_raw_table, explain_part
 from app.views.explorer.state_changes import build_changes_table, get_changes
-from app.views.explorer.tampering import build_cost, build_stored_table, open_copy
+from app.views.explorer.tampering import build_cost, build_figure, open_copy
 from chain.crypto.signatures import get_public_key
 from chain.encoding import encode
 from chain.ledger.actions import Batch, Call, Commit, Create, Deposit, Transfer, Vote
@@ -145,5 +145,5 @@ def test_pages_and_explanations_work_under_every_protocol(protocol: str) -> None
         assert not copy.get_opinion(0).rule
         copy.edit("state_root", "ab" * 32)
         assert copy.get_opinion(0).rule
-        assert build_stored_table(copy, 0).get_row(0)
+        assert {wagon.state for wagon in build_figure(copy, holders, 1).wagons} == {"broken"}
         assert build_cost(copy, 0, simulation.now_us)

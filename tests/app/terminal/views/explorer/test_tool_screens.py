@@ -13,6 +13,8 @@ from textual.pilot import Pilot
 from textual.widgets import Input
 
 from app.base.entities import Entity
+from app.course.playgrounds.playground import build_levels
+from app.run.heads import get_node_head
 from app.run.session import Session
 from app.terminal.application import ChainroomApp
 from app.terminal.course.playground import PlaygroundScreen
@@ -27,6 +29,7 @@ from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.timeline import Timeline
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.views.explorer.pages import LISTS
+from app.views.explorer.tampering import suggest_block
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction
 from chain.proofs import verify
@@ -200,7 +203,11 @@ async def test_tampers_with_a_block_by_keyboard(opened: Opened, story: Any, size
         await press(app, pilot, "2", "left", "left", "left", "t")
         page = app.screen
         assert isinstance(page, TamperPage)
-        await press(app, pilot, "down", "enter")
+        assert get_text(app).count("✓ valid") == 6
+        await press(app, pilot, "v")
+        assert "balances hash" in get_text(app)
+        page._fields.cursor = [field.label for field in page._fields.fields].index("time")
+        await press(app, pilot, "enter")
         assert isinstance(app.screen, NameDialog)
         app.screen.query_one(Input).value = "not a number"
         await press(app, pilot, "enter")
@@ -214,7 +221,7 @@ async def test_tampers_with_a_block_by_keyboard(opened: Opened, story: Any, size
         await press(app, pilot, "r", "r", "r", "r")
         assert not any(copy.get_opinion(index).rule for index in range(4))
         await press(app, pilot, "u")
-        assert not copy.is_changed
+        assert not page._copy.is_changed
         await press(app, pilot, "right_square_bracket", "v", "v", "v", "question_mark", "escape", "escape")
         assert app.screen is app.home
     assert story.simulation.history.compute_digest() == before
@@ -230,6 +237,38 @@ async def test_tampers_with_a_block_by_mouse(opened: Opened) -> None:
         await pilot.click("#tamper-resync")
         await pilot.pause()
         assert isinstance(app.screen, TamperPage)
+
+
+async def test_tampers_on_the_figure_which_follows_the_run_until_an_edit(start_still: Any) -> None:
+    async with start_still((80, 24), seconds=150, views=("network", "chain")) as (app, pilot):
+
+        async def see(words: str) -> None:
+            await app.wait_until(lambda: app.show() or words in " ".join(app.get_text().split()))
+
+        def count_from(height: int) -> int:
+            return get_node_head(app.world, 0, app.session.cursor_us).height - height + 1
+
+        block = suggest_block(get_node_head(app.world, 0, app.session.cursor_us))
+        assert count_from(block.height) >= 4
+        app.push_screen(TamperPage(block.hash, 0))
+        await see(f"Tamper with #{block.height} ")
+        await pilot.press("left")
+        await see(f"Tamper with #{block.height - 1} ")
+        await pilot.press("right")
+        app.play(60)
+        await see(f"Tamper with #{block.height} ")
+        await pilot.press("enter", *"99", "enter")
+        refused = f"All {count_from(block.height)} blocks would be rejected."
+        await see(f"{refused} Block {block.height}'s payments no longer match")
+        assert app.get_text().count("✗ refused") == 4
+        app.play(60)
+        await pilot.press("r")
+        await see(f"{refused} Block {block.height} has a new header, but the old signature")
+        assert [wagon.is_coupled for wagon in app.screen._chain.figures[0].wagons[2:5]] == [True, False, True]
+        await pilot.press("right", "enter")
+        await see(f"You have changed block {block.height}.")
+        await pilot.press("u")
+        await app.wait_until(lambda: app.get_text().count("✓ valid") == 6)
 
 
 async def test_a_node_on_another_branch_stores_other_blocks(opened: Opened, story: Any) -> None:
@@ -275,6 +314,7 @@ async def test_hostile_text_stays_text_on_every_page(opened: Opened, monkeypatch
             assert app.screen is app.home
         app.push_screen(TamperPage(block.hash, 0))
         await pilot.pause()
+        await press(app, pilot, "v")
         fields = app.screen.query_one("#tamper-fields", FieldList)
         fields.cursor = [field.key for field in fields.fields].index("memo-0")
         await press(app, pilot, "e")
@@ -297,8 +337,12 @@ async def test_every_playground_works_by_keyboard_and_mouse(opened: Opened, size
         for _ in range(4):
             await press(app, pilot, "f2", "ctrl+g")
             seen += get_text(app)
-        for words in ("avalanche", "of 3 zeros", "✓ valid", "the path leads to the root", "6 address"):
-            assert words in seen or size[1] < 30, words
+        for words in ("avalanche", "of 3 zeros", "✓ valid", "Proof", "6 address"):
+            assert words in seen, words
+        assert "Forge" not in seen, "exercises belong to their lessons"
+        await press(app, pilot, "f3")
+        await pilot.click(offset=app.find_text(build_levels("bread")[0][0]))
+        await app.wait_until(lambda: "“bread” is one of 5" in get_text(app))
         await pilot.click("#play-tab-0")
         await pilot.pause()
         await press(app, pilot, "end", "x")
