@@ -2,15 +2,20 @@
 
 from typing import Final
 
+from app.base.glyphs import BLOCK, FINAL, RIVAL
+from app.base.text import clean
 from app.figures.blocks import Banner, Block, BlocksFigure, Lane
+from app.figures.model import State
 from app.terminal.figures import ruler
 from app.terminal.figures.sheet import SOLID_PENS, STATE_PENS, Sheet
+from app.terminal.widgets.block_box import ROW, SMALL, Box, BoxSize, couple, draw_box
 
 BANNER_ROWS: Final = 3
 MAX_BLOCK_ROWS: Final = 5
 MAX_PITCH: Final = 16
-BOX_PITCH: Final = 5
-"""The columns per block from which blocks are joined by lines."""
+BOX_PITCH: Final = 6
+"""The columns per block from which blocks are boxes."""
+BOX_PENS: Final[dict[State, str]] = STATE_PENS | {"holds": "canonical", "faded": "stale"}
 
 
 def count_least_rows(figure: BlocksFigure) -> int:
@@ -85,44 +90,75 @@ def _paint_branching(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: float) 
 
 
 def _paint_lane(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: float) -> None:
-    is_boxed = pitch >= BOX_PITCH
-    width = max(1, int(pitch) - (2 if pitch > 2 * BOX_PITCH else 1))
+    if pitch >= BOX_PITCH:
+        _paint_boxes(sheet, lane, y, rows, int(pitch))
+        return
     for block in sorted(lane.blocks, key=lambda block: bool(block.mark)):  # where blocks share a cell, a mark wins
-        x = int(block.column * pitch)
-        if is_boxed and block is not lane.blocks[0]:
-            gap = int(pitch) - width
-            sheet.put(x - gap, y + rows // 2, ("╌" if block.state == "pending" else "━") * gap, "muted")
-        pen = _paint_body(sheet, block, (x, y, width, rows), is_secret=lane.is_secret, is_touching=pitch < 2)
-        words = " ".join(filter(None, (block.mark, block.label)))
-        words = words if width > 1 and len(words) <= width - 2 * (block.state == "pending") else block.mark
-        if block.id == sheet.cursor:
-            words = f"▸{words}◂"
-            pen = "cursor"
-        sheet.put(x + (width - len(words)) // 2, y + (rows - 1) // 2, words, pen, block.id)
+        _paint_bar(sheet, block, (int(block.column * pitch), y, max(1, int(pitch) - 1), rows), lane, pitch)
+
+
+def _paint_boxes(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: int) -> None:
+    """Draw the blocks as the strip of blocks does, with their marks inside."""
+    width = pitch - (2 if pitch > 2 * BOX_PITCH else 1)
+    size = BoxSize(width, rows) if rows >= SMALL.rows else ROW
+    middle = y + size.rows // 2
+    end = None
+    for block in lane.blocks:
+        x = block.column * pitch
+        box = _build_box(sheet, block, lane)
+        is_cursor = block.id == sheet.cursor
+        mark = "" if block.mark == FINAL else block.mark
+        if size is ROW:
+            box = box._replace(title=_choose_fitting((f"{box.title}{mark}", mark, BLOCK), width))
+        else:
+            box = box._replace(title=_choose_fitting((box.title,), width - 2))
+        left = x + (width - len(box.title)) // 2 if size is ROW else x
+        after = draw_box(sheet.canvas, left, y, box, size, "cursor" if is_cursor else "")
+        if size is not ROW:
+            inside = f"▸{mark}◂" if is_cursor else mark
+            sheet.put(x + (width - len(inside)) // 2, middle, inside, "yours", block.id)
+        if end is not None:
+            couple(sheet.canvas, end, left, middle, box.pen, "┄" if box.is_dashed else "─")
+        end = after
         if len(block.note) < pitch:
-            sheet.put(x + (width - len(block.note)) // 2, y + rows, block.note, STATE_PENS[block.state])
+            sheet.put(x + (width - len(block.note)) // 2, y + size.rows, block.note, STATE_PENS[block.state])
 
 
-def _paint_body(
-    sheet: Sheet, block: Block, area: tuple[int, int, int, int], *, is_secret: bool, is_touching: bool
-) -> str:
-    """Draw a block without its words, and return the pen for those."""
+def _choose_fitting(texts: tuple[str, ...], cells: int) -> str:
+    return next((text for text in texts if 0 < len(text) <= cells), "")
+
+
+def _build_box(sheet: Sheet, block: Block, lane: Lane) -> Box:
+    is_final = block.mark == FINAL
+    is_stale = block.state == "faded"
+    label = clean(block.label, MAX_PITCH)
+    return Box(
+        title=f"{FINAL if is_final else ''}{label}{RIVAL if is_stale else ''}",
+        pen="final" if is_final and block.state == "holds" else BOX_PENS[block.state],
+        is_dashed=block.state == "pending" or lane.is_secret,
+        entity=sheet.get_spot(block.id),
+    )
+
+
+def _paint_bar(sheet: Sheet, block: Block, area: tuple[int, int, int, int], lane: Lane, pitch: float) -> None:
+    """Draw a block that is too thin for a frame."""
     x, y, width, rows = area
-    if block.state == "pending" and width > 2:
-        for row in range(y, y + rows):
-            sheet.put(x, row, f"╎{' ' * (width - 2)}╎", "muted", block.id)
-        if rows > 2:
-            sheet.frame(area, "pending", part_id=block.id)
-        return "yours" if block.mark else "muted"
     fill = " "
     pen = words_pen = SOLID_PENS[block.state]
     if block.state in ("pending", "faded"):
         fill = "░" if block.state == "faded" else "╎"
         pen = "muted"
         words_pen = "yours" if block.mark else pen
-    elif is_secret or is_touching:
-        fill = "▒" if is_secret else "▊"
+    elif lane.is_secret or pitch < 2:
+        fill = "▒" if lane.is_secret else "▊"
         pen = "muted" if block.state == "plain" else STATE_PENS[block.state]
     for row in range(y, y + rows):
         sheet.put(x, row, fill * width, pen, block.id)
-    return words_pen
+    words = " ".join(filter(None, (block.mark, block.label)))
+    words = words if width > 1 and len(words) <= width else block.mark
+    if block.id == sheet.cursor:
+        words = f"▸{words}◂"
+        words_pen = "cursor"
+    sheet.put(x + (width - len(words)) // 2, y + (rows - 1) // 2, words, words_pen, block.id)
+    if len(block.note) < pitch:
+        sheet.put(x + (width - len(block.note)) // 2, y + rows, block.note, STATE_PENS[block.state])

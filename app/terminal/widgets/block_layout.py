@@ -1,6 +1,6 @@
 """Where the strip of blocks puts each block: a lane for each branch, and a column for each height."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from math import inf
 from typing import Final
 
@@ -8,15 +8,16 @@ from app.base.models import ChainBlock
 
 GAP: Final = -1
 """A column that stands for the heights between its neighbours."""
-LEAST_COLUMNS_WITH_GAP: Final = 4
+NEWEST_AFTER_GAP: Final = 2
 
 
-def choose_heights(low: int, top: int, count: int, anchor: int | None) -> list[int]:
-    """Return the newest heights for so many columns. An older anchor is kept, with its parent and a ``GAP``."""
+def choose_heights(low: int, top: int, count: int, wanted: Sequence[int]) -> list[int]:
+    """Return the newest heights for so many columns. Older ones that are wanted come before a ``GAP``, if they fit."""
     first = max(low, top - count + 1)
-    if anchor is None or anchor >= first or count < LEAST_COLUMNS_WITH_GAP:
+    room = count - 1 - NEWEST_AFTER_GAP
+    kept = [height for height in wanted if height >= low][-room:] if room > 0 else []
+    if not kept or kept[0] >= first:
         return [*range(first, top + 1)]
-    kept = [anchor - 1, anchor] if anchor > low and count > LEAST_COLUMNS_WITH_GAP else [anchor]
     newest = count - len(kept) - 1
     return [*kept, GAP, *range(top - newest + 1, top + 1)]
 

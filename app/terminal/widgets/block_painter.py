@@ -127,10 +127,18 @@ class StripPainter:
         selected = self._viewpoint.selected
         first = self._viewpoint.first
         if first is None or selected is None:
-            return choose_heights(self._low, self._top, count, self._find_anchor())
+            return choose_heights(self._low, self._top, count, self._list_wanted())
         first = max(min(first, selected.height), selected.height - most + 1)
         first = max(self._low, min(first, self._top - count + 1))
         return [*range(first, min(first + most, self._top + 1))]
+
+    def _list_wanted(self) -> list[int]:
+        """Return the anchor's height and, if the chain forks there, the one before it."""
+        anchor = self._find_anchor()
+        if anchor is None:
+            return []
+        has_rival = any(block.height == anchor and self._lanes[block.block] for block in self._picture.blocks)
+        return [anchor - 1, anchor] if has_rival else [anchor]
 
     def _find_anchor(self) -> int | None:
         if self._picture.anchor is not None:

@@ -29,6 +29,8 @@ MAX_ASKED_NODES: Final = 64
 """In larger networks, nodes are not asked one by one whether they have dropped it, or consider it final."""
 SHOWN_HEIGHTS: Final = 24
 """More blocks than the widest screen shows."""
+NEWS_CONFIRMATIONS: Final = 2
+"""Until a new block has more, the one that had the transaction and lost stays in view."""
 _MARKS: Final = {
     "unaware": ("●", "stale"),
     "mempool": (PAYMENT, "payment"),
@@ -171,7 +173,8 @@ def build_chain(world: World, journey: Journey) -> ChainPicture:
     is_current = top == head.height
     low = top - SHOWN_HEIGHTS
     blocks = build_tree(world, at_us, low=low, high=top + SHOWN_HEIGHTS if is_current else top, mine=mine)
-    carrier = journey.block or view.lost_block
+    is_loss_recent = view.undecided_block is None and view.confirmations <= NEWS_CONFIRMATIONS
+    carrier = view.lost_block if view.lost_block is not None and is_loss_recent else journey.block
     if carrier is not None and carrier.height <= low:
         high = min(carrier.height, low - 1)
         blocks = (*build_tree(world, at_us, low=carrier.height - 1, high=high, mine=mine), *blocks)

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
+from app.base.glyphs import FINAL
 from app.course.probe import Probe
 from app.course.subjects.blocks._branches import Branch, find_final_height, list_blocks
 from app.figures.blocks import PAYMENT, Block, Lane
@@ -14,7 +15,6 @@ from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.actions import Transfer
 
-FINAL: Final = "✓"
 ANYONE: Final = "anyone"
 
 

@@ -38,7 +38,7 @@ class Subject(BaseSubject, frozen=True):
     hostile: str = ""
     """The nodes whose blocks are red, likewise. Byzantine nodes' are anyway."""
     secret: str = ""
-    """Nodes whose lane is striped while nobody else follows it. A selfish miner's always is."""
+    """Nodes whose lane is drawn as secret while nobody else follows it. A selfish miner's always is."""
     pays: str = ""
     """An account, or `anyone`. The blocks that pay it are marked ★."""
     marks: dict[Annotated[str, Meta(min_length=1, max_length=1)], str] = {}

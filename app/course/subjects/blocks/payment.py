@@ -5,9 +5,10 @@ from typing import Annotated, Final
 from msgspec import Meta
 
 from app.base.formatting import format_amount, plural
+from app.base.glyphs import PAYMENT
 from app.course.payment_goal import iter_sent
 from app.course.subjects.subject import BaseSubject, Moment
-from app.figures.blocks import PAYMENT, Banner, Block, BlocksFigure, Lane
+from app.figures.blocks import Banner, Block, BlocksFigure, Lane
 from app.figures.model import State
 from app.run.address_holders import Holders
 from app.run.transaction_view import TransactionView, TransactionViews
@@ -61,7 +62,7 @@ class Subject(BaseSubject, frozen=True):
                 state = "yours"
             mark = PAYMENT if number == 1 and is_expected else ""
             note = str(number) if number > 0 else ""
-            blocks.append(Block(f"block-{height}", f"#{height}", state, column, mark=mark, note=note))
+            blocks.append(Block(f"block-{height}", str(height), state, column, mark=mark, note=note))
         return tuple(blocks)
 
     def _build_banner(self, moment: Moment, payment: TransactionView | None) -> Banner:

@@ -55,7 +55,7 @@ class Subject(BaseSubject, frozen=True):
 
     def _build_lane(self, moment: Moment, votes: dict[str, ListedVote], branch: int, verdict: State) -> Lane:
         picked = list_picked(moment, self.pick)
-        blocks = [] if branch else [Block("fork", "fork", "faded", 0)]
+        blocks = [] if branch else [Block("fork", "fork", "plain", 0)]
         own = [number for number, vote in votes.items() if vote.branch == branch]
         for column, number in enumerate(own, 1):
             vote = votes[number]
