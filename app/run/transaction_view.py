@@ -32,6 +32,7 @@ from app.run.movements import AssetMovement, get_coin_changes, has_run_code, rea
 from app.run.refusals import RefusedTransaction, list_refused
 from app.run.token_approvals import Approval, read_approval
 from app.run.tree import get_conflicting, get_rivals
+from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.actions import Action, Deposit
 from chain.ledger.block import Receipt
@@ -163,6 +164,16 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
     def lost_block(self) -> BlockRecord | None:
         """The latest block that had it, and lost."""
         return next((block for block in self._list_other_blocks() if not self.observer.is_undecided(block)), None)
+
+    @property
+    def was_only_proposed(self) -> bool:
+        """Whether the lost block was a proposal that never got decided, and so was in nobody's chain."""
+        lost = self.lost_block
+        world = self.observer.world
+        if lost is None or world.consensus.rules.finality is not Finality.INSTANT:
+            return False
+        is_built_on = is_ancestor(world, lost, get_node_head(world, lost.origin, lost.published_us))
+        return not is_built_on and lost.index not in get_conflicting(world, self.observer.at_us)
 
     @property
     def is_undone(self) -> bool:

@@ -57,6 +57,8 @@ class Visit:
     """Runs the program or the page. Each task first ends the one before."""
     throwaway: Secret[str] | None = None
     """The phrase of a throwaway account, until the next program goes on with it."""
+    throwaway_count = 1
+    """How many accounts it has."""
 
 
 visit = Visit()
@@ -84,6 +86,7 @@ async def _end_current() -> None:
         visit.page = None
     if app is not None:
         visit.throwaway = app.wallets.throwaway
+        visit.throwaway_count = len(app.wallets.accounts)
         app.wallets.throwaway = None
         await app.action_quit()
 
@@ -234,7 +237,7 @@ async def _run_program(described: str) -> None:
     send("program", {"ticket": opening.ticket, "share": None})
     app = visit.app = start.app
     if visit.throwaway is not None:
-        continue_throwaway(app, visit.throwaway)
+        continue_throwaway(app, visit.throwaway, visit.throwaway_count)
         visit.throwaway = None
     reporter = asyncio.create_task(report_state(start, opening))
     await app.run_async()

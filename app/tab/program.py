@@ -130,12 +130,15 @@ def prepare_program(opening: Opening) -> Job[ProgramStart]:
     return ProgramStart(app, is_continued, problem)
 
 
-def continue_throwaway(app: ChainroomApp, phrase: Secret[str]) -> None:
-    """Go on with a throwaway account, even if another tab has made a wallet meanwhile."""
+def continue_throwaway(app: ChainroomApp, phrase: Secret[str], count: int = 1) -> None:
+    """Go on with the throwaway accounts, even if another tab has made a wallet meanwhile."""
     wallets = app.wallets
     wallets.keystore = wallets.keystore.at(get_free_path(wallets.keystore))
     wallets.reload()
     wallets.take_account(phrase)
+    for _ in range(count - 1):
+        wallets.add_throwaway()
+    wallets.chosen = 0
 
 
 async def _wait_for_run(start: ProgramStart, ticket: int) -> Session:

@@ -1,29 +1,44 @@
 """``chainroom wallet``: create, restore, protect and back up wallets."""
 
+import math
 import os
 import shutil
 import sys
+import time
 from collections.abc import Callable
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 
 from app.base.storage.accounts import check_label
 from app.base.storage.atomic import STANDARD_STREAM
+from app.base.storage.auto_lock import Unlocked
 from app.base.storage.errors import ExistingFile
 from app.base.storage.installation import name_program
 from app.base.storage.keystore import Keystore
 from app.base.storage.passwords import check_password
 from app.base.storage.wallet_files import check_name_is_free, get_free_path
-from app.cli.base import json_option, note, print_result, print_text
+from app.cli.base import json_option, note, print_result, print_text, protocol_option, saves_option
 from app.cli.secrets import PasswordSource, ask, passphrase_options, password_options, read_line, read_secrets
 from app.cli.wallet import get_fields, name_account, open_keystore, open_wallets, wallet
 from app.views.wallet.paper_backup import build_paper, names_passphrase
 from app.views.wallet.real_addresses import check_available, compute_real_addresses
 from chain.errors import InvalidInput
 from chain.wallet.derivation import DEFAULT_PRESET, PRESETS, get_path
-from chain.wallet.mnemonic import BIP39_LANGUAGES, ENTROPY_BYTES, LANGUAGES, WORD_COUNTS, build_phrase, check_phrase
+from chain.wallet.mnemonic import (
+    BIP39_LANGUAGES,
+    ENTROPY_BYTES,
+    LANGUAGES,
+    WORD_COUNTS,
+    build_phrase,
+    check_phrase,
+    to_seed,
+)
 from chain.wallet.secret import Secret
+
+if TYPE_CHECKING:
+    from chain.simulation.world import World
 
 _ENTROPY = dict(zip(map(str, WORD_COUNTS), ENTROPY_BYTES, strict=True))
 
@@ -124,6 +139,9 @@ def show_once(phrase: Secret[str]) -> None:
     metavar="NAME|PATH",
     help=f"Key derivation: {', '.join(PRESETS)}, or a path such as m/44'/501'/{{account}}'.",
 )
+@click.option("--run", "run_name", metavar="SAVE", help="Also restore the accounts that were used in this saved run.")
+@protocol_option
+@saves_option
 @password_options
 @passphrase_options
 @click.option("--force", is_flag=True, help="Replace an existing wallet. Its file is renamed, not deleted.")
@@ -135,6 +153,7 @@ def restore_wallet(
     label: str,
     name: str,
     preset: str,
+    run_name: str | None,
     password: PasswordSource,
     read_passphrase: Callable[[], Secret[str]],
     force: bool,
@@ -147,6 +166,7 @@ def restore_wallet(
     keystore = choose_keystore(name, force)
     check_label(label)
     get_path(0, preset)
+    world = None if run_name is None else _open_world(run_name)
     secret = password.read(is_new=True) if password.is_stdin else None
     words = _read_words(words_stdin, words_file)
     phrase = check_phrase(words.reveal(), language)
@@ -157,8 +177,24 @@ def restore_wallet(
         raise click.ClickException("This backup also has a passphrase. Add --passphrase or --passphrase-file.")
     with keystore.replacing() as replacement:
         account = replacement.create(phrase.text, secret, passphrase, label=label, preset=preset, name=name)
-    fields = {"file": str(keystore.path), "account": get_fields(account)}
-    print_result(as_json, fields, f"restored {keystore.path}", name_account(account))
+    fields: dict[str, object] = {"file": str(keystore.path), "account": get_fields(account)}
+    lines = [f"restored {keystore.path}", name_account(account)]
+    if world is not None:
+        from app.views.wallet.used_accounts import add_used_accounts, describe_found  # imports the engine
+
+        with Unlocked(to_seed(phrase, passphrase), time.monotonic, math.inf) as unlocked:
+            found = add_used_accounts(keystore, unlocked, preset, world)
+        fields["found"] = [get_fields(other) for other in found]
+        lines += [*map(name_account, found), describe_found(found)]
+    print_result(as_json, fields, *lines)
+    if world is None and not as_json:
+        note("This is the phrase's first account. To also find those that were used in a saved run, add --run NAME.")
+
+
+def _open_world(name: str) -> "World":
+    from app.cli.run import reopen  # imports the engine
+
+    return reopen(name).simulation.world
 
 
 def _read_words(is_stdin: bool, file: Path | None) -> Secret[str]:

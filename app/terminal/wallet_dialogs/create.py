@@ -5,12 +5,14 @@ A throwaway account has its phrase already, so keeping it begins with the second
 Only this dialog holds the phrase until the encrypted file is written. Going back to the first step discards it.
 """
 
+from functools import partial
+
 from textual.content import Content
 
 from app.base.background import run_beside
 from app.base.storage.persistence import PERSISTENCE
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
-from app.terminal.wallet_dialogs.steps import WordGrid, WordSuggester, build_password_form, build_words_form, unify
+from app.terminal.wallet_dialogs.steps import REVEAL_KEY, WordGrid, WordsForm, WordSuggester, build_password_form, unify
 from app.views.wallet.wallet import Wallets, build_new_phrase, choose_word_positions
 from chain.wallet.mnemonic import BIP39_LANGUAGES, NO_PASSPHRASE
 from chain.wallet.secret import Secret
@@ -65,15 +67,14 @@ class CreateWallet(Dialog):
         return f"{what} · {name}"
 
     def _show_words(self, phrase: Secret[str], language: str) -> Form:
-        key = "r"
         lead = (
-            f"Make sure no one is watching, press {key}, and write these words on paper, in order. Later, you need "
-            "your password to see them again."
+            f"Make sure no one is watching, press {REVEAL_KEY}, and write these words on paper, in order. Later, you "
+            "need your password to see them again."
         )
         title = self._name_step(2, "your recovery phrase")
         button = "I have written them down"
-        return build_words_form(
-            title, lead, grid=WordGrid(phrase), key=key, button=button, act=lambda _: self._ask_words(phrase, language)
+        return WordsForm(
+            title, lead, grid=WordGrid(phrase), button=button, act=lambda _: self._ask_words(phrase, language)
         )
 
     def _ask_words(self, phrase: Secret[str], language: str) -> Form:
@@ -93,7 +94,9 @@ class CreateWallet(Dialog):
                 "this computer. If you forget it, your recovery phrase restores the wallet."
             )
             title = self._name_step(4, "a password")
-            return build_password_form(title, lead, "Encrypt and save", lambda values: self._save(phrase, values))
+            is_new = self._kept is None  # a passphrase would lead to other accounts than those to be kept
+            save = partial(self._save, phrase)
+            return build_password_form(title, lead, "Encrypt and save", save, offers_passphrase=is_new)
 
         fields = [
             Field(

@@ -10,6 +10,7 @@ from textual.widgets.button import ButtonVariant
 
 from app.base.background import run_beside
 from app.base.commands import name_key
+from app.base.formatting import format_coins
 from app.base.models import Choice
 from app.base.text import clean
 from app.run import reasons
@@ -166,9 +167,10 @@ class ReviewDialog(Dialog):
         self._refusal = Static(classes="lead wrong", markup=False)
         self._outage = Static(classes="lead outage", markup=False)
         self._heal = FormButton("Heal", lambda _: heal(app.run_shown), HEAL_KEY, tooltip="Heal the network")
+        self._back = FormButton("Go back", lambda _: False)
         options = _ask_password(app.wallets) if app.wallets.is_locked else {"last": [], "others": []}
         options["last"] = [self._refusal, self._outage, *options["last"]]  # they stay visible below a long list
-        options["others"] = [self._heal, *options["others"]]
+        options["others"] = [self._heal, *options["others"], self._back]
         super().__init__(Form(title, "", [self._lines, self._note], "Sign and send", width=self._cells, **options))
         self.form.styles.margin = (0, self._column_cells, 0, 0)  # the task stays readable
         self.set_class(bool(self._column_cells), "-beside-lesson")
@@ -204,6 +206,8 @@ class ReviewDialog(Dialog):
         if refusal != str(self._refusal.content):
             self._refusal.update(refusal)
         self._refusal.display = bool(refusal)
+        self._back.display = bool(refusal)
+        self._back.disabled = not refusal
         self._show_outage(None if refusal else self._outlook.outage)
         self._note.display = not (refusal or self._outage.display)
         button = self.form.main
@@ -242,7 +246,15 @@ def _build_draft_lines(app: WalletProgram, draft: Draft, preview: Preview, outlo
         *build_review(app, draft.transaction, draft.choice.fee),
         ("through", [(f"n{draft.node:02d}", "text"), (f"  {outlook.describe_wait(draft.choice.blocks)}", "muted")]),
     ]
+    if draft.deducted:
+        preview = preview._replace(effects=(describe_deduction(draft, app.ledger), *preview.effects))
     return [*build_preview_lines(preview, cells), *build_lines(rows, cells)]
+
+
+def describe_deduction(draft: Draft, ledger: LedgerParameters) -> str:
+    """Return that a replacement pays its fee from its amount; empty if it doesn't."""
+    less = format_coins(draft.deducted, ledger)
+    return f"The higher fee is taken from the amount: the recipient gets {less} less." if draft.deducted else ""
 
 
 def describe_refusal(draft: Draft) -> str:

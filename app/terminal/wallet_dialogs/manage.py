@@ -22,10 +22,11 @@ from app.terminal.wallet_dialogs.create import CreateWallet
 from app.terminal.wallet_dialogs.dialogs import UnlockDialog
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.restore import RestoreWallet
-from app.terminal.wallet_dialogs.steps import WordGrid, build_words_form
+from app.terminal.wallet_dialogs.steps import WordGrid, WordsForm
 from app.views.wallet.label_exchange import export_labels, import_labels
 from app.views.wallet.paper_backup import build_paper
 from app.views.wallet.real_addresses import WHY_EMPTY, check_available, compute_real_addresses
+from app.views.wallet.used_accounts import describe_found
 from app.views.wallet.wallet import Wallets
 from chain.errors import ChainroomError, InvalidInput
 from chain.wallet.mnemonic import check_phrase
@@ -104,12 +105,18 @@ async def restore_wallet(app: WalletProgram) -> None:
     """Restore a wallet from its recovery phrase."""
     if not await part_with_throwaway(app):
         return
-    account = await app.push_screen_wait(RestoreWallet(app.wallets))
+    dialog = RestoreWallet(app.wallets)
+    account = await app.push_screen_wait(dialog)
     if isinstance(account, WalletAccount):
         app.action_go("wallet")
         twins = name_twins(app.wallets.list_wallets(), app.wallets.keystore.path)
         note = f" It shows the same coins as {clean(twins)}, because it has the same account." if twins else ""
-        app.show_notice(f"{clean(account.label, 40)} is restored, and the wallet is unlocked.{note}")
+        restored = f"{clean(account.label, 40)} is restored, and the wallet is unlocked.{note}"
+        if dialog.found:
+            way_on = f"Press {name_key('wallet.next')} for the next account."
+        else:
+            way_on = f"Press {name_key('wallet.add')} to get back those from other runs, in their order."
+        app.show_notice(f"{restored} {describe_found(dialog.found)} {way_on}")
 
 
 async def unlock(app: WalletProgram, why: str = "") -> bool:
@@ -320,7 +327,7 @@ class RevealDialog(Dialog):
             note = "This wallet also has a passphrase, which is not shown. Without it, these words open another wallet."
             lead = note if has_passphrase else "This wallet has no passphrase."
             grid = WordGrid(phrase, is_revealed=True)
-            return build_words_form(TITLE, lead, grid, key="f2", button="Done", act=lambda _: True, result=True)
+            return WordsForm(TITLE, lead, grid, button="Done", act=lambda _: True, result=True)
 
         lead = "Anyone who sees these words can take all the coins. Make sure no one is watching."
         super().__init__(

@@ -24,7 +24,14 @@ from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.dialogs import SUBMIT_KEY, ChoiceDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
 from app.terminal.shell.program import find_page
-from app.terminal.wallet_dialogs.dialogs import QUICK_GAS, Recipient, RecipientDialog, ReviewDialog, describe_refusal
+from app.terminal.wallet_dialogs.dialogs import (
+    QUICK_GAS,
+    Recipient,
+    RecipientDialog,
+    ReviewDialog,
+    describe_deduction,
+    describe_refusal,
+)
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import need_account, restore_wallet, unlock
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -53,8 +60,8 @@ WATCH_EVERY_S: Final = 0.1
 _REPLACING: Final = {
     True: "This sends a tiny amount to yourself, with the same nonce {nonce} and a higher fee. Only one of the two "
     "payments can get into a block, and nodes keep the one with the higher fee.",
-    False: "This is the same payment with the same nonce {nonce} and a higher fee. Only one of the two can get into a "
-    "block, and nodes keep the one with the higher fee.",
+    False: "This replaces the payment, with the same nonce {nonce} and a higher fee. Only one of the two can get into "
+    "a block, and nodes keep the one with the higher fee.",
 }
 
 
@@ -64,7 +71,8 @@ async def review_and_send(app: WalletProgram, draft: Draft, note: str, title: st
     Raises signing and submission errors, except for a refusal by the node, which the user is notified of.
     """
     if app.wallets.get_signer(draft.account) is None:
-        return await collect_signatures(app, build_proposal(draft.transaction, app.ledger), describe_refusal(draft))
+        caution = describe_refusal(draft) or describe_deduction(draft, app.ledger)
+        return await collect_signatures(app, build_proposal(draft.transaction, app.ledger), caution)
     preview = None
     if draft.transaction.gas_limit > QUICK_GAS:
         preview = await run_in_turns(partial(app.contract_lookup.preview, draft.account.address, draft.transaction))

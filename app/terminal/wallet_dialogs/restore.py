@@ -4,6 +4,7 @@ Each field shows whether its word is in the list. For an unknown word, the dialo
 which a digit selects (words have no digits). If all words are known, the checksum is verified.
 """
 
+from collections.abc import Sequence
 from functools import partial
 from typing import Final
 
@@ -14,6 +15,7 @@ from textual.containers import Grid, Horizontal, Vertical
 from textual.widgets import Input, Label, Select, Static
 
 from app.base.background import run_beside
+from app.base.storage.accounts import WalletAccount
 from app.base.text import clean
 from app.terminal.shell.forms import Dialog, Field, Form, Refused, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -245,7 +247,11 @@ class PhraseFields(Vertical):
 
 
 class RestoreWallet(Dialog):
-    """Returns the account, or None if dismissed."""
+    """Returns the first account, or None if dismissed."""
+
+    app: WalletProgram
+    found: Sequence[WalletAccount] = ()
+    """The other accounts of the phrase that have been used in the open run."""
 
     def __init__(self, wallets: Wallets) -> None:
         words = PhraseFields()
@@ -269,7 +275,10 @@ class RestoreWallet(Dialog):
             preset = values["path"] or values["preset"]
             password = values["password"]
             label = values["label"]
-            return await run_beside(wallets.create, phrase, password, passphrase, label, preset)
+            account = await run_beside(wallets.create, phrase, password, passphrase, label, preset)
+            if self.app.session is not None:
+                self.found = wallets.add_used(preset, self.app.world)
+            return account
 
         lead = "Type the words in order, separated by spaces, or paste the whole phrase into the first field."
         lead += " Coins here are simulated, so don't use the phrase of a wallet with real ones."

@@ -5,6 +5,7 @@ A phrase is drawn only while it is revealed, and never in presenter mode. Comple
 
 import unicodedata
 from collections.abc import Sequence
+from math import inf
 from typing import Any, Final
 
 from textual.suggester import Suggester
@@ -15,11 +16,14 @@ from app.base.storage.accounts import check_label
 from app.base.storage.errors import WeakPassword
 from app.base.storage.passwords import check_password
 from app.terminal.shell.forms import Act, Field, Form, FormButton, Refused, Values
+from app.terminal.shell.presses import MOMENT_S, read_time_s
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.keys import bind
 from chain.wallet.mnemonic import complete_word
 from chain.wallet.secret import Secret
 
+REVEAL_KEY: Final = "r"
 MASK: Final = "•••••••"
 PASSPHRASE: Final = (
     "▲ A passphrase is an optional extra word that you make up. Without it, the other words can't open this wallet. "
@@ -60,7 +64,12 @@ class WordGrid(CanvasWidget):
         super().__init__()
         self._phrase = phrase
         self.is_revealed = is_revealed
-        self.was_revealed = is_revealed
+        self.revealed_s = read_time_s() if is_revealed else inf
+        """When the words were first shown."""
+
+    @property
+    def was_revealed(self) -> bool:
+        return self.revealed_s < inf
 
     def toggle(self, _: Values) -> None:
         """Reveal or mask the words. Raises Refused in presenter mode."""
@@ -71,7 +80,8 @@ class WordGrid(CanvasWidget):
     def reveal(self, *, is_revealed: bool) -> None:
         """Reveal or mask the words."""
         self.is_revealed = is_revealed
-        self.was_revealed = self.was_revealed or is_revealed
+        if is_revealed:
+            self.revealed_s = min(self.revealed_s, read_time_s())
         self.refresh()
 
     def draw(self, canvas: Canvas) -> None:
@@ -86,27 +96,42 @@ class WordGrid(CanvasWidget):
             canvas.put(x, row, word if is_shown else MASK, "strong" if is_shown else "muted")
 
 
-def build_words_form(title: str, lead: str, grid: WordGrid, key: str, button: str, act: Act, **options: Any) -> Form:
-    """Return a form that reveals a phrase when a key is pressed, and continues only after that."""
+class WordsForm(Form):
+    """Reveals a phrase when a key is pressed, and goes on only once it can have been seen."""
 
-    def go_on(values: Values) -> object:
+    BINDINGS = [bind("f2", "reveal", "words.reveal", "Reveal or mask the words")]
+
+    def __init__(self, title: str, lead: str, grid: WordGrid, button: str, act: Act, **options: Any) -> None:
+        self._grid = grid
+        self._act = act
+        reveal = FormButton("Reveal or mask", self._toggle, REVEAL_KEY)
+        super().__init__(title, lead, [grid], button, self._go_on, others=[reveal], is_private=True, **options)
+
+    def begin(self, name: str = "") -> None:
+        """Focus the button that reveals the words, until it has."""
+        (self.main if self._grid.was_revealed else self.buttons[0]).focus()
+
+    def action_reveal(self) -> None:
+        self.do(self._toggle)
+
+    def _toggle(self, values: Values) -> None:
+        self._grid.toggle(values)
+        self.main.focus()
+
+    def _go_on(self, values: Values) -> object:
+        grid = self._grid
         if not grid.was_revealed:
-            raise Refused(f"Press {key} to show the words, and write them down first.")
+            raise Refused(f"Press {REVEAL_KEY} to show the words, and write them down first.")
+        if read_time_s() < grid.revealed_s + MOMENT_S:
+            grid.revealed_s = read_time_s()  # so that a held key doesn't get past them either
+            raise Refused("Write the words down first, then press enter again.")
         grid.reveal(is_revealed=False)
-        return act(values)
-
-    def toggle(values: Values) -> None:
-        grid.toggle(values)
-        form.main.focus()
-
-    others = [FormButton("Reveal or mask", toggle, key, classes="" if grid.was_revealed else "entry")]
-    form = Form(
-        title=title, lead=lead, fields=[grid], button=button, act=go_on, others=others, is_private=True, **options
-    )
-    return form
+        return self._act(values)
 
 
-def build_password_form(title: str, lead: str, button: str, save: Act, fields: Sequence[Field] = ()) -> Form:
+def build_password_form(
+    title: str, lead: str, button: str, save: Act, fields: Sequence[Field] = (), *, offers_passphrase: bool = True
+) -> Form:
     """Return a form with the fields ``password`` and ``label``, and optionally ``passphrase``."""
 
     def check_again(values: Values) -> None:
@@ -142,7 +167,7 @@ def build_password_form(title: str, lead: str, button: str, save: Act, fields: S
         fields=(*own, *fields),
         button=button,
         act=save,
-        others=[FormButton("Optional: passphrase", toggle_passphrase)],
+        others=[FormButton("Optional: passphrase", toggle_passphrase)] if offers_passphrase else [],
     )
     form.watch(own[0].control, "value", own[1].control.clear, init=False)  # repeat the whole password after a change
     return form

@@ -184,8 +184,9 @@ def describe_progress(view: TransactionView, promise: Promise, label: str = "", 
     elif view.state == "pending" and view.trouble is None:
         bar = "" if is_narrow else " " + get_bar(view.nodes_reached / world.node_count, 6)
         parts.append(f"seen by {_summarize_progress(view, promise)}{bar}")
-        if view.lost_block is not None:
-            parts.append(f"block {view.lost_block.height} became stale")
+        if (lost := view.lost_block) is not None:
+            is_proposal = view.was_only_proposed
+            parts.append(f"proposal {lost.height} failed" if is_proposal else f"block {lost.height} became stale")
     elif view.state == "confirmed" and not is_narrow:
         parts.append(promise.describe_progress(view.confirmations))
     else:

@@ -21,6 +21,7 @@ from app.run.payment import FAUCET_AMOUNT
 from app.run.refusals import describe_shortfall
 from app.run.session import PAST, Session
 from app.run.signing import SPARE_PERCENT, open_state, sign, sign_action
+from app.run.transaction_view import TransactionViews
 from app.views.wallet.balances import MAX_SHOWN, AccountView, compute_account
 from app.views.wallet.scheduled_payments import Scheduled
 from app.views.wallet.wallet import Wallets
@@ -60,6 +61,8 @@ class Draft(NamedTuple):
     is_max: bool = False
     """Whether the amount is whatever the fee leaves of the balance."""
     is_replacement: bool = False
+    deducted: int = 0
+    """By how much a replacement's amount is lower, so that the balance covers its higher fee."""
 
 
 class Payments:
@@ -174,8 +177,9 @@ class Payments:
     def prepare_replacement(self, transaction: Hash, *, is_cancel: bool) -> Draft:
         """Return a draft that replaces a pending payment: the same nonce, with fees high enough.
 
-        Cancelling uses up the nonce with a payment of one unit to the sender. Raises InvalidInput if this wallet has no
-        such pending payment.
+        Cancelling uses up the nonce with a payment of one unit to the sender. If the balance has nothing left for a
+        higher fee, that is taken from the amount. Raises InvalidInput if this wallet has no such pending payment, and
+        ChainroomError if the account can't pay for a replacement.
         """
         world = self.world
         record = world.transactions.get(transaction)
@@ -187,10 +191,35 @@ class Payments:
         memo = "" if account.is_ethereum else CANCEL_MEMO
         action = Transfer(account.address, 1, memo) if is_cancel else old.action
         fast = self.get_fees(account, action, None if is_cancel else old.gas_limit)[-1]
-        tip = max(fast.tip_per_gas, compute_replacement_fee(old.max_tip_per_gas, percent))
-        cap = max(fast.max_fee_per_gas, compute_replacement_fee(old.max_fee_per_gas, percent), tip)
-        choice = replace(fast, tip_per_gas=tip, max_fee_per_gas=cap)
-        return self._draft(account, action, choice, nonce=old.nonce, committed=0)._replace(is_replacement=True)
+        least_tip = compute_replacement_fee(old.max_tip_per_gas, percent)
+        least_cap = max(compute_replacement_fee(old.max_fee_per_gas, percent), fast.base_fee_per_gas + least_tip)
+        tip = max(fast.tip_per_gas, least_tip)
+        choice = replace(fast, tip_per_gas=tip, max_fee_per_gas=max(fast.max_fee_per_gas, least_cap, tip))
+        available = self._compute_available(account.address, old.nonce)
+        for_fee = available - action.amount
+        deducted = 0
+        if (affordable_cap := for_fee // choice.gas_limit) >= least_cap:
+            cap = min(choice.max_fee_per_gas, affordable_cap)
+            choice = replace(choice, tip_per_gas=min(tip, cap), max_fee_per_gas=cap)
+        elif isinstance(action, Transfer) and for_fee >= 0 and available > choice.max_fee:
+            deducted = choice.max_fee - for_fee
+            action = replace(action, amount=action.amount - deducted)
+        else:
+            needed = action.amount + choice.gas_limit * least_cap
+            cost, left = (format_coins(amount, world.setup.ledger) for amount in (needed, max(0, available)))
+            raise ChainroomError(
+                f"A replacement may cost {cost}, and this account has {left} left for it. "
+                f"To get more coins, press {name_key('wallet.faucet')}."
+            )
+        draft = self._draft(account, action, choice, nonce=old.nonce, committed=0)
+        return draft._replace(is_replacement=True, deducted=deducted)
+
+    def _compute_available(self, address: Address, nonce: int) -> int:
+        """Return the coins that an account's pending transactions leave for the one with a nonce."""
+        views = TransactionViews(self.world, self.session.cursor_us, self.node)
+        pending = (signed.transaction for signed in views.get_sent(address).pending)
+        earlier = sum(transaction.compute_max_cost() for transaction in pending if transaction.nonce < nonce)
+        return self.world.ledger.state(views.head.hash).get_account(address).balance - earlier
 
     def _draft(self, account: WalletAccount, action: Action, choice: FeeChoice, nonce: int, committed: int) -> Draft:
         """Return a draft; ``committed`` is the maximum cost of the account's pending payments."""

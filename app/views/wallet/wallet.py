@@ -29,9 +29,11 @@ from app.views.wallet.address_book import CONTACTS_FILE, AddressBook, Contact
 from app.views.wallet.labels import LABELS_FILE, LabelBook
 from app.views.wallet.multisig_proposals import MultisigProposal, sign_proposal
 from app.views.wallet.scheduled_payments import SCHEDULE_FILE, Schedule
+from app.views.wallet.used_accounts import add_used_accounts
 from chain.errors import ChainroomError, InvalidInput
 from chain.ledger.actions import Action
 from chain.ledger.multisig import Policy, build_policy
+from chain.simulation.world import World
 from chain.units import Address
 from chain.wallet.address import decode_address, encode_address, is_address
 from chain.wallet.derivation import DEFAULT_PRESET, DerivedKey, get_path
@@ -332,6 +334,12 @@ class Wallets:
     def add_account(self, label: str, preset: str = "") -> WalletAccount:
         """Derive the phrase's next account and select it. Raises WalletLocked, InvalidInput, StorageError."""
         return self._choose(self.keystore.add_account(self._get_unlocked(), label, preset=preset))
+
+    def add_used(self, preset: str, world: World) -> list[WalletAccount]:
+        """Add the phrase's accounts that a run has seen, and return them. Raises WalletLocked, StorageError."""
+        added = add_used_accounts(self.keystore, self._get_unlocked(), preset, world)
+        self.reload()
+        return added
 
     def add_watched(self, label: str, address: str) -> WalletAccount:
         """Add a watch-only account. Raises InvalidAddress, InvalidInput, ExistingFile, StorageError."""

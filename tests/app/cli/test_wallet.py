@@ -16,7 +16,7 @@ from app.base.storage.paths import get_wallet_file
 from app.run.actions.accounts import LOOK_ALIKES
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
-from chain.wallet.derivation import derive_key
+from chain.wallet.derivation import derive_key, get_path
 from chain.wallet.mnemonic import check_phrase, to_seed
 from chain.wallet.secret import Secret
 
@@ -68,6 +68,16 @@ def test_the_phrase_restores_the_same_wallet(
         "wallet", "restore", "--words-file", tmp_path / "words.txt", "--password-stdin", "--json", stdin=OTHER
     )
     assert json.loads(again.stdout)["account"] == made["account"]
+
+
+def test_restoring_finds_the_accounts_that_a_saved_run_has_used(chainroom: Chainroom) -> None:
+    second = encode_address(derive_key(to_seed(check_phrase(WORDS)), get_path(1)).address)
+    chainroom("run", "quiet", "--until", "1s", "--save", "mine")
+    chainroom("wallet", "send", second, "7", "--faucet", "--run", "mine")
+    arguments = ("wallet", "restore", "--password-stdin", "--words-stdin", "--run", "mine")
+    result = chainroom(*arguments, stdin=f"{PASSWORD}\n{WORDS}\n")
+    assert "Found 1 more used account in this run: Account 2." in result.stdout
+    assert chainroom("wallet", "address", "Account 2").stdout.strip() == second
 
 
 def test_two_created_wallets_differ(chainroom: Chainroom) -> None:

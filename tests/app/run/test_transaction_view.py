@@ -376,3 +376,20 @@ def test_what_a_transaction_did_is_said_from_its_sender_s_side():
     assert (own.is_to_self, own.compute_change(payer.address)) == (True, 0)
     failed = payer.include(payer.call(REVERTS, coins=0))
     assert describe_deed(failed, holders, function="rob") == "Ana's call of rob failed"
+
+
+@pytest.mark.parametrize("protocol", ["tendermint", "raft", "delegated-proof-of-stake", "proof-of-work"])
+def test_a_proposal_that_was_never_decided_is_not_called_a_stale_block(protocol):
+    payer = Payer(protocol)
+    payer.run(20)
+    origin = payer.world.get_canonical().origin if protocol == "raft" else 0
+    side = range(8) if protocol == "tendermint" else {0, 1, 2, origin}  # with the next proposer, but without a quorum
+    payer.simulation.submit(c.Partition((tuple(sorted(side)),)))
+    payment = payer.send()
+    payer.run_until(lambda: payer.view(payment).record.blocks)
+    was_in_chain = any(payer.view(payment, node).block for node in range(12))
+    payer.run(60)
+    payer.simulation.submit(c.Heal())
+    payer.run_until(lambda: payer.view(payment, 0).lost_block)
+    view = payer.view(payment, 0)
+    assert view.was_only_proposed == (not was_in_chain) == (protocol in ("tendermint", "raft"))

@@ -9,6 +9,7 @@ from app.base.storage.errors import WalletLocked
 from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_shipped_scenarios
 from app.run.address_holders import Holders
+from app.run.contracts.calls import build_call, build_create
 from app.run.fee_estimates import FeeChoice
 from app.run.liveness import get_interval_us
 from app.run.session import Session
@@ -16,9 +17,11 @@ from app.run.transaction_words import YOU, describe_deed
 from app.views.wallet.balances import AccountView
 from app.views.wallet.payments import NotSent, Payments, build_action
 from app.views.wallet.preview import preview_in_wallet
+from app.views.wallet.used_accounts import GAP_LIMIT, is_used
 from app.views.wallet.wallet import Wallets
 from chain.contracts.abi_types import encode_value, parse_type
 from chain.contracts.addresses import compute_create_address
+from chain.contracts.library import load_artifact
 from chain.errors import ChainroomError, CommandRefused, InvalidInput, InvalidTransaction
 from chain.ledger.actions import Call, Create, Transfer
 from chain.ledger.multisig import build_policy
@@ -26,7 +29,8 @@ from chain.scenario import apply_settings, build, load_scenario
 from chain.simulation.commands import MineBlock, StopNode
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, SECOND, Address, Hash, TimeUs
-from chain.wallet.mnemonic import build_phrase
+from chain.wallet.derivation import derive_key, get_path
+from chain.wallet.mnemonic import build_phrase, check_phrase, to_seed
 from chain.wallet.secret import Secret
 from tests.app.payer import PAYS_HALF_BACK, REVERTS, build_initcode
 
@@ -361,3 +365,60 @@ def test_an_ethereum_payment_to_a_contract_includes_gas_for_its_code(maya: Payme
         "confirmed",
         "confirmed",
     ]
+
+
+def pay_everything(payments: Payments) -> Hash:
+    draft = payments.prepare(payments.wallets.account, PLAIN)._replace(is_max=True)
+    signed = payments.sign(payments.renew(draft))
+    payments.submit(signed)
+    return signed.id
+
+
+@pytest.mark.parametrize("is_cancel", [False, True])
+def test_a_payment_of_all_that_earlier_ones_leave_is_replaced(maya: Payments, is_cancel: bool) -> None:
+    pay(maya, 10 * COIN)
+    payment = pay_everything(maya)
+    for _ in range(2):
+        draft = maya.prepare_replacement(payment, is_cancel=is_cancel)
+        assert bool(draft.deducted) != is_cancel
+        signed = maya.sign(draft)
+        maya.submit(signed)
+        payment = signed.id
+        assert compute_view(maya).payments[0].state == "pending"
+    mine(maya.session)
+    assert compute_view(maya).payments[0].state == "confirmed"
+    assert (compute_view(maya).balance.confirmed > 89 * COIN) == is_cancel
+
+
+def test_speeding_up_never_cuts_a_payment_down_to_the_balance(maya: Payments) -> None:
+    pay(maya, 80 * COIN)
+    uncovered = pay(maya, 70 * COIN)
+    with pytest.raises(ChainroomError, match="To get more coins"):
+        maya.prepare_replacement(uncovered, is_cancel=False)
+    assert maya.prepare_replacement(uncovered, is_cancel=True).problem is None
+
+
+def test_restoring_finds_used_accounts_across_gaps_up_to_the_limit(maya: Payments, tmp_path: Path) -> None:
+    seed = to_seed(check_phrase(WORDS["Maya"]))
+    paths = [get_path(2), get_path(3 + GAP_LIMIT), get_path(1, "ethereum")]
+    for path in (*paths, get_path(5 + 2 * GAP_LIMIT)):
+        maya.request_coins(derive_key(seed, path).address)
+    wallets = Wallets(Keystore(tmp_path / "restored" / "wallet.json", cost=CHEAPEST))
+    wallets.create(Secret(WORDS["Maya"]), PASSWORD, label="Account 3")
+    found = wallets.add_used("chainroom", maya.world)
+    assert [account.path for account in found] == paths
+    assert [account.label for account in wallets.accounts][1:] == ["Account 3 (restored)", "Account 24", "Ethereum 2"]
+    assert wallets.add_used("solana-cli", maya.world) == []
+
+
+def test_an_account_that_has_only_tokens_is_used(maya: Payments) -> None:
+    account = maya.wallets.account
+    token = load_artifact("token")
+    holder = Address(bytes(range(20)))
+    deploy = build_create(token, ("Gold", "GLD", 2, 1000))
+    give = build_call(compute_create_address(account.address, 0), token.abi.get_function("transfer"), (holder, 7), 0)
+    for action in (deploy, give):
+        assert not is_used(maya.world, holder)
+        maya.submit(maya.sign(maya.prepare(account, action, gas_limit=700_000)))
+        mine(maya.session)
+    assert is_used(maya.world, holder)

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quiet_pilot import PATIENCE_S
+from quiet_pilot import PATIENCE_S, USER_TIME
 from textual import events
 from textual.widgets import Input
 from wallet_player import PASSWORD, Player, keep_account, play
@@ -157,3 +157,17 @@ async def test_keeping_the_key_keeps_all_throwaway_accounts(tmp_path: Path) -> N
         assert len(set(addresses)) == 2
         assert [account.address for account in player.app.keystore.get_accounts()] == addresses
         assert player.app.account.address == addresses[1]
+
+
+async def test_a_double_enter_does_not_get_past_the_words(home: Path) -> None:
+    async with play(home, (80, 24), scenario="quiet") as player:
+        await player.press("3")
+        _, words = await show_words(player)
+        with USER_TIME.hurry():
+            await player.press("enter")
+            await player.see(*words)
+            await player.press("enter")
+            await player.see("Write the words down first", *words)
+        await player.until(lambda: not player.app.focused.has_class("-active"))  # the button was pressed just now
+        await player.press("enter")
+        await player.see("check your copy")

@@ -295,7 +295,7 @@ async def test_the_paper_backup_omits_the_words_and_showing_them_needs_the_passw
         await player.type(PASSWORD)
         await player.press("enter")
         await player.see("about")
-        await player.press("f2")
+        await player.press("r")
         await player.until(lambda: "about" not in player.text, "masked")
         player.app.is_presenting = True
         await player.press("f2")

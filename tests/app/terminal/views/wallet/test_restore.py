@@ -8,7 +8,8 @@ from textual.widgets import Input
 from wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
 
 from app.terminal.wallet_dialogs.restore import PhraseFields, RestoreWallet
-from chain.wallet.mnemonic import check_phrase
+from chain.wallet.derivation import derive_key, get_path
+from chain.wallet.mnemonic import check_phrase, to_seed
 
 
 @pytest.fixture(autouse=True)
@@ -121,3 +122,17 @@ async def test_restoring_a_wallet_twice_does_not_double_its_coins(home: Path) ->
         await player.until(lambda: "because it has the same account" in player.app.notices[-1])
         await player.press("e", *"switch", "enter")
         await player.see("1 account, the same coins as in Wallet 2")
+
+
+async def test_restoring_finds_the_accounts_that_were_used(home: Path) -> None:
+    async with play(home, (80, 24), scenario="quiet") as player:
+        third = derive_key(to_seed(check_phrase(PHRASE)), get_path(2))
+        player.app.payments.request_coins(third.address)
+        await start(player)
+        player.app.screen.focused.post_message(events.Paste(PHRASE))
+        await player.until(lambda: not isinstance(player.app.screen.focused, Input))
+        await player.press("enter")
+        await finish(player)
+        assert any("Found 1 more used account in this run: Account 3." in notice for notice in player.app.notices)
+        await player.press("right_square_bracket")
+        await player.see("Account 3", "← faucet")

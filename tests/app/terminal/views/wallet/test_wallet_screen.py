@@ -358,6 +358,9 @@ async def test_a_review_warns_once_the_node_would_refuse(home: Path) -> None:
         payments.submit(payments.sign(payments.prepare(account, Transfer(Address(bytes(range(20))), 60 * COIN))))
         player.app.submit(MineBlock(0))
         await player.see("n00 would refuse this", "Send it anyway")
+        await player.click("Go back")
+        await player.home_again()
+        assert len(player.payments) == 2, "nothing more was signed"
 
 
 @pytest.mark.parametrize(("key", "title"), [("u", "Speed up by replacing"), ("x", "Cancel by replacing")])
@@ -385,6 +388,18 @@ async def test_a_pending_payment_is_replaced(home: Path, key: str, title: str) -
         assert "When was it safe" not in player.text, "it never happened"
         kept = player.wallet.view.balance.confirmed if player.wallet.view else 0
         assert (kept > 99 * COIN) == (key == "x")
+
+
+async def test_a_payment_of_everything_is_sped_up_from_its_amount(home: Path) -> None:
+    async with play_with_coins(home) as player:
+        await player.pay("Omar", "max")
+        await player.sign()
+        await player.until(lambda: len(player.payments) == 2, "payment")
+        await player.press("u")
+        await player.see("The higher fee is taken from the amount", "Sign and send")
+        await player.sign()
+        await player.advance_until(lambda: player.payments[0].state == "confirmed")
+        assert player.payments[0].amount < player.payments[1].amount
 
 
 async def test_past_balances_are_visible_but_cannot_be_spent(home: Path) -> None:
