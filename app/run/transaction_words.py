@@ -155,6 +155,8 @@ def describe_why(view: TransactionView) -> str:
     reason = describe_reason(view.reason, view.observer.world)
     if view.block is not None or view.lost_block is None:
         return reason
+    if view.was_only_proposed:
+        return f"It was in a proposal for block #{view.lost_block.height}, which was never decided. {reason}"
     return f"It was in block #{view.lost_block.height}′, which went stale. {reason}"
 
 
