@@ -8,6 +8,7 @@ The engine doesn't use these names.
 import re
 import unicodedata
 from collections.abc import Callable, Mapping
+from copy import copy
 from difflib import get_close_matches
 from functools import lru_cache
 from typing import Final, Literal, NamedTuple
@@ -18,11 +19,12 @@ from app.run.cache import per_world
 from app.run.index import get_index
 from app.run.lookalikes import shorten_apart
 from app.run.session import LESSON
+from chain.contracts.evm.host import ZERO_ADDRESS
 from chain.errors import InvalidInput
 from chain.ledger.actions import Call, Create
 from chain.ledger.parameters import LedgerParameters
 from chain.simulation.world import World
-from chain.units import Address, Hash
+from chain.units import COIN_DECIMALS, Address, Hash
 from chain.wallet.address import encode_address, encode_ethereum_address, shorten_address
 
 NO_LABELS: Final[Mapping[Address, str]] = {}
@@ -31,7 +33,8 @@ NO_NOTES: Final[Mapping[Hash, str]] = {}
 HolderKind = Literal[
     "own account", "watched", "address book", "participant", "person", "miner", "member", "faucet", "contract"
 ]
-_SIMULATED_NAME: Final = re.compile(r"n\d\d+|faucet", re.IGNORECASE)
+ZERO_NAME: Final = "zero address"
+_SIMULATED_NAME: Final = re.compile(rf"n\d\d+|faucet|{ZERO_NAME}", re.IGNORECASE)
 NO_KINDS: Final[Mapping[Address, HolderKind]] = {}
 MARK: Final = " (simulated)"
 PLAIN: Final = str.maketrans("łøđðı", "loddi")
@@ -53,15 +56,24 @@ def fold_name(name: str, form: Literal["NFC", "NFKD"] = "NFKD") -> str:
     return " ".join("".join(letter for letter in letters if not unicodedata.combining(letter)).split())
 
 
+def has_ethereum_addresses(ledger: LedgerParameters) -> bool:
+    """Return whether a run's addresses read ``0x…``: if it is a dev chain or counts in wei, as Solidity expects."""
+    return ledger.is_for_tests or ledger.decimals != COIN_DECIMALS
+
+
 def write_address(address: Address, ledger: LedgerParameters) -> str:
-    """Return the full address, on a dev chain as Ethereum's tools write it."""
-    return encode_ethereum_address(address) if ledger.is_for_tests else encode_address(address)
+    """Return the full address, in the form of the run."""
+    return encode_ethereum_address(address) if has_ethereum_addresses(ledger) else encode_address(address)
 
 
 def write_short_address(address: Address, ledger: LedgerParameters) -> str:
     """Return a shortened address."""
-    text = write_address(address, ledger)
-    return f"{text[:6]}…{text[-4:]}" if ledger.is_for_tests else shorten_address(address)
+    return _shorten_ethereum_address(address) if has_ethereum_addresses(ledger) else shorten_address(address)
+
+
+def _shorten_ethereum_address(address: Address) -> str:
+    text = encode_ethereum_address(address)
+    return f"{text[:6]}…{text[-4:]}"
 
 
 def is_lesson(world: World) -> bool:
@@ -118,9 +130,7 @@ def _get_participants(world: World) -> Mapping[Address, str]:
 
 
 class Holders:
-    """The holders of a run's addresses."""
-
-    __slots__ = ("_name_code", "_simulated", "_world", "kinds", "labels", "ledger", "notes", "participants")
+    """The holders of a run's addresses, and the notation of addresses and amounts."""
 
     def __init__(
         self,
@@ -143,6 +153,16 @@ class Holders:
         self.kinds = kinds
         """Kinds of the labelled addresses. Contacts are left out."""
         self._name_code = name_code
+        self._is_ethereum = has_ethereum_addresses(self.ledger)
+        self.counts_ether = False
+        """Whether a contract's large, round numbers are written in ether."""
+
+    def adapt(self, *, is_ethereum: bool, counts_ether: bool) -> "Holders":
+        """Return the same holders in the notation of a contract. A run with Ethereum's addresses keeps them."""
+        adapted = copy(self)
+        adapted._is_ethereum |= is_ethereum
+        adapted.counts_ether = counts_ether
+        return adapted
 
     def get(self, address: Address) -> Holder | None:
         """Return an address's holder, or None if unknown."""
@@ -159,8 +179,12 @@ class Holders:
         """Return the holder's name, or else the shortened address; a dash for None."""
         if address is None:
             return "–"
-        holder = self.get(address)
-        return self.shorten(address) if holder is None else holder.name
+        return self._find_name(address) or self.shorten(address)
+
+    def _find_name(self, address: Address) -> str:
+        if holder := self.get(address):
+            return holder.name
+        return ZERO_NAME if address == ZERO_ADDRESS else ""
 
     def describe_contract(self, action: Call | Create) -> str:
         """Return the name of the called or created contract, by its holder or its code. Only for use after a verb."""
@@ -174,22 +198,23 @@ class Holders:
         """Return the holder's name and shortened address, or else the full address; a dash for None."""
         if address is None:
             return "–"
-        if (holder := self.get(address)) is not None:
-            return f"{holder.name} · {self.shorten(address)}"
+        if name := self._find_name(address):
+            return f"{name} · {self.shorten(address)}"
         return self.write(address)
 
     def write(self, address: Address) -> str:
         """Return the full address."""
-        return write_address(address, self.ledger)
+        return encode_ethereum_address(address) if self._is_ethereum else encode_address(address)
 
     def shorten(self, address: Address) -> str:
         """Return a shortened address, in a form that no other address of the run or of the user has."""
-        short = write_short_address(address, self.ledger)
+        shorten = _shorten_ethereum_address if self._is_ethereum else shorten_address
+        short = shorten(address)
         beginning = address[:2]
         similar = {known for known in self.labels if known.startswith(beginning)}
         similar.update(get_index(self._world).by_beginning.get(beginning, ()))
         similar.discard(address)
-        if all(write_short_address(other, self.ledger) != short for other in similar):
+        if all(shorten(other) != short for other in similar):
             return short
         return shorten_apart(self.write(address), [self.write(other) for other in similar])
 
@@ -238,6 +263,7 @@ class Holders:
                 needle in name
                 or needle in holder.kind
                 or (needle.startswith("cr1") and encode_address(address).startswith(needle))
+                or (needle.startswith("0x") and self._is_ethereum and address.hex().startswith(needle[2:]))
             ):
                 found.append((not name.startswith(needle), len(name), len(found), address, holder))
         return [(address, holder) for *_, address, holder in sorted(found)[:limit]]

@@ -9,7 +9,7 @@ handling".
 """
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from types import MappingProxyType
@@ -32,6 +32,8 @@ from chain.errors import InvalidEncoding, InvalidInput
 Enums = Mapping[str, tuple[str, ...]]
 """The members of enums, by their types as solc writes them: ``enum Loan.State``."""
 NO_ENUMS: Final[Enums] = MappingProxyType({})
+WriteValue = Callable[[AbiType, Any], str]
+"""Formats an argument of a custom error."""
 SELECTOR_BYTES: Final = 4
 _OF_LIBRARIES: Final = re.compile(r"[A-Z]|mapping\b|.* storage\b")
 """Types that only occur in solc's libraries, such as ``Shelf.Box storage``, a contract or an enum."""
@@ -204,23 +206,23 @@ class Abi:
                     continue
         return None
 
-    def explain_revert(self, data: bytes) -> str:
+    def explain_revert(self, data: bytes, write: WriteValue | None = None) -> str:
         """Explain a revert: its message, panic, custom error with values, or raw bytes."""
         if not data:
             return "reverted without a reason"
-        reason = self._decode_revert(data)
+        reason = self._decode_revert(data, write or _write_plainly)
         return f"reverted with {_format_raw(data)}" if reason is None else reason
 
     def describe_revert_data(self, data: bytes) -> str:
         """Return only the reason, for a sentence that already says that the call reverted."""
-        reason = self._decode_revert(data)
+        reason = self._decode_revert(data, _write_plainly)
         return _format_raw(data) if reason is None else reason
 
-    def _decode_revert(self, data: bytes) -> str | None:
+    def _decode_revert(self, data: bytes, write: WriteValue) -> str | None:
         for error in (ERROR_STRING, PANIC, *self.errors):
             if data[:SELECTOR_BYTES] == error.selector:
                 try:
-                    return _describe(error, error.decode(data))
+                    return _describe(error, error.decode(data), write)
                 except InvalidEncoding:
                     continue
         return None
@@ -230,16 +232,20 @@ def _format_raw(data: bytes) -> str:
     return f"0x{data[:64].hex()}" + ("…" if len(data) > 64 else "")
 
 
-def _describe(error: CustomError, values: tuple[Any, ...]) -> str:
+def _write_plainly(kind: AbiType, value: Any) -> str:
+    if isinstance(kind, Elementary) and value in range(len(kind.members)):
+        return str(kind.members[value])
+    return f"0x{value.hex()}" if isinstance(value, bytes) else str(value)
+
+
+def _describe(error: CustomError, values: tuple[Any, ...], write: WriteValue) -> str:
     if error is ERROR_STRING:
         return str(values[0])
     if error is PANIC:
         return PANICS.get(values[0], f"panic {values[0]:#x}")
     arguments = []
     for parameter, value in zip(error.inputs, values, strict=True):
-        text = f"0x{value.hex()}" if isinstance(value, bytes) else str(value)
-        if isinstance(parameter.type, Elementary) and value in range(len(parameter.type.members)):
-            text = parameter.type.members[value]
+        text = write(parameter.type, value)
         arguments.append(f"{parameter.name}={text}" if parameter.name else text)
     return f"{error.name}({', '.join(arguments)})"
 

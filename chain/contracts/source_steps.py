@@ -195,14 +195,17 @@ class SourceSteps:
             call = self.trace.calls[call.parent]
             yield call
 
-    def find_values(self, change: StorageChange) -> tuple[StorageValue, ...]:
-        """Return the variables that a write changes, or all in its slot if it changes none. Empty if unknown.
+    def find_stored(self, call: TracedCall, slot: int) -> tuple[StorageValue, ...]:
+        """Return the variables in a slot of a call's storage. Empty if unknown.
 
         Under a delegate call, the layout is that of the running code. A library has none, and uses its caller's.
         """
-        artifacts = map(self.get_artifact, self.iter_delegating(self.trace.calls[change.call]))
-        found = (self._get_slot_names(artifact).find(change.key) for artifact in artifacts if artifact is not None)
-        values = next(filter(None, found), ())
+        artifacts = filter(None, map(self.get_artifact, self.iter_delegating(call)))
+        return next(filter(None, (self._get_slot_names(artifact).find(slot) for artifact in artifacts)), ())
+
+    def find_values(self, change: StorageChange) -> tuple[StorageValue, ...]:
+        """Return the variables that a write changes, or all in its slot if it changes none. Empty if unknown."""
+        values = self.find_stored(self.trace.calls[change.call], change.key)
         changed = tuple(value for value in values if get_value(value, change.old) != get_value(value, change.new))
         return changed or values
 

@@ -33,6 +33,11 @@ _WINDOW_BYTES: Final = 8 << 20
 _STEPS_A_TURN: Final = 10_000
 _SSTORE: Final = 0x55
 _KECCAK256: Final = 0x20
+SLOAD: Final = 0x54
+TIMESTAMP: Final = 0x42
+NUMBER: Final = 0x43
+SELFBALANCE: Final = 0x47
+_READS: Final = frozenset({SLOAD, TIMESTAMP, NUMBER, SELFBALANCE})
 _PREIMAGE_BYTES: Final = range(1, 257)
 """Sizes of hashed data that may contain the key of a mapping."""
 _MAX_PREIMAGES: Final = 20_000
@@ -81,6 +86,18 @@ class StorageChange:
 
 
 @dataclass(frozen=True, slots=True)
+class StateRead:
+    """A read of storage, of the contract's balance, or of the block's time or number."""
+
+    step: int
+    call: int
+    opcode: int
+    key: int
+    """The slot, if storage is read."""
+    value: int
+
+
+@dataclass(frozen=True, slots=True)
 class TraceStep:
     """The state before an opcode is executed."""
 
@@ -121,6 +138,7 @@ class Trace:
     _window: dict[int, tuple[tuple[int, ...], bytes, bytes]] = field(default_factory=dict)
     unchanged_writes: list[StorageChange] = field(default_factory=list)
     """Writes of the value that a slot already had."""
+    reads: list[StateRead] = field(default_factory=list)
 
     def __len__(self) -> int:
         return len(self.pcs)
@@ -181,6 +199,8 @@ class _Recorder(Observer):
     def __init__(self, trace: Trace) -> None:
         self.trace = trace
         self.open: list[tuple[TracedCall, Frame]] = []
+        self.read_key: int | None = None
+        """Set while a step reads. The next one finds the value on the stack."""
 
     def on_enter(self, frame: Frame) -> None:
         """Record a new call."""
@@ -209,12 +229,17 @@ class _Recorder(Observer):
         trace = self.trace
         call = self.open[-1][0]
         self._settle(call, frame)
+        if self.read_key is not None:
+            trace.reads.append(StateRead(call.last_step, call.index, trace.opcodes[-1], self.read_key, frame.stack[-1]))
+            self.read_key = None
         if len(trace.pcs) >= MAX_STEPS:
             raise _Enough
         if opcode == _SSTORE and len(frame.stack) > 1:
             self._note_write(call, frame)
         elif opcode == _KECCAK256 and len(frame.stack) > 1:
             self._note_hash(frame)
+        elif opcode in _READS:
+            self.read_key = frame.stack[-1] if opcode == SLOAD and frame.stack else 0
         call.last_step = len(trace.pcs)
         trace.pcs.append(pc)
         trace.opcodes.append(opcode)
@@ -225,6 +250,7 @@ class _Recorder(Observer):
     def on_leave(self, frame: Frame) -> None:
         """Record the result of a call."""
         call, _ = self.open.pop()
+        self.read_key = None
         self._settle(call, frame)
         call.gas_used = call.gas - frame.gas
         call.output = frame.output[:KEPT_BYTES]

@@ -14,6 +14,8 @@ from app.run.address_holders import Holders
 from app.run.contracts.contracts import ContractLibrary, get_deployed
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.failures import describe_failure, explain_failure, explain_refusal
+from app.run.contracts.notation import adapt_holders, counts_coins
+from app.run.contracts.times import postpone
 from app.run.contracts.tokens import get_token, read_token
 from app.run.contracts.values import format_value
 from app.run.signing import SPARE_PERCENT, open_state
@@ -101,12 +103,6 @@ def is_amount(parameter: Parameter) -> bool:
     return str(parameter.type) == "uint256" and parameter.name.strip("_") in _AMOUNTS
 
 
-def counts_coins(abi: Abi) -> bool:
-    """Return whether a contract's amounts are probably coins: it accepts coins, and is no token."""
-    is_token = any(function.name == "decimals" for function in abi.functions)
-    return not is_token and (abi.receives or any(function.mutability == "payable" for function in abi.functions))
-
-
 class CallRow(NamedTuple):
     """A line of a call's description."""
 
@@ -126,12 +122,14 @@ def describe_call(
     has_coins = False
     if isinstance(action, Create):
         artifact = library.find_creating(action.code)
+        holders = adapt_holders(holders, artifact)
         rows = [CallRow("deploys", artifact.name if artifact else f"unknown code of {len(action.code)} bytes")]
         if artifact is not None:
             function = artifact.abi.constructor
             data = bytes(SELECTOR_BYTES) + action.code[len(artifact.bytecode) :]
     else:
         contract = get_deployed(world, action.contract, at_us, library, holders)
+        holders = adapt_holders(holders, contract.artifact if contract else None)
         data = action.data
         function = contract.abi.find_function(data) if contract else None
         token = get_token(world, action.contract, at_us)
@@ -159,8 +157,15 @@ def describe_call(
             text = f"{format_coins(value, world.setup.ledger)}, if it means coins ({format_count(value)} units)"
             rows.append(CallRow(label, text, is_converted=True))
         else:
-            rows.append(CallRow(label, format_value(parameter.type, value, holders.describe_long) or "empty"))
+            text = format_value(parameter.type, value, holders.describe_long, in_ether=holders.counts_ether)
+            rows.append(CallRow(label, text or "empty"))
     return rows
+
+
+def open_later(simulation: Simulation, node: NodeId, at_us: TimeUs, later_s: int) -> tuple[Host, Context]:
+    """Return a node's state as it is, with the context of a block some seconds later."""
+    host, context = open_state(simulation, node, at_us)
+    return host, postpone(context, later_s, simulation.world)
 
 
 def try_action(
@@ -171,9 +176,12 @@ def try_action(
     action: Create | Call,
     abi: Abi,
     library: ContractLibrary,
+    *,
+    later_s: int = 0,
+    holders: Holders | None = None,
 ) -> DryRun:
     """Dry-run an action: estimate its gas or, if it would fail, explain why and how to fix it."""
-    host, context = open_state(simulation, node, at_us)
+    host, context = open_later(simulation, node, at_us, later_s)
     ledger = simulation.world.setup.ledger
     limit = ledger.gas_limit
     target, data = (None, action.code) if isinstance(action, Create) else (action.contract, action.data)
@@ -194,7 +202,8 @@ def try_action(
     if result.success:
         debugger = trace_unsent(host, context, message, library)
         return DryRun(min(limit, gas + gas * SPARE_PERCENT // 100), result, "", debugger=debugger)
-    return DryRun(gas, result, *explain_failure(host, context, message, result=result, abi=abi, library=library))
+    explanation = explain_failure(host, context, message, result=result, abi=abi, library=library, holders=holders)
+    return DryRun(gas, result, *explanation)
 
 
 def trace_unsent(host: Host, context: Context, message: Message, library: ContractLibrary) -> Debugger:
@@ -224,10 +233,10 @@ def read_function(
     return read_result(result, function, abi)
 
 
-def read_result(result: Result, function: Function, abi: Abi) -> tuple[Any, ...]:
+def read_result(result: Result, function: Function, abi: Abi, holders: Holders | None = None) -> tuple[Any, ...]:
     """Return what a function has returned. Raises like ``read_function``."""
     if not result.success:
-        raise InvalidTransaction("contract/revert", describe_failure(result, abi))
+        raise InvalidTransaction("contract/revert", describe_failure(result, abi, holders=holders))
     try:
         return function.decode_output(result.output)
     except InvalidEncoding as error:

@@ -7,7 +7,7 @@ up by code among the shipped contracts and those the user compiled or opened (``
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Mapping
-from functools import cache
+from functools import cache, partial
 from itertools import islice
 from types import MappingProxyType
 from typing import Any, Final, NamedTuple
@@ -21,9 +21,10 @@ from app.run.cache import per_world
 from app.run.contracts.arranged import find_arranged
 from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.factories import FactoryWatch
+from app.run.contracts.notation import adapt_holders
 from app.run.contracts.own_contracts import read_own
 from app.run.contracts.tokens import get_token
-from app.run.contracts.values import format_value
+from app.run.contracts.values import format_value, write_value
 from app.run.heads import get_canonical
 from app.run.index import get_index
 from chain.consensus.block_tree import BlockRecord
@@ -42,6 +43,7 @@ from chain.ledger.transaction import SignedTransaction
 from chain.simulation.commands import PublishContract
 from chain.simulation.world import World
 from chain.units import Address, TimeUs
+from chain.wallet.address import encode_ethereum_address
 
 MAX_SHOWN: Final = 5_000
 NO_ABI: Final = Abi()
@@ -191,11 +193,13 @@ class ContractLibrary:
         """Return the artifact of the code that a call runs."""
         return self.find_creating(code) if creates else self.find(code)
 
-    def explain_revert(self, data: bytes, abi: Abi) -> str:
+    def explain_revert(self, data: bytes, abi: Abi, holders: Holders | None = None) -> str:
         """Describe why a call reverted. An error missing from its ABI may come from a contract it called."""
         abis = (abi, *(artifact.abi for artifact in (*self.own.values(), *self._published.values())))
         known = (abi for abi in abis if any(error.selector == data[:SELECTOR_BYTES] for error in abi.errors))
-        return next(known, abi).explain_revert(data)
+        if holders is None:  # only Solidity has errors with values
+            return next(known, abi).explain_revert(data, partial(format_value, describe=encode_ethereum_address))
+        return next(known, abi).explain_revert(data, partial(write_value, holders=holders))
 
 
 @cache
@@ -342,6 +346,7 @@ def build_call_table(contract: Deployed, holders: Holders) -> Table[Interaction]
 def describe_call(interaction: Interaction, contract: Deployed, holders: Holders) -> str:
     """Return a call with its arguments and, if it failed, the reason."""
     action = interaction.signed.transaction.action
+    holders = adapt_holders(holders, contract.artifact)
     if isinstance(action, Create):
         text = "created"
     elif action.recipient == contract.address:
@@ -352,7 +357,8 @@ def describe_call(interaction: Interaction, contract: Deployed, holders: Holders
         text = "while another contract was deployed"
     if not interaction.receipt.is_success:
         output = interaction.receipt.output
-        reason = contract.abi.explain_revert(output) if output else interaction.receipt.error
+        write = partial(write_value, holders=holders)
+        reason = contract.abi.explain_revert(output, write) if output else interaction.receipt.error
         text += f" – {reason}"
     return text
 
@@ -367,7 +373,7 @@ def describe_data(data: bytes, abi: Abi, holders: Holders) -> str:
     except InvalidEncoding:
         return f"{function.name}(?)"
     kinds = (parameter.type for parameter in function.inputs)
-    shown = (format_value(kind, value, holders.describe) for kind, value in zip(kinds, values, strict=True))
+    shown = (write_value(kind, value, holders) for kind, value in zip(kinds, values, strict=True))
     return f"{function.name}({', '.join(shown)})"
 
 
@@ -405,7 +411,7 @@ def describe_log(log: Log, abi: Abi, holders: Holders) -> tuple[str, str]:
 
 def _show(kind: AbiType | None, value: Any, holders: Holders) -> str:
     try:
-        return str(value) if kind is None else format_value(kind, value, holders.describe)
+        return str(value) if kind is None else write_value(kind, value, holders)
     except (TypeError, AttributeError, ValueError):  # logs hold only the hash of a long indexed value
         return f"0x{value.hex()}" if isinstance(value, bytes) else str(value)
 

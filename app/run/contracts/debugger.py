@@ -4,12 +4,13 @@ A step shows the state before its opcode runs. Moving by line stops at the next 
 different function. Over and out count internal functions and modifiers like calls of other contracts.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Final
 
 from app.run.contracts.contracts import ContractLibrary
+from app.run.contracts.state_reads import list_reads
 from app.run.index import get_including_block
 from app.run.movements import has_run_code
 from chain.consensus.block_tree import BlockRecord
@@ -19,7 +20,7 @@ from chain.contracts.evm.message import Halt, Result
 from chain.contracts.local_variables import CallVariables, LocalValue
 from chain.contracts.source_map import SourceRange
 from chain.contracts.source_steps import SourceSteps, is_creation, list_failed_calls
-from chain.contracts.tracer import Trace, TracedCall, TraceStep, trace_message
+from chain.contracts.tracer import StateRead, Trace, TracedCall, TraceStep, trace_message
 from chain.ledger.actions import Create
 from chain.ledger.block import Receipt
 from chain.simulation.world import World
@@ -44,6 +45,8 @@ class Debugger:
     """By call. Copies of a debugger share them."""
     _values: tuple[int, list[LocalValue]] = (-1, [])
     """A step and its variables."""
+    _reads: tuple[int, Sequence[StateRead]] = (-1, ())
+    """A step and what was read before it."""
 
     @property
     def sources(self) -> SourceSteps:
@@ -77,11 +80,18 @@ class Debugger:
             self._values = self.index, list(self._variables[call.index].iter_values(self.index))
         return self._values[1]
 
+    def list_reads(self) -> Sequence[StateRead]:
+        """Return the state that has been read before the current step."""
+        if self._reads[0] != self.index:
+            self._reads = self.index, list_reads(self.trace, self.index)
+        return self._reads[1]
+
     def prepare(self) -> None:
         """Compute and cache the slow parts of what the screen shows for the current step."""
         if len(self.trace):
             self.inspect_step()
             self.list_variables()
+            self.list_reads()
             self.sources.compute_gas(self.call.code)
             self.sources.get_depth(self.index)
 

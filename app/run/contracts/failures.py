@@ -4,11 +4,11 @@ The reason is the contract's revert message, panic or custom error (or that of a
 cause that the trace shows. Tracing the message again finds the line.
 """
 
-from functools import partial
 from typing import Final
 
 from app.base.formatting import format_coins, format_count
 from app.base.text import clean
+from app.run.address_holders import Holders
 from app.run.advice import ADVICE
 from app.run.contracts.contracts import ContractLibrary
 from app.run.contracts.debugger import Debugger
@@ -47,16 +47,23 @@ def explain_refusal(
     return error.message, "", ""
 
 
-def describe_failure(result: Result, abi: Abi, library: ContractLibrary | None = None) -> str:
+def describe_failure(
+    result: Result, abi: Abi, library: ContractLibrary | None = None, holders: Holders | None = None
+) -> str:
     """Describe why a message failed, with the errors of all contracts in the library."""
     if not result.output:
         return "it reverts without a reason" if result.error is Halt.REVERT else str(result.error or "it failed")
-    explain = abi.explain_revert if library is None else partial(library.explain_revert, abi=abi)
-    return clean(explain(result.output), 300)
+    return clean((library or ContractLibrary()).explain_revert(result.output, abi, holders), 300)
 
 
 def explain_failure(
-    host: Host, context: Context, message: Message, result: Result, abi: Abi, library: ContractLibrary
+    host: Host,
+    context: Context,
+    message: Message,
+    result: Result,
+    abi: Abi,
+    library: ContractLibrary,
+    holders: Holders | None = None,
 ) -> tuple[str, str, str, Debugger | None]:
     """Explain why and where a message fails, and how to fix it. The debugger, if any, is at that step."""
     if result.error is Halt.OUT_OF_GAS:
@@ -69,7 +76,7 @@ def explain_failure(
             "What to do: split the work into several transactions (a shorter list, fewer rounds).",
             None,
         )
-    problem = describe_failure(result, abi, library)
+    problem = describe_failure(result, abi, library, holders)
     location = ""
     trace = trace_message(host, context, message, result)
     debugger = Debugger(trace, Hash(bytes(32)), library, message.target is None)

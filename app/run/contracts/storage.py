@@ -64,7 +64,7 @@ def describe_value(variable: StorageValue, word: int, holders: Holders, enums: E
     if raw < len(enums.get(kind, ())):
         return clean(enums[kind][raw], 40)
     if kind == "address":
-        return "nobody" if not raw else clean(holders.describe(Address(raw.to_bytes(WORD_BYTES)[-20:])), 40)
+        return clean(holders.describe(Address(raw.to_bytes(WORD_BYTES)[-20:])), 40)
     if kind == "bool":
         return "true" if raw else "false"
     if kind in ("text", "short text"):
@@ -75,7 +75,8 @@ def describe_value(variable: StorageValue, word: int, holders: Holders, enums: E
         return f"0x{raw.to_bytes(variable.size)[:length].hex()}"
     if kind == "decimal":
         return f"{_sign(raw, 168) / _DECIMALS:g}"
-    return format_integer(_sign(raw, 8 * variable.size) if kind.startswith("int") else raw)
+    number = _sign(raw, 8 * variable.size) if kind.startswith("int") else raw
+    return format_integer(number, in_ether=holders.counts_ether)
 
 
 def _sign(raw: int, bits: int) -> int:

@@ -1,28 +1,36 @@
 """Parse and format ABI values as text.
 
 Numbers can have separators (``1_000``, ``1 000``), an exponent (``5e18``) or a unit: ``CR`` for coins, or Solidity's
-``ether``, ``gwei`` and ``wei``. An address is ``cr1q…``, ``0x…`` or a known name; bytes are ``0x…``. Lists are in
-``[ ]`` and tuples in ``( )`` or ``[ ]``, separated by commas; quote strings that contain a comma.
+units of ether and of time. An address is ``cr1q…``, ``0x…``, ``address(0)`` or a known name; bytes are ``0x…``. Lists
+are in ``[ ]`` and tuples in ``( )`` or ``[ ]``, separated by commas; quote strings that contain a comma.
 """
 
 import re
 from collections.abc import Callable, Iterator
 from decimal import Decimal, InvalidOperation, localcontext
+from functools import partial
 from typing import Any, Final
 
-from app.base.formatting import read_amount
+from app.base.formatting import format_count, read_amount
 from app.base.text import clean
+from app.run.address_holders import ZERO_NAME, Holders
 from chain.contracts.abi_types import AbiType, Array, Elementary, Tuple, get_bounds
 from chain.errors import InvalidAddress, InvalidInput
 from chain.ledger.parameters import LedgerParameters
-from chain.units import Address
+from chain.units import Address, format_amount
 from chain.wallet.address import ADDRESS_BYTES, decode_address, encode_address
 
 MAX_TEXT: Final = 20_000
 """Maximum input length, in characters."""
 UNITS: Final = {"wei": 1, "gwei": 10**9, "ether": 10**18, "eth": 10**18}
 """What they mean in Solidity, whatever a run's coin is."""
-_UNIT: Final = re.compile(rf"(?:cr|{'|'.join(UNITS)})$", re.IGNORECASE | re.ASCII)
+TIME_UNITS: Final = {"second": 1, "minute": 60, "hour": 3_600, "day": 86_400, "week": 604_800}
+_FACTORS: Final = UNITS | TIME_UNITS | {f"{unit}s": seconds for unit, seconds in TIME_UNITS.items()}
+_UNIT: Final = re.compile(rf"(?:cr|{'|'.join(_FACTORS)})$", re.IGNORECASE | re.ASCII)
+_NUMBERED_ADDRESS: Final = re.compile(r"address\( *(?:0x([0-9a-f]{1,40})|(\d{1,40})) *\)", re.IGNORECASE | re.ASCII)
+_ROUND: Final = 10**12
+"""Multiples of this are written in ether, or with an exponent."""
+_MAX_ETHER: Final = 10**12 * UNITS["ether"]
 _BOOLS: Final = dict.fromkeys(("true", "yes", "1", "on"), True) | dict.fromkeys(("false", "no", "0", "off"), False)
 _PAIRS: Final = {"(": ")", "[": "]"}
 
@@ -115,7 +123,7 @@ def split_items(kind: AbiType, text: str, opening: str) -> list[str]:
 def _parse_number(kind: Elementary, text: str, ledger: LedgerParameters) -> int | Decimal:
     low, high = get_bounds(kind)
     allowed = f"a whole number from {_shorten(low)} to {_shorten(high)}"
-    allowed += ", such as 1000, 5e18 or 25 CR" if high > 5 * 10**18 else ""
+    allowed += ", such as 1000, 5e18, 25 CR, 1 ether or 7 days" if high > 5 * 10**18 else ""
     digits = re.sub(r"(?<=\d)[ _'](?=\d)", "", text)
     unit = _UNIT.search(digits)
     if re.fullmatch(r"0[xX][0-9a-fA-F]{1,64}", digits):
@@ -129,7 +137,7 @@ def _parse_number(kind: Elementary, text: str, ledger: LedgerParameters) -> int 
             raise _refuse(kind, text, allowed)
         with localcontext() as context:
             context.prec = 200
-            number *= UNITS.get(unit[0].lower(), ledger.coin) if unit else 1
+            number *= _FACTORS.get(unit[0].lower(), ledger.coin) if unit else 1
     if "fixed" in kind.kind:
         return number
     if number != int(number) or not low <= int(number) <= high:
@@ -147,6 +155,10 @@ def _parse_address(kind: Elementary, text: str, resolve: Resolve) -> bytes:
     known = resolve(text)
     if known is not None:
         return known
+    if text.lower() in (ZERO_NAME, "0x0"):
+        return bytes(ADDRESS_BYTES)
+    if numbered := _NUMBERED_ADDRESS.fullmatch(text):
+        return (int(numbered[1], 16) if numbered[1] else int(numbered[2])).to_bytes(ADDRESS_BYTES)
     if re.fullmatch(r"0[xX][0-9a-fA-F]{40}", text):
         return bytes.fromhex(text[2:])
     try:
@@ -200,19 +212,27 @@ def get_placeholder(kind: AbiType, name: str = "") -> str:
         return f"({', '.join(kind.members or map(get_placeholder, kind.items))})"
     if kind.members:
         return clean(", ".join(kind.members), 100)
-    examples = {"address": "name, cr1q… or 0x…", "bool": "true or false", "string": "text", "bytes": "0x…"}
+    examples = {"address": "name, 0x… or cr1q…", "bool": "true or false", "string": "text", "bytes": "0x…"}
     named = {"decimals": "2 allows 0.01 of a token", "supply": "1000e2 = 1000 with 2 decimals"}
     if name not in named and kind.kind in ("uint", "int") and kind.size <= 16:
         return "{} to {}".format(*get_bounds(kind))
     return examples.get(kind.kind, named.get(name, "1000, 5e18 or 25 CR"))
 
 
-def format_value(kind: AbiType, value: Any, describe: Callable[[Address], str] = encode_address) -> str:
+def write_value(kind: AbiType, value: Any, holders: Holders) -> str:
+    """Format a value with the names and the notation of a contract."""
+    return format_value(kind, value, holders.describe, in_ether=holders.counts_ether)
+
+
+def format_value(
+    kind: AbiType, value: Any, describe: Callable[[Address], str] = encode_address, *, in_ether: bool = False
+) -> str:
     """Format a value for display. ``describe`` names addresses. Call ``clean`` on the result before showing it."""
+    format_part = partial(format_value, describe=describe, in_ether=in_ether)
     if isinstance(kind, Array):
-        return f"[{', '.join(format_value(kind.item, part, describe) for part in value)}]"
+        return f"[{', '.join(format_part(kind.item, part) for part in value)}]"
     if isinstance(kind, Tuple):
-        texts = [format_value(item, part, describe) for item, part in zip(kind.items, value, strict=True)]
+        texts = [format_part(item, part) for item, part in zip(kind.items, value, strict=True)]
         named = [f"{member}: {text}" for member, text in zip(kind.members, texts, strict=False)]
         return f"{kind.name}({', '.join(named or texts)})"
     if value in range(len(kind.members)):
@@ -224,18 +244,21 @@ def format_value(kind: AbiType, value: Any, describe: Callable[[Address], str] =
     if isinstance(value, bool):
         return "true" if value else "false"
     if isinstance(value, int):
-        return format_integer(value)
+        return format_integer(value, in_ether=in_ether)
     return str(value)
 
 
-def format_integer(value: int) -> str:
-    """Format an integer with separators, or with an exponent if it is large and round."""
-    text = f"{value:,}".replace(",", " ")
-    if abs(value) >= 10**15:
-        zeros = len(str(value)) - len(str(value).rstrip("0"))
-        if zeros >= 12:
-            return f"{value // 10**zeros}e{zeros}"
-    return text
+def format_integer(value: int, *, in_ether: bool = False) -> str:
+    """Format an integer exactly: ``1 600`` or, if it is large and round, ``1.6e18`` or ``1.6 ether``."""
+    is_round = value != 0 and value % _ROUND == 0
+    if is_round and in_ether and abs(value) < _MAX_ETHER:
+        return f"{format_amount(value, coin_decimals=18)} ether"
+    if is_round and abs(value) >= 10**15:
+        digits = str(abs(value))
+        is_in_tokens = len(digits.rstrip("0")) > 1 and UNITS["ether"] <= abs(value) < _MAX_ETHER
+        exponent = 18 if is_in_tokens else len(digits) - 1  # most tokens have 18 decimals
+        return f"{format_amount(value, coin_decimals=exponent)}e{exponent}"
+    return format_count(value)
 
 
 def shorten_integer(value: int, cells: int) -> str:

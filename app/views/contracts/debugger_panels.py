@@ -14,8 +14,9 @@ from app.run.address_holders import Holders
 from app.run.contracts.contracts import NO_ABI, describe_data
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.failure_causes import find_cause
+from app.run.contracts.notation import adapt_holders
 from app.run.contracts.storage import describe_path, describe_value
-from app.run.contracts.values import format_integer, format_value, shorten_integer
+from app.run.contracts.values import format_integer, shorten_integer, write_value
 from app.views.contracts.console_log import is_log, list_logs, read_log
 from app.views.contracts.debugger_variables import build_variable_table
 from chain.contracts.abi import NO_ENUMS, Abi, Enums
@@ -156,8 +157,7 @@ def describe_outcome(debugger: Debugger, holders: Holders) -> str:
         except InvalidEncoding:  # the artifact may belong to other code
             return "succeeded"
         texts = (
-            format_value(output.type, value, holders.describe)
-            for output, value in zip(function.outputs, values, strict=True)
+            write_value(output.type, value, holders) for output, value in zip(function.outputs, values, strict=True)
         )
         return f"returned {', '.join(texts)}"
     line = debugger.sources.failed_line
@@ -165,7 +165,7 @@ def describe_outcome(debugger: Debugger, holders: Holders) -> str:
     if result.error is not Halt.REVERT:
         return f"{result.error}{doubt}"
     if result.output:
-        return f"reverted{doubt}: {debugger.library.explain_revert(result.output, abi)}"
+        return f"reverted{doubt}: {debugger.library.explain_revert(result.output, abi, holders)}"
     cause = find_cause(debugger.sources)
     return f"reverted{doubt}: {cause.text if cause else 'the contract gives no reason'}"
 
@@ -185,6 +185,7 @@ def _build_write_row(debugger: Debugger, change: StorageChange, holders: Holders
     variables = debugger.sources.find_values(change)
     running = debugger.get_artifact(debugger.trace.calls[change.call])
     enums = running.enums if running else NO_ENUMS
+    holders = adapt_holders(holders, running)
     shown = [
         (describe_path(variable.path, holders, enums), *describe_change(variable, change, holders, enums))
         for variable in variables
@@ -242,7 +243,7 @@ def _build_call_row(debugger: Debugger, call: TracedCall, holders: Holders) -> t
     artifact = debugger.get_artifact(call)
     is_here = call is debugger.call
     name = _name_contract(call, artifact, holders)
-    text = describe_data(call.data, _find_abi(debugger, call), holders)
+    text = describe_data(call.data, _find_abi(debugger, call), adapt_holders(holders, artifact))
     what = "created" if debugger.creates(call) else text
     tone: Tone
     if is_here:

@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Final
 
 from app.base.syntax import blank_comments
-from app.run.contracts.values import UNITS
+from app.run.contracts.notation import is_in_ether
 from app.run.session import Session
 from app.run.starting import DEFAULT_SCENARIO, name_chain, read_shipped_scenario
 from chain.ledger.parameters import LedgerParameters
@@ -29,6 +29,6 @@ def is_first_network(session: Session) -> bool:
 @lru_cache(8)
 def explain_ether(text: str, ledger: LedgerParameters) -> str:
     """Return a warning if a source or a typed value counts in ether, and the run doesn't."""
-    if ledger.coin == UNITS["ether"] or not _AMOUNT.search(blank_comments(text)):
+    if is_in_ether(ledger) or not _AMOUNT.search(blank_comments(text)):
         return ""
     return f"In this run, 1 ether is a billion coins. In the scenario {WORKSHOP}, it is one."

@@ -16,9 +16,9 @@ from app.run.address_holders import Holders
 from app.run.cache import per_world
 from app.run.contracts import contracts
 from app.run.contracts.contracts import ContractLibrary, Deployed, Interaction
+from app.run.contracts.notation import adapt_holders
 from app.run.contracts.storage import build_storage_table
 from app.run.heads import get_canonical
-from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.contracts.evm.message import Log
 from chain.ledger.actions import Call, Transfer
@@ -35,6 +35,7 @@ def build_contract_fields(contract: Deployed) -> tuple[NamedValue, ...]:
 
 def build_contract_tables(world: World, holders: Holders, contract: Deployed, at_us: TimeUs) -> tuple[Table[Any], ...]:
     """Return calls, events, storage and callers."""
+    holders = adapt_holders(holders, contract.artifact)
     storage, _ = build_storage_table(world, contract, world.ledger.state(get_canonical(world, at_us).hash), holders)
     return (
         contracts.build_call_table(contract, holders),
@@ -81,9 +82,10 @@ def _build_callers(world: World, contract: Deployed, holders: Holders) -> Table[
 # A transaction's page --------------------------------------------------------------------------------------------
 
 
-def _find_abi(world: World, library: ContractLibrary, address: Address, block: BlockRecord) -> Abi:
-    artifact = library.find(world.ledger.state(block.hash).get_code(address))
-    return artifact.abi if artifact is not None else contracts.NO_ABI
+def _find_notation(holders: Holders, library: ContractLibrary, code: bytes) -> tuple[Abi, Holders]:
+    """Return what it takes to read and write the values of a contract."""
+    artifact = library.find(code)
+    return artifact.abi if artifact is not None else contracts.NO_ABI, adapt_holders(holders, artifact)
 
 
 def build_call_fields(
@@ -95,7 +97,8 @@ def build_call_fields(
     fields: list[NamedValue] = []
     abi = contracts.NO_ABI
     if isinstance(action, Call | Transfer):
-        abi = _find_abi(world, library, action.recipient, interaction.block)
+        code = world.ledger.state(interaction.block.hash).get_code(action.recipient)
+        abi, holders = _find_notation(holders, library, code)
         text = contracts.describe_data(interaction.signed.transaction.data, abi, holders)
         fields.append(
             NamedValue("call", "call", clean(text, 200), "strong", note=f"press {name_key('page.debug')} to debug")
@@ -105,7 +108,7 @@ def build_call_fields(
         entity = Entity("address", receipt.created)
         fields.append(NamedValue("created", "created", name, "accent", entity=entity))
     if not receipt.is_success:
-        why = library.explain_revert(receipt.output, abi) if receipt.output else receipt.error
+        why = library.explain_revert(receipt.output, abi, holders) if receipt.output else receipt.error
         fields.append(NamedValue("failed", "failed", clean(why, 200), "bad"))
     return fields
 
@@ -114,7 +117,8 @@ def build_event_table(world: World, holders: Holders, interaction: Interaction, 
     """Return the events of a transaction, including those of internal calls."""
 
     def build_row(log: Log) -> tuple[Cell, ...]:
-        name, values = contracts.describe_log(log, _find_abi(world, library, log.address, interaction.block), holders)
+        code = world.ledger.state(interaction.block.hash).get_code(log.address)
+        name, values = contracts.describe_log(log, *_find_notation(holders, library, code))
         return Cell(holders.describe(log.address), "accent"), Cell(clean(name, 30)), Cell(clean(values, 160))
 
     columns = Column("contract", 12), Column("event", 14), Column("values", 24, is_flexible=True)

@@ -22,6 +22,7 @@ from app.run.address_holders import Holders
 from app.run.contracts import contracts as present
 from app.run.contracts.contracts import SOUGHT, Deployed, describe_source, get_library, read_notice
 from app.run.contracts.failures import LARGE_BLOCKS
+from app.run.contracts.notation import adapt_holders
 from app.run.contracts.own_contracts import NewContract, find_free_name, read_file_path, read_own, write_own
 from app.run.contracts.storage import build_storage_table
 from app.run.heads import get_canonical
@@ -78,7 +79,8 @@ class ContractsView(Panels, View):
     ContractsView #contracts-left { width: 40; height: 1fr; }
     ContractsView #contracts-right { width: 1fr; height: 1fr; }
     .-narrow ContractsView { layout: vertical; }
-    .-narrow ContractsView #form-args Horizontal, .-narrow ContractsView #form-title { margin-bottom: 0; }
+    .-narrow ContractsView #form-args Horizontal, .-narrow ContractsView #form-title,
+    .-narrow ContractsView #form-caller { margin-bottom: 0; }
     .-narrow ContractsView #contracts-left { width: 1fr; height: 8; layout: horizontal; }
     """
 
@@ -234,7 +236,7 @@ class ContractsView(Panels, View):
             libraries = find_libraries(artifact, self.library.own, self._deployed) if artifact else {}
             self.query_one(ContractDesk).show_contract(chosen, artifact, libraries)
         elif chosen is not None:
-            self._show_run_panel(chosen, state, holders)
+            self._show_run_panel(chosen, state, adapt_holders(holders, artifact))
         else:
             for name in TABLES:
                 self.query_one(f"#panel-{name}", VirtualTable).show(0)

@@ -24,6 +24,7 @@ from app.base.models import Explanation, Marked
 from app.base.text import clean
 from app.run.contracts.contracts import ContractLibrary, get_library
 from app.run.contracts.debugger import Debugger, find_debugged, open_debugger
+from app.run.contracts.notation import adapt_holders
 from app.run.engine_thread import TURN_S, Job
 from app.run.session import Session
 from app.terminal.shell.bindings import get_bindings
@@ -217,7 +218,8 @@ class DebuggerScreen(Panels, RunScreen):
                 self.query_one("#debugger-title", Static).update(" No code ran, so there are no steps.")
             return
         self._shown = debugger.index
-        holders = get_holders(self.app, self.app.world)
+        running, called = map(debugger.get_artifact, (debugger.call, debugger.trace.calls[0]))
+        holders = adapt_holders(get_holders(self.app, self.app.world), running, called)
         self._show_source(debugger)
         self.query_one("#debugger-position", Static).update(f" {present.describe_position(debugger)}")
         self.query_one(FieldList).show(present.build_step_fields(debugger, holders))

@@ -4,7 +4,6 @@ View functions are free and run on the state at the cursor. Transactions are fir
 node; one that would fail is explained and not sent. Contract code can run long, so it takes turns with the interface.
 """
 
-import re
 from collections.abc import Iterable, Mapping
 from functools import partial
 from typing import Any
@@ -26,9 +25,9 @@ from app.run.contracts.calls import (
     build_call,
     build_create,
     build_query,
-    counts_coins,
     is_amount,
     list_functions,
+    open_later,
     read_result,
     trace_unsent,
     try_action,
@@ -37,15 +36,17 @@ from app.run.contracts.contracts import ContractLibrary, Deployed, describe_log
 from app.run.contracts.debugger import Debugger
 from app.run.contracts.deployment_size import Misfit, find_misfit
 from app.run.contracts.failures import LARGE_BLOCKS
-from app.run.contracts.values import UNITS, Resolve, format_value, join_fields, parse_payment, parse_value
+from app.run.contracts.notation import adapt_holders, counts_coins, is_in_ether
+from app.run.contracts.times import describe_later, find_time_hint, parse_later, read_timestamp, reads_time
+from app.run.contracts.values import join_fields, parse_payment, parse_value, write_value
 from app.run.engine_thread import run_in_turns
 from app.run.heads import get_canonical
 from app.run.payment import FAUCET_AMOUNT
 from app.run.session import PAST
-from app.run.signing import open_state
 from app.run.starting import Source, read_shipped_scenario
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.views.contracts.form import CallRequest, ContractForm, list_fields
+from app.terminal.views.contracts.sender import choose_sender
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.pay import review_and_send
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -53,21 +54,22 @@ from app.views.contracts.console_log import list_logs, read_log
 from app.views.contracts.ether import WORKSHOP, explain_ether
 from app.views.contracts.linking import explain_missing, list_products
 from chain.contracts.abi import Abi, Function, Parameter
+from chain.contracts.abi_types import Elementary
 from chain.contracts.artifact import Artifact
 from chain.errors import ChainroomError, InvalidInput
 from chain.ledger.actions import Call, Create
-from chain.ledger.parameters import LedgerParameters
 from chain.simulation.commands import PublishContract, RequestCoins
 from chain.units import COIN_DECIMALS, SECOND, Address, NodeId
 
 NO_ACCOUNT = (
-    f"A call needs an account to sign and pay for it. To get one, press {name_keys('go.wallet', 'wallet.faucet')}."
+    "A call needs an account to sign and pay for it. "
+    f"Add one under “from”, or press {name_keys('go.wallet', 'wallet.faucet')}."
 )
+TRY_LATER = "What to do: change your input or, as the call reads the time, try another under “when”."
+ONLY_TRY = "Not sent: only Try can run at a later time. Clear “when” to send the call now."
 MAX_EVENTS: int = 8
 """Maximum number of events to list for a dry run."""
 MAX_PRINTED: int = 100
-MOMENT = re.compile(r"(deadline|end|expires|until|ready)_s$")
-"""Names of arguments that are timestamps in seconds, not durations."""
 
 
 class ContractDesk(ContractForm):
@@ -86,6 +88,8 @@ class ContractDesk(ContractForm):
         self.misfit: Misfit | None = None
         """Why the library contract doesn't fit into this run's blocks."""
         self._tried: Debugger | None = None
+        self._tried_when = ""
+        """When the latest dry run ran, if that was later than now."""
         self.ether_warning = ""
         """Why the source's amounts in ether don't suit this run."""
 
@@ -107,7 +111,22 @@ class ContractDesk(ContractForm):
         self.misfit = None
         if artifact is not None and chosen is None:
             self.misfit = find_misfit(artifact.bytecode, artifact.runtime, self.app.ledger.gas_limit)
+        self._show_account()
+
+    def _show_account(self) -> None:
+        account = self.app.wallets.account
+        self.show_sender("no account" if account is None else account.label)
         self.show_hindrance()
+
+    @work(exclusive=True, group="contracts-sender")
+    async def _choose_sender(self) -> None:
+        problem = ""
+        try:
+            await choose_sender(self.app, self._get_holders())
+        except ChainroomError as error:
+            problem = str(error)
+        self._show_account()
+        self.answer(problem, "bad")
 
     def find_hindrance(self) -> str:
         """Return why no transaction can be sent from this form, whatever is typed. Asking is always possible."""
@@ -130,25 +149,40 @@ class ContractDesk(ContractForm):
         return explain_missing(self._artifact, self._library.own, self._links)
 
     def _get_holders(self) -> Holders:
-        return get_holders(self.app, self.app.world)
+        return adapt_holders(get_holders(self.app, self.app.world), self._artifact)
+
+    @property
+    def _now_s(self) -> int:
+        """The timestamp that a contract would read at the cursor."""
+        return self.app.ledger.start_s + self.app.run_shown.cursor_us // SECOND
 
     def _parse(self, request: CallRequest) -> tuple[tuple[Any, ...], int]:
         """Return arguments and value. Raises ChainroomError naming the invalid one."""
-        find = self._get_holders().find
         pairs = zip(list_fields(request.function), request.texts, strict=True)
-        values = (_parse_argument(field, text, self.app.ledger, find) for field, text in pairs)
+        values = (self._parse_field(field, text) for field, text in pairs)
         arguments = tuple(join_fields(parameter.type, values) for parameter in request.function.inputs)
         return arguments, parse_payment(request.value, self.app.ledger)
 
-    def _report(self, lines: Iterable[str], tone: Tone, tried: Debugger | None) -> None:
-        """Show the outcome of a call with what it printed, and offer to step through it."""
+    def _parse_field(self, field: Parameter, text: str) -> Any:
+        timestamp = read_timestamp(text, self._now_s) if _is_number(field) else None
+        try:
+            typed = text if timestamp is None else str(timestamp)
+            return parse_value(field.type, typed, self.app.ledger, self._get_holders().find)
+        except InvalidInput as error:
+            entity = f"{field.name}, {error.thing}" if field.name else error.thing
+            raise InvalidInput(entity, error.value, error.allowed) from None
+
+    def _report(self, lines: Iterable[str], tone: Tone, tried: Debugger | None, later_s: int) -> None:
+        """Show the time and the outcome of a call with what it printed, and offer to step through it."""
+        self._tried_when = describe_later(tried.trace.context, later_s) if tried and later_s else ""
+        when = [self._tried_when] if self._tried_when else []
         outcome, *details = lines
         logs = list_logs(tried.trace) if tried else []
         describe = self._get_holders().describe
         printed = [f"console: {clean(read_log(call.data, describe), 300)}" for call in logs[:MAX_PRINTED]]
         if tried and logs and (len(logs) > MAX_PRINTED or tried.trace.truncated):
             printed.append("Later lines of the console are not shown.")
-        self.answer("\n".join([outcome, *printed, *details]), tone)
+        self.answer("\n".join([*when, outcome, *printed, *details]), tone)
         self._tried = tried
         self.query_one("#form-debug").display = tried is not None
 
@@ -158,7 +192,9 @@ class ContractDesk(ContractForm):
         if way == "debug":
             from app.terminal.views.contracts.debugger import DebuggerScreen
 
-            self.app.push_screen(DebuggerScreen(None, 0, self._library, self._tried))
+            self.app.push_screen(DebuggerScreen(None, 0, self._library, self._tried, self._tried_when))
+        elif way == "from":
+            self._choose_sender()
         elif request is not None:
             {"ask": self._ask, "try": self._try_out, "send": self._send}[way](request)
 
@@ -176,40 +212,44 @@ class ContractDesk(ContractForm):
         account = self.app.wallets.account
         sender = account.address if account is not None else None
         tried = None
+        later_s = 0
         try:
+            later_s = parse_later(request.when, self._now_s)
             arguments, _ = self._parse(request)
-            host, context = open_state(session.simulation, NodeId(0), session.cursor_us)
+            host, context = open_later(session.simulation, NodeId(0), session.cursor_us, later_s)
             query = build_query(contract, function, arguments, sender)
             tried = await run_in_turns(partial(trace_unsent, host, context, query, self._library))
-            values = read_result(tried.trace.result, function, artifact.abi)
+            values = read_result(tried.trace.result, function, artifact.abi, self._get_holders())
         except ChainroomError as error:
-            self._report([str(error)], "bad", tried)
+            self._report([str(error)], "bad", tried, later_s)
             return
         height = get_canonical(session.simulation.world, session.cursor_us).height
         texts = self._describe_values(function, values) or ["nothing"]
-        self._report(["\n".join(texts), "", f"after block #{height}"], "good", tried)
+        state = f"with the state of block #{height}" if later_s else f"after block #{height}"
+        self._report(["\n".join(texts), "", state], "good", tried, later_s)
 
     def _describe_values(self, function: Function, values: tuple[Any, ...]) -> list[str]:
         """Format a function's return values, with their names if there are several."""
-        describe = self._get_holders().describe
+        holders = self._get_holders()
         is_alone = len(values) == 1
         texts = [
-            format_value(output.type, value, describe) for output, value in zip(function.outputs, values, strict=True)
+            write_value(output.type, value, holders) for output, value in zip(function.outputs, values, strict=True)
         ]
         names = ["" if is_alone or not output.name else f"{output.name}  " for output in function.outputs]
         return [name + text for name, text in zip(names, texts, strict=True)]
 
     def get_value_hint(self) -> str:
-        return "0, or 1 ether, 5 gwei" if self.app.ledger.coin == UNITS["ether"] else "0"
+        return "0, or 1 ether, 5 gwei" if is_in_ether(self.app.ledger) else "0"
 
     def get_hint(self, parameter: Parameter) -> str:
         """Return the placeholder for an argument, with the unit of coins and the chain's current time."""
+        in_ether = is_in_ether(self.app.ledger)
         if is_amount(parameter) and self._artifact is not None and counts_coins(self._artifact.abi):
-            return "write 5 CR, not 5"
-        if not parameter.name.endswith("_s"):
-            return super().get_hint(parameter)
-        now_s = self.app.ledger.start_s + self.app.run_shown.cursor_us // SECOND
-        return f"in seconds; it is now {now_s}" if MOMENT.search(parameter.name) else "in seconds"
+            return "write 5 ether, not 5" if in_ether else "write 5 CR, not 5"
+        time_hint = find_time_hint(parameter.name, self._now_s) if _is_number(parameter) else ""
+        if not time_hint and in_ether and str(parameter.type) == "uint256":
+            return "1000, 1.5 ether or 7 days"
+        return time_hint or super().get_hint(parameter)
 
     # Trying and sending ----------------------------------------------------------------------------------------------
 
@@ -224,7 +264,7 @@ class ContractDesk(ContractForm):
     @work(exclusive=True, group="contracts")
     async def _send(self, request: CallRequest) -> None:
         """Dry-run the call, then review, sign and send it. A call that would fail is not sent."""
-        tried = await self._try(request, "Not sent, because it would fail")
+        tried = await self._try(request, is_sent=True)
         account = self.app.wallets.account
         if tried is None or account is None:
             return
@@ -242,8 +282,8 @@ class ContractDesk(ContractForm):
         except ChainroomError as error:
             self.answer(str(error), "bad")
 
-    async def _try(self, request: CallRequest, failed: str = "It would fail") -> tuple[Create | Call, DryRun] | None:
-        """Show the result of a dry run, and return it if it succeeds. ``failed`` begins the message otherwise."""
+    async def _try(self, request: CallRequest, *, is_sent: bool = False) -> tuple[Create | Call, DryRun] | None:
+        """Show the result of a dry run, and return it if the call would succeed now."""
         artifact = self._artifact
         contract = self._contract
         session = self.app.run_shown
@@ -255,6 +295,9 @@ class ContractDesk(ContractForm):
             self.answer(missing or NO_ACCOUNT, "bad")
             return None
         try:
+            later_s = parse_later(request.when, self._now_s)
+            if later_s and is_sent:
+                raise ChainroomError(ONLY_TRY)
             arguments, value = self._parse(request)
             action = (
                 build_create(artifact.link(self._links), arguments, value)
@@ -265,20 +308,36 @@ class ContractDesk(ContractForm):
             node = self.app.payments.node
             at_us = session.cursor_us
             work = partial(try_action, simulation, node, at_us, account, action, artifact.abi, self._library)
-            trial = await run_in_turns(work)
+            trial = await run_in_turns(partial(work, later_s=later_s, holders=self._get_holders()))
         except ChainroomError as error:
             self.answer(str(error), "bad")
             return None
         if trial.problem:
-            past = "" if session.is_live else PAST
+            failed = "Not sent, because it would fail" if is_sent else "It would fail"
             outcome = f"{failed}: {trial.problem}\n{trial.location}".strip()
-            units = "" if self.ether_warning else explain_ether(request.value, self.app.ledger)
-            self._report(filter(None, (outcome, past or units or trial.advice)), "bad", trial.debugger)
+            advice = self._find_advice(trial, request, account) or trial.advice
+            self._report(filter(None, (outcome, advice)), "bad", trial.debugger, later_s)
             if LARGE_BLOCKS in trial.advice:
                 self.offer_room()
             return None
-        self._describe_success(trial, request, action, account, artifact.abi)
+        lines = self._describe_effects(trial, request, action, artifact.abi)
+        if later_s:
+            self._report([*lines, "The chain's own time has not moved."], "good", trial.debugger, later_s)
+            return None
+        fees, problem = self._describe_fees(trial, action, account)
+        refusal = [f"It cannot be sent: {problem}"] if problem else []
+        self._report([*lines, *fees, *refusal], "bad" if problem else "good", trial.debugger, later_s)
         return action, trial
+
+    def _find_advice(self, trial: DryRun, request: CallRequest, account: WalletAccount) -> str:
+        """Return what may explain a failure other than the call's arguments."""
+        if not self.app.run_shown.is_live:
+            return PAST
+        if not self.ether_warning and (units := explain_ether(request.value, self.app.ledger)):
+            return units
+        if trial.result is None and request.value:
+            return self.app.payments.find_obstacle(account)
+        return TRY_LATER if trial.debugger and reads_time(trial.debugger.trace) else ""
 
     def offer_room(self) -> None:
         """Offer to open a run with larger blocks, and coins to deploy the contract."""
@@ -301,10 +360,8 @@ class ContractDesk(ContractForm):
         orders = () if account is None else (RequestCoins(0, account.address, amount),)
         self.app.open_run(Source("scenario", scenario, orders=orders, is_visit=True))
 
-    def _describe_success(
-        self, trial: DryRun, request: CallRequest, action: Create | Call, account: WalletAccount, abi: Abi
-    ) -> None:
-        """Show the effects of a call, and whether the account can pay for it."""
+    def _describe_effects(self, trial: DryRun, request: CallRequest, action: Create | Call, abi: Abi) -> list[str]:
+        """Return the gas, events, amounts and return values of a call that succeeds."""
         result = trial.result
         assert result is not None
         lines = [f"It would succeed with {format_count(result.gas_used)} gas (limit {format_count(trial.gas_limit)})."]
@@ -314,26 +371,25 @@ class ContractDesk(ContractForm):
         if isinstance(action, Call) and request.function.outputs and result.output:
             values = request.function.decode_output(result.output)
             lines.append(f"returns {', '.join(self._describe_values(request.function, values))}")
+        return lines
+
+    def _describe_fees(self, trial: DryRun, action: Create | Call, account: WalletAccount) -> tuple[list[str], str]:
+        """Return what a call that succeeds costs, and why the account can't send it, if it can't."""
+        assert trial.result is not None
+        if account.authority is None:
+            return [], "this account has no key here; choose another under “from”"
         payments = self.app.payments
-        problem = "this account has no key here; select another in the wallet (3)"
-        if account.authority is not None:
-            draft = payments.prepare(account, action, gas_limit=trial.gas_limit)
-            fee, highest = (
-                format_coins(amount, self.app.ledger, COIN_DECIMALS)
-                for amount in (draft.choice.fee, draft.choice.max_fee)
-            )
-            lines.append(f"fee about {fee}, at most {highest}")
-            lines.append(f"on Ethereum {format_ethereum_fee(result.gas_used)}")
-            refusal = draft.problem
-            problem = f"{refusal.message}. {get_advice(refusal.rule)}" if refusal else payments.find_hindrance(account)
-        if problem:
-            lines.append(f"It cannot be sent: {problem}")
-        self._report(lines, "bad" if problem else "good", trial.debugger)
+        draft = payments.prepare(account, action, gas_limit=trial.gas_limit)
+        fee, highest = (
+            format_coins(amount, self.app.ledger, COIN_DECIMALS) for amount in (draft.choice.fee, draft.choice.max_fee)
+        )
+        lines = [f"fee about {fee}, at most {highest}", f"on Ethereum {format_ethereum_fee(trial.result.gas_used)}"]
+        if draft.problem is None:
+            return lines, payments.find_hindrance(account)
+        return lines, payments.find_obstacle(account) or f"{draft.problem.message}. {get_advice(draft.problem.rule)}"
 
 
-def _parse_argument(parameter: Parameter, text: str, ledger: LedgerParameters, resolve: Resolve) -> Any:
-    try:
-        return parse_value(parameter.type, text, ledger, resolve)
-    except InvalidInput as error:
-        entity = f"{parameter.name}, {error.thing}" if parameter.name else error.thing
-        raise InvalidInput(entity, error.value, error.allowed) from None
+def _is_number(field: Parameter) -> bool:
+    """Return whether a field takes a whole number that is wide enough for a time."""
+    kind = field.type
+    return isinstance(kind, Elementary) and kind.kind in ("uint", "int") and kind.size > 16

@@ -40,6 +40,8 @@ class CallRequest(NamedTuple):
     """One per field: see ``list_fields``."""
     value: str
     """Coins to send, as typed."""
+    when: str
+    """The later time at which to try it, as typed."""
 
 
 class ContractForm(Vertical):
@@ -59,6 +61,9 @@ class ContractForm(Vertical):
     }
     ContractForm Input { width: 1fr; height: 1; border: none; padding: 0 1; background: $panel; }
     ContractForm Input:focus { background: $primary 25%; }
+    ContractForm #form-caller { height: 1; margin-bottom: 1; }
+    ContractForm #form-caller Label { margin-right: 1; color: $muted; }
+    ContractForm #form-from { max-width: 24; text-wrap: nowrap; text-overflow: ellipsis; }
     ContractForm #form-buttons { height: 1; margin-bottom: 1; }
     ContractForm Button { height: 1; min-width: 7; width: auto; border: none; padding: 0 1; margin-right: 2; }
     ContractForm #form-title { text-style: bold; height: auto; margin-bottom: 1; }
@@ -66,7 +71,8 @@ class ContractForm(Vertical):
     ContractForm #form-answer { height: auto; }
     ContractForm #form-answer.-good { color: $success; }
     ContractForm #form-answer.-bad { color: $error; }
-    ContractForm.-empty OptionList, ContractForm.-empty #form-buttons { display: none; }
+    ContractForm.-empty OptionList, ContractForm.-empty #form-caller,
+    ContractForm.-empty #form-buttons { display: none; }
     """
     BINDINGS = [
         bind("escape", "leave", "form.leave", "Back to the list; your input is kept"),
@@ -88,6 +94,11 @@ class ContractForm(Vertical):
             yield Static(id="form-title", markup=False)
             yield Static(id="form-warning", markup=False)
             yield Vertical(id="form-args")
+            with Horizontal(id="form-caller"):
+                yield Label("from")
+                yield Button(id="form-from", compact=True)
+                yield Label("when")
+                yield PlainInput(placeholder="now, or try in 3 days", id="form-when", compact=True)
             with Horizontal(id="form-buttons"):
                 yield Button("Ask", id="form-ask", compact=True)
                 yield Button("Try", id="form-try", compact=True)
@@ -206,6 +217,15 @@ class ContractForm(Vertical):
         if text != str(line.content):
             line.update(text)
 
+    def show_sender(self, name: str) -> None:
+        """Show who calls. An answer holds only for the account that got it."""
+        button = self.query_one("#form-from", Button)
+        label = Content(f"{clean(name, 18)} ▾")
+        if str(button.label) != str(label):
+            button.label = label
+            button.refresh(layout=True)
+            self.answer("")
+
     def forget_refusal(self) -> None:
         """Clear the answer if it is a refusal."""
         if self.query_one("#form-answer").has_class("-bad"):
@@ -217,10 +237,11 @@ class ContractForm(Vertical):
             return None
         fields = self._get_inputs()
         value = next((field.value for field in fields if field.id == _VALUE_ID), "")
-        return CallRequest(self._chosen, tuple(field.value for field in fields if field.id != _VALUE_ID), value)
+        texts = tuple(field.value for field in fields if field.id != _VALUE_ID)
+        return CallRequest(self._chosen, texts, value, self.query_one("#form-when", Input).value)
 
     def act(self, way: str) -> None:
-        """Do what a button says: ``ask``, ``try``, ``send`` or ``debug``."""
+        """Do what a button says: ``from``, ``ask``, ``try``, ``send`` or ``debug``."""
         raise NotImplementedError
 
     @on(Button.Pressed)
@@ -231,9 +252,8 @@ class ContractForm(Vertical):
     def on_submitted(self, event: Input.Submitted) -> None:
         """Go to the next field or, from the last one, call or dry-run the function."""
         fields = self._get_inputs()
-        index = fields.index(event.input)
-        if index + 1 < len(fields):
-            fields[index + 1].focus()
+        if event.input in fields[:-1]:
+            fields[fields.index(event.input) + 1].focus()
         elif self._chosen is not None:
             self.act("ask" if self._chosen.reads_only else "try")
 

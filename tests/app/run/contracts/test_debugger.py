@@ -15,6 +15,7 @@ from app.run.contracts.contracts import (
 )
 from app.run.contracts.debugger import open_debugger
 from app.run.contracts.storage import build_storage_table
+from app.run.contracts.values import format_integer
 from app.run.heads import get_canonical
 from app.run.index import get_index
 from app.views.contracts.debugger_panels import (
@@ -168,6 +169,16 @@ def test_every_stored_or_written_slot_has_a_name(world, contracts):
     token = [row[0].text for row in build_storage_table(world, contracts[0], state, holders)[0].items]
     assert "balanceOf[founder]" in token
     assert sum(name.startswith("balanceOf[") for name in token) >= 4
+
+
+def test_lists_the_state_that_vyper_has_read(world, contracts):
+    debugger = open_calls(world, contracts[0], "transfer")[0]
+    holders = Holders(world)
+    sender = f"balanceOf[{holders.describe(debugger.call.caller)}]"
+    assert sender not in [row[0].text for row in list_rows(debugger, "variables", holders)]
+    debugger.move_end(1)
+    values = {name.text: value.text for name, _, value in list_rows(debugger, "variables", holders)}
+    assert values[sender] == format_integer(debugger.trace.storage_changes[0].new)
 
 
 @pytest.mark.parametrize(

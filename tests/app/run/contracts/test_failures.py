@@ -19,6 +19,7 @@ from chain.errors import InvalidTransaction
 from chain.ledger.parameters import NINE_DECIMALS
 from chain.scenario import build
 from chain.units import COIN, Address
+from chain.wallet.address import encode_ethereum_address
 
 ALICE = Address(b"\x0a" * 20)
 BOB = Address(b"\x0b" * 20)
@@ -133,7 +134,9 @@ def test_the_suggested_run_fits_every_library_contract(host: MemoryHost) -> None
 def test_decodes_solidity_errors_and_panics(host: MemoryHost) -> None:
     ledger = read_artifact(LEDGER.read_bytes())
     contract = deploy(host, ledger, "book", 3)
-    assert explain(host, ledger, contract, "take", 5)[0] == f"Poor(who=0x{ALICE.hex()}, has=0, needs=5)"
+    assert (
+        explain(host, ledger, contract, "take", 5)[0] == f"Poor(who={encode_ethereum_address(ALICE)}, has=0, needs=5)"
+    )
     assert explain(host, ledger, contract, "less(uint256,uint256)", 1, 2)[0] == "arithmetic overflow or underflow"
     assert explain(host, ledger, contract, "half", 3)[0] == "assertion failed"
     assert explain(host, ledger, contract, "take", 5, value=1)[0] == "it reverts without a reason"
@@ -147,7 +150,7 @@ def test_decodes_a_nested_call_s_error_from_the_library(host: MemoryHost) -> Non
     code = bytes.fromhex(f"60{len(error):02x}600a5f3960{len(error):02x}5ffd") + error
     host.set_code(LOOPS, code)
     assert explain_data(host, LOOPS, b"", Abi())[0].startswith("reverted with 0x")
-    assert explain_data(host, LOOPS, b"", Abi(), own=(ledger,))[0].startswith("Poor(who=0x0a0a")
+    assert explain_data(host, LOOPS, b"", Abi(), own=(ledger,))[0].startswith("Poor(who=0x0A0A")
 
 
 def test_explains_insufficient_funds_and_gas_before_execution() -> None:

@@ -338,4 +338,4 @@ def test_encodes_a_call_according_to_the_abi():
 async def test_a_deadline_argument_hints_at_the_current_time(start_still):
     async with start_still((80, 24), seconds=20, views=("contracts",)) as (app, pilot):
         await go(app, pilot, "down", "down", "down", "enter")
-        await app.wait_until(lambda: "in seconds; it is now 20" in app.get_text())
+        await app.wait_until(lambda: "now + 7 days; now=20" in app.get_text())

@@ -42,7 +42,7 @@ class Deployment:
     def read(self, debugger):
         *rows, sender, value = build_variable_table(debugger, self.holders).items
         assert (sender.value, value.value) == (self.holders.describe(SENDER), "0")
-        return " ".join(f"{row.name.strip()}={row.value}" for row in rows)
+        return " ".join(f"{row.name.strip()}={row.value}" for row in rows if not row.is_state)
 
     def iter_arrivals(self, debugger, line):
         debugger.go(0)

@@ -65,7 +65,9 @@ async def test_a_contract_with_prices_in_ether_works_after_a_plain_start(start_s
         await student.see(r"(?s)▸18 .*rate +uint256 +7")
         await student.see("Line 17 is not reached", "up", "enter")
         await student.see(r"(?s)▸20 .*of an ether", "right", "right")
-        await student.see(r"(?s)▸23 .*interest +uint256 +7e16.*owed +uint256 +107e16", "down", "down", "down", "enter")
+        await student.see(
+            r"(?s)▸23 .*interest +uint256 +0\.07 ether.*owed +uint256 +1\.07 ether", "down", "down", "down", "enter"
+        )
         await student.see("✔ +Throwaway sends", "v")
         await pilot.press("escape")
         assert not isinstance(app.screen, DebuggerScreen)
