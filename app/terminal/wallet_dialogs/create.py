@@ -12,6 +12,7 @@ from textual.content import Content
 from app.base.background import run_beside
 from app.base.storage.persistence import PERSISTENCE
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
+from app.terminal.wallet_dialogs.holders import write_account
 from app.terminal.wallet_dialogs.steps import REVEAL_KEY, WordGrid, WordsForm, WordSuggester, build_password_form, unify
 from app.views.wallet.wallet import Wallets, build_new_phrase, choose_word_positions
 from chain.wallet.mnemonic import BIP39_LANGUAGES, NO_PASSPHRASE
@@ -119,7 +120,7 @@ class CreateWallet(Dialog):
             f"{await _describe_storage()} The wallet is open, and locks itself after "
             f"{round(self._wallets.keystore.auto_lock_s / 60)} minutes without input. This is your address, to which "
             "others in a simulated network can pay:\n\n",
-            (account.address_text, "$accent"),
+            (write_account(account, self.app.ledger), "$accent"),
             "\n\nTo begin with, you get 100 simulated coins (CR). Only practice networks give coins away."
             if self._kept is None
             else "\n\nIts coins and payments are still there.",

@@ -1,7 +1,7 @@
 """Names for the addresses in the current run. The user's own labels take precedence."""
 
 from app.base.storage.accounts import WalletAccount
-from app.run.address_holders import HolderKind, Holders, write_address
+from app.run.address_holders import HolderKind, Holders, has_ethereum_addresses, write_address
 from app.terminal.wallet_dialogs.program import WalletProgram
 from chain.ledger.parameters import LedgerParameters
 from chain.simulation.world import World
@@ -25,5 +25,5 @@ def get_kind(account: WalletAccount) -> HolderKind:
 
 
 def write_account(account: WalletAccount, ledger: LedgerParameters) -> str:
-    """Return an account's full address, on a dev chain as Ethereum's tools write it."""
-    return write_address(account.address, ledger) if ledger.is_for_tests else account.address_text
+    """Return an account's full address, as Ethereum's tools write it if the run or the account is for them."""
+    return write_address(account.address, ledger) if has_ethereum_addresses(ledger) else account.address_text

@@ -13,6 +13,7 @@ from app.base.formatting import format_coins, format_count, group_address
 from app.base.models import Tone
 from app.base.text import clean
 from app.run.action_words import describe_action
+from app.run.address_holders import has_ethereum_addresses
 from app.run.signing_warnings import Preview
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -20,7 +21,7 @@ from app.terminal.wallet_dialogs.widgets import Line, Span
 from chain.ledger.actions import Call, Create
 from chain.ledger.transaction import Transaction
 from chain.units import Address
-from chain.wallet.address import encode_address, encode_ethereum_address
+from chain.wallet.address import encode_ethereum_address
 
 Row = tuple[str, list[Span]]
 """A label and its value."""
@@ -34,14 +35,15 @@ def build_review(app: WalletProgram, transaction: Transaction, usual_fee: int | 
     holders = get_holders(app, app.payments.world)
     action = transaction.action
     ledger = holders.ledger
+    is_ethereum = has_ethereum_addresses(ledger)
     payments = action.get_payments()
 
     def name(label: str, address: Address) -> list[Row]:
         holder = holders.get(address)
         named: list[Row] = [(label, [(holder.name, "strong"), (f"  {holder.kind}", "muted")])] if holder else []
-        written = holders.write(address) if ledger.is_for_tests else group_address(encode_address(address))
+        written = holders.write(address) if is_ethereum else group_address(holders.write(address))
         rows = [*named, *_build_row("" if holder else label, written, "accent")]
-        if not ledger.is_for_tests and (transaction.is_ethereum or ledger.gwei > 1):  # to compare with the input
+        if transaction.is_ethereum and not is_ethereum:  # to compare with the input
             rows.append(("", [(encode_ethereum_address(address), "accent")]))
         return rows
 

@@ -82,3 +82,6 @@ async def test_a_loan_with_an_owner_and_a_deadline(start_still):
         await student.choose("clock")
         time_s, number = read_numbers(await student.call_at(""))
         assert read_numbers(await student.call_at("1 weeks")) == [time_s + WEEK_S, number + WEEK_S // 10]
+
+        await student.see(encode_ethereum_address(app.wallets.account.address), "escape", "3")
+        assert "cr1" not in app.get_text()
