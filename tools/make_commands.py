@@ -12,7 +12,8 @@ TARGET: Final = Path(__file__).resolve().parents[1] / "docs" / "commands.md"
 WIDTH: Final = 100
 INTRODUCTION: Final = """# Commands
 
-This is what `--help` prints for each command. The [keys](keys.md) of the interface have their own page.
+This is what `--help` prints for each command, and so does `chainroom help run` or `chainroom help lab sweep`.
+The [keys](keys.md) of the interface have their own page.
 """
 
 

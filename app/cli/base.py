@@ -8,10 +8,10 @@ import contextlib
 import importlib
 import json
 import os
-import re
 import sys
 import traceback
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from itertools import dropwhile, takewhile
 from pathlib import Path
 from shutil import get_terminal_size
 from textwrap import fill
@@ -29,6 +29,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 R = TypeVar("R")
+HELP = "help"
 SEED_LIMIT = 2**63 - 1
 LEAST_ROOM = 20
 """Narrower columns are not wrapped."""
@@ -46,11 +47,21 @@ class GlobalOptions:
 
 
 class LazyGroup(click.Group):
-    """Commands in definition order. ``table`` has the module, help and completed names of lazily imported ones."""
+    """Commands in definition order.
 
-    def __init__(self, *args: Any, table: Mapping[str, tuple[str, ...]] | None = None, **options: Any) -> None:
+    ``table`` has the module, help and completed names of lazily imported ones. ``sections`` has their names by heading.
+    """
+
+    def __init__(
+        self,
+        *args: Any,
+        table: Mapping[str, tuple[str, ...]] | None = None,
+        sections: Mapping[str, Iterable[str]] | None = None,
+        **options: Any,
+    ) -> None:
         super().__init__(*args, **options)
         self.table = table or {}
+        self.sections = sections
 
     def add_command(self, cmd: click.Command, name: str | None = None) -> None:
         debug_option(cmd)
@@ -71,22 +82,25 @@ class LazyGroup(click.Group):
     def resolve_command(
         self, ctx: click.Context, args: list[str]
     ) -> tuple[str | None, click.Command | None, list[str]]:
-        """Resolve a command as click does, but suggest similar names for an unknown one."""
-        if args and args[0] not in (names := self.list_commands(ctx)) and not args[0].startswith("-"):
-            from difflib import get_close_matches
-
-            near = get_close_matches(args[0], names, n=2)
-            name = repr(args[0]) if near else "of this name"  # it may be a password, typed in the wrong place
-            ctx.fail(f"There is no command {name}. Try: {', '.join(near or names)}")
+        """Take ``help COMMAND`` for ``COMMAND --help``."""
+        if args[0] == HELP:
+            args = list(takewhile(lambda word: not word.startswith("-"), dropwhile(HELP.__eq__, args)))
+            if ctx.resilient_parsing:
+                return super().resolve_command(ctx, args) if args else (HELP, self, [])
+            if not args:
+                click.echo(ctx.get_help())
+                ctx.exit()
+            args.append("--help")
         return super().resolve_command(ctx, args)
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        with formatter.section("Commands"):
-            if self.table:
-                rows = [(name, line) for name, (_, line, *_) in self.table.items()]
-            else:
-                rows = [(name, command.short_help or "") for name, command in self.commands.items()]
-            formatter.write_dl(rows)
+        width = max(map(len, self.list_commands(ctx)))  # the same in all sections
+        for heading, names in (self.sections or {"Commands": self.list_commands(ctx)}).items():
+            with formatter.section(heading):
+                formatter.write_dl([(name.ljust(width), self._get_line(name)) for name in names])
+
+    def _get_line(self, name: str) -> str:
+        return self.table[name][1] if self.table else self.commands[name].short_help or ""
 
 
 LazyGroup.group_class = LazyGroup  # also for nested groups
@@ -109,7 +123,11 @@ class RootGroup(LazyGroup):
         except Exception as error:
             if state.debug:
                 traceback.print_exc()
-            text, code = _describe(error, sys.argv[1:] if args is None else args)
+            with click.Context(self, obj=state):  # suggestions come from the folder of --saves
+                try:
+                    text, code = _describe(error, self, sys.argv[1:] if args is None else args)
+                except (ImportError, MemoryError) as failure:  # they import more than the command did
+                    text, code = _describe(failure, self)
             has_many = isinstance(error, ChainroomError) and len(error.list_mistakes()) > 1
             with contextlib.suppress(OSError):  # standard error may be what has failed
                 for line in text.split("\n") if has_many else [text]:
@@ -131,11 +149,12 @@ class RootGroup(LazyGroup):
         try:
             return super().invoke(ctx)
         except BrokenPipeError as error:  # standard output raises OutputError instead
-            raise click.ClickException(_describe(error)[0]) from error
+            raise click.ClickException(_describe(error, self)[0]) from error
 
 
-def _describe(error: Exception, arguments: Sequence[str] = ()) -> tuple[str, int]:
+def _describe(error: Exception, root: click.Command, arguments: Sequence[str] = ()) -> tuple[str, int]:
     """Return the error message and the exit code."""
+    from app.cli.slips.typed import read_line
     from chain.consensus.protocol_file import MissingProtocol, describe_file_error
 
     if isinstance(error, MissingProtocol):
@@ -146,13 +165,15 @@ def _describe(error: Exception, arguments: Sequence[str] = ()) -> tuple[str, int
         is_interrupt = isinstance(error.__cause__ or error.__context__, KeyboardInterrupt)
         return ("interrupted", 130) if is_interrupt else ("stopped: end of input, or interrupted", 1)
     if isinstance(error, click.UsageError):
-        where = error.ctx.command_path if error.ctx else "chainroom"
-        text = re.sub(r"^(Got unexpected extra arguments?) .*", r"\1", error.format_message(), flags=re.DOTALL)
-        return f"{text.rstrip('.')}; see '{where} --help'", 2  # the argument may be a password
+        from app.cli.slips.usage import explain_usage
+
+        return explain_usage(error, read_line(root, arguments)), 2
     if isinstance(error, click.ClickException):
         return error.format_message(), error.exit_code
     if isinstance(error, ChainroomError):
-        return str(error), 1
+        from app.cli.slips.refusals import explain_refusal
+
+        return explain_refusal(error, read_line(root, arguments)), 1
     if failure := describe_file_error(error) or describe_outside_failure(error):
         return failure, 1
     return f"This is a bug ({type(error).__name__}). Repeat the command with --debug to see where.", 1

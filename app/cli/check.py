@@ -56,7 +56,7 @@ def check_theory(
         write_starter(starter)
         return
     if protocol and chaos is None:
-        raise click.UsageError("--protocol needs a number of runs, such as --chaos 100", click.get_current_context())
+        raise click.UsageError("To test a protocol, add a number of runs, such as --chaos 100")
     if chaos is not None:
         if quick or only:
             raise click.UsageError("--chaos can't be combined with --quick or --only", click.get_current_context())

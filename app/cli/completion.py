@@ -24,6 +24,12 @@ def _list_folders(ctx: click.Context, kind: str) -> list[Path]:
     return [paths.get_shipped_scenarios()]
 
 
+def list_files(ctx: click.Context, kind: str) -> list[Path]:
+    """Return the files of each ``scenario``, ``save`` or ``lesson``."""
+    files = (path for folder in _list_folders(ctx, kind) for path in sorted(folder.glob("*.*")))
+    return [path for path in files if path.suffix in (".toml", ".json")]
+
+
 def _read_title(path: Path) -> str:
     """Return the title of a scenario or lesson without parsing the file. Saves have none."""
     if path.suffix != ".toml":
@@ -36,12 +42,8 @@ def offer(kinds: str) -> Callable[[click.Context, Any, str], list[CompletionItem
     """Return the ``shell_complete`` for a ``scenario``, ``save`` or ``lesson``, or several of them, or else files."""
 
     def list_names(ctx: click.Context, _: object, incomplete: str) -> list[CompletionItem]:
-        titles = {}
-        for kind in kinds.split():
-            for folder in _list_folders(ctx, kind):
-                for path in sorted(folder.glob("*.*")):
-                    if path.suffix in (".toml", ".json") and path.name.startswith(incomplete):
-                        titles[path.stem] = _read_title(path)
+        files = (path for kind in kinds.split() for path in list_files(ctx, kind))
+        titles = {path.stem: _read_title(path) for path in files if path.name.startswith(incomplete)}
         space = r"\\ " if os.environ.get("_CHAINROOM_COMPLETE", "").startswith("bash") else " "  # bash adds no quotes
         items = [CompletionItem(name.replace(" ", space), help=title) for name, title in titles.items()]
         return items or [CompletionItem(incomplete, type="file")]

@@ -6,6 +6,7 @@ from typing import Final
 
 import click
 
+from app.base.storage.errors import UnknownName
 from app.base.text import clean
 from app.cli.base import json_option, print_result
 from app.cli.root import cli
@@ -21,6 +22,7 @@ from app.views.explorer.inspector.pages import NOUNS, REVIEW, list_facts
 from app.views.explorer.inspector.reading import Specimen, is_file, read_given, read_specimen
 from app.views.explorer.inspector.rules import Rules
 from app.views.explorer.inspector.transactions import RealTransaction
+from chain.schema import suggest
 
 EPILOG: Final = f"Instead of data, name an example: {', '.join((GENESIS, *EXAMPLES))}."
 
@@ -73,7 +75,12 @@ def _find(data: str, spent: tuple[str, ...], server: Esplora | None, network: Ne
             raise UnreadableData(f"To look this up, name a server, such as: --esplora {SUGGESTED_SERVER}")
         return server.find(data)
     earlier = [read_specimen(read_given(source), network=network) for source in spent]
-    specimen = read_specimen(read_given(data), earlier, network)
+    try:
+        specimen = read_specimen(read_given(data), earlier, network)
+    except UnreadableData:
+        if is_file(data) or not suggest(data.lower(), [GENESIS, *EXAMPLES]):
+            raise
+        raise UnknownName(data, f"There is no file or example '{data}'", EPILOG) from None
     return server.fetch_sources(specimen) if server and isinstance(specimen, RealTransaction) else specimen
 
 

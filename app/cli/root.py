@@ -13,27 +13,36 @@ from app.base.storage.installation import name_program
 from app.cli.base import RootGroup, ascii_option, debug_option, get_state, open_saves, saves_option
 from app.cli.scenario_options import build_settings, consensus_option, nodes_option, settings_option
 
-COMMANDS = {
-    "play": ("play", "Open the interface on a scenario or a saved run.", "scenario save"),
-    "join": ("join", "Run a node in a class."),
-    "watch": ("play", "Show the run of another chainroom on this machine."),
-    "serve": ("serve", "Serve a run over HTTP.", "scenario save"),
-    "dev": ("dev", "Run a development chain for Ethereum's tools.", "scenario save"),
-    "debug": ("debug", "Step through a transaction of the development chain."),
-    "tell": ("tell", "Tell a run in sentences, for listeners and logs.", "scenario save"),
-    "run": ("run", "Run a scenario without the interface.", "scenario"),
-    "analyse": ("analyse", "Print metrics of a scenario or a saved run.", "scenario save"),
-    "replay": ("run", "Run a saved run again and check every digest.", "save"),
-    "lesson": ("lesson", "List, begin and check lessons."),
-    "saves": ("saves", "List, show, export, import and delete saved runs."),
-    "scenario": ("scenario", "List, show and check scenarios."),
-    "wallet": ("wallet", "Create and use wallets."),
-    "lab": ("lab", "Run a scenario under several protocols side by side."),
-    "verify-proof": ("verify_proof", "Verify an exported proof without the chain."),
-    "inspect": ("inspect", "Check a real Bitcoin block or transaction."),
-    "check": ("check", "Compare the simulation with theory and published values."),
-    "bench": ("bench", "Measure the speed of this machine."),
+SECTIONS: dict[str, dict[str, tuple[str, ...]]] = {
+    "Start": {
+        "play": ("play", "Open the interface on a scenario or a saved run.", "scenario save"),
+        "tell": ("tell", "Tell a run in sentences, for listeners and logs.", "scenario save"),
+        "scenario": ("scenario", "List, show and check scenarios."),
+        "saves": ("saves", "List, show, export, import and delete saved runs."),
+        "wallet": ("wallet", "Create and use wallets."),
+    },
+    "Teach": {
+        "lesson": ("lesson", "Take lessons; assign, grade and write them."),
+        "serve": ("serve", "Serve a run over HTTP, or with --class to a class.", "scenario save"),
+        "join": ("join", "Run a node in a class."),
+        "watch": ("play", "Show the run of another chainroom here, for an audience."),
+    },
+    "Experiment": {
+        "run": ("run", "Run a scenario without the interface.", "scenario"),
+        "analyse": ("analyse", "Print metrics of a scenario or a saved run.", "scenario save"),
+        "lab": ("lab", "Run comparisons, attacks, futures and sweeps; make datasets."),
+        "replay": ("run", "Run a saved run again and check every digest.", "save"),
+        "check": ("check", "Compare the simulation with theory and published values."),
+        "bench": ("bench", "Measure the speed of this machine."),
+    },
+    "Develop": {
+        "dev": ("dev", "Run a development chain for Ethereum's tools.", "scenario save"),
+        "debug": ("debug", "Step through a transaction of the development chain."),
+        "inspect": ("inspect", "Check a real Bitcoin block or transaction."),
+        "verify-proof": ("verify_proof", "Verify an exported proof without the chain."),
+    },
 }
+COMMANDS = {name: entry for section in SECTIONS.values() for name, entry in section.items()}
 
 
 def _show_version(ctx: click.Context, _parameter: click.Parameter, value: bool) -> None:
@@ -62,6 +71,7 @@ To complete commands and names with Tab, add a line to your shell's start file:
 @click.group(
     cls=RootGroup,
     table=COMMANDS,
+    sections=SECTIONS,
     invoke_without_command=True,
     epilog=COMPLETION,
     context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 100},
@@ -74,10 +84,10 @@ To complete commands and names with Tab, add a line to your shell's start file:
 @saves_option
 @ascii_option
 @click.pass_context
-def cli(ctx: click.Context, **given: Any) -> None:
+def cli(ctx: click.Context, /, **given: Any) -> None:
     """A blockchain network in your terminal.
 
-    Without a command it opens the interface.
+    Without a command it opens the interface. To learn about a command, put 'help' before it: chainroom help run.
     """
     if ctx.invoked_subcommand is None:
         open_interface(settings=build_settings(**given))

@@ -17,14 +17,26 @@ PROTOCOL_KEY: Final = "consensus.protocol"
 SHORT_FOR: Final = {"consensus": PROTOCOL_KEY, "nodes": "network.nodes"}
 """The key that each option sets."""
 
+
+class _ShortOption(click.Option):
+    """Shows only its first name, since two would widen the first column of the whole help."""
+
+    def get_help_record(self, ctx: click.Context) -> tuple[str, str]:
+        other_names = "".join(f" Also {name}." for name in self.opts[1:])
+        return f"{self.opts[0]} {self.metavar}", f"{self.help}{other_names}"
+
+
 consensus_option = click.option(
     "--consensus",
     "--protocol",
+    cls=_ShortOption,
     metavar="NAME|FILE",
     type=click.Path(),
     help="Consensus protocol, such as raft or proof-of-stake, or a Python file with your own.",
 )
-nodes_option = click.option("--nodes", type=click.IntRange(min=1), metavar="N", help="Number of nodes.")
+nodes_option = click.option(
+    "--nodes", cls=_ShortOption, type=click.IntRange(min=1), metavar="N", help="Number of nodes."
+)
 settings_option = click.option(
     "--set", "settings", multiple=True, metavar="A.B=VALUE", help="Set a key of the scenario. May be repeated."
 )
@@ -74,6 +86,7 @@ def _load_protocol_file(ctx: click.Context, _parameter: click.Parameter, argumen
 protocol_file_option = click.option(
     "--protocol",
     "--consensus",
+    cls=_ShortOption,
     metavar="FILE",
     type=click.Path(),
     expose_value=False,

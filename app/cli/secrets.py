@@ -38,7 +38,7 @@ class PasswordSource(NamedTuple):
         if self.is_stdin:
             return read_line("the password")
         if self.file is not None:
-            return read_file(self.file)
+            return read_file(self.file, "--password-file")
         instead = "--password-stdin or --password-file"
         while is_new:
             secret = ask("New password", is_new=True, instead=instead)
@@ -77,7 +77,7 @@ def passphrase_options(function: Callable[..., Any]) -> Callable[..., Any]:
     def wrapper(*args: Any, passphrase: bool, passphrase_file: Path | None, **options: Any) -> Any:
         def read() -> Secret[str]:
             if passphrase_file is not None:
-                return read_file(passphrase_file)
+                return read_file(passphrase_file, "--passphrase-file")
             return ask("Passphrase", is_new=True, instead="--passphrase-file") if passphrase else NO_PASSPHRASE
 
         return function(*args, read_passphrase=read, **options)
@@ -100,9 +100,9 @@ def read_line(what: str) -> Secret[str]:
     return Secret(line.rstrip("\n"))
 
 
-def read_file(path: Path) -> Secret[str]:
-    """Return the first line of a file. Raises MissingFile, and StorageError if it is empty."""
-    line = read_secrets(path).partition("\n")[0]
+def read_file(path: Path, option: str) -> Secret[str]:
+    """Return the first line of an option's file. Raises MissingFile, and StorageError if it is empty."""
+    line = read_secrets(path, option).partition("\n")[0]
     if not line:
         raise StorageError("The first line is empty. It must contain the secret.", path)
     if line != line.rstrip():
@@ -110,10 +110,9 @@ def read_file(path: Path) -> Secret[str]:
     return Secret(line)
 
 
-def read_secrets(path: Path) -> str:
-    """Return the content of a file. Raises MissingFile, StorageError."""
+def read_secrets(path: Path, option: str = "--words-file") -> str:
+    """Return the content of an option's file. Raises MissingFile, StorageError."""
     if str(path) != STANDARD_STREAM and not os.path.exists(texts.find_path(str(path))):
-        raise MissingFile(
-            "There is no such file. Enter a path, not the secret itself."
-        )  # not quoted: it may be the secret
+        advice = f"Enter a path, not the secret itself. Example: {option} secret.txt"
+        raise MissingFile(f"{option}: There is no such file. {advice}")  # not quoted: it may be the secret
     return texts.read_text(path, LIMIT_BYTES)

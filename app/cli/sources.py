@@ -15,8 +15,9 @@ from pathlib import Path
 
 import click
 
-from app.base.storage.errors import MissingFile, StorageError
+from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import has_suffix, remove_suffix
+from app.base.storage.installation import name_program
 from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.saves import SaveDocument, read_save_file
 from app.base.storage.texts import read_text
@@ -118,7 +119,8 @@ def find_scenario(source: str) -> Path:
     if name in names:
         return get_shipped_scenarios() / f"{name}{_SCENARIO_SUFFIX}"
     near = get_close_matches(name, names, n=2) or names
-    raise MissingFile(f"There is no scenario '{source}'. Try {', '.join(near)}, or the path of a .toml file.")
+    advice = f"Try {', '.join(near)}, or the path of a .toml file."
+    raise UnknownName(source, f"There is no scenario '{source}'", advice)
 
 
 def read_scenario(source: str, settings: Iterable[str] = ()) -> Scenario:
@@ -193,7 +195,8 @@ def is_scenario(source: str) -> bool:
         return is_known
     if os.path.isfile(source):
         return _holds_scenario(Path(source))
-    raise MissingFile(f"There is no scenario or saved run '{source}'. Scenarios: {', '.join(list_scenarios())}")
+    advice = f"'{name_program()} scenario list' and 'saves list' list them"
+    raise UnknownName(source, f"There is no scenario or saved run '{source}'", advice)
 
 
 def _is_saved(name: str) -> bool:

@@ -3,11 +3,13 @@
 import json
 import sys
 from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
 import click
 
+from app.base.storage.errors import DamagedFile
 from app.base.storage.texts import read_text
 from app.cli.base import json_option, print_result
 from app.cli.root import cli
@@ -18,6 +20,7 @@ from chain.proofs import describe_proven, verify
 from chain.units import Hash
 
 LIMIT_BYTES = 16 * 1024 * 1024
+KINDS = ("transaction", "balance", ANCHOR_KIND)
 
 
 @cli.command("verify-proof")
@@ -26,9 +29,9 @@ LIMIT_BYTES = 16 * 1024 * 1024
 @json_option
 def verify_proof(file: Path, block: str | None, as_json: bool) -> None:
     """Verify the proof in FILE (- for standard input) without the chain. Exits with 1 if it is invalid."""
-    document = _read(file)
     trusted_block = _read_block(block)
-    if isinstance(document, dict) and document.get("kind") == ANCHOR_KIND:
+    document = _read(file)
+    if document["kind"] == ANCHOR_KIND:
         if trusted_block is not None:
             raise InvalidInput(
                 "--block", block, "used only for proofs of transactions and balances; an anchor names its own blocks"
@@ -73,8 +76,10 @@ def _read_block(text: str | None) -> Hash | None:
     return Hash(data)
 
 
-def _read(file: Path) -> Any:
-    try:
-        return json.loads(read_text(file, LIMIT_BYTES))
-    except (ValueError, RecursionError):
-        raise InvalidInput("proof", str(file), "a JSON document exported by the explorer") from None
+def _read(file: Path) -> dict[str, Any]:
+    """Return the document in a file. Raises StorageError, also if it is no proof of any kind."""
+    with suppress(ValueError, RecursionError):
+        document = json.loads(read_text(file, LIMIT_BYTES))
+        if isinstance(document, dict) and document.get("kind") in KINDS:
+            return document
+    raise DamagedFile("this file is not a proof. The interface exports proofs of transactions and balances", file)

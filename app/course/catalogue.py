@@ -20,7 +20,7 @@ from msgspec.structs import replace
 
 from app.base.storage.atomic import SHARED_MODE, make_directory, write_new
 from app.base.storage.database import Notice
-from app.base.storage.errors import MissingFile, StorageError
+from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import find_name, has_suffix, name_files, remove_suffix
 from app.base.storage.paths import get_home, get_shipped_lessons
 from app.base.storage.saves import fit_name
@@ -350,7 +350,8 @@ def find_listed_lesson(name: str, *, checks_shipped: bool = False) -> Lesson:
     files = find_names()
     listed = find_name(files, name, SUFFIX)
     if listed is None:
-        raise MissingFile(f"{name}: there is no lesson with this name. Choose one of {', '.join(find_lessons())}")
+        advice = f"Choose one of {', '.join(find_lessons())}"
+        raise UnknownName(name, f"{name}: there is no lesson with this name", advice)
     return read_lesson(files[listed], checks_shipped=checks_shipped)
 
 

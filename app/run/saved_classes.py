@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from app.base.storage.errors import MissingFile, StorageError
+from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.saves import LAST, SaveDocument, Saves
 from app.run.class_stamp import ClassStamp, read_stamp
 from app.run.last_run import CLASS_NODES, get_notes, open_session, read_run, save_killed
@@ -147,7 +147,8 @@ def find_class(runs: Sequence[ClassRun], request: ClassRequest) -> tuple[ClassRu
         if request.class_id:
             raise MissingFile(f"The class {run.class_id} has other settings. Only network.nodes can be raised.")
     if request.class_id:
-        raise MissingFile(f"There is no saved class {request.class_id}. Leave out --resume for the latest one.")
+        fact = f"There is no saved class {request.class_id}"
+        raise UnknownName(request.class_id, fact, "Leave out --resume for the latest one.")
     return None
 
 

@@ -34,6 +34,15 @@ class MissingFile(StorageError):
     """A file does not exist."""
 
 
+class UnknownName(MissingFile):
+    """No scenario, save, lesson or the like has a name. ``fact`` is the message without its advice."""
+
+    def __init__(self, name: str, fact: str, advice: str) -> None:
+        self.name = name
+        self.fact = fact
+        super().__init__(f"{fact}. {advice}")
+
+
 class ExistingFile(StorageError):
     """A file or entry already exists and was not overwritten."""
 

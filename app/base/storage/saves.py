@@ -55,7 +55,7 @@ from app.base.storage.database import (
     read_database,
     write_tables,
 )
-from app.base.storage.errors import DamagedFile, ExistingFile, MissingFile, StorageError
+from app.base.storage.errors import DamagedFile, ExistingFile, MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import choose_free, find_name, list_files, remove_suffix
 from app.base.storage.installation import name_program
 from chain.errors import InvalidInput
@@ -370,9 +370,8 @@ class Saves:
             return _SaveFile(name, path)
         if self.shipped is not None and (self.shipped / path.name).exists():
             return _SaveFile(name, self.shipped / path.name, is_shipped=True)
-        raise MissingFile(
-            f"{name}: there is no save of this name in {self.directory}; '{name_program()} saves list' lists them"
-        )
+        fact = f"{name}: there is no save of this name in {self.directory}"
+        raise UnknownName(typed, fact, f"'{name_program()} saves list' lists them")
 
     def _get_entries_in(self, directory: Path | None, *, is_shipped: bool) -> Iterator[SaveEntry]:
         if directory is not None:

@@ -13,4 +13,4 @@ COMMANDS = {
 
 @cli.group("lab", table=COMMANDS)
 def lab() -> None:
-    """Run experiments, such as one scenario under several protocols."""
+    """Compare protocols, measure attacks, sample futures, sweep settings, and make datasets."""

@@ -35,6 +35,7 @@ from chain.lab.futures import Future, open_run, run_future, summarize
 from chain.lab.sweep import PROVENANCE, Row, Trial, build_trials, run_trial
 from chain.replay import record
 from chain.scenario import build
+from chain.schema import suggest
 from chain.theory.statistics import compute_mean_and_error
 from chain.units import SECOND, TimeUs, parse_span
 
@@ -163,8 +164,8 @@ def sweep_settings(
     table = table or Path(f"{described.name}.csv")
     columns = list(run_trial(trials[0]._replace(until_us=TimeUs(0))))
     x, _, y = plot.partition(",")
-    if x not in columns or y not in columns:
-        raise InvalidInput("--plot", plot, f"two of {', '.join(columns)}")
+    if unknown := [column for column in (x, y) if column not in columns]:
+        raise InvalidInput("--plot", plot, f"two of {', '.join(columns)}{suggest(unknown[0], columns)}")
     try:
         rows = fill_table(table, columns, trials, dask)
     except WorkInterrupted as error:

@@ -109,7 +109,7 @@ def test_prints_the_package_version() -> None:
         (["saves", "lst"], "There is no command 'lst'. Try: list; see 'chainroom saves --help'"),
         (["wallet", "violet kettle 77"], "There is no command of this name. Try: create"),  # perhaps a password
         (["saves", "list", "--colour"], "see 'chainroom saves list --help'"),
-        (["saves", "show"], "Missing argument 'SAVE'; see"),
+        (["saves", "show"], "SAVE is missing. Example: chainroom saves show a-fork; see"),
         (["run", "quiet", "--seed", "-1"], "--seed"),
         (["run", "quiet", "--seed", str(2**63)], "--seed"),
         (["run", "quiet", "--seed", "seven"], "--seed"),

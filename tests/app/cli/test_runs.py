@@ -96,12 +96,12 @@ def test_runs_a_scenario_file_by_path(chainroom: Chainroom, tmp_path: Path) -> N
     [
         (["clasroom"], "There is no scenario 'clasroom'. Try classroom"),
         (["./nowhere.toml"], "nowhere.toml: there is no such file"),
-        (["classroom", "--until", "soon"], "span: 'soon' is not allowed"),
+        (["classroom", "--until", "soon"], "--until: 'soon' is not allowed"),
         (["classroom", "--set", "network.nodes=0"], "network.nodes"),
         (["classroom", "--set", "network.nodse=3"], "nodse"),
         (["classroom", "--set", "nonsense"], "key.name=value"),
-        (["classroom", "--save", "../x"], "name of a save: '../x' is not allowed"),
-        (["classroom", "--save", "../x", "--force"], "name of a save: '../x' is not allowed"),
+        (["classroom", "--save", "../x"], "--save: '../x' is not allowed"),
+        (["classroom", "--save", "../x", "--force"], "--save: '../x' is not allowed"),
     ],
 )
 def test_rejects_an_invalid_run_in_one_line(

@@ -64,7 +64,7 @@ def test_the_flags_shape_the_chain_and_a_saved_one_continues(start_node: Callabl
         (["--no-mining", "-b", "2"], "exclude each other"),
         (["split-and-heal", "--balance", "0"], "--balance needs a new chain"),
         (["--host", "somewhere"], "--host"),
-        (["--derivation-path", "m/0"], "derivation path"),
+        (["--derivation-path", "m/0"], "--derivation-path: 'm/0"),
         (["-m", "abandon " * 12], "checksum"),
     ],
 )

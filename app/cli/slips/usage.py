@@ -1,0 +1,171 @@
+"""Command lines that can't be parsed: unknown commands and options; missing, surplus and mistyped values."""
+
+import re
+import shlex
+from collections.abc import Iterator
+from typing import Final
+
+import click
+
+from app.cli.slips.advice import explain_thing, give_example, offer, refuse
+from app.cli.slips.nearest import find_nearest
+from app.cli.slips.typed import Given, TypedLine, name_parameter
+from app.cli.slips.values import describe_number, get_kind, is_accepted, is_key, is_span, list_protocols, list_stored
+from chain.errors import format_value
+
+GROUPS: Final = ("lesson", "saves", "scenario", "wallet", "lab")
+"""The commands that have commands. Finding them would import all others."""
+_DASHES: Final = ("\N{EN DASH}", "\N{EM DASH}")
+
+
+def explain_usage(error: click.UsageError, line: TypedLine) -> str:
+    """Return the message for an invalid command line."""
+    context = line.context if error.ctx is None else error.ctx
+    return f"{_explain(error, context, line).rstrip('.')}; see '{context.command_path} --help'"
+
+
+def _explain(error: click.UsageError, context: click.Context, line: TypedLine) -> str:
+    match error:
+        case click.NoSuchOption():
+            return _explain_unknown_option(error.option_name, context, line)
+        case click.BadOptionUsage() if option := _find_option(context, error.option_name):
+            return _explain_count(option, context, line, "needs a value")
+        case click.MissingParameter(param=click.Parameter() as parameter):
+            return f"{name_parameter(parameter)} is missing. Example: {_write_example(context)}"
+        case click.BadParameter(param=click.Parameter() as parameter):
+            return _explain_value(error, parameter, line)
+    if line.rest and isinstance(line.context.command, click.Group):
+        return _explain_unknown_command(line.rest[0], line.context.command, line.context)
+    return _explain_surplus(line) if line.rest else error.format_message()
+
+
+# Commands --------------------------------------------------------------------------------------------------------
+
+
+def _explain_unknown_command(word: str, group: click.Group, context: click.Context) -> str:
+    names = group.list_commands(context)
+    near = find_nearest(word, names)
+    is_stored = any(word in list_stored(kind) for kind in ("scenario", "save", "lesson"))
+    if (is_stored or not near) and (thing := explain_thing(word, context)):  # a mere typo needn't load the engine
+        return f"There is no command {word!r}. {thing}"
+    flags = [name for option in _list_options(context) if option.is_flag for name in option.opts]
+    near = near or find_nearest(word, [*flags, *_iter_nested(group, context)])
+    name = repr(word) if near else "of this name"
+    return f"There is no command {name}. Try: {', '.join(near or names)}"
+
+
+def _iter_nested(group: click.Group, context: click.Context) -> Iterator[str]:
+    for name in group.list_commands(context):
+        inner = group.get_command(context, name) if context.parent or name in GROUPS else None
+        if isinstance(inner, click.Group):
+            yield from (f"{name} {nested}" for nested in inner.list_commands(context))
+
+
+def _write_example(context: click.Context) -> str:
+    """Return a command with its arguments and required options."""
+    parameters = context.command.params
+    required = [parameter for parameter in parameters if parameter.required or isinstance(parameter, click.Argument)]
+    words = [context.command_path]
+    for parameter in sorted(required, key=lambda parameter: isinstance(parameter, click.Option)):
+        words += [name_parameter(parameter)] if isinstance(parameter, click.Option) else []
+        words.append(shlex.quote(get_kind(context.command, parameter).example))
+    return " ".join(words)
+
+
+# Options ---------------------------------------------------------------------------------------------------------
+
+
+def _list_options(context: click.Context) -> list[click.Option]:
+    return [parameter for parameter in context.command.get_params(context) if isinstance(parameter, click.Option)]
+
+
+def _list_arguments(context: click.Context) -> list[str]:
+    return [name_parameter(parameter) for parameter in context.command.params if isinstance(parameter, click.Argument)]
+
+
+def _find_option(context: click.Context, name: str) -> click.Option | None:
+    return next((option for option in _list_options(context) if name in option.opts), None)
+
+
+def _write_option(name: str, context: click.Context) -> str:
+    """Return an option with an example of its value."""
+    option = _find_option(context, name)
+    if option is None or option.is_flag:
+        return name
+    return f"{name} {shlex.quote(get_kind(context.command, option).example)}"
+
+
+def _explain_unknown_option(name: str, context: click.Context, line: TypedLine) -> str:
+    bundles = (word for word in line.words if re.match(r"-\w", word) and name[1] in word)  # click reads -help as -h -e
+    whole = next(bundles, name).partition("=")[0] if len(name) == 2 else name
+    names = [name for option in _list_options(context) for name in option.opts if name.startswith("--")]
+    near = find_nearest(whole, names)
+    fact = f"There is no option {format_value(whole if near else name)}"
+    if owner := _find_owner(name, context):
+        return f"{name} belongs before the command, as in: {owner.command_path} {_write_option(name, owner)} …"
+    if any(name.lstrip("-").upper() in argument.split("|") for argument in _list_arguments(context)):
+        return f"{fact}: give the value alone. Example: {_write_example(context)}"
+    if near:
+        example = _write_option(near[0], context)
+        return f"{fact}. {offer(near)}" + (f". Example: {example}" if example != near[0] else "")
+    if isinstance(context.command, click.Group):
+        return f"{fact} here. The options of a command come after its name"
+    return f"{fact}. This command has {', '.join(names)}"
+
+
+def _find_owner(name: str, context: click.Context) -> click.Context | None:
+    """Return the group above a command that has an option for itself, and doesn't just pass it on."""
+    group = context.parent
+    while group is not None:
+        option = _find_option(group, name)
+        if option is not None and not (group.parent is None and option.expose_value):
+            return group
+        group = group.parent
+    return None
+
+
+def _explain_count(option: click.Option, context: click.Context, line: TypedLine, need: str) -> str:
+    name = line.name_option(option)
+    return f"{name} takes no value" if option.is_flag else f"{name} {need}. Example: {_write_option(name, context)}"
+
+
+# Values ----------------------------------------------------------------------------------------------------------
+
+
+def _explain_value(error: click.BadParameter, parameter: click.Parameter, line: TypedLine) -> str:
+    values = [given for given in line.values if given.parameter is parameter]
+    refused = [given for given in values if not is_accepted(given.text, parameter.type)]
+    given = [*refused, *values, Given(line.context, parameter, line.name_option(parameter), "")][0]
+    label = given.option or name_parameter(parameter)
+    allowed = describe_number(parameter.type) or ", ".join(getattr(parameter.type, "choices", ()))
+    if refused and allowed:
+        return refuse(given, label, f"'{format_value(given.text)}' is not allowed; allowed: {allowed}")
+    if refused:
+        return refuse(given, label, error.message)
+    return f"{label}: {error.message.rstrip('.')}. {give_example(given)}"
+
+
+def _explain_surplus(line: TypedLine) -> str:
+    """Guess where a word belongs that the command has no place for."""
+    context = line.context
+    word = line.rest[0]
+    if word.startswith(_DASHES):
+        return "An option begins with two hyphens, not with the dash that word processors make of them"
+    position = len(line.words) - 1 - line.words[::-1].index(word)
+    flag, option = (_find_option(context, line.words[max(0, position - back)]) for back in (1, 2))
+    meant = _guess_option(word, context)
+    if meant is not None and all(given.parameter is not meant for given in line.values):
+        return f"{word!r} needs the name of its option. Try {name_parameter(meant)} {shlex.quote(word)}"
+    if flag is not None and flag.is_flag:
+        return f"There are too many arguments, and {_explain_count(flag, context, line, '')}"
+    if option is not None and not option.is_flag:
+        return _explain_count(option, context, line, "takes one value, so spaces need quotes")
+    if arguments := _list_arguments(context):
+        return f"There are too many arguments: this command takes {' '.join(arguments)}, and spaces need quotes"
+    return "This command takes no arguments"
+
+
+def _guess_option(word: str, context: click.Context) -> click.Option | None:
+    key, equals, _ = word.partition("=")
+    fits = {"--until": is_span(word), "--consensus": word in list_protocols(), "--set": equals and is_key(key)}
+    return next((_find_option(context, name) for name in fits if fits[name]), None)
