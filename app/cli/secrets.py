@@ -110,7 +110,7 @@ def read_file(path: Path, option: str) -> Secret[str]:
     return Secret(line)
 
 
-def read_secrets(path: Path, option: str = "--words-file") -> str:
+def read_secrets(path: Path, option: str) -> str:
     """Return the content of an option's file. Raises MissingFile, StorageError."""
     if str(path) != STANDARD_STREAM and not os.path.exists(texts.find_path(str(path))):
         advice = f"Enter a path, not the secret itself. Example: {option} secret.txt"

@@ -19,7 +19,8 @@ from app.base.storage.installation import name_program
 from app.base.storage.keystore import Keystore
 from app.base.storage.passwords import check_password
 from app.base.storage.wallet_files import check_name_is_free, get_free_path
-from app.cli.base import json_option, note, print_result, print_text, protocol_option, saves_option
+from app.cli.base import json_option, note, print_result, print_text, saves_option
+from app.cli.scenario_options import protocol_file_option
 from app.cli.secrets import PasswordSource, ask, passphrase_options, password_options, read_line, read_secrets
 from app.cli.wallet import get_fields, name_account, open_keystore, open_wallets, wallet
 from app.views.wallet.paper_backup import build_paper, names_passphrase
@@ -140,7 +141,7 @@ def show_once(phrase: Secret[str]) -> None:
     help=f"Key derivation: {', '.join(PRESETS)}, or a path such as m/44'/501'/{{account}}'.",
 )
 @click.option("--run", "run_name", metavar="SAVE", help="Also restore the accounts that were used in this saved run.")
-@protocol_option
+@protocol_file_option
 @saves_option
 @password_options
 @passphrase_options
@@ -199,7 +200,7 @@ def _open_world(name: str) -> "World":
 
 def _read_words(is_stdin: bool, file: Path | None) -> Secret[str]:
     if is_stdin or file is not None:
-        return Secret(read_secrets(file if file and not is_stdin else Path(STANDARD_STREAM)))
+        return Secret(read_secrets(file if file and not is_stdin else Path(STANDARD_STREAM), "--words-file"))
     return ask("Words", is_hidden=False, instead="--words-stdin or --words-file")
 
 
