@@ -8,15 +8,17 @@ from chain.units import NodeId, TimeUs
 
 def list_dishonest(world: World, at_us: TimeUs) -> list[NodeId]:
     """Return the nodes that break the protocol at a time."""
-    bad = [node for node, agent in world.consensus.agents.items() if isinstance(agent, Byzantine)]
-    if not bad or at_us >= world.now_us:
-        return bad
-    commands = reversed(world.history.commands.items())
-    records = world.history.records
-    turns = (
-        (command.node, records[index].time_us)
-        for index, command in commands
-        if isinstance(command, TurnByzantine | DoubleSpend)
-    )
-    turned_us = dict(turns)  # the first time of each node
-    return [node for node in bad if turned_us.get(node, 0) <= at_us]
+    bad = {node for node, agent in world.consensus.agents.items() if isinstance(agent, Byzantine)}
+    if at_us < world.now_us:
+        earlier: dict[NodeId, bool] = {}
+        later: dict[NodeId, bool] = {}
+        for index, command in world.history.commands.items():
+            if isinstance(command, TurnByzantine | DoubleSpend):
+                is_bad = isinstance(command, DoubleSpend) or command.behaviour != "honest"
+                if world.history.records[index].time_us <= at_us:
+                    earlier[command.node] = is_bad
+                else:
+                    later.setdefault(command.node, not is_bad)  # until its first command, it was the opposite
+        turned = later | earlier
+        bad = (bad - later.keys()) | {node for node in later if turned[node]}
+    return sorted(bad)
