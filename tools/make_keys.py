@@ -11,12 +11,15 @@ INTRODUCTION: Final = """# Keys
 
 You need only the arrows, `enter`, `esc` and the menu. `M` or a right click opens it; while you type in a field, `f10`
 does. It lists what can be done now, beginning with the selected item. Choose an entry with its digit, or with the
-arrows and `enter`. Everything else is under **All commands**, and typing searches all of it, including the commands
-without a key (–). An entry that can't be chosen says why. In dialogs, the arrows move between fields and buttons.
+arrows and `enter`. Everything else is under **All commands**, including the commands without a key (–). Or type what
+you want in your own words, such as "bump" or "back up": that also finds lessons, terms, faults and scenarios. An entry
+that can't be chosen says why. In dialogs, the arrows move between fields and buttons, and typing filters any list.
 
-The bottom line shows up to six keys that work at the moment. `h` lists all of them, and `ctrl+p` searches all commands.
-`ctrl+z` suspends the program. An `enter` that comes before you can have read a question is dropped, and the program
-says so.
+The bottom line shows up to six keys that work at the moment. `h` lists all of them, and `ctrl+p` all commands. `ctrl+z`
+suspends the program. An `enter` that comes before you can have read a question is dropped, and the program says so.
+
+On a Russian, Ukrainian, Greek, Hebrew, Arabic or Korean keyboard, press the key in the place of the Latin letter.
+`y` asks the terminal to copy, which some terminals ignore. Press it again to see the text, or to write it to a file.
 
 ## On a figure
 

@@ -97,7 +97,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("thing.follow", "", "Follow the payment", "Watch the selected transaction, or your latest, from its signature to a final block.", "app.page('timeline.follow:follow_selected')", scope=RUN),
     # The program
     CommandSpec("app.menu", "M,m,f10", "Menu", "List what can be done now. A right click does the same.", "menu"),
-    CommandSpec("app.palette", "ctrl+p", "Commands", "Find and run any command.", "command_palette"),
+    CommandSpec("app.palette", "ctrl+p", "Commands", "List and search all commands.", "command_palette"),
     CommandSpec("app.glossary", "", "Glossary", "Look up a term.", "app.page('course.glossary:GlossaryScreen')"),
     CommandSpec("app.help", "h,f1", "Help", "Explain the focused element and list its keys.", "help"),
     CommandSpec("app.manual", "", "Manual", "Read and search the manual.", "app.page('views.manual.manual:open_manual')"),
@@ -265,41 +265,17 @@ PANEL_KEYS: Final = {
 }
 """Commands to hint at, by panel id. The default is those of the page, in order."""
 
-PALETTE: Final = {
-    "go.lesson": "learn course tutorial homework hint undo gas",
-    "do.send": "pay transfer money",
-    "thing.follow": "follow my payment watch track trace transaction mined journey",
-    "do.mine": "mining mined miner block",
-    "wallet.faucet": "faucet free money",
-    "wallet.make": "create new key seed secret phrase account",
-    "go.attack": "hack cheat steal fraud 51 double spend",
-    "do.fault": "region outage failure break partition split crash offline internet disconnect",
-    "run.new": "private company consortium protocol settings own network",
-    "go.access": "private company consortium access rights members",
-    "run.switch": "switch change consensus protocol algorithm replay under",
-    "run.open": "replay watch again load file scenario restore last saved rename delete",
-    "run.save": "export keep download file",
-    "run.serve": "share class phones server invite students",
-    "go.contracts": "cost price gas dollar euro deploy token nft vyper solidity smart",
-    "contracts.new": "deploy write code editor solidity vyper compile",
-    "lab.compare": "compare protocols versus company choose which best suits",
-    "go.find": "search proof prove verify block transaction address",
-    "go.real": "bitcoin ethereum inspect hex raw genesis utxo script taproot segwit esplora live mainnet",
-    "go.safety": "should shop merchant confirmations risk final trust",
-    "run.branch": "undo what if fork",
-    "run.back": "undo rewind past",
-    "run.share": "share link url",
-    "wallet.restore": "restore recover import backup seed secret phrase",
-    "app.theme": "colours colors dark light contrast",
-    "app.presenter": "hide secret projector beamer fullscreen",
-    "app.glossary": "what is mean block hash word explain mining consensus gas fee confirmations",
-    "app.help": "keys shortcuts",
-    "app.manual": "docs documentation guide handbook read how",
-    "app.picture": "screenshot export image png svg",
-    "analytics.csv": "export excel spreadsheet",
-    "lab.csv": "export excel spreadsheet table",
+PAGES: Final = {
+    "tamper": ("while you tamper with a block", "go.chain", "chain.tamper"),
+    "page": ("on the page of a block or a transaction", "go.chain", "thing.open"),
+    "proof": ("in the proof of a transaction or a balance",),
+    "debugger": ("in the debugger", "go.contracts", "contracts.debug"),
+    "consensus": ("on the Consensus page", "go.consensus"),
+    "access": ("on the Permissions page", "go.access"),
+    "node": ("on the page of a node", "go.network", "thing.open"),
+    RUN: ("on the program's own screens", "go.back"),
 }
-"""The palette's first commands, with synonyms for the search."""
+"""Where the commands of a scope work, unless that is a numbered view; and the commands that lead there."""
 
 _READABLE: Final = {
     "comma": ",", "full_stop": ".", "less_than_sign": "<", "greater_than_sign": ">", "slash": "/", "escape": "esc",

@@ -8,21 +8,19 @@ import asyncio
 import os
 import re
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from contextlib import suppress
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from rich.text import Text
 from textual import events
-from textual.app import SystemCommand
-from textual.command import CommandPalette
 from textual.dom import DOMNode
 from textual.geometry import Offset
 from textual.screen import Screen
 
 from app.base.background import IS_POSSIBLE, run_beside
-from app.base.commands import COMMANDS, EVERYWHERE, GLOBAL, format_key, get_command, get_key, iter_commands, name_key
+from app.base.commands import EVERYWHERE, get_command, iter_commands
 from app.base.entities import Entity
 from app.base.models import Explanation, WorkView
 from app.base.storage.errors import StorageError
@@ -31,11 +29,10 @@ from app.terminal.entry import show_entry
 from app.terminal.first_run import FirstRun
 from app.terminal.main_screen import MainScreen
 from app.terminal.obstacles import OBSTACLES, Situation
-from app.terminal.palette import Commands, Palette
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.garbage_collection import calm_collector
-from app.terminal.shell.keys_in_force import find_key, list_available, list_nodes
+from app.terminal.shell.keys_in_force import find_key, list_nodes
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
 from app.terminal.shell.themes import DEFAULT_THEME
@@ -52,6 +49,7 @@ if TYPE_CHECKING:
     from app.terminal.autosave import Autosave
     from app.terminal.clock import Clock
     from app.terminal.course.attempt import Attempt
+    from app.terminal.shell.menu import MenuEntry
     from app.terminal.shell.view import View
     from app.terminal.switcher import Switcher
     from app.terminal.timeline.guide import TourGuide
@@ -75,10 +73,7 @@ class ChainroomApp(WalletProgram):
 
     TITLE = "chainroom"
     BINDINGS = get_bindings(EVERYWHERE)
-    COMMANDS = {Commands}
-    DEFAULT_CSS = """
-    CommandPalette SearchIcon { display: none; }
-    """
+    ENABLE_COMMAND_PALETTE = False  # the menu does its work
     CSS = """
     ToastRack { layer: default; max-height: 6; margin: 0 0 1 0; scrollbar-size-vertical: 0; }
     RunScreen > ToastRack { dock: none; margin: 0; }
@@ -502,24 +497,34 @@ class ChainroomApp(WalletProgram):
 
     def action_menu(self, pointer: Offset | None = None, group: str = "") -> None:
         """Open the menu of the selected item, or one of its groups; near a click if there was one."""
-        if self.session is None:
-            return
         from app.terminal.menu import build_menu
+
+        self._open_menu(build_menu, pointer, group)
+
+    def action_command_palette(self) -> None:
+        """Open the menu as one list of all commands."""
+        from app.terminal.menu import build_palette
+
+        self._open_menu(build_palette)
+
+    def _open_menu(
+        self, build: "Callable[[WalletProgram], MenuEntry]", pointer: Offset | None = None, group: str = ""
+    ) -> None:
+        from app.terminal.palette import list_offers
         from app.terminal.shell.menu import MenuScreen
 
         if isinstance(self.screen, MenuScreen):
             self.screen.dismiss()
-            return
-        menu = build_menu(self)
-        if menu.group:
-            self.push_screen(MenuScreen(menu, pointer, group), self._run_entry)
+        elif self.session is not None and (menu := build(self)).group:
+            offers = list if self.screen.is_modal else partial(list_offers, self)
+            self.push_screen(MenuScreen(menu, pointer, group, offers), self._run_entry)
 
     def choose_entry(self, title: str) -> None:
         """Do what an entry of the menu does."""
         from app.terminal.menu import build_menu
         from app.terminal.shell.menu import find_entries
 
-        for entry in find_entries(build_menu(self), title)[:1]:
+        for entry in find_entries([build_menu(self)], title)[:1]:
             self._run_entry(partial(self.show_notice, entry.obstacle) if entry.obstacle else entry.act)
 
     def find_obstacle(self, screen: Screen[Any], command_id: str, item: Entity | None) -> str:
@@ -530,11 +535,6 @@ class ChainroomApp(WalletProgram):
     def _run_entry(self, act: Callable[[], object] | None) -> None:
         if act is not None:
             self.call_later(act)  # when the menu has closed
-
-    def action_command_palette(self) -> None:
-        """Search all commands."""
-        if not isinstance(self.screen, CommandPalette):
-            self.push_screen(Palette(id="--command-palette"))
 
     def action_choose_theme(self) -> None:
         """Choose a theme, with a preview."""
@@ -578,22 +578,6 @@ class ChainroomApp(WalletProgram):
             self.action_go(spec.scope)
         if home is not None:
             await self.run_action(spec.action, default_namespace=home)
-
-    def get_system_commands(self, screen: Screen[Any]) -> Iterable[SystemCommand]:
-        """Yield the palette's commands: all that work here or in a numbered view."""
-        selected = screen.get_focused_entity() if isinstance(screen, RunScreen) else None
-        available = {command.id: command for command in list_available(screen, selected)}
-        for spec in COMMANDS:
-            if spec.id in available:
-                key = format_key(available[spec.id].key)
-            elif self.offers(spec.id) and spec.scope in GLOBAL:  # from a dialog
-                key = ""
-            elif self.offers(spec.id) and self.get_view(spec.scope) is not None:
-                key = spec.key and f"{name_key(f'go.{spec.scope}')}, {get_key(spec)}"
-            else:
-                continue
-            help_text = f"{spec.help}  ({key})" if key else spec.help
-            yield SystemCommand(spec.title, help_text, partial(self.run_command, spec.id))
 
 
 def _get_bound_ids(node: DOMNode) -> set[str | None]:

@@ -2,7 +2,9 @@
 
 from collections.abc import Iterator
 from functools import partial
-from typing import Final
+from typing import Any, Final
+
+from textual.screen import Screen
 
 from app.base.commands import (
     COMMANDS,
@@ -12,7 +14,6 @@ from app.base.commands import (
     MENU_GROUPS,
     MENU_MAIN,
     MENU_URGENT,
-    PALETTE,
     PANEL_KEYS,
     WALLET_GROUP,
     get_command,
@@ -22,9 +23,10 @@ from app.base.formatting import name_node, shorten_hash, to_sentence
 from app.base.text import cut
 from app.run.address_holders import write_short_address
 from app.run.index import get_block
+from app.terminal.palette import iter_absent
 from app.terminal.shell.forms import Dialog, FormButton
 from app.terminal.shell.keys_in_force import Available, list_available, list_nodes
-from app.terminal.shell.menu import MenuEntry
+from app.terminal.shell.menu import MenuEntry, list_commands
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.explorer.lists import LISTS, open_list
 from app.terminal.views.network.node import NodePage, list_switches
@@ -40,6 +42,7 @@ SUMMARY_CELLS: Final = 130
 MOVING_ON: Final = ("go.panel", "go.focus")
 """Commands that move within a page. They are listed with its own."""
 NO_ACCOUNT: Final = "You have no account yet. Get coins, or make a wallet."
+TOUR: Final = "Make a first payment, see it undone, and try another protocol."
 Entries = dict[str, MenuEntry]
 """By the id of the command."""
 
@@ -49,12 +52,12 @@ def build_menu(app: WalletProgram) -> MenuEntry:
     screen = app.screen
     if isinstance(screen, Dialog):
         return MenuEntry("In this dialog", group=tuple(_iter_buttons(screen)))
-    if not isinstance(screen, RunScreen):
+    if screen.is_modal:
         return MenuEntry("Menu")
-    entity = screen.get_focused_entity()
+    entity = screen.get_focused_entity() if isinstance(screen, RunScreen) else None
     available = list(_iter_available(screen, entity))
     entries = {command.id: _build_entry(app, command) for command in available}
-    own_ids = [command.id for command in available if _is_own(command, entity, screen)]
+    own_ids = [command.id for command in available if _is_own(app, command, entity)]
     if entity is not None:
         of_page = _build_page_entries(app, entity, available)
         entries |= of_page
@@ -71,10 +74,17 @@ def build_menu(app: WalletProgram) -> MenuEntry:
     everything = MenuEntry(
         "All commands", "Everything else, by subject.", group=tuple(group for group in groups if group.group)
     )
-    return MenuEntry("Menu" if entity is None else _name(app, entity), group=(*first, everything))
+    title = "Menu" if entity is None else _name(app, entity)
+    return MenuEntry(title, group=(*first, everything), unlisted=tuple(iter_absent(app)))
 
 
-def _iter_available(screen: RunScreen, entity: Entity | None) -> Iterator[Available]:
+def build_palette(app: WalletProgram) -> MenuEntry:
+    """Return the menu of the top screen as one list."""
+    menu = build_menu(app)
+    return menu._replace(title="Commands", group=tuple(list_commands(menu.group)))
+
+
+def _iter_available(screen: Screen[Any], entity: Entity | None) -> Iterator[Available]:
     """Yield the commands in force, in both directions, so that the arrows or a finger can go back, too."""
     for command in list_available(screen, entity):
         if command.id not in (MENU, "go.back"):
@@ -99,25 +109,24 @@ def _build_entry(app: WalletProgram, command: Available) -> MenuEntry:
         partial(app.run_action, command.action, command.node),
         key=command.key,
         obstacle=command.obstacle,
-        words=PALETTE.get(command.id, ""),
     )
 
 
 # The selected item and its page --------------------------------------------------------------------------------------
 
 
-def _is_own(command: Available, entity: Entity | None, screen: RunScreen) -> bool:
+def _is_own(app: WalletProgram, command: Available, entity: Entity | None) -> bool:
     """Return whether a command concerns the selected item or its page."""
     if command.scope not in GLOBAL or command.id in (*MOVING_ON, "thing.why"):
         return True
     if command.id in ("thing.open", "thing.copy"):  # a list may also open and copy lines that have no page
-        return entity is not None or command.node is not screen
+        return entity is not None or command.node is not app.screen
     if command.id == "go.answer":
-        return screen.app.run_shown.is_lesson
+        return app.run_shown.is_lesson
     return entity is not None and entity.kind in KINDS.get(command.id, ())
 
 
-def _rank(screen: RunScreen, command_id: str) -> tuple[int, bool, bool]:
+def _rank(screen: Screen[Any], command_id: str) -> tuple[int, bool, bool]:
     """Put the urgent commands first, then those of the focused panel, those for the item, and those of the page."""
     of_panel = next((PANEL_KEYS[node.id] for node in list_nodes(screen) if node.id in PANEL_KEYS), ())
     named = (*MENU_URGENT, *of_panel)
@@ -155,7 +164,7 @@ def _run_on_page(app: WalletProgram, entity: Entity, command_id: str) -> None:
     app.input_queue.call(partial(app.run_command, command_id))
 
 
-def _name_switches(app: WalletProgram, screen: RunScreen, entity: Entity, entries: Entries) -> Entries:
+def _name_switches(app: WalletProgram, screen: Screen[Any], entity: Entity, entries: Entries) -> Entries:
     """Return the commands of a node that go both ways, each called what it would do now."""
     node = screen.get_subject() if isinstance(screen, NodePage) else entity
     if node is None or node.kind != "node":
@@ -206,6 +215,9 @@ def _iter_groups(app: WalletProgram, general: Entries) -> Iterator[MenuEntry]:
         groups[_find_group(command_id)].append(entry)
     if "go.lists" in general:
         groups[_find_group("go.lists")] += _iter_lists(app)
+    if "go.lesson" in general:
+        tour = MenuEntry("Take the tour", TOUR, partial(app.run_action, "tour('begin')"))
+        groups[_find_group("app.help")].insert(0, tour)
     return (_build_group(title, entries) for title, entries in groups.items())
 
 

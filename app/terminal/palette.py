@@ -1,113 +1,74 @@
-"""The command palette: searches titles, descriptions and synonyms of commands and lessons."""
+"""What a search finds besides the menu's own entries: other pages' commands, lessons, terms, and what dialogs list."""
 
-import re
-from collections.abc import Callable, Iterator
-from functools import cached_property, partial
-from typing import Any, NamedTuple
+from collections.abc import Iterator
+from functools import partial
+from typing import Final
 
-from textual import events
-from textual.command import CommandPalette, DiscoveryHit, Hit, Hits, Provider
-
-from app.base.commands import COMMANDS, PALETTE, get_command
+from app.base.commands import COMMANDS, MENU, PAGES, CommandSpec, name_keys
 from app.base.models import Choice
+from app.terminal.shell.menu import Act, MenuEntry
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.widgets.modal import Modal
 
-WORDS = {get_command(command_id).title: words for command_id, words in PALETTE.items()}
-
-
-class PaletteEntry(NamedTuple):
-    """An entry of the palette."""
-
-    title: str
-    callback: Callable[[], Any]
-    help: str
-    words: str
-    """Synonyms for the search."""
-    weight: float = 1.0
-    """Below 1 for entries that must not crowd out the commands."""
+IN_OTHER_VIEW: Final = 0.85
+"""The weight of a command that works, but not here."""
+OFFER: Final = 0.8
+"""The weight of what is not a command, or can't be done."""
+TERM: Final = 0.7
+NO_MINING: Final = "Under this protocol, a node can't choose when it makes a block."
 
 
-class Palette(CommandPalette, Modal[None]):
-    """Textual's command palette, dismissed only once."""
-
-    def on_mount(self, event: events.Mount) -> None:
-        """Leave out Textual's preparations if another command has closed the palette before it was ready."""
-        if self not in self.app.screen_stack:
-            event.prevent_default()
-
-
-def _score(word: str, title: str, description: str) -> int:
-    """Return how well a word of the query matches an entry. Both texts begin with a space."""
-    if f" {word}" in title:
-        return 3
-    return 2 if f" {word}" in description else 0
+def iter_absent(app: WalletProgram) -> Iterator[MenuEntry]:
+    """Yield all commands as they are away from their page: they lead to their view, or say where they work."""
+    for spec in sorted(COMMANDS, key=lambda spec: app.get_view(spec.scope) is None):
+        if spec.id in (MENU, "go.back"):  # escape does that here
+            continue
+        if app.offers(spec.id):
+            yield _build_absent(app, spec)
+        elif spec.id == "do.mine" and app.offers("do.fault"):  # only the protocol is against it
+            yield _build_absent(app, spec)._replace(obstacle=NO_MINING, weight=1.0)
 
 
-class Commands(Provider):
-    """Provides the commands that work here or in another view."""
-
-    @cached_property
-    def _offers(self) -> list[PaletteEntry]:
-        """The commands, and what the dialogs of some of them list."""
-        app = self.app
-        commands = self.app.get_system_commands(self.screen)
-        offers = [
-            PaletteEntry(command.title, command.callback, command.help, WORDS.get(command.title, ""))
-            for command in commands
-        ]
-        if isinstance(app, WalletProgram) and app.session is not None:
-            offers.extend(iter_choices(app))
-        return offers
-
-    @cached_property
-    def _lessons(self) -> list[PaletteEntry]:
-        from app.course.catalogue import list_headings
-        from app.terminal.course.lesson import open_listed
-
-        begin = partial(partial, open_listed, self.app)  # type: ignore[arg-type]  # Textual knows only App
-        return [
-            PaletteEntry(f"Lesson: {lesson.title}", begin(lesson.name), lesson.idea, lesson.words)
-            for lesson in list_headings()
-        ]
-
-    async def discover(self) -> Hits:
-        """Yield all commands, the most useful ones first."""
-        ranks = {title: rank for rank, title in enumerate(WORDS)}
-        for offer in sorted(self._offers, key=lambda offered: ranks.get(offered.title, len(ranks))):
-            yield DiscoveryHit(offer.title, offer.callback, help=offer.help)
-
-    async def search(self, query: str) -> Hits:
-        """Yield the entries that match the most words of the query. If fewer than half match, search titles loosely."""
-        matcher = self.matcher(query)
-        hits = list[tuple[int, Hit]]()
-        offers = self._offers + self._lessons
-        words = [re.sub("(?<=....)(y|ies|s)$", "", word) for word in query.casefold().split()]  # company, companies
-        for name, callback, about, others, weight in offers:
-            title, rest = (f" {text.casefold()}" for text in (name, f"{about} {others}"))
-            found = [_score(word, title, rest) for word in words]
-            if any(found):
-                hit = Hit(weight * sum(found) / len(found), matcher.highlight(name), callback, help=about)
-                hits.append((sum(map(bool, found)), hit))
-        most = max((count for count, _ in hits), default=0)
-        for count, hit in hits:
-            if count == most >= len(words) / 2:
-                yield hit
-        for name, callback, about, *_ in offers if most < len(words) / 2 else ():
-            if (score := min(1.0, matcher.match(name))) > 0:
-                yield Hit(score, matcher.highlight(name), callback, help=about)
+def _build_absent(app: WalletProgram, spec: CommandSpec) -> MenuEntry:
+    entry = MenuEntry(spec.title, spec.help, partial(app.run_command, spec.id), weight=IN_OTHER_VIEW)
+    if app.get_view(spec.scope) is not None:
+        way = f"\nWithout the menu: {name_keys(f'go.{spec.scope}', spec.id)}" if spec.key else ""
+        return entry._replace(help=spec.help + way)
+    place, *steps = PAGES.get(spec.scope, ("on another page",))
+    way = f" To get there, close the menu and press {name_keys(*steps)}." if steps else ""
+    return entry._replace(obstacle=f"It works {place}.{way}", weight=OFFER)
 
 
-def iter_choices(app: WalletProgram) -> Iterator[PaletteEntry]:
-    """Yield the faults, the attacks, the protocols, the lists, the scenarios, and the wallet's entries of the menu."""
+def list_offers(app: WalletProgram) -> list[MenuEntry]:
+    """Return what takes a moment to read, so that only a search for a word asks for it."""
+    from app.course.catalogue import list_headings
+    from app.course.glossary import read_glossary
+    from app.terminal.course.lesson import open_listed
+
+    if not app.offers("go.lesson"):  # a program without a run of its own
+        return []
+    lessons = (
+        _build_offer(f"Lesson: {lesson.title}", partial(open_listed, app, lesson.name), lesson.idea, lesson.words)
+        for lesson in list_headings()
+    )
+    terms = (
+        MenuEntry(f"Glossary: {term}", meaning, partial(app.action_glossary, term), words=term, weight=TERM)
+        for term, meaning in read_glossary()
+    )
+    return [*iter_choices(app), *lessons, *terms]
+
+
+def _build_offer(title: str, act: Act, about: str, words: str) -> MenuEntry:
+    return MenuEntry(title, about, act, words=words, weight=OFFER)
+
+
+def iter_choices(app: WalletProgram) -> Iterator[MenuEntry]:
+    """Yield the faults, the attacks, the protocols and the scenarios."""
     from app.run.protocols.presentation import find_presentation
     from app.run.starting import list_scenario_choices, parse_choice
     from app.terminal.timeline.new_run import NewRunScreen
     from app.terminal.timeline.switching import replay_under
-    from app.terminal.views.explorer.lists import LISTS, open_list
     from app.terminal.views.lab.attack_picker import build_choices, start_attack
     from app.terminal.views.network import faults
-    from app.terminal.views.wallet.menu import MENU
     from chain.consensus.registry import PROTOCOLS
 
     shown = [(protocol, find_presentation(protocol)) for protocol in PROTOCOLS]
@@ -119,16 +80,13 @@ def iter_choices(app: WalletProgram) -> Iterator[PaletteEntry]:
         if name != app.world.consensus.name:
             about = "Replay this run under it, with your payments and faults."
             switch = partial(app.start, replay_under, app, name)
-            yield PaletteEntry(f"Switch to {protocol.title}", switch, about, "", weight=0.6)
-    titles = {spec.title for spec in COMMANDS}
+            yield _build_offer(f"Switch to {protocol.title}", switch, about, f"{protocol.title}, {protocol.short}")
     for choices, start in (
         (faults.build_choices(app), partial(faults.start_fault, app)),
         (build_choices(app), partial(start_attack, app)),
         (protocols, lambda key: app.push_screen(NewRunScreen(key))),
-        (LISTS, partial(open_list, app)),
         (list_scenario_choices(), lambda key: app.open_run(parse_choice(key))),
-        ([entry for entry in MENU if entry.title not in titles], app.run_in_wallet),
     ):
         for choice in choices:
             if choice.key:
-                yield PaletteEntry(choice.title, partial(start, choice.key), choice.detail or choice.note, choice.more)
+                yield _build_offer(choice.title, partial(start, choice.key), choice.detail or choice.note, choice.more)

@@ -13,6 +13,7 @@ from app.course.view import ResultView, StepView, SummaryView
 from app.run.session import Asked
 from app.terminal.course.column import link_terms
 from app.terminal.shell.forms import Dialog, Field, Form
+from app.terminal.widgets.filtering_list import FilteringList
 from app.terminal.widgets.keys import bind
 
 GUESS_NOTE: Final = "You will see at the end whether your guess is right."
@@ -31,7 +32,7 @@ class OptionsForm(Form):
     ) -> None:
         self._options = options
         self._choose = choose
-        super().__init__(title, lead, [OptionList(compact=True, classes="entry")])
+        super().__init__(title, lead, [FilteringList(compact=True, classes="entry")])
 
     def on_mount(self) -> None:
         """List the options."""

@@ -22,7 +22,9 @@ def is_field(widget: Widget | None) -> "TypeGuard[Input | TextArea]":
 
 def takes_letters(widget: Widget | None) -> bool:
     """Return whether a widget uses all printable keys at the moment."""
-    return is_field(widget) or (widget is not None and widget.has_class("typed"))
+    if is_field(widget):
+        return not getattr(widget, "read_only", False)
+    return widget is not None and widget.has_class("typed")
 
 
 def find_cursor(widget: Widget) -> Offset:

@@ -1,13 +1,34 @@
-"""Copying to the clipboard."""
+"""Copying to the clipboard.
 
-from app.terminal.shell.program import Program
+A program can only ask its terminal to copy. Some terminals ignore that, and none answers. So no message claims that
+something was copied, and the text can always be had in another way.
+"""
+
+from math import inf
+from typing import Final
+
+from app.terminal.shell.presses import read_time_s
+from app.terminal.shell.program import Program, find_page
+
+ASKED: Final = "Asked the terminal to copy"
+BY_HAND: Final = "Select it with the mouse while you hold shift (on a Mac, fn or option), or write it to a file."
+AGAIN_S: Final = 60.0
+"""Time to try pasting, and to come back."""
 
 
 def copy_text(app: Program, text: str, what: str) -> None:
-    """Copy a text and confirm it."""
+    """Ask the terminal to copy a text, and say so. If it is copied again soon after, show it, unless presenting."""
+    is_again = text == app.clipboard and read_time_s() < app.copied_s + AGAIN_S
     app.copy_to_clipboard(text)
-    if "\n" in text:
-        app.show_notice(f"Copied {what}")
+    if is_again and not app.is_presenting:
+        app.press_guard.once(lambda: _show(app, text))
         return
+    app.copied_s = read_time_s()
     shown = text if len(text) <= 24 else f"{text[:12]}…{text[-8:]}"
-    app.show_notice(f"Copied {what}: {shown}")
+    named = what if "\n" in text else f"{what}: {shown}"
+    app.show_notice(f"{ASKED} {named}. If nothing pastes, copy it again to see it in full.")
+
+
+def _show(app: Program, text: str) -> None:
+    app.copied_s = -inf
+    app.push_screen(find_page("shell.dialogs:TextDialog")("Copy it by hand", BY_HAND, text))

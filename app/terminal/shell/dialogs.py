@@ -1,8 +1,6 @@
 """Common dialogs: choose from a list, enter a name, read or write a text."""
 
-import re
 from collections.abc import Callable, Sequence
-from difflib import get_close_matches
 from functools import partial
 from typing import Final
 
@@ -14,10 +12,12 @@ from textual.widgets import Input, OptionList, Static
 from textual.widgets.option_list import Option
 
 from app.base.models import Choice
+from app.base.search import Terms, search
 from app.base.storage.import_export import propose_path, write_text
 from app.base.text import clean, fit
-from app.terminal.shell.clipboard import copy_text
+from app.terminal.shell.clipboard import ASKED
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
+from app.terminal.widgets.filtering_list import NOTHING_FOUND
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainArea, PlainInput
 from chain.errors import ChainroomError
@@ -31,8 +31,6 @@ TITLE_CELLS: Final = 30
 SUBMIT_KEY: Final = "f2"
 """Submits a text of several lines, in which enter begins a new line."""
 WRITE_KEY: Final = "w"
-LONG: Final = 10
-"""Longer lists get a search field."""
 REST_S: Final = 0.25
 """Delay before the highlighted line is previewed."""
 
@@ -58,10 +56,15 @@ class ChoiceDialog(Dialog):
     """A list to choose from.
 
     Returns the key of the selected line; lines without a key are headings. ``preview`` is called with the highlighted
-    line's key. Long lists have a search field. Below the list is the highlighted line's detail or, if lines are
+    line's key. Typing filters the list. Below the list is the highlighted line's detail or, if lines are
     truncated, its note in full.
     """
 
+    DEFAULT_CSS = """
+    ChoiceDialog OptionList > .option-list--option-highlighted {
+        color: $block-cursor-foreground; background: $block-cursor-background; text-style: $block-cursor-text-style;
+    }
+    """
     BINDINGS = [
         bind("down", "move('cursor_down')", "choice.down", "Next line"),
         bind("up", "move('cursor_up')", "choice.up", "Previous line"),
@@ -94,9 +97,8 @@ class ChoiceDialog(Dialog):
         """Starts the preview."""
         self.moved_in: OptionList | None = None
         """The list, once the user has moved in it: the terminal's cursor then leaves the search field."""
-        hint = hint or ("type to search" if len(choices) > LONG else "")
-        search = [PlainInput(placeholder=hint, compact=True, classes="entry search")] if hint else []
-        fields = [*search, self._list] if others else [*search, self._list, self._in_full]
+        field = PlainInput(placeholder=hint or "type to search", compact=True, classes="entry search")
+        fields = [field, self._list] if others else [field, self._list, self._in_full]
         last = [self._in_full] if others else []
         super().__init__(Form(title, lead, fields, others=others, width=WIDTH, last=last))
 
@@ -119,8 +121,8 @@ class ChoiceDialog(Dialog):
             choice.detail or cell_len(choice.title) > title_cells or cell_len(choice.note) > room - title_cells
             for choice in self._choices
         )
-        if self.query(".search"):  # the field must stay where it is while the list shrinks
-            self._list.styles.height = max(1, len(self._choices)) * (2 if self.app.get_gap() else 1)
+        # The field must stay where it is while the list shrinks.
+        self._list.styles.height = max(1, len(self._choices)) * (2 if self.app.get_gap() else 1)
         self.show_choices(self._choices, self._current)
         super().on_mount()
 
@@ -137,7 +139,7 @@ class ChoiceDialog(Dialog):
     def _show(self, text: str) -> None:
         """List the choices that match a text."""
         self._in_full.update("")
-        found = self.find(text) or [Choice("", "Nothing found. Try another word.")]
+        found = self.find(text) or [Choice("", NOTHING_FOUND)]
         gap = self.app.get_gap()
         title_cells = _measure_titles(found)
         options = []
@@ -146,26 +148,18 @@ class ChoiceDialog(Dialog):
             options.append(Option(_build_line(choice, title_cells) + gap, id=choice.key or None, disabled=is_disabled))
         self._found = found
         self._list.set_options(options)
-        self._list.action_first()
+        best = found[0]
+        if text.strip() and best.key and not best.is_possible:  # enter must not choose another line instead
+            self._in_full.update(clean(f"{best.title}: {best.note}", 400))
+        else:
+            self._list.action_first()
 
     def find(self, text: str) -> list[Choice]:
-        """Return the lines that contain every word of a text, title matches first. Misspelt words are corrected."""
-        words = text.casefold().split()
-        if not words:
+        """Return the lines that have every word of a text, the best first."""
+        if not text.strip():
             return [*self._choices]
-        texts = {
-            choice: f"{choice.title} {choice.note} {choice.detail} {choice.more}".casefold()
-            for choice in self._choices
-            if choice.key
-        }
-        known = " ".join(texts.values())
-        vocabulary = sorted(set(re.findall(r"\w{4,}", known)))
-        for index, word in enumerate(words):
-            if word not in known:
-                corrections = get_close_matches(word, vocabulary, n=1, cutoff=0.75)
-                words[index] = corrections[0] if corrections else word
-        found = [choice for choice, text in texts.items() if all(word in text for word in words)]
-        return sorted(found, key=lambda choice: not all(word in choice.title.casefold() for word in words))
+        lines = (choice for choice in self._choices if choice.key)
+        return search(((line, Terms(line.title, line.more, f"{line.note} {line.detail}")) for line in lines), text)
 
     @on(Input.Changed)
     def on_search(self, event: Input.Changed) -> None:
@@ -270,11 +264,15 @@ class TextDialog(Dialog):
         others = [
             *others,
             FormButton("Write to a file", lambda _: self._write(file_name, secret), WRITE_KEY),
-            FormButton("Copy", lambda _: copy_text(self.app, secret.reveal(), "the text"), "y", variant="primary"),
+            FormButton("Copy", lambda _: self._copy(secret), "y", variant="primary"),
         ]
         if extra:
             others.insert(0, FormButton(extra, lambda _: "extra", "r"))
         super().__init__(Form(title, lead, [area], others=others, width=100))
+
+    def _copy(self, text: Secret[str]) -> None:
+        self.app.copy_to_clipboard(text.reveal())
+        self.form.show_message(f"{ASKED} it. If nothing pastes, write it to a file.", is_good=True)
 
     def _write(self, file_name: str, text: Secret[str]) -> None:
         self.app.push_screen(build_save_dialog(file_name, text.reveal()))

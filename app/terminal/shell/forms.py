@@ -23,9 +23,10 @@ from textual.widgets import Button, Input, Label, Select, Static, TextArea
 from app.base.commands import COMMANDS, GLOBAL, MENU, get_command, get_key
 from app.base.text import clean, list_offers
 from app.run.advice import explain_mistake
-from app.terminal.shell.accessibility import is_field
+from app.terminal.shell.accessibility import takes_letters
 from app.terminal.shell.presses import MOMENT_S, is_unread, read_time_s
 from app.terminal.shell.program import Program
+from app.terminal.widgets.filtering_list import DropDown
 from app.terminal.widgets.internals import FocusedLast, get_key_bindings
 from app.terminal.widgets.keys import bind, build_way_back
 from app.terminal.widgets.modal import Modal
@@ -96,9 +97,9 @@ class Field(Horizontal):
         self.check = check
         self.is_optional = is_optional
         options = {"id": name.replace(".", "-"), "classes": "entry", "compact": True, **options}
-        self.control: Input | Select[str]
+        self.control: Input | DropDown
         if choices:
-            self.control = Select(choices, value=value, allow_blank=False, **options)
+            self.control = DropDown(choices, value, **options)
         elif is_secret:
             self.control = SecretInput(placeholder=hint, **options)
         else:
@@ -167,6 +168,7 @@ class Form(VerticalScroll, can_focus=False):
         background: $surface; text-wrap: nowrap; text-overflow: ellipsis; max-height: 100%;
         scrollbar-size-vertical: 1;
     }
+    Form DropDown > SelectOverlay { min-width: 36; max-height: 12; background: $panel; constrain: inside inside; }
     Form PlainArea { height: 14; }
     Form > .search { dock: top; }
     Form .in-full { height: 2; margin-right: 1; color: $foreground; }
@@ -403,7 +405,7 @@ class Dialog(Modal[Any]):
         focused = self.focused
         pressed = focused if isinstance(focused, FormButton) else self.form.main
         keys = [(button.key, button) for button in self.form.buttons if button.key != ENTER and not button.disabled]
-        if is_field(focused):
+        if takes_letters(focused):
             keys = [(key, button) for key, button in keys if len(key) > 1]
         if isinstance(focused, FormButton | Input) and pressed in self.form.buttons:
             keys = [("enter", pressed), *(pair for pair in keys if pair[1] is not pressed)]

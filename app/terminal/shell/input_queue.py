@@ -17,10 +17,11 @@ from textual import events
 from textual.app import App
 from textual.widget import Widget
 
-from app.terminal.shell.accessibility import is_field
+from app.base.keyboards import find_latin_key, is_foreign
+from app.terminal.shell.accessibility import is_field, takes_letters
 from app.terminal.shell.life_cycle import LifeCycle
 from app.terminal.shell.presses import MOMENT_S, QUIT, PressGuard, read_time_s
-from app.terminal.widgets.internals import get_key_bindings, is_loop_idle, report_crash
+from app.terminal.widgets.internals import get_key_bindings, get_key_name, is_loop_idle, report_crash
 from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.phase import Phase, Phased
 
@@ -140,6 +141,12 @@ class InputQueue:
     async def _deliver(self, event: events.Event) -> None:
         """Pass an event on. The terminal's own keys also work in dialogs, which hide the program's bindings."""
         app = self._app
+        if isinstance(event, events.Key) and _is_foreign_key(event, app.focused):
+            latin = _to_latin(event)
+            if latin is None:
+                self._guard.report_dropped("alphabet")
+                return
+            event = latin
         key = event.key if isinstance(event, events.Key) else ""
         if key == "ctrl+q" and app.screen.is_modal:
             await app.run_action("quit")
@@ -181,3 +188,22 @@ class InputQueue:
 def _is_letter(event: events.Event) -> bool:
     """Letters only add to a field; a digit or a space may choose a suggestion and move on."""
     return isinstance(event, events.Key) and event.character is not None and event.character.isalpha()
+
+
+def _is_foreign_key(event: events.Key, focused: Widget | None) -> bool:
+    """Return whether a letter of another alphabet is meant as a key, and not as text."""
+    modifiers, _, letter = event.key.rpartition("+")
+    return is_foreign(letter) and ("ctrl" in modifiers or not takes_letters(focused))
+
+
+def _to_latin(event: events.Key) -> events.Key | None:
+    """Return the press of the same key on a US keyboard; None if its place isn't known."""
+    modifiers, _, letter = event.key.rpartition("+")
+    is_chord = "ctrl" in modifiers
+    character = find_latin_key(letter if is_chord else event.character or letter)
+    if not character:
+        return None
+    name = get_key_name(character)
+    latin = events.Key(f"{modifiers}+{name}", None) if is_chord else events.Key(name, character)
+    latin.time = event.time
+    return latin

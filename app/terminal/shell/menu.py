@@ -4,7 +4,8 @@ Letters always search. So the keys beside the entries are digits, which no searc
 named below the list, and works here as well: at once if it can't be typed, and otherwise as a search that finds it.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import cache
 from typing import Final, NamedTuple
 
 from textual import events, getters, on
@@ -16,7 +17,9 @@ from textual.widgets import Input, OptionList, Static
 from textual.widgets.option_list import Option
 
 from app.base.commands import format_key
+from app.base.search import Terms, search
 from app.base.text import clean
+from app.terminal.synonyms import SYNONYMS
 from app.terminal.widgets.keys import bind, build_way_back
 from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.plain_input import PlainInput
@@ -26,6 +29,10 @@ WIDTH: Final = 56
 FRAME_ROWS: Final = 8
 """Rows besides the entries: the frame, the search field, and the explanation, each with its rule."""
 DIGITS: Final = "123456789"
+MAX_FOUND: Final = 30
+WORD_LETTERS: Final = 3
+"""A shorter search finds only commands."""
+NOTHING_FOUND: Final = "Nothing found. Try other words, or press esc for the list. To search the manual, type “manual”."
 
 
 class MenuEntry(NamedTuple):
@@ -39,30 +46,41 @@ class MenuEntry(NamedTuple):
     obstacle: str = ""
     """Why it can't be done now."""
     words: str = ""
-    """Synonyms for the search."""
+    """Synonyms for the search, besides those of its title."""
+    weight: float = 1.0
+    """Below 1 if it gives way to others that a search matches as well."""
     group: "tuple[MenuEntry, ...]" = ()
+    unlisted: "tuple[MenuEntry, ...]" = ()
+    """What only a search finds."""
 
 
 def iter_entries(menu: MenuEntry) -> Iterator[MenuEntry]:
-    """Yield the lines of a group and of all groups in it."""
-    for entry in menu.group:
+    """Yield the lines of a group and of all groups in it, and then the unlisted ones."""
+    for entry in (*menu.group, *menu.unlisted):
         yield entry
         yield from iter_entries(entry)
 
 
-def find_entries(menu: MenuEntry, text: str) -> list[MenuEntry]:
-    """Return the entries in which each word of a text begins a word, and the one with that shortcut; the best first."""
-    words = [f" {word}" for word in text.casefold().split()]
-    ranks: dict[str, tuple[bool, ...]] = {}
-    found: dict[str, MenuEntry] = {}
-    for entry in iter_entries(menu):
-        title = f" {entry.title}".casefold()
-        is_shortcut = format_key(entry.key) == text
-        all_words = f"{title} {entry.help} {entry.words}".casefold()
-        if entry.act and entry.title not in found and (is_shortcut or all(word in all_words for word in words)):
-            found[entry.title] = entry
-            ranks[entry.title] = (is_shortcut, title == "".join(words), all(word in title for word in words))
-    return sorted(found.values(), key=lambda entry: (*ranks[entry.title], not entry.obstacle), reverse=True)
+def list_commands(entries: Iterable[MenuEntry]) -> list[MenuEntry]:
+    """Return what can be chosen among some lines and in their groups. Of equal titles, the first counts."""
+    commands: dict[str, MenuEntry] = {}
+    for entry in iter_entries(MenuEntry("", group=tuple(entries))):
+        if entry.act:
+            commands.setdefault(entry.title, entry)
+    return [*commands.values()]
+
+
+def find_entries(entries: Iterable[MenuEntry], text: str) -> list[MenuEntry]:
+    """Return the entry whose shortcut a text is, and those that have at least half of its words; the best first."""
+    commands = sorted(list_commands(entries), key=lambda entry: bool(entry.obstacle))
+    keyed = [entry for entry in commands if format_key(entry.key) == text]
+    found = search(((entry, _get_terms(entry)) for entry in commands if entry not in keyed), text, share=0.5)
+    return [*keyed, *found][:MAX_FOUND]
+
+
+def _get_terms(entry: MenuEntry) -> Terms:
+    synonyms = f"{SYNONYMS.get(entry.title, '')},{entry.words}"
+    return Terms(entry.title, synonyms, entry.help.partition("\n")[0], entry.weight)
 
 
 class MenuScreen(Modal[Act]):
@@ -99,10 +117,20 @@ class MenuScreen(Modal[Act]):
     options = getters.query_one(OptionList)
     about = getters.query_one("#about", Static)
 
-    def __init__(self, menu: MenuEntry, pointer: Offset | None = None, group: str = "") -> None:
-        """``pointer`` is the cell of the click that opened it. ``group`` is the title of the group to begin in."""
+    def __init__(
+        self,
+        menu: MenuEntry,
+        pointer: Offset | None = None,
+        group: str = "",
+        list_offers: Callable[[], list[MenuEntry]] = list,
+    ) -> None:
+        """``pointer`` is the cell of the click that opened it. ``group`` is the title of the group to begin in.
+
+        ``list_offers`` returns more for the search to find.
+        """
         super().__init__()
         self._menu = menu
+        self._list_offers = cache(list_offers)
         self._pointer = pointer
         self._trail = [next((entry for entry in iter_entries(menu) if entry.group and entry.title == group), menu)]
         """The open groups, the innermost last."""
@@ -143,7 +171,7 @@ class MenuScreen(Modal[Act]):
         text = self.field.value.strip()
         group = self._trail[-1]
         self.moved_in = None
-        self.entries = find_entries(self._menu, text) if text else list(group.group)
+        self.entries = self._find(text) if text else list(group.group)
         self.query_one("#box").border_title = Content(clean("Search" if text else group.title, WIDTH))
         rows = [row for row, entry in enumerate(self.entries) if entry.act or entry.group]
         is_numbered = not text and len(rows) <= len(DIGITS)
@@ -154,9 +182,13 @@ class MenuScreen(Modal[Act]):
             Option(_build_line(entry, digits.get(row, " ")) + gap, disabled=not (entry.act or entry.group))
             for row, entry in enumerate(self.entries)
         )
-        self.about.update("" if self.entries else "Nothing found. Try another word.")
+        self.about.update("" if self.entries else NOTHING_FOUND)
         self.options.action_first()
         self._fit(2 if gap else 1)
+
+    def _find(self, text: str) -> list[MenuEntry]:
+        offers = self._list_offers() if len(text) >= WORD_LETTERS else []
+        return find_entries([self._menu, *offers], text)
 
     def _fit(self, entry_rows: int) -> None:
         """Keep near the pointer. Only a long group moves the box, so the search field stays in place while typing."""

@@ -26,6 +26,7 @@ DROPPED: Final = {
     "click": "That click came too fast to count. Wait a moment, then click again.",
     QUIT: f"The {QUIT} came in the middle of a word, so it didn't quit.",
     "held": "Your keys were dropped, because the run is still being opened.",
+    "alphabet": "Keys are Latin letters here. Switch your keyboard to English, or use the arrows and f10.",
 }
 """What the user is told about a dropped press."""
 

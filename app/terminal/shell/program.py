@@ -11,6 +11,7 @@ from abc import abstractmethod
 from collections.abc import Awaitable, Callable, Sequence
 from functools import cached_property
 from inspect import iscoroutinefunction
+from math import inf
 from typing import TYPE_CHECKING, Any, Final, Literal
 
 from rich.cells import cell_len
@@ -123,6 +124,8 @@ class Program(BaseApp):
         """What the opened link names (app/terminal/entry.py), until it is shown."""
         self.pressed_s = 0.0
         """Unix time of the latest key or click."""
+        self.copied_s = -inf
+        """When the terminal was last asked to copy, on the clock of Textual's events."""
         self._bad_themes: set[str] = set()
         """Problems of theme files, of which each is reported once."""
         self._cells: dict[int, list[Any]] = {}

@@ -32,11 +32,21 @@ from textual.screen import Screen
 from textual.strip import Strip
 from textual.widget import Widget
 from textual.widgets import OptionList
+from textual.widgets._select import SelectCurrent, SelectOverlay
 from textual.widgets._toggle_button import ToggleButton
 
 from app.base.text import SPACE_IN_NUMBER, clean_lines
 
-__all__ = ["SYNC_END", "SYNC_START", "ChopsUpdate", "CompositorUpdate", "ToggleButton", "XTermParser"]
+__all__ = [
+    "SYNC_END",
+    "SYNC_START",
+    "ChopsUpdate",
+    "CompositorUpdate",
+    "SelectCurrent",
+    "SelectOverlay",
+    "ToggleButton",
+    "XTermParser",
+]
 """Names that other modules import from here, besides those defined below."""
 MAX_STYLE_SHEETS: Final = 1024
 

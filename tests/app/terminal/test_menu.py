@@ -24,7 +24,7 @@ VIEWS = ("network", "wallet")
 
 def list_entries(app: Any) -> dict[str, str]:
     """The shortcuts of all entries by title, including those in groups."""
-    return {entry.title: entry.key for entry in reversed([*iter_entries(build_menu(app))])}
+    return {entry.title: entry.key for entry in reversed([*iter_entries(build_menu(app)._replace(unlisted=()))])}
 
 
 def list_titles(app: Any) -> list[str]:
@@ -46,7 +46,7 @@ async def test_reaches_every_command_and_new_ones_join(start_still: Any, monkeyp
         expected = {spec.title for spec in COMMANDS if spec.scope in GLOBAL}
         assert expected - set(list_entries(app)) == {"Menu", "Back"}
         for title in expected - {"Menu", "Back"}:
-            assert find_entries(build_menu(app), title)[0].title == title, "texts say to type it"
+            assert find_entries([build_menu(app)], title)[0].title == title, "texts say to type it"
         assert list_entries(app)["Previous mark"] == "left_curly_bracket"
         new = CommandSpec("novel.command", "", "Something new", "It has no group.", "heal", scope=commands.RUN)
         for module in ("app.base.commands", "app.terminal.shell.keys_in_force"):

@@ -8,7 +8,6 @@ from typing import Any
 import pytest
 
 import app.base.commands
-import app.terminal.application
 import app.terminal.views.network
 from app.terminal.views.explorer.entity import EntityPage
 
@@ -25,12 +24,12 @@ async def test_the_screen_opens_from_the_palette(
     monkeypatch.setattr(app.terminal.views.network, "__path__", [*app.terminal.views.network.__path__, str(tmp_path)])
     monkeypatch.delitem(sys.modules, "app.terminal.views.network.proposers", raising=False)
     commands = (*app.base.commands.COMMANDS, eval(command, vars(app.base.commands)))  # noqa: S307  # the page's own
-    for module in (app.terminal.application, app.base.commands):
-        monkeypatch.setattr(module, "COMMANDS", commands)
+    for module in ("app.terminal.shell.keys_in_force", "app.base.commands"):
+        monkeypatch.setattr(f"{module}.COMMANDS", commands)
     async with start_still(size, 120) as (program, pilot):
         await pilot.press("ctrl+p", *"who has made")
         await program.wait_until(lambda: "Who has made" in program.get_text())
-        await pilot.press("down", "enter")
+        await pilot.press("enter")
         await program.wait_until(lambda: type(program.screen).__name__ == "ProposersPage")
         await pilot.press(*keys, "enter")
         await program.wait_until(lambda: isinstance(program.screen, EntityPage))

@@ -7,7 +7,9 @@ from quiet_pilot import in_menu
 from textual.widgets import Button
 
 from app.run.attacks import NETWORK_ATTACKS
-from app.terminal.palette import Commands
+from app.terminal.menu import build_palette
+from app.terminal.palette import list_offers
+from app.terminal.shell.menu import find_entries
 from app.terminal.views.explorer.chain import ChainView
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.key_hints import KeyHints
@@ -70,18 +72,16 @@ async def test_the_palette_finds_commands_by_synonyms(start_still: Any) -> None:
         "faucet": "Get coins", "share": "Let others join", "export": "Save the run", "prove": "Find",
         "deploy": "Contracts", "undo": "Branch here", "restore": "Restore", "compare": "Compare",
         "hide": "Hide this account", "secret": "Make a wallet", "dark": "Theme", "free coins": "Get coins",
-        "how long should a shop wait": "How long to wait", "safe": "How long to wait", "what is a hash": "Glossary",
+        "how long should a shop wait": "How long to wait", "safe": "How long to wait",
+        "what is a hash": "Glossary: Hash",
         "transaction fee": "Lesson: Transaction fees", "copy coins": "Lesson: The rules of the ledger",
         "region": "Cut, stop, slow down", "outage": "Cut, stop, slow down", "outage europe": "stop europe",
         "private": "New run", "company": "Compare", "companies": "New run: Tendermint", "price": "Contracts",
     }  # fmt: skip
     async with start_still() as (app, _):
-        provider = Commands(app.screen)
+        entries = [build_palette(app), *list_offers(app)]
         for query, title in expected.items():
-            hits = [hit async for hit in provider.search(query)]
-            best = sorted(hits, key=lambda hit: -hit.score)[:6]
-            assert title in [str(hit.match_display) for hit in best], query
-        assert [str(hit.display) async for hit in provider.discover()][:2] == ["Lessons", "Send coins"]
+            assert title in [entry.title for entry in find_entries(entries, query)[:6]], query
         await app.run_command("wallet.faucet")
         assert app.home.get_view().id == "wallet"
 
@@ -109,5 +109,5 @@ async def test_the_palette_omits_keys_that_are_shadowed(start_still: Any) -> Non
     async with start_still((80, 24)) as (app, pilot):
         for view, is_named in (("1", True), ("3", False)):
             await pilot.press(view)
-            (fault,) = (command for command in app.get_system_commands(app.screen) if command.title.startswith("Cut, "))
-            assert fault.help.endswith("(f)") == is_named
+            (fault,) = (entry for entry in build_palette(app).group if entry.title.startswith("Cut, "))
+            assert (fault.key == "f") == is_named

@@ -17,7 +17,6 @@ from typing import Any
 import pytest
 from quiet_pilot import paint, wait_for_posted, wait_until
 from textual import events
-from textual.command import CommandPalette
 from textual.widgets import Input, TextArea
 from wallet_player import PASSWORD, Player, play_with_coins
 
@@ -25,6 +24,7 @@ from app.base.commands import COMMANDS, EVERYWHERE, RUN, iter_commands
 from app.base.entities import Entity
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import SecretInput
+from app.terminal.shell.menu import MenuScreen
 from app.terminal.timeline import futures
 from app.terminal.views.network.permissions import AccessPage
 from app.terminal.views.wallet.menu import MENU
@@ -290,7 +290,7 @@ async def test_another_page_can_be_opened_before_the_palette_is_ready(
         await pilot.press("ctrl+p")
         await pilot.pause()
         assert program._exception is None
-        assert isinstance(program.screen, CommandPalette)
+        assert isinstance(program.screen, MenuScreen)
 
 
 async def test_the_hints_wait_for_a_page_that_is_still_being_built(tmp_path, monkeypatch):

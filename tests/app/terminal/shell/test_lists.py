@@ -2,10 +2,13 @@
 
 from typing import Any
 
+from quiet_pilot import in_menu
+
 from app.base.models import Choice
 from app.course.catalogue import iter_lessons
-from app.terminal.course.questions import GuessDialog
+from app.terminal.course.questions import GuessDialog, OptionsForm
 from app.terminal.shell.dialogs import ChoiceDialog
+from app.terminal.shell.forms import Dialog
 from app.terminal.views.contracts.source_area import SourceArea
 
 
@@ -29,6 +32,34 @@ async def test_the_selected_line_is_shown_in_full_and_searchable(start_still: An
         assert "[/b] zebra." in app.get_text()
         await pilot.press("enter")
         assert answers == ["k40"]
+
+
+async def test_a_short_list_filters_and_enter_takes_no_other_line_for_an_impossible_one(start_still: Any) -> None:
+    async with start_still((80, 24), seconds=0, views=("network",)) as (app, pilot):
+        await pilot.press(*in_menu("another consensus"))
+        await pilot.type("proof of work")
+        await pilot.press("enter")
+        assert "in use now" in app.get_text()
+        await pilot.press("ctrl+u", *"raft", "enter")
+        await app.wait_until(lambda: app.world.consensus.name == "raft")
+
+
+async def test_drop_downs_and_answers_filter(start_still: Any) -> None:
+    async with start_still((80, 24), seconds=0, views=("network",)) as (app, pilot):
+        await pilot.press("N", "tab", *"rafx")
+        assert ("search: rafx" in app.get_text(), "tendermint" in app.get_text()) == (True, False)
+        await pilot.press("x", "x", "enter")
+        assert "Nothing found" in app.get_text()
+        await pilot.press("escape")
+        assert "tendermint" in app.get_text()
+        await pilot.press(*"raft", "enter")
+        assert app.screen.form.read()["protocol"] == "raft"
+
+        answers = []
+        app.push_screen(Dialog(OptionsForm("Who?", "", ["Ada", "Ben", "Cleo"], lambda index: index)), answers.append)
+        await pilot.pause()
+        await pilot.press("c", "enter")
+        assert answers == [2]
 
 
 async def test_everyday_words_find_lessons(start_still: Any) -> None:

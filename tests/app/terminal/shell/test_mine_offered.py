@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from app.terminal.menu import build_palette
 from app.terminal.shell.help import HelpScreen, build_sections
 
 VIEWS = ("network",)
@@ -15,7 +16,7 @@ async def test_mining_is_offered_only_if_the_protocol_supports_it(
     start_still: Callable[..., Any], scenario: str, is_offered: bool
 ) -> None:
     async with start_still(size=(160, 40), scenario=scenario) as (app, pilot):
-        assert ("Mine now" in [command.title for command in app.get_system_commands(app.screen)]) == is_offered
+        assert ("Mine now" in [entry.title for entry in build_palette(app).group]) == is_offered
         keys = [key for _, _, rows in build_sections(app.screen) for key, _ in rows]
         assert ("z" in keys, "B" in keys) == (is_offered, True)
         run = app.session.simulation

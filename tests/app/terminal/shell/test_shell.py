@@ -20,6 +20,7 @@ from app.run.index import get_index
 from app.terminal import main_screen
 from app.terminal.application import ChainroomApp
 from app.terminal.main_screen import TABS, MainScreen
+from app.terminal.menu import build_palette
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog
 from app.terminal.shell.help import HelpScreen, build_sections
@@ -295,7 +296,7 @@ async def test_ctrl_c_says_how_to_quit_and_how_to_copy(start_still: Any) -> None
 
 async def test_the_palette_offers_the_available_commands(start_still: Any) -> None:
     async with start_still() as (app, _):
-        titles = [command.title for command in app.get_system_commands(app.screen)]
+        titles = [entry.title for entry in build_palette(app).group]
         assert {"Pause / play", "Theme", "Heal the network", "Map, graph, ring"} <= set(titles)
         assert "Reconnect" not in titles
         await app.run_command("do.heal")

@@ -10,7 +10,9 @@ from app.base.storage.paths import get_cache
 from app.course.catalogue import get_own
 from app.run.starting import STARTING_POINTS, build_choices
 from app.terminal.course.lesson import show_course
-from app.terminal.palette import Commands
+from app.terminal.menu import build_palette
+from app.terminal.palette import list_offers
+from app.terminal.shell.menu import find_entries
 from app.terminal.timeline.saved_runs import OpenDialog
 
 VIEWS = ("network",)
@@ -48,10 +50,9 @@ async def test_the_palette_finds_the_main_tasks_under_their_usual_words(start_st
         "manual": "Manual",
     }
     async with start_still(seconds=0) as (app, _):
-        provider = Commands(app.screen)
+        entries = [build_palette(app), *list_offers(app)]
         for query, title in expected.items():
-            hits = [hit async for hit in provider.search(query)]
-            assert str(max(hits, key=lambda hit: hit.score).match_display) == title
+            assert find_entries(entries, query)[0].title == title
 
 
 async def test_files_of_any_name_are_listed_renamed_and_opened(start_still: Any, tmp_path: Path) -> None:
