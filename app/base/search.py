@@ -79,9 +79,9 @@ def search(lines: Iterable[tuple[T, Terms]], query: str, share: float = 1.0) -> 
     name = "".join(typed)
     scored = []
     for line, index, weight in indexed:
-        found = sum(not index.words.isdisjoint(match) for match in matches)
-        if name in index.names or found >= share * len(matches):
-            scored.append((weight * max(index.names.get(name, 0), _score(index, matches)), line))
+        found = sum(not index.words.isdisjoint(match) for match in matches) / len(matches)
+        if name in index.names or found >= share:
+            scored.append((weight * max(index.names.get(name, 0), found * _score(index, matches)), line))
     return [line for _, line in sorted(scored, key=lambda pair: -pair[0])]
 
 
