@@ -30,7 +30,8 @@ def takes_letters(widget: Widget | None) -> bool:
 def find_cursor(widget: Widget) -> Offset:
     """Return the cell of a widget's selection, or its first cell."""
     if is_field(widget):
-        return widget.cursor_screen_offset
+        is_beyond = getattr(widget, "cursor_at_end", False)  # there, Textual reports the cell after the cursor
+        return widget.cursor_screen_offset - Offset(int(is_beyond), 0)
     x = y = 0
     if isinstance(widget, VirtualTable):
         y = HEADER_ROWS + (widget.cursor - widget.scroll_offset.y if widget.count else 1)  # or on why it is empty

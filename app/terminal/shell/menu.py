@@ -32,7 +32,7 @@ DIGITS: Final = "123456789"
 MAX_FOUND: Final = 30
 WORD_LETTERS: Final = 3
 """A shorter search finds only commands."""
-NOTHING_FOUND: Final = "Nothing found. Try other words, or press esc for the list. To search the manual, type “manual”."
+NOTHING_FOUND: Final = "Nothing found. Try other words, or type “manual” and search there."
 
 
 class MenuEntry(NamedTuple):
@@ -253,8 +253,8 @@ class MenuScreen(Modal[Act]):
         getattr(self.options, f"action_{way}")()
 
     def action_back(self) -> None:
-        """Clear the search, leave the open group, or close."""
-        if self.field.value:
+        """Return from a search to the groups, leave the open group, or close."""
+        if self.field.value and any(entry.group for entry in self._menu.group):
             self.field.clear()
         elif len(self._trail) == 1:
             self.dismiss()

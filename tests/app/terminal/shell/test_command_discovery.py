@@ -102,7 +102,7 @@ async def test_going_to_a_fork_scrolls_it_into_view(start_still: Any) -> None:
         app.play(240)
         await pilot.press("2", *in_menu("Go to a moment"), *"fork", "enter")
         assert f"Block #{next(find_forks(app.world)).rival.height}" in app.get_text()
-        assert "└─" in app.get_text(), "where the branches split"
+        assert re.search("[┬┴]", app.get_text()), "where the branches split"
 
 
 async def test_the_palette_omits_keys_that_are_shadowed(start_still: Any) -> None:
