@@ -1,10 +1,10 @@
 """What a search finds besides the menu's own entries: other pages' commands, lessons, terms, and what dialogs list."""
 
 from collections.abc import Iterator
-from functools import partial
+from functools import cache, partial
 from typing import Final
 
-from app.base.commands import COMMANDS, MENU, PAGES, CommandSpec, name_keys
+from app.base.commands import COMMANDS, MENU, PAGES, CommandSpec, get_key, name_key, name_keys
 from app.base.models import Choice
 from app.terminal.shell.menu import Act, MenuEntry
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -19,27 +19,33 @@ NO_MINING: Final = "Under this protocol, a node can't choose when it makes a blo
 
 def iter_absent(app: WalletProgram) -> Iterator[MenuEntry]:
     """Yield all commands as they are away from their page: they lead to their view, or say where they work."""
-    for spec in sorted(COMMANDS, key=lambda spec: app.get_view(spec.scope) is None):
+    views = [scope for scope in dict.fromkeys(spec.scope for spec in COMMANDS) if app.get_view(scope) is not None]
+    for spec in sorted(COMMANDS, key=lambda spec: spec.scope not in views):
+        entry = MenuEntry(spec.title, spec.help, partial(app.run_command, spec.id))
         if spec.id in (MENU, "go.back"):  # escape does that here
             continue
-        if app.offers(spec.id):
-            yield _build_absent(app, spec)
+        if app.offers(spec.id) and spec.scope in views:
+            yield entry._replace(help=spec.help + _describe_keys(spec), weight=IN_OTHER_VIEW)
+        elif app.offers(spec.id):
+            yield entry._replace(obstacle=_describe_page(spec.scope), weight=OFFER)
         elif spec.id == "do.mine" and app.offers("do.fault"):  # only the protocol is against it
-            yield _build_absent(app, spec)._replace(obstacle=NO_MINING, weight=1.0)
+            yield entry._replace(obstacle=NO_MINING)
 
 
-def _build_absent(app: WalletProgram, spec: CommandSpec) -> MenuEntry:
-    entry = MenuEntry(spec.title, spec.help, partial(app.run_command, spec.id), weight=IN_OTHER_VIEW)
-    if app.get_view(spec.scope) is not None:
-        way = f"\nWithout the menu: {name_keys(f'go.{spec.scope}', spec.id)}" if spec.key else ""
-        return entry._replace(help=spec.help + way)
-    place, *steps = PAGES.get(spec.scope, ("on another page",))
+@cache
+def _describe_keys(spec: CommandSpec) -> str:
+    return f"\nWithout the menu: {name_key(f'go.{spec.scope}')}, then {get_key(spec)}" if spec.key else ""
+
+
+@cache
+def _describe_page(scope: str) -> str:
+    place, *steps = PAGES.get(scope, ("on another page",))
     way = f" To get there, close the menu and press {name_keys(*steps)}." if steps else ""
-    return entry._replace(obstacle=f"It works {place}.{way}", weight=OFFER)
+    return f"It works {place}.{way}"
 
 
 def list_offers(app: WalletProgram) -> list[MenuEntry]:
-    """Return what takes a moment to read, so that only a search for a word asks for it."""
+    """Return what takes a moment to read, and is therefore asked for only when a search needs it."""
     from app.course.catalogue import list_headings
     from app.course.glossary import read_glossary
     from app.terminal.course.lesson import open_listed

@@ -11,7 +11,7 @@ SYNONYMS: Final = {
     "Step back": "undo, rewind, past, previous event",
     "Step": "next event, advance, forward, tick",
     "Slower": "slow motion, slow, too fast, decelerate, decrease speed",
-    "Faster": "fast forward, fast, hurry, skip ahead, too slow, quicker, increase speed, turbo",
+    "Faster": "fast forward, fast, hurry, skip ahead, too slow, quicker, increase speed, make faster",
     "Go to now": "live, present, latest, catch up, now",
     "Go to the start": "beginning, first moment, genesis",
     "Go to a moment": "timeline, time travel, seek, jump to time, forks, reorgs",
@@ -21,7 +21,7 @@ SYNONYMS: Final = {
     "Futures": "branches, other run, switch branch, race",
     "A hundred futures": "monte carlo, probability, odds, chance, predict, forecast",
     "Try another consensus": "protocol, algorithm, switch consensus, change consensus, switch protocol, "
-    "change protocol, race",
+    "change protocol, race, pow, pos",
     "Save the run": "save, export, keep, store, download, snapshot, save file, checkpoint",
     "Replay or open a run": "open, load, replay, scenario, saves, saved runs, open file, recording, watch again, "
     "examples, demo, recent, import run, restore run, rename run, delete run",
@@ -38,7 +38,8 @@ SYNONYMS: Final = {
     "Contracts": "smart contract, deploy, token, nft, erc20, erc721, dapp, defi, evm, call, swap, mint, dao, cost, "
     "price, gas",
     "Lab": "experiments, laboratory, research, sweep, measure",
-    "Analytics": "statistics, stats, charts, graphs, metrics, dashboard, tps, throughput, performance, health, report",
+    "Analytics": "statistics, stats, charts, graphs, metrics, dashboard, tps, throughput, performance, health, report, "
+    "transactions per second",
     "Consensus": "validators, votes, leader, finality, proposer, quorum, election, stake, delegate",
     "Find": "search, look up, txid, tx, locate, transaction hash, go to block, prove, proof, verify",
     "Permissions": "access, rights, roles, members, whitelist, allowlist, acl, private, company, consortium",
@@ -48,7 +49,7 @@ SYNONYMS: Final = {
     "esplora",
     "Playgrounds": "hash, sha256, calculator, cryptography, by hand, try out",
     "Lessons": "learn, course, homework, quiz, exam, exercise, assignment, tutorial, hint, study, practice, "
-    "curriculum, progress, test",
+    "curriculum, progress, test, hand in, grades",
     "Notes for the teacher": "teacher, lesson plan, answers, solutions, instructor, speaker notes",
     "Events": "log, journal",
     "Rich list": "richest, top holders, whales, leaderboard, all balances",
@@ -58,7 +59,8 @@ SYNONYMS: Final = {
     "Send coins": "send, pay, transfer, payment, make a payment, new transaction, send money, withdraw, spend, give",
     "Mine now": "mine, make a block, new block, next block, create a block, propose, produce a block",
     "Cut, stop, slow down": "fault, partition, split, split the network, outage, failure, break, crash, offline, "
-    "disconnect, latency, delay, lag, kill a node, stop a node, packet loss, chaos, isolate, region, internet",
+    "disconnect, latency, delay, lag, kill a node, stop a node, turn off, packet loss, chaos, isolate, region, "
+    "internet",
     "Heal the network": "heal, repair, fix, reconnect, rejoin, online, end the fault",
     "Why?": "explain, reason, meaning, info",
     "Copy": "clipboard, yank, copy address, copy hash",
@@ -73,7 +75,7 @@ SYNONYMS: Final = {
     "where to begin, beginner, first steps, guide, show me around",
     "Glossary": "dictionary, definition, define, terms, vocabulary, jargon, mean, word",
     "Help": "shortcuts, keys, keybindings, hotkeys, keyboard, controls, cheat sheet, legend",
-    "Manual": "docs, documentation, readme, faq, handbook, instructions, reference, about, guide",
+    "Manual": "docs, documentation, readme, faq, handbook, instructions, reference, about, guide, rpc, command line",
     "Theme": "settings, preferences, options, config, colours, colors, dark, light, dark mode, light mode, "
     "appearance, contrast, accessibility",
     "Presenter mode": "projector, beamer, presentation, fullscreen, lecture, slides, hide secrets, settings",
@@ -90,13 +92,13 @@ SYNONYMS: Final = {
     "Restore from a key file": "import key, import keystore",
     "Change the password": "password, pin, passcode",
     "Auto-lock": "timeout, idle, security, settings",
-    "Lock / unlock": "lock, unlock, log out, log in, sign out, sign in",
+    "Lock / unlock": "lock, unlock, log out, log in, sign out, sign in, lock wallet, unlock wallet",
     "Get coins": "faucet, buy, top up, free money, get money, fund, airdrop, test coins, add funds",
     "Request a payment": "receive, address, deposit, invoice, get paid, receive money, receive coins",
     "Show QR": "qr, qr code, scan",
     "Address book": "contacts, payees, recipients, friends",
     "Speed up": "bump, bump fee, rbf, replace by fee, stuck, stuck payment, stuck transaction, accelerate, boost, "
-    "raise the fee, increase the fee, higher fee, resend",
+    "raise the fee, increase the fee, higher fee, change the fee, resend",
     "Cancel": "cancel payment, cancel transaction, abort, abort transaction, undo payment, take back, refund, reverse",
     "Pay several at once": "batch, bulk, multisend, payroll",
     "Pay later": "schedule, postpone, standing order",

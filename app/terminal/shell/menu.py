@@ -78,6 +78,11 @@ def find_entries(entries: Iterable[MenuEntry], text: str) -> list[MenuEntry]:
     return [*keyed, *found][:MAX_FOUND]
 
 
+def _names_command(menu: MenuEntry, text: str) -> bool:
+    """Return whether the title or the synonyms of a command have all words of a text."""
+    return bool(search(((entry, _get_terms(entry)._replace(text="")) for entry in list_commands([menu])), text))
+
+
 def _get_terms(entry: MenuEntry) -> Terms:
     synonyms = f"{SYNONYMS.get(entry.title, '')},{entry.words}"
     return Terms(entry.title, synonyms, entry.help.partition("\n")[0], entry.weight)
@@ -130,6 +135,7 @@ class MenuScreen(Modal[Act]):
         """
         super().__init__()
         self._menu = menu
+        self._has_groups = any(entry.group for entry in menu.group)
         self._list_offers = cache(list_offers)
         self._pointer = pointer
         self._trail = [next((entry for entry in iter_entries(menu) if entry.group and entry.title == group), menu)]
@@ -187,8 +193,10 @@ class MenuScreen(Modal[Act]):
         self._fit(2 if gap else 1)
 
     def _find(self, text: str) -> list[MenuEntry]:
-        offers = self._list_offers() if len(text) >= WORD_LETTERS else []
-        return find_entries([self._menu, *offers], text)
+        """Search. The offers take a moment to read, so the short menu asks for them only if no command is meant."""
+        if len(text) < WORD_LETTERS or (self._has_groups and _names_command(self._menu, text)):
+            return find_entries([self._menu], text)
+        return find_entries([self._menu, *self._list_offers()], text)
 
     def _fit(self, entry_rows: int) -> None:
         """Keep near the pointer. Only a long group moves the box, so the search field stays in place while typing."""
@@ -254,7 +262,7 @@ class MenuScreen(Modal[Act]):
 
     def action_back(self) -> None:
         """Return from a search to the groups, leave the open group, or close."""
-        if self.field.value and any(entry.group for entry in self._menu.group):
+        if self.field.value and self._has_groups:
             self.field.clear()
         elif len(self._trail) == 1:
             self.dismiss()

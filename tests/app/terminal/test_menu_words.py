@@ -108,6 +108,9 @@ async def test_says_why_not_and_what_to_do(start_still: Any) -> None:
             await pilot.press("f10")
 
         await pilot.press("M")
+        await pilot.type("raft")
+        assert app.screen.entries[0].title == "Switch to Raft"
+        await pilot.press("escape")
         await pilot.type("bump")
         await pilot.press("enter")
         assert not isinstance(app.screen, MenuScreen)
