@@ -20,6 +20,7 @@ from app.base.text import clean
 from app.terminal.shell.forms import Dialog, Field, Form, Refused, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.steps import WordSuggester, build_password_form, find_completions, unify
+from app.terminal.widgets.filtering_list import DropDown
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
 from app.views.wallet.paper_backup import names_passphrase
@@ -96,9 +97,9 @@ class PhraseFields(Vertical):
         """Yield the number of words, the language, the word inputs and the suggestions."""
         with Horizontal():
             counts = [(f"{count} words", count) for count in WORD_COUNTS]
-            yield Select(counts, value=12, allow_blank=False, compact=True, id="count")
+            yield DropDown(counts, 12, id="count")
             languages = [(name, name) for name in LANGUAGES]
-            yield Select(languages, value="english", allow_blank=False, compact=True, id="language")
+            yield DropDown(languages, "english", id="language")
         with Grid():
             for index, word in enumerate(self.words):
                 row = Horizontal(Label(f"{index + 1:>2}"), word)

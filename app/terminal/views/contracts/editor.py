@@ -24,6 +24,7 @@ from app.terminal.shell.forms import Dialog, Field, Form, Refused, Values
 from app.terminal.shell.program import Program
 from app.terminal.views.contracts.compiling import compile_and_choose
 from app.terminal.views.contracts.source_area import EXAMPLES, SourceArea
+from app.terminal.widgets.filtering_list import DropDown
 from app.terminal.widgets.keys import bind, build_way_back
 from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.plain_input import PlainInput
@@ -98,7 +99,7 @@ class ContractEditor(Modal[NewContract]):
         """The language that the text last showed. The user's choice holds until that changes."""
         self._area = SourceArea(self._kept, show_line_numbers=True, soft_wrap=False)
         options = [(language, language) for language in EXAMPLES]
-        self._languages = Select(options, value=self._detected, allow_blank=False, compact=True)
+        self._languages = DropDown(options, self._detected)
 
     def compose(self) -> ComposeResult:
         with Vertical() as box:
