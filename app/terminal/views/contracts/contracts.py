@@ -80,7 +80,7 @@ class ContractsView(Panels, View):
     ContractsView #contracts-right { width: 1fr; height: 1fr; }
     .-narrow ContractsView { layout: vertical; }
     .-narrow ContractsView #form-args Horizontal, .-narrow ContractsView #form-title,
-    .-narrow ContractsView #form-caller { margin-bottom: 0; }
+    .-narrow ContractsView #form-caller, .-narrow ContractsView #form-buttons { margin-bottom: 0; }
     .-narrow ContractsView #contracts-left { width: 1fr; height: 8; layout: horizontal; }
     """
 
