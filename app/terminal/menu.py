@@ -1,7 +1,7 @@
 """Fills the menu with the commands in force. ``app/base/commands.py`` says how they are ranked and grouped."""
 
 from collections.abc import Iterator
-from functools import partial
+from functools import cache, partial
 from typing import Any, Final
 
 from textual.screen import Screen
@@ -14,16 +14,20 @@ from app.base.commands import (
     MENU_GROUPS,
     MENU_MAIN,
     MENU_URGENT,
+    PAGES,
     PANEL_KEYS,
     WALLET_GROUP,
+    CommandSpec,
     get_command,
+    get_key,
+    name_key,
+    name_keys,
 )
 from app.base.entities import Entity
 from app.base.formatting import name_node, shorten_hash, to_sentence
 from app.base.text import cut
 from app.run.address_holders import write_short_address
 from app.run.index import get_block
-from app.terminal.palette import iter_absent
 from app.terminal.shell.forms import Dialog, FormButton
 from app.terminal.shell.keys_in_force import Available, list_available, list_nodes
 from app.terminal.shell.menu import MenuEntry, list_commands
@@ -42,7 +46,11 @@ SUMMARY_CELLS: Final = 130
 MOVING_ON: Final = ("go.panel", "go.focus")
 """Commands that move within a page. They are listed with its own."""
 NO_ACCOUNT: Final = "You have no account yet. Get coins, or make a wallet."
-TOUR: Final = "Make a first payment, see it undone, and try another protocol."
+NO_MINING: Final = "Under this protocol, a node can't choose when it makes a block."
+IN_OTHER_VIEW: Final = 0.85
+"""The weight in a search of a command that leads to another view."""
+ON_OTHER_PAGE: Final = 0.8
+TOUR: Final = "In a new network: make a payment, see it undone, and try another protocol."
 Entries = dict[str, MenuEntry]
 """By the id of the command."""
 
@@ -75,7 +83,7 @@ def build_menu(app: WalletProgram) -> MenuEntry:
         "All commands", "Everything else, by subject.", group=tuple(group for group in groups if group.group)
     )
     title = "Menu" if entity is None else _name(app, entity)
-    return MenuEntry(title, group=(*first, everything), unlisted=tuple(iter_absent(app)))
+    return MenuEntry(title, group=(*first, everything), unlisted=tuple(_iter_absent(app)))
 
 
 def build_palette(app: WalletProgram) -> MenuEntry:
@@ -232,3 +240,33 @@ def _find_group(command_id: str) -> str:
         (len(start), title) for title, starts in MENU_GROUPS.items() for start in starts if command_id.startswith(start)
     ]
     return max(matches)[1]
+
+
+# What only a search finds --------------------------------------------------------------------------------------------
+
+
+def _iter_absent(app: WalletProgram) -> Iterator[MenuEntry]:
+    """Yield all commands as they are away from their page: they lead to their view, or say where they work."""
+    views = [scope for scope in dict.fromkeys(spec.scope for spec in COMMANDS) if app.get_view(scope) is not None]
+    for spec in sorted(COMMANDS, key=lambda spec: spec.scope not in views):
+        entry = MenuEntry(spec.title, spec.help, partial(app.run_command, spec.id))
+        if spec.id in (MENU, "go.back"):  # escape does that here
+            continue
+        if app.offers(spec.id) and spec.scope in views:
+            yield entry._replace(help=spec.help + _describe_keys(spec), weight=IN_OTHER_VIEW)
+        elif app.offers(spec.id):
+            yield entry._replace(obstacle=_describe_page(spec.scope), weight=ON_OTHER_PAGE)
+        elif spec.id == "do.mine" and app.offers("do.fault"):  # only the protocol is against it
+            yield entry._replace(obstacle=NO_MINING)
+
+
+@cache
+def _describe_keys(spec: CommandSpec) -> str:
+    return f"\nWithout the menu: {name_key(f'go.{spec.scope}')}, then {get_key(spec)}" if spec.key else ""
+
+
+@cache
+def _describe_page(scope: str) -> str:
+    where, *steps = PAGES.get(scope, ("on another page",))
+    way = f" To get there, close the menu and press {name_keys(*steps)}." if steps else ""
+    return f"It works {where}.{way}"

@@ -1,47 +1,16 @@
-"""What a search finds besides the menu's own entries: other pages' commands, lessons, terms, and what dialogs list."""
+"""What a search finds besides commands: lessons, terms, and what some dialogs list."""
 
 from collections.abc import Iterator
-from functools import cache, partial
+from functools import partial
 from typing import Final
 
-from app.base.commands import COMMANDS, MENU, PAGES, CommandSpec, get_key, name_key, name_keys
 from app.base.models import Choice
 from app.terminal.shell.menu import Act, MenuEntry
 from app.terminal.wallet_dialogs.program import WalletProgram
 
-IN_OTHER_VIEW: Final = 0.85
-"""The weight of a command that works, but not here."""
 OFFER: Final = 0.8
-"""The weight of what is not a command, or can't be done."""
+"""Their weight in a search, which is less than that of commands."""
 TERM: Final = 0.7
-NO_MINING: Final = "Under this protocol, a node can't choose when it makes a block."
-
-
-def iter_absent(app: WalletProgram) -> Iterator[MenuEntry]:
-    """Yield all commands as they are away from their page: they lead to their view, or say where they work."""
-    views = [scope for scope in dict.fromkeys(spec.scope for spec in COMMANDS) if app.get_view(scope) is not None]
-    for spec in sorted(COMMANDS, key=lambda spec: spec.scope not in views):
-        entry = MenuEntry(spec.title, spec.help, partial(app.run_command, spec.id))
-        if spec.id in (MENU, "go.back"):  # escape does that here
-            continue
-        if app.offers(spec.id) and spec.scope in views:
-            yield entry._replace(help=spec.help + _describe_keys(spec), weight=IN_OTHER_VIEW)
-        elif app.offers(spec.id):
-            yield entry._replace(obstacle=_describe_page(spec.scope), weight=OFFER)
-        elif spec.id == "do.mine" and app.offers("do.fault"):  # only the protocol is against it
-            yield entry._replace(obstacle=NO_MINING)
-
-
-@cache
-def _describe_keys(spec: CommandSpec) -> str:
-    return f"\nWithout the menu: {name_key(f'go.{spec.scope}')}, then {get_key(spec)}" if spec.key else ""
-
-
-@cache
-def _describe_page(scope: str) -> str:
-    place, *steps = PAGES.get(scope, ("on another page",))
-    way = f" To get there, close the menu and press {name_keys(*steps)}." if steps else ""
-    return f"It works {place}.{way}"
 
 
 def list_offers(app: WalletProgram) -> list[MenuEntry]:

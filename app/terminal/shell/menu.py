@@ -19,7 +19,7 @@ from textual.widgets.option_list import Option
 from app.base.commands import format_key
 from app.base.search import Terms, search
 from app.base.text import clean
-from app.terminal.synonyms import SYNONYMS
+from app.terminal.shell.synonyms import SYNONYMS
 from app.terminal.widgets.keys import bind, build_way_back
 from app.terminal.widgets.modal import Modal
 from app.terminal.widgets.plain_input import PlainInput

@@ -6,7 +6,7 @@ from app.base.commands import COMMANDS, list_directions
 from app.terminal.menu import build_menu
 from app.terminal.palette import list_offers
 from app.terminal.shell.menu import MenuScreen, find_entries, iter_entries
-from app.terminal.synonyms import SYNONYMS
+from app.terminal.shell.synonyms import SYNONYMS
 
 NEWCOMER = {
     "Take the tour": "tour, intro, getting started, walkthrough, where do I begin, welcome",
