@@ -16,9 +16,9 @@ def list_dishonest(world: World, at_us: TimeUs) -> list[NodeId]:
             if isinstance(command, TurnByzantine | DoubleSpend):
                 is_bad = isinstance(command, DoubleSpend) or command.behaviour != "honest"
                 if world.history.records[index].time_us <= at_us:
-                    earlier[command.node] = is_bad
+                    earlier[NodeId(command.node)] = is_bad
                 else:
-                    later.setdefault(command.node, not is_bad)  # until its first command, it was the opposite
+                    later.setdefault(NodeId(command.node), not is_bad)  # until then, it was the opposite
         turned = later | earlier
         bad = (bad - later.keys()) | {node for node in later if turned[node]}
     return sorted(bad)

@@ -38,7 +38,8 @@ def list_rows(simulation: Simulation, at_us: int) -> list[mining.MinerRow]:
 
 @pytest.mark.parametrize("protocol", MINED)
 def test_every_try_is_a_block_on_the_miners_own_head_that_only_misses_the_target(protocol: str) -> None:
-    watched, unwatched = start(protocol), start(protocol)
+    watched = start(protocol)
+    unwatched = start(protocol)
     world = watched.world
     rules = world.consensus.rules
     seen = {}
