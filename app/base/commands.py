@@ -108,6 +108,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     # The network screen
     CommandSpec("network.layout", "g", "Map, graph, ring", "Show the nodes on a map, as a graph or as a ring.", "layout", scope="network"),
     # The chain screen
+    CommandSpec("chain.mining", "w", "Watch mining", "Watch the miners race for the next block, or see whose turn it is.", "app.page('views.explorer.mining:MiningPage')", scope="chain"),
     CommandSpec("chain.tamper", "t", "Tamper", "Change a stored block and see the others refuse it.", "tamper", scope="chain"),
     # Tampering
     CommandSpec("tamper.edit", "e", "Edit the field", "Change what this node has stored.", "edit", scope="tamper"),

@@ -68,3 +68,7 @@ class LiveStrip(BlockStrip):
     def on_block_strip_block_chosen(self) -> None:
         """Read the blocks around the new selection."""
         self.show_run(self.app.run_shown, self._node)
+
+    def on_block_strip_next_opened(self) -> None:
+        """Show how the next block is being made."""
+        self.app.action_page("views.explorer.mining:MiningPage")

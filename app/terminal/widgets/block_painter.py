@@ -38,6 +38,8 @@ class Viewpoint(NamedTuple):
     """Empty to leave the selected block unmarked."""
     first: int | None = None
     """The first height, while a block is held in view. None follows the newest."""
+    is_on_next: bool = False
+    """Whether the cursor is on the block that is still to come."""
 
 
 class Plan(NamedTuple):
@@ -184,7 +186,8 @@ class StripPainter:
         lane = self._lanes[block.block]
         box = build_box(block, is_rival=lane > 0)
         x = self._get_left(block.height)
-        cursor_pen = self._viewpoint.cursor_pen if block is self._viewpoint.selected else ""
+        is_selected = block is self._viewpoint.selected and not self._viewpoint.is_on_next
+        cursor_pen = self._viewpoint.cursor_pen if is_selected else ""
         self._ends[block.block] = draw_box(self._canvas, x, self._get_top(lane), box, self._get_size(lane), cursor_pen)
         if block.height:
             self._draw_link(block, x, box)
@@ -238,7 +241,9 @@ class StripPainter:
         x = self._ends.get(tip.block, 0) + 1
         if self._awaits_block() and tip.block in self._ends and x + size.width <= canvas.width:
             load = intake.next if tip.block == intake.head else Load()  # a node that lags builds on another block
-            draw_box(canvas, x, y, Box(NEXT, "muted", load, is_dashed=True, entity=NEXT), size)
+            cursor_pen = self._viewpoint.cursor_pen if self._viewpoint.is_on_next else ""
+            box = Box(NEXT, "muted", load, is_dashed=True, entity=NEXT)
+            draw_box(canvas, x, y, box, size, cursor_pen)
             couple(canvas, self._ends[tip.block], x, middle, "muted", "┄")
         if x + self._measure_tail(self.plan.pitch) + FEED_CELLS + MEMPOOL_CELLS > canvas.width:
             return

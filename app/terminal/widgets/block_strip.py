@@ -40,6 +40,8 @@ class BlockStrip(CanvasWidget, can_focus=True):
     picture = ChainPicture()
     chosen: reactive[str | None] = reactive(None)
     """The block that is held in view; None follows the tip."""
+    is_on_next: reactive[bool] = reactive(False)
+    """Whether the cursor has moved beyond the tip, to the block that is still to come."""
     is_always_marked = False
     """Whether the tip is shown as selected even without the focus."""
     _largest = LARGE
@@ -54,7 +56,7 @@ class BlockStrip(CanvasWidget, can_focus=True):
         block: str
 
     class NextOpened(Message):
-        """The block that is still to come was clicked."""
+        """The block that is still to come was opened."""
 
     def __init__(self, *shown: Any, **options: Any) -> None:
         self._take(())
@@ -98,9 +100,12 @@ class BlockStrip(CanvasWidget, can_focus=True):
             selected=self.selected,
             cursor_pen=self.cursor_pen if is_held or self.has_focus or self.is_always_marked else "",
             first=self._first if is_held else None,
+            is_on_next=self.is_on_next and not is_held,
         )
         painter = StripPainter(self.picture, self._lanes, canvas, viewpoint)
         painter.paint()
+        if self.is_on_next and NEXT not in canvas.entities.values():
+            self.is_on_next = False
         heights = painter.plan.heights
         self._first = heights[-1] - len(heights) + 1
         self._drawn_rows = painter.plan.main.rows
@@ -110,8 +115,10 @@ class BlockStrip(CanvasWidget, can_focus=True):
     def choose(self, entity: str) -> bool:
         if entity == NEXT:
             return self.post_message(self.NextOpened())
+        was_on_next = self.is_on_next
+        self.is_on_next = False
         if self.can_focus:
-            if self.selected is not None and entity == self.selected.block:
+            if self.selected is not None and entity == self.selected.block and not was_on_next:
                 return False
             self.chosen = None if self._tip is not None and entity == self._tip.block else entity
         return self.post_message(self.BlockChosen(entity))
@@ -128,8 +135,13 @@ class BlockStrip(CanvasWidget, can_focus=True):
             is_beside = lanes[block.block] != lanes[here.block]
             return abs(here.height + step - block.height), not is_related, is_beside, lanes[block.block]
 
-        if there := [block for block in self.blocks if (block.height - here.height) * step > 0]:
+        if self.is_on_next and step == -1:
+            self.choose(here.block)
+        elif there := [block for block in self.blocks if (block.height - here.height) * step > 0]:
             self.choose(min(there, key=get_rank).block)
+        elif step == 1 and here is self._tip and NEXT in self.canvas.entities.values():
+            self.is_on_next = True
+            self.post_message(self.BlockChosen(here.block))
 
     def action_lane(self, step: int) -> None:
         """Select a block on another branch, at the nearest height."""
@@ -158,7 +170,9 @@ class BlockStrip(CanvasWidget, can_focus=True):
         self.refresh()
 
     def action_open(self) -> None:
-        if self.selected is not None:
+        if self.is_on_next:
+            self.post_message(self.NextOpened())
+        elif self.selected is not None:
             self.post_message(self.Opened())
 
     def on_mouse_scroll_up(self, event: events.MouseScrollUp) -> None:

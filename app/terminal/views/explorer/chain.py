@@ -67,6 +67,8 @@ class ChainView(Panels, View):
     _merkle = getters.query_one(MerkleTree)
     _transactions = getters.query_one(VirtualTable)
     _chosen: BlockRecord | None = None
+    _picked = ""
+    """The block that the user has moved to last. A tip that is merely followed isn't their choice."""
 
     def compose(self) -> ComposeResult:
         """Lay out the strip in full width above the block's three panels, which are tabs on small screens."""
@@ -117,13 +119,16 @@ class ChainView(Panels, View):
         self._strip.action_move(step)
 
     def action_tamper(self) -> None:
-        """Open the tampering page for the selected block."""
+        """Open the tampering page for the user's choice, or else for a block with links after it that can break."""
         from app.terminal.views.explorer.tampering import TamperPage
+        from app.views.explorer.tampering import suggest_block
 
-        if self._chosen is None or self._chosen.parent is None:
+        block = self._chosen
+        if block is None or block.parent is None:
             self.app.show_notice(f"Select a block above genesis, then press {name_key('chain.tamper')}.")
-        else:
-            self.app.push_screen(TamperPage(self._chosen.hash, self._chosen.origin))
+            return
+        is_picked = block.hash.hex() in (self._strip.chosen, self._picked)
+        self.app.push_screen(TamperPage((block if is_picked else suggest_block(block)).hash, block.origin))
 
     # Selection -------------------------------------------------------------------------------------------------------
 
@@ -145,8 +150,9 @@ class ChainView(Panels, View):
         return super().get_chosen()
 
     @on(LiveStrip.BlockChosen)
-    def on_block_chosen(self) -> None:
+    def on_block_chosen(self, message: LiveStrip.BlockChosen) -> None:
         """Show the selected block."""
+        self._picked = message.block
         self.show(self.app.run_shown)
 
     @on(VirtualTable.RowChosen)

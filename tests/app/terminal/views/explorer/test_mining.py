@@ -113,3 +113,23 @@ async def test_hashes_only_the_visible_rows(start_still: Any, monkeypatch: pytes
         assert len(asked) == 6
         await pilot.press("pagedown")
         await app.wait_until(lambda: "miners 6–11 of 200" in app.get_text())
+
+
+async def test_the_chain_screen_leads_to_the_race_by_its_key_and_by_the_next_block(start_still: Any) -> None:
+    async with start_still((80, 24), seconds=60) as (app, pilot):
+
+        async def see(words: str) -> None:
+            await app.wait_until(lambda: app.show() or words in app.get_text())
+
+        await pilot.press("2")
+        await see("w watch mining")
+        await pilot.press("w")
+        await see("too high")
+        await pilot.press("z")
+        await see(f"{app.world.tree.records[-1].hash.hex()[:20]}… ★ won")
+        await pilot.press("escape")
+        await see("next")
+        await pilot.press("right", "enter")
+        await see("The race for the next block")
+        await pilot.press("escape", "left", "enter")
+        await app.wait_until(lambda: type(app.screen).__name__ == "EntityPage")

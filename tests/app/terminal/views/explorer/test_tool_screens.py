@@ -227,6 +227,15 @@ async def test_tampers_with_a_block_by_keyboard(opened: Opened, story: Any, size
     assert story.simulation.history.compute_digest() == before
 
 
+async def test_tampering_begins_before_the_tip_unless_that_was_chosen(start_still: Any) -> None:
+    async with start_still((80, 24), seconds=150, views=("network", "chain")) as (app, pilot):
+        tip = app.world.get_canonical(app.session.cursor_us).height
+        await press(app, pilot, "2", "t")
+        assert int(re.search(r"Tamper with #(\d+)", get_text(app))[1]) <= tip - 3
+        await press(app, pilot, "escape", "left", "right", "t")
+        assert f"Tamper with #{tip} " in get_text(app)
+
+
 async def test_tampers_with_a_block_by_mouse(opened: Opened) -> None:
     async with opened() as (app, pilot):
         await press(app, pilot, "2", "left", "left", "left", "t")
