@@ -48,8 +48,10 @@ chainroom play halves.toml              # or: chainroom run halves.toml
 chainroom scenario show classroom       # how a packaged scenario is written; with --json, every key
 ```
 
-`--set` changes single keys, as in `chainroom run classroom --set network.nodes=20`. Lengths of time are written like
-`"250ms"`, `"30m"`, `"1h30m"` or `"7d"`.
+`--set` changes single keys, as in `chainroom run classroom --set consensus.interval=5s`. `--consensus raft` and
+`--nodes 20` are short for `consensus.protocol` and `network.nodes`. Every command that runs a scenario takes all three,
+and with `chainroom` alone they begin a new sandbox. Lengths of time are written like `"250ms"`, `"30m"`, `"1h30m"` or
+`"7d"`.
 
 All mistakes of a file are named at once, each with its line. Numbers may have quotes or not, a choice may have
 capitals, and one text may stand for a list of texts. The same holds for lessons, plans and themes.

@@ -133,7 +133,7 @@ def build_intake(world: World, node: int, at_us: TimeUs, mine: Iterable[Transact
 
 
 def _measure_load(transactions: Sequence[SignedTransaction], own_ids: Collection[Hash]) -> Load:
-    return Load(len(transactions), tuple(place for place, signed in enumerate(transactions) if signed.id in own_ids))
+    return Load(len(transactions), tuple(index for index, signed in enumerate(transactions) if signed.id in own_ids))
 
 
 def list_followers(world: World, at_us: TimeUs) -> tuple[Followers, ...]:

@@ -113,12 +113,12 @@ def _paint_boxes(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: int) -> Non
         else:
             box = box._replace(title=_choose_fitting((box.title,), width - 2))
         left = x + (width - len(box.title)) // 2 if size is ROW else x
-        after = draw_box(sheet.canvas, left, y, box, size, "cursor" if is_cursor else "")
+        after = draw_box(sheet.canvas, left, y, box, size, cursor_pen="cursor" if is_cursor else "")
         if size is not ROW:
             inside = f"▸{mark}◂" if is_cursor else mark
             sheet.put(x + (width - len(inside)) // 2, middle, inside, "yours", block.id)
         if end is not None:
-            couple(sheet.canvas, end, left, middle, box.pen, "┄" if box.is_dashed else "─")
+            couple(sheet.canvas, end, left, middle, box.pen, line="┄" if box.is_dashed else "─")
         end = after
         if len(block.note) < pitch:
             sheet.put(x + (width - len(block.note)) // 2, y + size.rows, block.note, STATE_PENS[block.state])

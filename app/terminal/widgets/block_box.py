@@ -3,6 +3,7 @@
 ``✔`` is final, ``′`` is not on the chain, a dot is a transaction and ``◆`` one of the user's. Dashed is still to come.
 """
 
+from math import ceil
 from typing import Any, Final, NamedTuple
 
 from app.base.glyphs import FINAL, PAYMENT, RIVAL
@@ -59,7 +60,7 @@ def build_box(block: ChainBlock, *, is_rival: bool = False) -> Box:
     )
 
 
-def draw_box(canvas: Canvas, x: int, y: int, box: Box, size: BoxSize, cursor_pen: str = "") -> int:
+def draw_box(canvas: Canvas, x: int, y: int, box: Box, size: BoxSize, *, cursor_pen: str = "") -> int:
     """Draw a box from its top left corner, and return the column after it. With a cursor's pen, it is selected."""
     if size.rows == 1:
         end = canvas.put(x, y, box.title, cursor_pen or box.pen, box.entity)
@@ -80,7 +81,7 @@ def draw_box(canvas: Canvas, x: int, y: int, box: Box, size: BoxSize, cursor_pen
     return x + size.width
 
 
-def couple(canvas: Canvas, left: int, right: int, y: int, pen: str, line: str = "─") -> None:
+def couple(canvas: Canvas, left: int, right: int, y: int, pen: str, *, line: str = "─") -> None:
     """Draw a line from column ``left`` to before column ``right``, and join it to the boxes at its ends."""
     canvas.put(left, y, line * (right - left), pen)
     if line != "─" or not 0 <= y < canvas.height:
@@ -100,15 +101,15 @@ def _draw_load(canvas: Canvas, x: int, y: int, box: Box, size: BoxSize) -> None:
     columns = (inner - margin) // spacing
     count, mine = box.load
     shown = min(count, columns * rows)
-    rest = ""
-    while shown and count > shown and shown + -(-len(rest := f"+{count - shown}") // spacing) > columns * rows:
+    while 0 < shown < count and shown + ceil(len(f"+{count - shown}") / spacing) > columns * rows:
         shown -= 1
-    marked = {place for place in mine if place < shown}
-    unmarked = [place for place in reversed(range(shown)) if place not in marked]
+    marked = {index for index in mine if index < shown}
+    unmarked = [index for index in reversed(range(shown)) if index not in marked]
     marked |= {*unmarked[: len(mine) - len(marked)]}
-    for place in range(shown):
-        row, column = divmod(place, columns)
-        glyph, pen = (PAYMENT, "payment") if place in marked else (DOT, "muted")
+    for index in range(shown):
+        row, column = divmod(index, columns)
+        glyph, pen = (PAYMENT, "payment") if index in marked else (DOT, "muted")
         canvas.put(x + margin + column * spacing, y + row, glyph, pen, box.entity)
-    if rest:
+    if shown < count:
+        rest = f"+{count - shown}"
         canvas.put(x + inner - len(rest), y + rows - 1, rest, "muted", box.entity)

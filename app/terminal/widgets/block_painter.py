@@ -188,7 +188,8 @@ class StripPainter:
         x = self._get_left(block.height)
         is_selected = block is self._viewpoint.selected and not self._viewpoint.is_on_next
         cursor_pen = self._viewpoint.cursor_pen if is_selected else ""
-        self._ends[block.block] = draw_box(self._canvas, x, self._get_top(lane), box, self._get_size(lane), cursor_pen)
+        y = self._get_top(lane)
+        self._ends[block.block] = draw_box(self._canvas, x, y, box, self._get_size(lane), cursor_pen=cursor_pen)
         if block.height:
             self._draw_link(block, x, box)
 
@@ -199,7 +200,7 @@ class StripPainter:
         y = self._get_middle(lane)
         parent = block.parent or ""
         if parent not in self._ends or self._lanes[parent] == lane:
-            couple(canvas, self._ends.get(parent, x - 1), x, y, box.pen, "┄" if box.is_dashed else "─")
+            couple(canvas, self._ends.get(parent, x - 1), x, y, box.pen, line="┄" if box.is_dashed else "─")
             return
         turn = x - 1
         parent_y = self._get_middle(self._lanes[parent])
@@ -243,8 +244,8 @@ class StripPainter:
             load = intake.next if tip.block == intake.head else Load()  # a node that lags builds on another block
             cursor_pen = self._viewpoint.cursor_pen if self._viewpoint.is_on_next else ""
             box = Box(NEXT, "muted", load, is_dashed=True, entity=NEXT)
-            draw_box(canvas, x, y, box, size, cursor_pen)
-            couple(canvas, self._ends[tip.block], x, middle, "muted", "┄")
+            draw_box(canvas, x, y, box, size, cursor_pen=cursor_pen)
+            couple(canvas, self._ends[tip.block], x, middle, "muted", line="┄")
         if x + self._measure_tail(self.plan.pitch) + FEED_CELLS + MEMPOOL_CELLS > canvas.width:
             return
         x = canvas.width - MEMPOOL_CELLS

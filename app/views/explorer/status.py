@@ -142,8 +142,8 @@ class Status(NamedTuple):
         if view.obstacle is not None:
             parts.append(name_reason(view.obstacle))
         if view.is_waiting and view.lost_block is not None:
-            fate = "a proposal that failed" if view.was_only_proposed else "which went stale"
-            parts.append(f"was in #{view.lost_block.height}′, {fate}")
+            outcome = "a proposal that failed" if view.was_only_proposed else "which went stale"
+            parts.append(f"was in #{view.lost_block.height}′, {outcome}")
         return " · ".join(parts)
 
     @property
