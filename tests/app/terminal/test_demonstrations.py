@@ -122,6 +122,6 @@ async def test_an_old_block_without_payments_says_how_to_change_an_amount(still_
         await app.wait_for_run()
         app.play(20)  # block 5 is the latest, and 3 is empty
         await pilot.press("2", "left", "left", "t")
-        assert "This block has no payment to change. Press esc" in app.get_text()
-        await pilot.press("escape", "left", "t", "enter")
-        assert "Edit tx 0 amount" in app.get_text()
+        assert "This block has no payment to change. Choose another with ← →" in app.get_text()
+        await pilot.press("left", "enter")
+        assert "Edit “amount” of payment 1" in app.get_text()

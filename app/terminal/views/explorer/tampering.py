@@ -138,8 +138,9 @@ class TamperPage(Panels, RunScreen):
         self.fold()
 
     def _invite(self, copy: StoredCopy) -> str:
-        edited = "time, since it has no payment" if find_payment(copy) is None else "payment"
-        return f"Choose a block with ← →, and press enter to change its {edited}. The run is not affected."
+        if find_payment(copy) is None:
+            return "This block has no payment to change. Choose another with ← →, or press enter to change its time."
+        return "Choose a block with ← →, and press enter to change its payment. The run is not affected."
 
     def get_panels(self) -> list[Panel]:
         """Return the stored chain, the block's fields and the cost."""
