@@ -22,6 +22,13 @@ class Row(Part, frozen=True, kw_only=True):
     """The payments in a block."""
 
 
+class Bid(Row, frozen=True, kw_only=True):
+    """A row of the Mempool screen, where every transaction has a name."""
+
+    who: str
+    """Its sender, and what it does."""
+
+
 class Slot(Part, frozen=True):
     """A nonce or a block to pick."""
 

@@ -4,6 +4,7 @@ from typing import Final
 
 import msgspec
 
+from app.base.models import Cell
 from app.figures.model import Figure, Part, Tagged
 
 AMOUNT: Final = "amount"
@@ -40,6 +41,15 @@ class Row(Part, frozen=True):
     note: str = ""
     verb: str = ""
     """What picking it does; empty if it can't be picked."""
+
+
+class Entry(Row, frozen=True, kw_only=True):
+    """A row of the Wallet screen, which also lists the payments that came to nothing."""
+
+    status: Cell
+    """How far it has come."""
+    aside: str = ""
+    """Shown if the note leaves room for it."""
 
 
 class Caution(Tagged, frozen=True):

@@ -3,15 +3,16 @@
 from typing import Final, NamedTuple
 
 from app.base.glyphs import get_bar
-from app.base.text import cut
+from app.base.text import cut, fit
 from app.figures.model import Drag, State
-from app.figures.queue import QueueFigure, Row, Track
+from app.figures.queue import Bid, QueueFigure, Row, Track
 from app.terminal.figures import ruler
 from app.terminal.figures.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
 
 FRAME_ROWS: Final = 2
 MARGIN: Final = 2
 HANDLE: Final = "◂▸"
+WHO_CELLS: Final = 36
 MAX_PITCH: Final = 3
 BAR_PENS: Final[dict[State, str]] = STATE_PENS | {"plain": "border", "faded": "unfilled"}
 SEATS: Final[dict[State, tuple[str, str]]] = {
@@ -36,27 +37,46 @@ def count_rows(figure: QueueFigure, width: int) -> int:  # noqa: ARG001  # all p
     return bool(figure.slots) + FRAME_ROWS + figure.room + 1 + len(figure.outside) + ruler.ROWS * bool(figure.ruler)
 
 
-def paint(sheet: Sheet, figure: QueueFigure) -> None:
-    """Draw the rows where they are on their way to their ranks."""
-    spare = max(0, sheet.height - count_rows(figure, sheet.width))
+class Layout(NamedTuple):
+    """The lines of a queue's parts."""
+
+    top: int
+    below: int
+    """The line after the box."""
+    rows: list[tuple[Row, int]]
+
+
+def arrange(figure: QueueFigure, width: int, height: int) -> Layout:
+    """Return where the box and the rows are, spread out if there is room."""
+    spare = max(0, height - count_rows(figure, width))
     pitch = min(MAX_PITCH, 1 + spare // max(1, figure.room - 1))
     spare -= (pitch - 1) * (figure.room - 1)
     outer_pitch = 2 if pitch > 1 and spare >= len(figure.outside) else 1
     spare -= (outer_pitch - 1) * max(0, len(figure.outside) - 1)
-    top = spare // 2
-    if figure.slots:
-        _draw_slots(sheet, figure, max(0, top - 1))
-        top += 1
-    height = FRAME_ROWS + (figure.room - 1) * pitch + 1
-    box = figure.box
-    title = f"{MARKS[box.state]} {box.label}" if box.state == "holds" else box.label
-    sheet.frame((0, top, sheet.width, height), box.state, title=title)
-    below = top + height
-    sheet.put(max(0, sheet.width - len(figure.legend) - MARGIN), below, figure.legend, "muted")
+    top = spare // 2 + bool(figure.slots)
+    below = top + FRAME_ROWS + (figure.room - 1) * pitch + 1
     rows = [(row, top + 1 + index * pitch) for index, row in enumerate(figure.inside)]
     rows += [(row, below + 1 + index * outer_pitch) for index, row in enumerate(figure.outside)]
-    left = MARGIN + max((len(row.amount) for row, _ in rows), default=0) + 1
-    left = max(left, MARGIN + 4)
+    return Layout(top, below, rows)
+
+
+def measure_left(figure: QueueFigure, width: int) -> int:
+    """Return the column at which the bars begin."""
+    rows = (*figure.inside, *figure.outside)
+    who_cells = min(WHO_CELLS, width * 2 // 5) if any(isinstance(row, Bid) for row in rows) else 0
+    return MARGIN + who_cells + max([3, *(len(row.amount) for row in rows)]) + 1
+
+
+def paint(sheet: Sheet, figure: QueueFigure) -> None:
+    """Draw the rows where they are on their way to their ranks."""
+    top, below, rows = arrange(figure, sheet.width, sheet.height)
+    if figure.slots:
+        _draw_slots(sheet, figure, max(0, top - 2))
+    box = figure.box
+    title = f"{MARKS[box.state]} {box.label}" if box.state == "holds" else box.label
+    sheet.frame((0, top, sheet.width, below - top), box.state, title=title)
+    sheet.put(max(0, sheet.width - len(figure.legend) - MARGIN), below, figure.legend, "muted")
+    left = measure_left(figure, sheet.width)
     seats = max((len(row.seats) for row, _ in rows), default=0)
     bars = _Bars(left, max(2, sheet.width - left - MARGIN - max(len(HANDLE), 2 * seats)))
     if figure.limit is not None:
@@ -85,12 +105,16 @@ def _draw_slots(sheet: Sheet, figure: QueueFigure, y: int) -> None:
 def _draw_row(sheet: Sheet, row: Row, bars: _Bars, y: int, control: str) -> None:
     pen = "strong" if row.state in ("plain", "holds") else STATE_PENS[row.state]
     sheet.put(MARGIN, y, row.amount.rjust(bars.left - MARGIN - 1), pen)
+    if isinstance(row, Bid):
+        sheet.put(
+            MARGIN, y, cut(row.who, bars.left - MARGIN - len(row.amount) - 2), pen if row.state == "yours" else "text"
+        )
     has_handle = sheet.figure.find_control(control) is not None
     size = row.size if has_handle else sheet.ease(row.id, row.size)
     cells = bars.to_cells(size)
     is_inscribed = bool(row.label) and len(row.label) + 2 <= cells
     if is_inscribed:
-        x = sheet.put(bars.left, y, f" {row.label}".ljust(cells), SOLID_PENS[row.state])
+        x = sheet.put(bars.left, y, fit(f" {row.label}", cells), SOLID_PENS[row.state])
     elif row.label:
         x = sheet.put(bars.left, y, get_bar(size, bars.width).rstrip(), BAR_PENS[row.state])
     else:

@@ -1,5 +1,7 @@
 """A wallet in a terminal: its card, a message, and below them the replies and rows, or the sheet."""
 
+from collections.abc import Sequence
+from itertools import accumulate
 from typing import Final
 
 from rich.cells import cell_len
@@ -7,7 +9,7 @@ from rich.cells import cell_len
 from app.base.formatting import format_count
 from app.base.text import cut, fit, wrap
 from app.figures.model import Drag, Part
-from app.figures.wallet import AMOUNT, AddressLine, Asset, Caution, Message, Review, Row, WalletFigure
+from app.figures.wallet import AMOUNT, AddressLine, Asset, Caution, Entry, Message, Review, Row, WalletFigure
 from app.terminal.figures.sheet import MARKS, Sheet
 
 MAX_WIDTH: Final = 96
@@ -19,12 +21,17 @@ LARGE_CARD_ROWS: Final = 5
 LABEL_CELLS: Final = 10
 PARTY_CELLS: Final = 15
 AMOUNT_CELLS: Final = 13
+STATUS_CELLS: Final = 13
+TIGHT_CELLS: Final = 60
+WIDE_CELLS: Final = 92
 DIGITS: Final = (
     "┏━┓╺┓ ╺━┓╺━┓╻ ╻┏━╸┏━╸╺━┓┏━┓┏━┓",
     "┃ ┃ ┃ ┏━┛ ━┫┗━┫┗━┓┣━┓  ┃┣━┫┗━┫",
     "┗━┛╺┻╸┗━╸╺━┛  ╹╺━┛┗━┛  ╹┗━┛╺━┛",
 )
 DIGIT_CELLS: Final = 3
+VOID: Final = ("broken", "faded")
+NOTE_PENS: Final = {"pending": "pending", "broken": "bad"}
 Line = list[tuple[str, str]]
 """Texts with their pens."""
 
@@ -45,7 +52,7 @@ def paint(sheet: Sheet, figure: WalletFigure) -> None:
     listed = max(1, len(figure.rows)) + 2 if figure.heading and not review else 0
     heights = [len(message) and len(message) + 2, len(replies), listed, len(review) and len(review) + 2]
     spare = sheet.height - sum(heights)
-    is_large = spare >= LARGE_CARD_ROWS and sum(_measure_large(asset) for asset in figure.assets) <= inner + GAP
+    is_large = spare >= LARGE_CARD_ROWS and count_large(figure.assets, inner) == len(figure.assets)
     y = LARGE_CARD_ROWS if is_large else SMALL_CARD_ROWS
     gaps = [int(spare - y > rank) for rank in range(3)]  # above the rows, the replies, and the message
     _draw_card(sheet, figure, (x, 0, width, y))
@@ -80,6 +87,11 @@ def _draw_box(sheet: Sheet, location: tuple[int, int, int], part: Part, lines: l
 # The card ------------------------------------------------------------------------------------------------------------
 
 
+def count_large(assets: Sequence[Asset], width: int) -> int:
+    """Return how many of the first assets fit side by side in large digits."""
+    return sum(end <= width + GAP for end in accumulate(map(_measure_large, assets)))
+
+
 def _measure_large(asset: Asset) -> int:
     return len(_enlarge(asset.whole, 0)) + max(len(asset.change), cell_len(f"{asset.fraction} {asset.label}")) + 1 + GAP
 
@@ -92,15 +104,19 @@ def _enlarge(number: str, row: int) -> str:
 def _draw_card(sheet: Sheet, figure: WalletFigure, area: tuple[int, int, int, int]) -> None:
     x, y, _, height = area
     sheet.frame(area, "plain", title=figure.title)
-    x += PADDING
-    for asset in figure.assets:
+    paint_assets(sheet, figure.assets, x + PADDING, y + 1, is_large=height == LARGE_CARD_ROWS)
+
+
+def paint_assets(sheet: Sheet, assets: Sequence[Asset], x: int, y: int, *, is_large: bool) -> None:
+    """Draw balances side by side."""
+    for asset in assets:
         whole = _count(sheet, asset)
         pen = "good" if asset.change.startswith("+") else "warning"
-        if height == LARGE_CARD_ROWS:
+        if is_large:
             for row in range(len(DIGITS)):
-                end = sheet.put(x, y + 1 + row, _enlarge(whole, row), "yours")
-            sheet.put(end + 1, y + 1, asset.change, pen)
-            _put_line(sheet, end, y + len(DIGITS), [(asset.fraction, "muted"), (f" {asset.label}", "strong")])
+                end = sheet.put(x, y + row, _enlarge(whole, row), "yours")
+            sheet.put(end + 1, y, asset.change, pen)
+            _put_line(sheet, end, y + len(DIGITS) - 1, [(asset.fraction, "muted"), (f" {asset.label}", "strong")])
             x += _measure_large(asset)
         else:
             line = [
@@ -109,7 +125,7 @@ def _draw_card(sheet: Sheet, figure: WalletFigure, area: tuple[int, int, int, in
                 (f" {asset.label}", "strong"),
                 (f" {asset.change}", pen),
             ]
-            _put_line(sheet, x, y + 1, line)
+            _put_line(sheet, x, y, line)
             x += sum(cell_len(text) for text, _ in line) + GAP
 
 
@@ -151,24 +167,40 @@ def _draw_rows(sheet: Sheet, figure: WalletFigure, area: tuple[int, int, int, in
         sheet.put(x + PADDING, y + 1, "Nothing so far", "muted")
     for index, row in enumerate(figure.rows):
         top = y + 1 + round(sheet.ease(row.id, index))
-        _draw_row(sheet, row, (x + PADDING, top, width - 2 * PADDING))
+        paint_row(sheet, row, (x + PADDING, top, width - 2 * PADDING))
 
 
-def _draw_row(sheet: Sheet, row: Row, location: tuple[int, int, int]) -> None:
+def paint_row(sheet: Sheet, row: Row, location: tuple[int, int, int]) -> None:
+    """Draw a row at x, y and width."""
     x, y, width = location
     end = x + width - (len(row.verb) + 2 if row.verb else 0)
     sheet.put(x, y, " " * width, "text", row.id)
+    party_cells = PARTY_CELLS
+    amount_cells = AMOUNT_CELLS if row.label else LABEL_CELLS
+    note = f"{MARKS.get(row.state, '')} {row.note}".strip()
+    if isinstance(row, Entry):
+        x = sheet.put(x, y, row.status.text.ljust(STATUS_CELLS), row.status.tone)
+        party_cells, amount_cells = _measure_entry(width)
+        note = row.note  # its status has the mark
     party, pen = (f"● {row.party}", "yours") if row.state == "yours" else (row.party, "strong")
-    x = sheet.put(x, y, fit(party, PARTY_CELLS) + " ", pen if row.is_named else "accent", row.id)
+    x = sheet.put(x, y, fit(party, party_cells) + " ", pen if row.is_named else "accent", row.id)
     if row.label:
         x = sheet.put(x, y, row.label.ljust(LABEL_CELLS - 1), "text", row.id)
     if row.what:
-        amount = row.what.rjust(AMOUNT_CELLS if row.label else LABEL_CELLS)
-        x = sheet.put(x, y, amount, "good" if row.what.startswith("+") else "strong", row.id)
-    note = f"{MARKS.get(row.state, '')} {row.note}".strip()
-    sheet.put(x + GAP, y, cut(note, end - x - GAP), "pending" if row.state == "pending" else "muted", row.id)
+        pen = "good" if row.what.startswith("+") else "strong"
+        x = sheet.put(x, y, row.what.rjust(amount_cells), "muted" if row.state in VOID else pen, row.id)
+    x = sheet.put(x + GAP, y, cut(note, end - x - GAP), NOTE_PENS.get(row.state, "muted"), row.id)
+    if isinstance(row, Entry) and x + GAP + len(row.aside) <= end:
+        sheet.put(end - len(row.aside), y, row.aside, "muted")
     if row.verb:
         sheet.chip(end, y, row.verb, "yours" if row.state == "yours" else "plain", row.id)
+
+
+def _measure_entry(width: int) -> tuple[int, int]:
+    """Return the cells of an entry's party and amount."""
+    if width < TIGHT_CELLS:
+        return 8, 9
+    return (PARTY_CELLS, 11) if width < WIDE_CELLS else (18, AMOUNT_CELLS + 1)
 
 
 # The sheet -----------------------------------------------------------------------------------------------------------

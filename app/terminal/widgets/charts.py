@@ -1,4 +1,4 @@
-"""Charts: braille line charts, histograms, and stacked bands for projected blocks.
+"""Charts: braille line charts and histograms.
 
 Charts are redrawn only if their data or size changes.
 """
@@ -13,7 +13,7 @@ from textual.reactive import reactive
 
 from app.base.glyphs import HEADS, RISING, format_short
 from app.base.models import Bar, ComparedBar, Series
-from app.base.text import clean, cut, fit, set_in
+from app.base.text import clean, cut, fit
 from app.base.ticks import get_ticks
 from app.terminal.widgets.braille import BrailleCanvas
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
@@ -236,51 +236,3 @@ class Histogram(BarsWidget):
                 row += 1
         if bar.note:
             canvas.put(x, height - 1 - row, fit(clean(bar.note, wide), wide, "center"), "strong")
-
-
-class StackedBands(BarsWidget):
-    """Projected blocks: boxes filled from below with fee bands. The parts of a bar add up to at most 1."""
-
-    _BOX: Final = 16
-    empty = "The mempool is empty"
-
-    def __init__(self, *shown: Any, bands: Sequence[str] = (), **options: Any) -> None:
-        super().__init__(*shown, **options)
-        self.bands = bands
-
-    def draw(self, canvas: Canvas) -> None:
-        """Draw the boxes, with the legend in the last row."""
-        if not self.bars or canvas.height < 5:
-            canvas.put(1, canvas.height // 2, cut(self.empty, canvas.width - 2), "muted")
-            return
-        rows = canvas.height - 3
-        shown = max(1, (canvas.width + 1) // (self._BOX + 1))
-        for number, bar in enumerate(self.bars[:shown]):
-            x = number * (self._BOX + 1)
-            self._draw_box(canvas, bar, x, rows, is_next=number == 0)
-        hidden = len(self.bars) - shown
-        x = 0
-        for number, band in enumerate(self.bands[:_FEES]):
-            if x + len(band) + 3 > canvas.width - (10 if hidden > 0 else 0):
-                break
-            x = canvas.put(x, canvas.height - 1, "█ ", f"fee-{number + 1}")
-            x = canvas.put(x, canvas.height - 1, clean(band, 16), "muted") + 2
-        if hidden > 0:
-            canvas.put(canvas.width - 8, canvas.height - 1, f"+{hidden} more", "muted")
-
-    def _draw_box(self, canvas: Canvas, bar: Bar, x: int, rows: int, *, is_next: bool) -> None:
-        edge = "strong" if is_next else "border"
-        inner = self._BOX - 2
-        top, side, bottom = ("┏━┓", "┃", "┗━┛") if is_next else ("┌─┐", "│", "└─┘")
-        title = clean(bar.label, inner - 2)
-        canvas.put(x, 0, top[0] + set_in(title, inner, top[1]) + top[2], edge)
-        levels = [sum(bar.parts[:index]) for index in range(len(bar.parts) + 1)]
-        for row in range(rows - 1):
-            y = rows - 1 - row
-            canvas.put(x, y, side + " " * inner + side, edge)
-            middle = (row + 0.5) / (rows - 1)
-            band = next((index for index in range(len(bar.parts)) if levels[index] <= middle < levels[index + 1]), None)
-            glyph, pen = ("░", "unfilled") if band is None else ("█", f"fee-{min(band, _FEES - 1) + 1}")
-            canvas.put(x + 1, y, glyph * inner, pen)
-        canvas.put(x, rows, bottom[0] + bottom[1] * inner + bottom[2], edge)
-        canvas.put(x, rows + 1, fit(clean(bar.note, self._BOX), self._BOX, "center"), "text")

@@ -1,97 +1,24 @@
 """The next blocks that a node would build from its current mempool, and the transactions that wait for them."""
 
-from bisect import bisect_right
-from collections.abc import Iterable, Sequence
-from itertools import pairwise
+from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from app.base.entities import Entity
-from app.base.formatting import format_amount, format_price, format_span, format_tip, name_node, shorten_hash
-from app.base.models import Bar, Cell, Column, Table
+from app.base.formatting import format_amount, format_span, format_tip, name_node, shorten_hash
+from app.base.models import Cell, Column, Table
 from app.run.address_holders import Holders
 from app.run.block_projection import Filling, iter_fillings
-from app.run.index import RunIndex
 from app.run.transaction_view import TransactionViews
 from app.run.transaction_words import explain_transaction
 from app.views.mempool.mempool import Mempool, get_arrival_us, get_tip
-from chain.consensus.block_tree import BlockRecord
-from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import SignedTransaction
 from chain.simulation.world import World
 from chain.units import COIN_SYMBOL
 
-BAND_EDGES: Final = (30, 80, 150, 300)
-"""Lower bounds of the fee bands after the first, as effective tips in price steps."""
 
-
-class ProjectedBlock(NamedTuple):
-    """A block that the node would build."""
-
-    height: int
-    transactions: tuple[SignedTransaction, ...]
-    base_fee: int
-    gas: int
-    gas_limit: int
-    tips: tuple[int, ...]
-    """Effective tip of each transaction, in units per gas."""
-    gas_by_band: tuple[int, ...]
-
-
-def project_blocks(mempool: Mempool) -> tuple[ProjectedBlock, ...]:
+def project_blocks(mempool: Mempool) -> tuple[Filling, ...]:
     """Return the next few blocks that the node would build."""
-    fillings = iter_fillings(mempool.view.pending, mempool.base_fee, mempool.ledger.gas_limit)
-    heights = enumerate(fillings, mempool.head.height + 1)
-    return tuple(_build_block(filling, height, mempool.ledger) for height, filling in heights)
-
-
-def _build_block(filling: Filling, height: int, ledger: LedgerParameters) -> ProjectedBlock:
-    tips = tuple(get_tip(signed, filling.base_fee) for signed in filling.transactions)
-    by_band = [0] * (len(BAND_EDGES) + 1)
-    for signed, tip in zip(filling.transactions, tips, strict=True):
-        by_band[get_band(tip, ledger)] += signed.transaction.gas_limit
-    return ProjectedBlock(
-        height=height,
-        transactions=filling.transactions,
-        base_fee=filling.base_fee,
-        gas=filling.gas,
-        gas_limit=ledger.gas_limit,
-        tips=tips,
-        gas_by_band=tuple(by_band),
-    )
-
-
-def get_band(tip: int, ledger: LedgerParameters) -> int:
-    """Return the fee band of an effective tip, 0 to 4."""
-    return bisect_right(BAND_EDGES, tip // ledger.price_step)
-
-
-def list_bands(ledger: LedgerParameters) -> tuple[str, ...]:
-    """Return the names of the fee bands."""
-    edges = [format_price(edge * ledger.price_step, ledger) for edge in BAND_EDGES]
-    return f"< {edges[0]}", *(f"{low}–{high}" for low, high in pairwise(edges)), f"≥ {edges[-1]}"
-
-
-def build_block_bars(blocks: Iterable[ProjectedBlock]) -> tuple[Bar, ...]:
-    """Return one bar per projected block, with its fee bands as shares of the gas limit, lowest tips first."""
-    bars = []
-    for index, block in enumerate(blocks):
-        parts = tuple(gas / block.gas_limit for gas in block.gas_by_band)
-        note = f"{len(block.transactions)} tx · {block.gas * 100 // block.gas_limit} %"
-        bars.append(Bar(f"next #{block.height}" if index == 0 else f"+{index + 1} #{block.height}", parts, note))
-    return tuple(bars)
-
-
-def build_mined_bars(world: World, index: RunIndex, head: BlockRecord, count: int) -> tuple[Bar, ...]:
-    """Return the latest blocks of a branch as bars, newest first."""
-    bars = []
-    for record in reversed(index.get_branch(head)[max(1, head.height + 1 - count) : head.height + 1]):
-        by_band = [0] * (len(BAND_EDGES) + 1)
-        gas_limit = record.block.header.gas_limit
-        for receipt in world.ledger.receipts(record.hash):
-            by_band[get_band(receipt.tip_per_gas, world.setup.ledger)] += receipt.gas_used
-        note = f"{len(record.block.transactions)} tx · {record.block.header.gas_used * 100 // gas_limit} %"
-        bars.append(Bar(f"✓ #{record.height}", tuple(gas / gas_limit for gas in by_band), note))
-    return tuple(bars)
+    return tuple(iter_fillings(mempool.view.pending, mempool.base_fee, mempool.ledger.gas_limit))
 
 
 # Waiting transactions ----------------------------------------------------------------------------------------------
@@ -117,7 +44,7 @@ class WaitingTransaction(NamedTuple):
 
 
 def build_waiting_table(
-    world: World, holders: Holders, mempool: Mempool, blocks: Sequence[ProjectedBlock]
+    world: World, holders: Holders, mempool: Mempool, blocks: Sequence[Filling]
 ) -> Table[WaitingTransaction]:
     """Return the node's transactions: pending ones by projected block, then queued, then refused."""
     view = mempool.view

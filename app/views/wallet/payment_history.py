@@ -1,4 +1,4 @@
-"""Table rows of the wallet, explanations of payment states, and the history for searching and export.
+"""Rows of the wallet, explanations of payment states, and the history for searching and export.
 
 "Final" always comes with what it means under the run's protocol (app/run/protocols/finality.py).
 """
@@ -9,9 +9,11 @@ from typing import Final
 from app.base.commands import name_key
 from app.base.formatting import format_amount, format_clock, plural
 from app.base.glyphs import get_bar
-from app.base.models import Cell, Column, Explanation, Tone
+from app.base.models import Cell, Column, Explanation
 from app.base.storage.accounts import WalletAccount
 from app.base.text import clean
+from app.figures.model import State as PartState
+from app.figures.wallet import Entry
 from app.run import csv_export
 from app.run.action_words import describe_action
 from app.run.address_holders import NO_LABELS, Holders
@@ -24,7 +26,7 @@ from app.run.transaction_view import State, TransactionView
 from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_approval, name_reason
 from app.views.wallet.balances import AccountView
 from chain.ledger.parameters import LedgerParameters
-from chain.units import Address
+from chain.units import COIN_SYMBOL, Address
 
 ACCOUNT_COLUMNS: Final = (
     Column("account", 8, is_flexible=True),
@@ -32,27 +34,6 @@ ACCOUNT_COLUMNS: Final = (
     Column("pending", 9, "right"),
 )
 CONTACT_COLUMNS: Final = (Column("name", 8, is_flexible=True), Column("address", 15))
-HISTORY_COLUMNS: Final = (
-    Column("state", 11),
-    Column("when", 8),
-    Column("who", 18),
-    Column("amount", 12, "right"),
-    Column("fee", 7, "right"),
-    Column("", 34, is_flexible=True),
-)
-NARROW_HISTORY_COLUMNS: Final = (
-    Column("state", 11),
-    Column("who", 14),
-    Column("amount", 11, "right"),
-    Column("", 20, is_flexible=True),
-)
-TIGHT_HISTORY_COLUMNS: Final = (
-    Column("state", 11),
-    Column("who", 8),
-    Column("amount", 8, "right"),
-    Column("", 17, is_flexible=True),
-)
-"""For the room beside a lesson."""
 
 
 def build_account_row(
@@ -104,7 +85,7 @@ def abbreviate_strangers(payments: Sequence[Payment], holders: Holders) -> dict[
     return {other: parts[text] for other, text in texts.items()}
 
 
-def build_history_row(
+def build_entry(
     payment: Payment,
     holders: Holders,
     label: str = "",
@@ -113,10 +94,10 @@ def build_history_row(
     promise: Promise,
     is_cramped: bool = False,
     parts: Mapping[Address, str] = NO_LABELS,
-) -> tuple[Cell, ...]:
-    """Return a row of ``HISTORY_COLUMNS`` or ``NARROW_HISTORY_COLUMNS``. A cramped one has only the progress."""
+) -> Entry:
+    """Return a payment as a row of the figure. A cramped one has only the progress."""
+    view = payment.view
     glyph, tone = STATE_MARKS[payment.state]
-    state = Cell(f"{glyph} {payment.state}", tone)
     other = describe_other(payment, holders)
     label = label or ("" if payment.memo and other.endswith(payment.memo) else payment.memo)  # "← faucet"
     if _is_deed(payment):  # the verb would leave no room for the contract's name
@@ -125,21 +106,26 @@ def build_history_row(
         label = label or name_approval(payment.view, holders) or phrase.verb
     elif payment.other is not None and payment.other in parts and not payment.is_own:
         other = f"{other[0]} {parts[payment.other]}"
-    who = Cell(other, "text")
     change = format_change(payment, holders.ledger, 2 if is_narrow else 4)
-    is_unpaid = payment.view.ending is not None
-    amount_tone: Tone = "text" if payment.is_outgoing else "good"
-    amount = Cell(change, "muted" if is_unpaid else amount_tone)
-    detail_tone: Tone = "muted" if payment.view.obstacle is None else "warning"
     if is_cramped:
-        progress = _summarize_progress(payment.view, promise)
+        progress = _summarize_progress(view, promise)
     else:
-        progress = describe_progress(payment.view, promise, label, is_narrow=is_narrow)
-    detail = Cell(progress, tone if tone == "bad" else detail_tone)
-    if is_narrow:
-        return state, who, amount, detail
-    fee = format_amount(round_up(payment.own_fee, holders.ledger), holders.ledger, 4) if payment.own_fee else ""
-    return state, Cell(format_clock(payment.time_us).split(".")[0], "muted"), who, amount, Cell(fee, "muted"), detail
+        progress = describe_progress(view, promise, label, is_narrow=is_narrow)
+    state: PartState = "pending" if view.is_waiting or view.obstacle else "plain"
+    if view.ending is not None:
+        state = "broken" if tone == "bad" else "faded"
+    fee = f"fee {format_amount(round_up(payment.own_fee, holders.ledger), holders.ledger, 4)}   "
+    return Entry(
+        id=f"entry {payment.id.hex()[:16]} {payment.part}",
+        label="",
+        state=state,
+        status=Cell(f"{glyph} {payment.state}", tone),
+        party=other,
+        is_named=payment.other is None or holders.get(payment.other) is not None,
+        what=change if payment.tokens or is_cramped else f"{change} {COIN_SYMBOL}",
+        note=progress,
+        aside="" if is_narrow else (fee if payment.own_fee else "") + format_clock(payment.time_us).split(".")[0],
+    )
 
 
 def _is_deed(payment: Payment) -> bool:

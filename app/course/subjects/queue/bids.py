@@ -13,11 +13,10 @@ from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.model import Caption, Drag, Part, State
 from app.figures.queue import QueueFigure, Row
 from app.figures.ruler import Ruler
-from app.run.block_projection import iter_fillings
+from app.views.mempool.bids import LEGEND, add_hidden, fill_next_block, keep_few, list_held
 from app.views.mempool.mempool import get_tip
 from chain.ledger.parameters import TRANSFER_GAS, LedgerParameters
 from chain.ledger.transaction import SignedTransaction
-from chain.node.mempool import NodeMempool
 
 MAX_ROWS: Final = 6
 """The most rows in the block, and also below it."""
@@ -64,8 +63,8 @@ class Subject(BaseSubject, frozen=True):
         outcome = _Outcome(
             auction=auction,
             ledger=ledger,
-            taken=mined[0].block.transactions if mined else _fill(auction, auction.after, ledger),
-            taken_before=_fill(auction, auction.before, ledger),
+            taken=mined[0].block.transactions if mined else fill_next_block(auction.after, auction.base_fee, ledger),
+            taken_before=fill_next_block(auction.before, auction.base_fee, ledger),
             is_shown=moment.shows_outcome,
             is_mined=bool(mined),
         )
@@ -84,12 +83,12 @@ class Subject(BaseSubject, frozen=True):
             tags=caption.tags,
             controls=(*picks, drag, *scales),
             focus=drag.id,
-            box=Part("block", _add_hidden(title, len(inside) - len(shown_inside)), "holds" if mined else "pending"),
+            box=Part("block", add_hidden(title, len(inside) - len(shown_inside)), "holds" if mined else "pending"),
             room=max(len(shown_inside), min(room, MAX_ROWS)),
             inside=tuple(self._build_row(moment, outcome, signed, longest) for signed in shown_inside),
             outside=tuple(self._build_row(moment, outcome, signed, longest) for signed in shown_outside),
-            outside_label=_add_hidden("Left out" if mined else "Waiting", len(outside) - len(shown_outside)),
-            legend="length: tip per gas",
+            outside_label=add_hidden("Left out" if mined else "Waiting", len(outside) - len(shown_outside)),
+            legend=LEGEND,
             track=build_track(drag, longest),
             slots=slots,
             ruler=ruler,
@@ -133,7 +132,7 @@ def _explain_nonce(moment: Moment, auction: Auction, entry: str) -> str:
     used = moment.world.ledger.state(auction.head.hash).get_account(sender).nonce
     if entry in map(str, range(used)):
         return "used"
-    waiting = (str(signed.transaction.nonce) for signed in _list_held(auction.before) if signed.sender == sender)
+    waiting = (str(signed.transaction.nonce) for signed in list_held(auction.before) if signed.sender == sender)
     return "waiting" if entry in waiting else "free"
 
 
@@ -151,8 +150,8 @@ class _Outcome(NamedTuple):
         """Return the payments in the block and the others, best first. Refused and replaced ones come last."""
         auction = self.auction
         taken = self.taken if self.is_shown else self.taken_before
-        ranked = _list_held(auction.after) if self.is_shown else []
-        everyone = {signed.id: signed for signed in (*ranked, *_list_held(auction.before), *auction.bids)}
+        ranked = list_held(auction.after) if self.is_shown else []
+        everyone = {signed.id: signed for signed in (*ranked, *list_held(auction.before), *auction.bids)}
         for signed in taken:
             everyone.pop(signed.id, None)
         return list(taken), list(everyone.values())
@@ -169,14 +168,14 @@ class _Outcome(NamedTuple):
         if signed in self.taken:
             return "holds", ""
         if signed.sender == auction.bid.sender:
-            return ("yours", "stuck") if signed in _list_held(auction.after) else ("faded", "replaced")
+            return ("yours", "stuck") if signed in list_held(auction.after) else ("faded", "replaced")
         return ("broken", "pushed-out") if signed in self.taken_before else ("plain", "")
 
     def _is_held_up(self, bid: SignedTransaction) -> bool:
         """Return whether an earlier nonce, which may be missing, keeps a bid out of the block."""
         if any(hindrance.signed == bid and hindrance.rule == "ledger/nonce" for hindrance in self.auction.after.queued):
             return True
-        left = (signed for signed in _list_held(self.auction.after) if signed not in self.taken)
+        left = (signed for signed in list_held(self.auction.after) if signed not in self.taken)
         return any(signed.sender == bid.sender and signed.transaction.nonce < bid.transaction.nonce for signed in left)
 
     def _describe_offer(self) -> str:
@@ -199,7 +198,7 @@ class _Outcome(NamedTuple):
             return Caption(f"{self._describe_offer()} The block {verb} {taken} of them.")
         if self._is_held_up(auction.bid):
             return Caption(f"Nonce {nonce} has to wait for nonce {nonce - 1}, whatever it tips.")
-        held = _list_held(auction.after)
+        held = list_held(auction.after)
         if auction.bid not in auction.after.pending:
             return Caption("The mempool has no room for this payment, or your coins don't cover it.")
         position = held.index(auction.bid) + 1
@@ -213,20 +212,6 @@ class _Outcome(NamedTuple):
         return Caption(f"With a tip of {tip}, you are {rank}. You would {prospect}.", tags)
 
 
-def _fill(auction: Auction, mempool: NodeMempool, ledger: LedgerParameters) -> tuple[SignedTransaction, ...]:
-    fillings = iter_fillings(mempool.pending, auction.base_fee, ledger.gas_limit)
-    return next((filling.transactions for filling in fillings), ())
-
-
-def _list_held(mempool: NodeMempool) -> list[SignedTransaction]:
-    return [*mempool.pending, *(hindrance.signed for hindrance in mempool.queued)]
-
-
 def _keep_few(payments: Sequence[SignedTransaction], bid: SignedTransaction) -> list[SignedTransaction]:
     """Return the learner's payments and the first of the others, in their order."""
-    by_weight = sorted(payments, key=lambda signed: (signed != bid, signed.sender != bid.sender))
-    return [signed for signed in payments if signed in by_weight[:MAX_ROWS]]
-
-
-def _add_hidden(label: str, hidden: int) -> str:
-    return f"{label} ({hidden} not shown)" if hidden else label
+    return keep_few(payments, MAX_ROWS, lambda signed: (signed != bid, signed.sender != bid.sender))

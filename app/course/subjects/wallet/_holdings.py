@@ -19,6 +19,7 @@ from app.run.contracts.tokens import read_holdings
 from app.run.transaction_view import TransactionView, TransactionViews
 from app.views.contracts.token_history import iter_token_payments
 from app.views.wallet.balances import list_payments
+from app.views.wallet.card import build_asset
 from chain import units
 from chain.units import Address, TimeUs
 
@@ -133,10 +134,9 @@ def _describe_change(asset: Asset) -> str:
 def _build_asset(name: str, unit: str, before: int, now: int, decimals: int) -> Asset:
     step = 10 ** max(0, decimals - DECIMALS)
     change = (now - before + step // 2) // step * step
-    whole, point, fraction = units.format_amount(now, DECIMALS, decimals).partition(".")
     sign = "+" if change > 0 else "−"
     written = sign + units.format_amount(abs(change), DECIMALS, decimals) if change else ""
-    return Asset(f"asset {name}", unit, "plain", whole, fraction=point + fraction, change=written)
+    return build_asset(name, unit, now, decimals, places=DECIMALS, change=written)
 
 
 def find_named(moment: Moment, name: str) -> Address:

@@ -1,4 +1,4 @@
-"""The wallet view: accounts, address book, send form and payment history.
+"""The wallet view: the figure ``wallet`` with its send form, and as tabs its numbers, the accounts and the contacts.
 
 Shows the run at the session's cursor as the wallet's node sees it. Addresses and balances are public, so they stay
 visible while the wallet is locked. Actions that need neither the form nor a selected row are in ``manage``,
@@ -9,7 +9,7 @@ import sys
 from functools import partial
 from typing import Any, Final
 
-from textual import getters, on
+from textual import events, getters, on
 from textual.app import ComposeResult
 from textual.containers import Horizontal, Vertical
 from textual.content import Content
@@ -24,19 +24,22 @@ from app.base.storage.accounts import WalletAccount
 from app.base.storage.errors import StorageError
 from app.base.storage.persistence import PERSISTENCE
 from app.base.text import clean, wrap
+from app.figures.wallet import Asset
 from app.run.address_holders import Holders, write_address
 from app.run.fee_estimates import FeeChoice
 from app.run.healing import heal
-from app.run.payment import Payment, format_signed
+from app.run.payment import Payment
 from app.run.protocols.finality import get_promise
 from app.run.session import Session
 from app.run.signing_warnings import IRREVERSIBLE
+from app.terminal.figures.wallet import DIGITS, count_large
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.dialogs import build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, Values
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.wallet.accounts import get_coins
+from app.terminal.views.wallet.figure import Balances, History
 from app.terminal.wallet_dialogs.dialogs import ContactDialog, Recipient
 from app.terminal.wallet_dialogs.holders import get_holders, get_kind, write_account
 from app.terminal.wallet_dialogs.manage import OF_LESSON, need_account
@@ -50,25 +53,23 @@ from app.terminal.wallet_dialogs.pay import (
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines, Span
+from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import Offer, bind, build_key_link
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.views.wallet.balances import AccountView
+from app.views.wallet.card import list_assets, list_numbers
 from app.views.wallet.payment_history import (
     ACCOUNT_COLUMNS,
     CONTACT_COLUMNS,
     FEE,
-    HISTORY_COLUMNS,
-    NARROW_HISTORY_COLUMNS,
-    TIGHT_HISTORY_COLUMNS,
     abbreviate_strangers,
     build_account_row,
     build_csv,
-    build_history_row,
+    build_entry,
     compute_row_key,
     describe_keys,
     explain_payment,
     filter_payments,
-    round_up,
 )
 from chain.ledger.actions import Transfer
 
@@ -83,17 +84,22 @@ NONE_FOUND: Final = (
 NOT_SAVED: Final = "Not saved: changes are lost when this tab closes."
 CRAMPED_CELLS: Final = 60  # beside a lesson
 TIGHT_CELLS: Final = 64  # phones have 60: below this width, columns and buttons move together
+FORM_ROWS: Final = 7
+"""With its heading."""
+LIST_ROWS: Final = 11
+ROOMY_ROWS: Final = 24
+"""From this height on, the large digits stay beside the send form."""
 
 
 class WalletView(Panels, View):
-    """Accounts next to the send form, with the history below."""
+    """The balances above the history. In a small window, the send form is between them only while it is in use."""
 
     BINDINGS = [
         *get_bindings("wallet"),
         bind("e", f"app.menu(None, {WALLET_GROUP!r})", "wallet.menu", "Menu of the wallet"),
         bind(HEAL_KEY, "heal", "send.heal", "Heal the network"),
     ]
-    BESIDE = (2, 2)
+    BESIDE = (0, 2)
     FRAMES = 4  # between fee estimates
     BESIDE_FROM = 114
     DEFAULT_CSS = """
@@ -102,8 +108,8 @@ class WalletView(Panels, View):
     WalletView #wallet-side { width: 42; }
     WalletView #wallet-main { padding: 0 1; }
     WalletView #wallet-contacts { height: 5; }
-    WalletView #wallet-card { height: 2; margin-bottom: 1; }
-    WalletView #wallet-divider { height: 1; color: $muted; margin-bottom: 1; text-wrap: nowrap; }
+    WalletView #wallet-history, WalletView #wallet-numbers { height: 1fr; }
+    WalletView #wallet-divider { height: 1; color: $muted; text-wrap: nowrap; }
     WalletView #wallet-actions, WalletView > #wallet-tools { height: 1; }
     WalletView #wallet-actions Button, WalletView > #wallet-tools Button {
         height: 1; min-width: 4; width: auto; border: none; padding: 0 1; margin-right: 1;
@@ -115,12 +121,9 @@ class WalletView(Panels, View):
     WalletView #wallet-none Horizontal { width: auto; height: auto; }
     WalletView #wallet-none Button { margin-right: 1; }
     WalletView.-tight #wallet-none Button { margin: 0; min-width: 4; padding: 0; }
-    WalletView.-lent #wallet-divider, WalletView.-lent #wallet-send { display: none; }
+    WalletView.-formless #wallet-divider, WalletView.-formless #wallet-send { display: none; }
     WalletView.-none > * { display: none; }
     WalletView.-none > #wallet-none { display: block; }
-    WalletView.-folded > #wallet-upper { height: 11; }
-    WalletView.-folded #wallet-divider { margin-bottom: 0; }
-    WalletView.-folded #wallet-card { margin-bottom: 0; }
     WalletView.-folded #wallet-side { width: 1fr; }
     WalletView.-folded #wallet-contacts { height: 1fr; }
     """
@@ -129,7 +132,8 @@ class WalletView(Panels, View):
     accounts = getters.query_one("#wallet-accounts", VirtualTable)
     contacts = getters.query_one("#wallet-contacts", VirtualTable)
     form = getters.query_one(SendForm)
-    history = getters.query_one("#wallet-history", VirtualTable)
+    history = getters.query_one("#wallet-history", History)
+    numbers = getters.query_one("#wallet-numbers", FieldList)
     view: AccountView | None = None
     """The selected account at the cursor."""
     shown: tuple[Payment, ...] = ()
@@ -137,6 +141,7 @@ class WalletView(Panels, View):
     words = ""
     """The search text."""
     _title = ""
+    _is_sending = False
     _fees: tuple[FeeChoice, ...] = ()
 
     def compose(self) -> ComposeResult:
@@ -149,17 +154,19 @@ class WalletView(Panels, View):
                     classes="panel",
                     empty=f"Press {name_key('wallet.contact')} to add one",
                 )
+                yield FieldList(id="wallet-numbers", classes="panel")
                 with Horizontal(id="wallet-actions"):
                     key = name_key("wallet.add")
                     yield _build_button(f"+ account {key}", key, tooltip=f"Add an account ({key})")
                     yield _build_button("restore r", "r", tooltip="Restore from a recovery phrase (r)")
                     yield _build_button("lock l", "l", id="do-lock", tooltip="Lock or unlock (l)")
             with Vertical(id="wallet-main", classes="panel"):
+                yield Balances()
                 yield Lines(id="wallet-card")
                 yield Static("── Send " + "─" * 200, id="wallet-divider")
                 yield SendForm(id="wallet-send")
         # the entry: in a field of the form, keys such as f would be typed
-        yield VirtualTable(HISTORY_COLUMNS, id="wallet-history", classes="panel entry", empty=NO_PAYMENTS)
+        yield History(id="wallet-history", classes="panel entry", empty=NO_PAYMENTS)
         with Horizontal(id="wallet-tools"):
             yield _build_button("speed up u", "u", id="do-speed-up", disabled=True, tooltip="Offer a higher fee (u)")
             yield _build_button(
@@ -185,14 +192,28 @@ class WalletView(Panels, View):
 
     def get_panels(self) -> list[Panel]:
         """Return all panels except the history, which is always visible."""
-        form = Panel(self.query_one("#wallet-main"), self._title)
-        return [form, Panel(self.accounts, "Accounts"), Panel(self.contacts, "Address book")]
+        card = Panel(self.query_one("#wallet-main"), self._title)
+        numbers = Panel(self.numbers, "Numbers")
+        lists = Panel(self.accounts, "Accounts"), Panel(self.contacts, "Address book")
+        return [card, numbers, *lists] if self._is_folded else [card, *lists, numbers]  # the first to be out of view
+
+    @property
+    def _is_folded(self) -> bool:
+        return self.size.width < self.BESIDE_FROM or not self.screen.has_class("-tall")
 
     def turn_to(self, index: int) -> None:
-        """Switch to a list, or to the history below the form."""
+        """Switch to a list, or to the history below the balances."""
         super().turn_to(index)
         if not self.active:
             self.history.focus()
+        self.app.show()
+
+    def on_descendant_focus(self, event: events.DescendantFocus) -> None:
+        """Show the send form while the focus is in it."""
+        is_sending = self.form in event.widget.ancestors
+        if is_sending != self._is_sending and self.screen.is_ready:
+            self._is_sending = is_sending
+            self.app.show()
 
     def get_payment(self) -> Payment | None:
         return self.shown[self.history.cursor] if self.history.cursor < len(self.shown) else None
@@ -214,7 +235,7 @@ class WalletView(Panels, View):
         self.update_classes(
             {
                 "-none": account is None,
-                "-lent": lent is not None,
+                "-formless": lent is not None or (self._is_folded and not self._is_sending),
                 "-tight": width < TIGHT_CELLS,
                 "-cramped": width < CRAMPED_CELLS,
             }
@@ -270,50 +291,58 @@ class WalletView(Panels, View):
         else:
             state = "unlocked"
         self._title = f"{clean(account.label, 24)} · {state}"
-        card = self.query_one("#wallet-card", Lines)
-        lines = self._build_card(account, view, session.is_live)
-        is_lent = self.has_class("-lent")
-        if is_lent:
+        payments = self.app.payments
+        hindrance = payments.find_hindrance(account)
+        has_form = not self.has_class("-formless")
+        cells = self.size.width - (4 if self._is_folded else 46)
+        assets = list_assets(payments.world, account.address, view.balance, session.cursor_us)
+        fitting = count_large(assets, cells)
+        is_large = fitting and (not has_form or self.size.height >= ROOMY_ROWS + self.form.outage_rows)
+        digit_rows = len(DIGITS) if is_large else 1
+        balances = self.query_one(Balances)
+        balances.show(assets[: max(1, fitting)])
+        balances.styles.height = digit_rows
+        lines = self._build_card(account, view, assets[max(1, fitting) :], session.is_live)
+        if self.app.lesson_account is not None:
             lines.append([(OF_LESSON, "muted")])
+        elif hindrance and not has_form:
+            lines += ([(line, "warning")] for line in wrap(hindrance, cells))
+        card = self.query_one("#wallet-card", Lines)
         card.show(lines)
         card.styles.height = len(lines)
-        rows = len(lines) + self.form.outage_rows
-        folded_rows = 2 if is_lent else 9  # the border, and the form
-        self.query_one("#wallet-upper").styles.height = (folded_rows if self.has_class("-folded") else 11) + rows
+        rows = 2 + digit_rows + len(lines) + (FORM_ROWS + self.form.outage_rows if has_form else 0)
+        has_lists = self.active or not self._is_folded
+        self.query_one("#wallet-upper").styles.height = max(rows, LIST_ROWS) if has_lists else rows
+        tokens = self.app.contract_lookup.list_tokens(account.address)
+        self.numbers.show(list_numbers(payments.world, payments.node, account, view.balance, tokens))
         names = holders.labels, holders.participants
         if self.is_new("known", (names, self.app.wallets.accounts, account, id(session.simulation))):
             self.form.offer(self._list_recipients(holders, account))
-        self.form.show(account, view.balance, self._fees, self.app.payments.find_hindrance(account))
+        self.form.show(account, view.balance, self._fees, hindrance)
 
-    def _build_card(self, account: WalletAccount, view: AccountView, is_live: bool) -> list[Line]:
+    def _build_card(
+        self, account: WalletAccount, view: AccountView, tokens: tuple[Asset, ...], is_live: bool
+    ) -> list[Line]:
+        """Return the lines below the balances. ``tokens`` are those that have no room there."""
         address = write_account(account, self.app.ledger)
-        offers = ("y copy", "Q show QR") if self.size.width >= 80 else ()
-        hints: list[Span] = [(part, "muted") for offer in offers for part in ("   ", Offer(offer))]
-        balance = view.balance
-        has = "spendable " if is_live else "balance then "
-        keys = f"via n{self.app.payments.node:02d}   {describe_keys(account)}".rstrip()
-        amounts: tuple[tuple[int, Tone], ...] = (
-            (balance.incoming, "good"),
-            (-round_up(balance.held, self.app.ledger), "pending"),
-        )
-        pending = [(f"{format_signed(amount, self.app.ledger, 4)} ", tone) for amount, tone in amounts if amount]
-        tokens = " · ".join(self.app.contract_lookup.list_tokens(account.address))
-        more: list[Line] = [[("tokens    ", "muted"), (tokens, "strong")]] if tokens else []
+        copying = _offer("y copy", "Q show QR") if self.size.width >= 80 else []
+        can_pay = is_live and self.app.lesson_account is None and not account.is_watch_only
+        paying = _offer("s send", "f get coins", tone="tab") if can_pay and not self._is_sending else []
+        listed = " · ".join(f"{token.whole}{token.fraction} {token.label}" for token in tokens)
+        more: list[Line] = [[("tokens    ", "muted"), (listed, "strong")]] if tokens else []
+        if account.policy is not None:
+            more.append([("keys      ", "muted"), (describe_keys(account), "text")])
         if self.app.wallets.throwaway is not None and self.app.lesson_account is None:
             when = "you quit" if IS_POSSIBLE else "this tab closes"
             more.append([(f"This account is lost when {when}.  ", "pending"), (Offer("w keep it"), "tab")])
         elif PERSISTENCE.problem:
             more.append([(NOT_SAVED, "bad")])
         return [
-            [("address " if self.size.width < CRAMPED_CELLS else "address   ", "muted"), (address, "accent"), *hints],
+            [("address " if self.size.width < CRAMPED_CELLS else "address   ", "muted"), (address, "accent"), *copying],
             [
-                (has, "muted"),
-                (format_amount(balance.spendable, self.app.ledger, 4), "strong"),
-                ("   pending ", "muted"),
-                *(pending or [("0", "muted")]),
-                ("   nonce ", "muted"),
-                (str(balance.next_nonce), "text"),
-                (f"   {keys}", "muted"),
+                ("spendable " if is_live else "balance then ", "muted"),
+                (format_amount(view.balance.spendable, self.app.ledger, 4), "strong"),
+                *paying,
             ],
             *more,
         ]
@@ -352,27 +381,28 @@ class WalletView(Panels, View):
             promise = get_promise(self.app.payments.world)
             title = f"History · {len(shown)} of {len(view.payments)} with '{clean(self.words, 30)}'"
             table.border_title = Content(title if self.words else "History")
-            narrow = TIGHT_HISTORY_COLUMNS if self.size.width < TIGHT_CELLS else NARROW_HISTORY_COLUMNS
-            table.columns = narrow if is_narrow else HISTORY_COLUMNS
             table.empty = NONE_FOUND if self.words and view.payments else empty
-            if 0 < table.cursor < len(self.shown):  # keep the selected payment when new ones appear above
-                chosen = self.shown[table.cursor]
+            cursor = table.cursor
+            if 0 < cursor < len(self.shown):  # keep the selected payment when new ones appear above
+                chosen = self.shown[cursor]
                 rows = (
                     at for at, payment in enumerate(shown) if (payment.id, payment.part) == (chosen.id, chosen.part)
                 )
-                table.cursor = next(rows, table.cursor)
+                cursor = next(rows, cursor)
             self.shown = shown
             is_cramped = self.size.width < CRAMPED_CELLS
             parts = abbreviate_strangers(shown, holders) if self.size.width < TIGHT_CELLS else {}
             build_row = partial(
-                build_history_row,
+                build_entry,
                 holders=holders,
                 parts=parts,
                 is_narrow=is_narrow,
                 promise=promise,
                 is_cramped=is_cramped,
             )
-            table.show(len(shown), lambda row: build_row(shown[row], label=labels.get_transaction_label(shown[row].id)))
+            table.show(
+                len(shown), lambda row: build_row(shown[row], label=labels.get_transaction_label(shown[row].id)), cursor
+            )
         payment = self.get_payment()
         can_replace = not explain_no_replacement(payment)
         if self.is_new("buttons", can_replace):
@@ -435,7 +465,8 @@ class WalletView(Panels, View):
                 self.call_after_refresh(self.start_payment)
             return
         self.active = 0
-        self.fold()
+        self._is_sending = True
+        self.app.show()
         self.form.to_field.focus()
         self.form.to_field.select_all()
 
@@ -523,6 +554,8 @@ class WalletView(Panels, View):
         if self.contacts.has_focus and self.contacts.cursor < len(contacts):
             return Entity("address", contacts[self.contacts.cursor].address), None
         entity = Entity("address", account.address) if account is not None else None
+        if self.numbers.has_focus:
+            return super().get_chosen()[0] or entity, None
         if self.form.fees.has_focus:
             return entity, FEE
         if payment is None:
@@ -538,6 +571,12 @@ class WalletView(Panels, View):
             self.screen.action_why()
         else:
             super().open_chosen()
+
+
+def _offer(*texts: str, tone: Tone = "muted") -> list[Span]:
+    """Return texts that begin with a key, which a click on them presses."""
+    gap: Span = ("   ", "muted")
+    return [span for text in texts for span in (gap, (Offer(text), tone))]
 
 
 def _build_button(text: str, key: str, *, compact: bool = True, **options: Any) -> Button:

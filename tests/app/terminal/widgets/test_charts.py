@@ -7,7 +7,7 @@ import pytest
 from app.base.models import Bar, Series
 from app.base.ticks import get_ticks
 from app.terminal.widgets.canvas import Canvas
-from app.terminal.widgets.charts import Histogram, LineChart, StackedBands
+from app.terminal.widgets.charts import Histogram, LineChart
 from app.terminal.widgets.pens import PEN
 
 CURVE = Series("expected", tuple((x / 10, 1 - math.exp(-x / 10)) for x in range(50)))
@@ -99,20 +99,3 @@ async def test_bars_are_scaled_to_the_tallest(stage) -> None:
         chart.show([Bar(label, (1,)) for label in ("<10", "20", "50", "100", "200", "500", *"abcdef")])
         await pilot.pause()
         assert app.get_lines()[-1].split() == ["tx", "<10", "50", "200", *"abcdef"]
-
-
-async def test_draws_projected_blocks(stage) -> None:
-    chart = StackedBands([Bar("next", (0.5, 0.5), "~4 s"), Bar("+1", (0.25,), "~14 s")], bands=("<1", ">1"))
-    chart.styles.height = "1fr"
-    app = stage(chart)
-    async with app.run_test(size=(40, 12)):
-        lines = app.get_lines()
-        assert "━ next ━" in lines[0]
-        assert "─ +1 ─" in lines[0]
-        assert "~4 s" in lines[-2]
-        assert "█ <1  █ >1" in lines[-1]
-        assert sum(line[5:6] == "█" for line in lines[1:-2]) == 8  # the first block is full
-    app = stage(StackedBands())
-    app.widget.styles.height = "1fr"
-    async with app.run_test(size=(40, 12)):
-        assert "The mempool is empty" in "\n".join(app.get_lines())

@@ -7,17 +7,19 @@ import pytest
 
 from app.run.address_holders import Holders
 from app.run.index import get_index
+from app.views.mempool.bids import build_queue, read_bids
 from app.views.mempool.fee_statistics import build_fee_history, build_histogram, quote
 from app.views.mempool.mempool import Mempool, build_fields, find_oldest, get_arrival_us, get_mempool
-from app.views.mempool.next_blocks import build_block_bars, build_waiting_table, get_band, project_blocks
+from app.views.mempool.next_blocks import build_waiting_table, project_blocks
 from app.views.mempool.nodes import compare_nodes
 from chain.crypto.signatures import get_public_key
 from chain.ledger.actions import Transfer
-from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
+from chain.ledger.parameters import LedgerParameters
 from chain.ledger.signing import sign_transaction
 from chain.ledger.transaction import SignedTransaction, Transaction
 from chain.node.mempool import NodeMempool
 from chain.scenario import build, load_scenario
+from chain.simulation.commands import MineBlock, StopNode
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, MINUTE, Address, NodeId, TimeUs
 from tests.app.payer import PAYEE, Payer
@@ -48,14 +50,8 @@ def classroom() -> Simulation:
 def test_blocks_are_filled_in_mempool_order(story: Any) -> None:
     waiting = [sign(1, 0, 300), sign(2, 0, 200), sign(3, 0, 60), sign(4, 0, 20), sign(5, 0, 5)]
     blocks = project_blocks(build_mempool(story, *waiting))
-    assert [list(block.tips) for block in blocks] == [[300, 200], [60, 20], [5]]
-    assert [block.height for block in blocks] == [1, 2, 3]
+    assert [list(block.transactions) for block in blocks] == [waiting[:2], waiting[2:4], waiting[4:]]
     assert [block.base_fee for block in blocks] == [100, 112, 126], "full blocks raise the base fee by an eighth"
-    assert blocks[0].gas_by_band == (0, 0, 0, 21_000, 21_000)
-    bars = build_block_bars(blocks)
-    assert bars[0].label == "next #1"
-    assert sum(bars[0].parts) == pytest.approx(1.0)
-    assert bars[2].note == "1 tx · 50 %"
 
 
 def test_a_transaction_that_cannot_pay_the_base_fee_holds_up_its_sender_only(story: Any) -> None:
@@ -81,9 +77,37 @@ def test_a_quote_counts_the_transactions_ahead(story: Any) -> None:
     assert (high.ahead, high.blocks, high.fee) == (1, 1, 21_000 * 350)
 
 
-@pytest.mark.parametrize(("tip", "band"), [(0, 0), (29, 0), (30, 1), (80, 2), (150, 3), (300, 4), (10**6, 4)])
-def test_assigns_tips_to_fee_bands(tip: int, band: int) -> None:
-    assert get_band(tip, NINE_DECIMALS) == band
+def test_the_box_of_the_queue_holds_what_the_next_block_then_takes() -> None:
+    payer = Payer("proof-of-work", "consensus.mining=manual", "ledger.gas_limit=84000")
+    sent = [payer.send(tip=tip) for tip in (90, 80, 70, 60, 50, 40)]
+
+    def read(*own: Address) -> Any:
+        return read_bids(payer.world, get_mempool(payer.world, NodeId(0), payer.simulation.now_us), own)
+
+    bids = read()
+    assert bids.sentence == "Only 4 of 6 fit. The lowest tip that gets in is 60."
+    assert read(payer.address).sentence == "With a tip of 40, the last of yours is number 6 of 6. It has to wait."
+    figure, places = build_queue(bids._replace(mine={0}), Holders(payer.world), rows=3, cursor=3)
+    assert places == [0, 3, 4], "the user's own, the cursor's, and the best that is left out"
+    assert [row.state for row in (*figure.inside, *figure.outside)] == ["yours", "holds", "plain"]
+    assert (figure.box.label[-13:], figure.outside_label) == ("(2 not shown)", "Left out: 2 (1 not shown)")
+    payer.simulation.submit(MineBlock(0))
+    payer.run(1)
+    assert payer.world.get_canonical().block.transactions == tuple(bids.ranked[: bids.taken])
+    payer.simulation.submit(MineBlock(0))
+    payer.run(1)
+    mined = read()
+    assert ([signed.id for signed in mined.ranked], mined.box.state) == (sent[4:], "holds")
+    assert mined.sentence.startswith("Nothing waits at n00.")
+
+
+def test_the_queue_promises_no_block_in_a_halted_network() -> None:
+    payer = Payer("tendermint")
+    for node in range(6, 12):
+        payer.simulation.submit(StopNode(node))
+    payer.send()
+    bids = read_bids(payer.world, get_mempool(payer.world, NodeId(0), payer.simulation.now_us), [payer.address])
+    assert bids.sentence == "6 of 12 validators are off, and 9 must vote."
 
 
 def test_the_histogram_counts_every_pending_transaction_once(story: Any) -> None:

@@ -20,7 +20,6 @@ from app.terminal.widgets.block_strip import BlockStrip
 from app.terminal.widgets.explanation import ExplanationModal
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.timeline import Timeline
-from app.terminal.widgets.virtual_table import VirtualTable
 
 Opened = Callable[..., Any]
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -126,9 +125,9 @@ async def test_the_mempool_screen_fits_the_window(opened: Opened, size: tuple[in
     async with opened(size, "healed") as (app, pilot):
         await press(app, pilot, "4")
         text = get_text(app)
-        assert "as n00 would build them" in text
-        assert "✓ #3" in text, "blocks that were made stand beside those to come"
-        assert "next #4" in text
+        assert "Bids at n00" in text
+        assert "The next block, #4" in text
+        assert "Left out: none" in text
         assert "faucet" in text
 
 
@@ -138,7 +137,7 @@ async def test_keys_switch_to_another_node_s_mempool(opened: Opened) -> None:
         assert "Waiting 0" in get_text(app)
         assert "3 differ" in get_text(app)
         await press(app, pilot, "left_square_bracket", "left_square_bracket")
-        assert "as n04 would build them" in get_text(app)
+        assert "Bids at n04" in get_text(app)
         assert "Waiting 1" in get_text(app)
 
 
@@ -147,19 +146,17 @@ async def test_a_custom_tip_gets_a_quote(opened: Opened) -> None:
         await press(app, pilot, "4")
         view = app.home.get_view()
         assert isinstance(view, MempoolView)
-        view.query_one(Input).focus()
-        await press(app, pilot, "1")
+        await press(app, pilot, "v", "v", "v", "shift+tab", "1")
         assert "the next block, 1 payment ahead" in get_text(app)
         await press(app, pilot, "2", "3", "x")
         assert view.query_one(Input).value == "123"
         assert "the next block, 0 payments ahead" in get_text(app)
 
 
-async def test_opens_a_pending_transaction(opened: Opened, story: Any) -> None:
+@pytest.mark.parametrize("keys", [(), ("v",)], ids=["figure", "table"])
+async def test_opens_a_pending_transaction(opened: Opened, story: Any, keys: tuple[str, ...]) -> None:
     async with opened((120, 36), "healed") as (app, pilot):
-        await press(app, pilot, "4")
-        app.home.get_view().query_one("#mempool-list", VirtualTable).focus()
-        await press(app, pilot, "enter")
+        await press(app, pilot, "4", *keys, "enter")
         assert isinstance(app.screen, EntityPage)
         assert app.screen.get_focused_entity() == Entity("transaction", story.transaction)
 

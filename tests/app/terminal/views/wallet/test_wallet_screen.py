@@ -59,7 +59,7 @@ async def test_a_new_user_makes_a_final_payment_and_finds_it_after_a_restart(hom
         await player.until(lambda: player.payments, "coins on their way")
         await player.see("◔ pending", "1/12 nodes")
         await player.advance_until(lambda: player.payments[0].state == "confirmed")
-        await player.see("100 CR can be spent")
+        await player.see("spendable 100")
         await player.press("s", "o", "m", "enter", "2", "5", "tab", "l", "u", "n", "c", "h")
         await player.see("Omar +25")
         await player.press("enter")
@@ -147,7 +147,7 @@ async def test_shows_a_shop_when_to_hand_over_the_goods(home: Path) -> None:
         await player.sign()
         await player.until(lambda: player.payments[0].is_outgoing)
         await ask("to cancel")
-        await player.press("right_square_bracket", "v")  # the accounts have the focus, and no payment was selected
+        await player.press("right_square_bracket", "v", "v")  # the accounts have the focus, and no payment was selected
         await player.see("▸ Maya")
         await ask("+20 ← Customer: pending", "Don't hand the goods over yet", "can simply cancel it")
         await player.advance_until(lambda: player.payments[0].state == "confirmed")
@@ -253,7 +253,9 @@ async def test_a_wallet_lists_the_tokens_it_has(home: Path) -> None:
         deploy = build_create(load_artifact("token"), ("Lena's coin", "LENA", 2, 123_450))
         payments.submit(payments.sign(payments.prepare(account, deploy, gas_limit=700_000)))
         await player.advance_until(lambda: "LENA" in player.text)
-        await player.see("tokens    1 234.5 LENA", "Review and sign")
+        await player.see(".5 LENA")
+        await player.press("v")
+        await player.see("1 234.5 LENA")
 
 
 async def test_the_history_shows_what_a_contract_pays_back(home: Path) -> None:
@@ -402,6 +404,21 @@ async def test_a_payment_of_everything_is_sped_up_from_its_amount(home: Path) ->
         assert player.payments[0].amount < player.payments[1].amount
 
 
+async def test_a_long_history_scrolls_and_its_rows_open_on_a_second_click(home: Path) -> None:
+    async with play_with_coins(home) as player:
+        for coins in range(11, 26):
+            player.app.payments.request_coins(player.app.account.address, coins * COIN)
+        await player.advance(0.1)
+        await player.see("+25 CR")
+        assert "+100 CR" not in player.text
+        await player.press("end")
+        await player.see("+100 CR")
+        await player.click("+12 CR")
+        assert player.wallet.get_payment().amount == 12 * COIN
+        await player.click("+12 CR")
+        await player.expect(EntityPage)
+
+
 async def test_past_balances_are_visible_but_cannot_be_spent(home: Path) -> None:
     async with play_with_coins(home) as player:
         player.session.seek(0)
@@ -452,7 +469,7 @@ async def test_an_account_for_ethereum_is_added_with_the_keyboard(home: Path) ->
         await player.see("0x9858EfFD232B4033E47d90003D41EC34EcaEda94")
         await player.press("f")
         await player.see("← faucet")
-        await player.press("v", "up")  # the arrows are in the list that v shows
+        await player.press("v", "v", "up")  # the arrows are in the list that v shows
         await player.until(lambda: player.app.wallets.chosen == 0, "the first account")
         await player.press("question_mark")
         await player.see("← faucet: confirmed")
@@ -627,7 +644,11 @@ async def test_a_dev_chain_shows_0x_addresses(home: Path) -> None:
 
 async def test_in_a_narrow_window_form_accounts_and_contacts_are_tabs(home: Path) -> None:
     async with play_with_coins(home, (80, 24)) as player:
-        await player.see("unlocked  Accounts  Address book")
+        await player.see("unlocked  Numbers  Accounts  Address book", "╺┓ ┏━┓┏━┓")
+        assert "nonce" not in player.text
+        assert "Review and sign" not in player.text
+        await player.press("v")
+        await player.see("▸Numbers", "nonce")
         await player.press("v")
         await player.see("▸Accounts", "lock l")
         assert "Review and sign" not in player.text

@@ -1,0 +1,56 @@
+"""The figure ``queue`` for a node's mempool, with a cursor on one of its bids."""
+
+from typing import Final
+
+from app.run.address_holders import Holders
+from app.terminal.figures import queue
+from app.terminal.figures.layout import paint_figures, paint_foot
+from app.terminal.figures.rows import FigureRows
+from app.terminal.widgets.canvas import Canvas
+from app.views.mempool.bids import Bids, build_queue
+from chain.units import Hash
+
+OTHER_ROWS: Final = queue.FRAME_ROWS + 1
+"""The box's frame, and the heading below it."""
+
+
+class BidQueue(FigureRows):
+    """Until a bid is chosen, the cursor is on the user's own, or else where the block ends."""
+
+    bids: Bids | None = None
+    _holders: Holders
+    _chosen: Hash | None = None
+
+    @property
+    def count(self) -> int:
+        return 0 if self.bids is None else len(self.bids.ranked)
+
+    @property
+    def selected(self) -> Hash | None:
+        """The transaction under the cursor."""
+        return self.bids.ranked[self.cursor].id if self.bids is not None and self.count else None
+
+    def show(self, bids: Bids, holders: Holders) -> None:
+        self.bids = bids
+        self._holders = holders
+        edge = max(0, bids.taken - 1) if bids.taken < self.count else 0
+        chosen = (place for place, signed in enumerate(bids.ranked) if signed.id == self._chosen)
+        self.set_reactive(FigureRows.cursor, next(chosen, max(bids.mine, default=edge)))
+        self.redraw()
+
+    def choose(self, entity: int) -> bool:
+        has_moved = super().choose(entity)
+        self._chosen = self.selected
+        return has_moved
+
+    def draw(self, canvas: Canvas) -> None:
+        if self.bids is None:
+            return
+        height = paint_foot(canvas, self.bids.sentence, (), None, "")
+        figure, places = build_queue(self.bids, self._holders, max(1, height - OTHER_ROWS), self.cursor)
+        paint_figures(canvas, [figure], height, "")
+        lines = queue.arrange(figure, canvas.width, height).rows
+        self.drawn = {y: place for (_, y), place in zip(lines, places, strict=True) if y < height}
+        for y, place in self.drawn.items():
+            if place == self.cursor:
+                canvas.paint(1, y, queue.measure_left(figure, canvas.width) - 2, self.cursor_pen)

@@ -1,0 +1,70 @@
+"""The two parts of the figure ``wallet`` as widgets, so that the send form can stand between them."""
+
+from collections.abc import Callable
+from typing import Final
+
+from app.base.text import clean, wrap
+from app.figures.wallet import Asset, Entry, WalletFigure
+from app.terminal.figures.rows import FigureRows
+from app.terminal.figures.sheet import Sheet
+from app.terminal.figures.wallet import DIGITS, paint_assets, paint_row
+from app.terminal.widgets.canvas import Canvas, CanvasWidget, get_first_line
+from app.terminal.widgets.keys import find_offer
+
+STILL: Final = WalletFigure(sentence="", title="", assets=())
+"""What a sheet needs of a figure in which nothing is a control."""
+
+
+class Balances(CanvasWidget):
+    """Coins and tokens, in large digits if it is high enough."""
+
+    assets: tuple[Asset, ...] = ()
+
+    def show(self, assets: tuple[Asset, ...]) -> None:
+        if assets != self.assets:
+            self.assets = assets
+            self.redraw()
+
+    def draw(self, canvas: Canvas) -> None:
+        paint_assets(Sheet(canvas, STILL), self.assets, 0, 0, is_large=canvas.height >= len(DIGITS))
+
+
+class History(FigureRows):
+    """The payments, newest first."""
+
+    count = 0
+    _build_entry: Callable[[int], Entry]
+    _first = 0
+
+    def show(self, count: int, build_entry: Callable[[int], Entry], cursor: int) -> None:
+        self.count = count
+        self._build_entry = build_entry
+        self.set_reactive(FigureRows.cursor, max(0, min(cursor, count - 1)))
+        self.redraw()
+
+    def draw(self, canvas: Canvas) -> None:
+        self._first = first = get_first_line(self._first, self.cursor, self.count, canvas.height)
+        end = min(self.count, first + canvas.height)
+        self.drawn = dict(enumerate(range(first, end)))
+        sheet = Sheet(canvas, STILL)
+        for y, index in self.drawn.items():
+            paint_row(sheet, self._build_entry(index), (1, y, canvas.width - 2))
+        if first:
+            canvas.put(canvas.width - 1, 0, "↑", "muted")
+        if end < self.count:
+            canvas.put(canvas.width - 1, canvas.height - 1, "↓", "muted")
+        if self.count:
+            canvas.paint(0, self.cursor - first, canvas.width, self.cursor_pen)
+        else:
+            for y, line in enumerate(self._wrap_empty()):
+                canvas.put(1, y, line, "muted")
+
+    def _wrap_empty(self) -> list[str]:
+        return wrap(clean(self.empty, 1000), max(8, self.size.width - 2))
+
+    def get_entity(self, x: int, y: int) -> object:
+        """Return the row on a line, or in the text of an empty history, the key that it offers."""
+        if self.count:
+            return super().get_entity(x, y)
+        lines = self._wrap_empty()
+        return find_offer(" ".join(lines), sum(len(line) + 1 for line in lines[:y]) + x - 1)

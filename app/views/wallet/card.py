@@ -1,0 +1,55 @@
+"""An account's balances for the figure ``wallet``, and the numbers behind them."""
+
+from collections.abc import Sequence
+from typing import Final
+
+from app.base.entities import Entity
+from app.base.formatting import format_coins, name_node
+from app.base.models import NamedValue
+from app.base.storage.accounts import WalletAccount
+from app.figures.wallet import Asset
+from app.run.contracts.tokens import read_holdings
+from app.run.payment import format_signed
+from app.views.wallet.balances import Balance
+from app.views.wallet.payment_history import describe_keys, round_up
+from chain import units
+from chain.simulation.world import World
+from chain.units import COIN_SYMBOL, Address, NodeId, TimeUs
+
+PLACES: Final = 4
+
+
+def build_asset(name: str, unit: str, amount: int, decimals: int, *, places: int, change: str = "") -> Asset:
+    """Return an amount of something with so many ``decimals``, rounded down to ``places``."""
+    whole, point, fraction = units.format_amount(amount, places, decimals).partition(".")
+    return Asset(f"asset {name}", unit, "plain", whole, fraction=point + fraction, change=change)
+
+
+def list_assets(world: World, address: Address, balance: Balance, at_us: TimeUs) -> tuple[Asset, ...]:
+    """Return an account's coins, with what is on its way, and then its tokens."""
+    ledger = world.setup.ledger
+    under_way = balance.incoming - round_up(balance.held, ledger)
+    change = f"{format_signed(under_way, ledger, PLACES)} on its way" if under_way else ""
+    coins = build_asset("coins", COIN_SYMBOL, balance.confirmed, ledger.decimals, places=PLACES, change=change)
+    tokens = (
+        build_asset(token.address.hex(), token.unit, amount, token.decimal_count, places=token.decimal_count)
+        for token, amount in read_holdings(world, address, at_us).items()
+    )
+    return coins, *tokens
+
+
+def list_numbers(
+    world: World, node: NodeId, account: WalletAccount, balance: Balance, tokens: Sequence[str]
+) -> tuple[NamedValue, ...]:
+    """Return what the figure leaves out, with all decimals."""
+    ledger = world.setup.ledger
+    return (
+        NamedValue("balance", "balance", format_coins(balance.confirmed, ledger), "strong"),
+        NamedValue("held", "pending out", format_coins(balance.held, ledger), note="at most"),
+        NamedValue("spendable", "spendable", format_coins(balance.spendable, ledger), "strong"),
+        NamedValue("incoming", "pending in", format_coins(balance.incoming, ledger)),
+        NamedValue("nonce", "nonce", str(balance.next_nonce), note="of the next payment"),
+        NamedValue("node", "via", name_node(world, node), "accent", entity=Entity("node", node)),
+        NamedValue("key", "key", account.path or describe_keys(account)),
+        *(NamedValue(f"token {index}", "token", token) for index, token in enumerate(tokens)),
+    )
