@@ -50,14 +50,14 @@ async def test_every_page_shows_the_right_amounts(home: Path) -> None:
     async with play_with_coins(home, scenario="ethereum-dev", views=()) as player:
         app = player.app
         world = player.session.simulation.world
-        await player.see("100 CR can be spent")
+        await player.see("spendable 100")
         app.session = other = Session(build(load_scenario("", "classroom")), is_playing=False)  # 9 decimals
         app.futures.append(other)
         await player.press("f")
         await player.see("+100 ")
         await player.press(*in_menu("Futures"), "enter", "enter")
         await player.until(lambda: app.session is not other and app.screen is app.home, "the first run again")
-        await player.see("100 CR can be spent")
+        await player.see("spendable 100")
         await player.press("s", *encode_address(FIRST), "tab", *"0.000000000000000001", "tab", "tab", "enter")
         await player.see("amount", "0.000000000000000001 CR", "about 0.0000")
         await player.sign()
@@ -69,7 +69,7 @@ async def test_every_page_shows_the_right_amounts(home: Path) -> None:
         for view in "1245678":
             await player.press(view)
             await player.pause()
-        await player.press("4", "v")
+        await player.press("4", "v", "v")
         await player.see("gwei per gas")
         await player.press("v")
         await player.see("0.06  0.000015")

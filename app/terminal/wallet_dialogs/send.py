@@ -174,10 +174,11 @@ class SendForm(Vertical):
         """Rows for the reason why a payment would wait."""
         if self.outlook.outage is None:
             return 0
-        return min(MAX_OUTAGE_ROWS, len(wrap(self._describe_outage(), self.size.width - HEAL_CELLS)))
+        return min(MAX_OUTAGE_ROWS, len(wrap(self.describe_outage(), self.size.width - HEAL_CELLS)))
 
-    def _describe_outage(self) -> str:
-        return f"▲ {describe_reason(self.outlook.outage, self.app.world)}"
+    def describe_outage(self) -> str:
+        """Return what in the network would hold a payment up; empty if nothing would."""
+        return f"▲ {describe_reason(self.outlook.outage, self.app.world)}" if self.outlook.outage is not None else ""
 
     def show_outlook(self, outlook: Outlook) -> None:
         """Say why a payment would wait, if it would, and offer to heal."""
@@ -186,7 +187,7 @@ class SendForm(Vertical):
         row.display = outlook.outage is not None
         row.styles.height = self.outage_rows
         if outlook.outage is not None:
-            self.query_one("#send-why", Static).update(self._describe_outage())
+            self.query_one("#send-why", Static).update(self.describe_outage())
             self.query_one("#send-heal").display = can_heal(self.app.run_shown)
 
     def show(self, sender: WalletAccount, balance: Balance, choices: tuple[FeeChoice, ...], hindrance: str) -> None:

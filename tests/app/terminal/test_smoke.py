@@ -35,7 +35,7 @@ def test_starts_resizes_and_restores_the_terminal(open_terminal: Open) -> None:
     terminal.wait_for("miners at work")
     terminal.press(" ")
     terminal.wait_for("paused")
-    for key, text in (("2", "Merkle tree"), ("4", "Next blocks"), ("1", "What it saw")):
+    for key, text in (("2", "Merkle tree"), ("4", "Bids at n00"), ("1", "What it saw")):
         terminal.press(key)
         terminal.wait_for(text)
     terminal.press("?")

@@ -305,8 +305,8 @@ class WalletView(Panels, View):
         lines = self._build_card(account, view, assets[max(1, fitting) :], session.is_live)
         if self.app.lesson_account is not None:
             lines.append([(OF_LESSON, "muted")])
-        elif hindrance and not has_form:
-            lines += ([(line, "warning")] for line in wrap(hindrance, cells))
+        elif not has_form:  # which would say so
+            lines += ([(line, "warning")] for line in wrap(hindrance or self.form.describe_outage(), cells) if line)
         card = self.query_one("#wallet-card", Lines)
         card.show(lines)
         card.styles.height = len(lines)
