@@ -86,9 +86,11 @@ CRAMPED_CELLS: Final = 60  # beside a lesson
 TIGHT_CELLS: Final = 64  # phones have 60: below this width, columns and buttons move together
 FORM_ROWS: Final = 7
 """With its heading."""
+FRAME_CELLS: Final = 4
+SIDE_CELLS: Final = 42
 LIST_ROWS: Final = 11
-ROOMY_ROWS: Final = 24
-"""From this height on, the large digits stay beside the send form."""
+ROOMY_ROWS: Final = 28
+"""From this height of the window on, the large digits stay beside the send form."""
 
 
 class WalletView(Panels, View):
@@ -198,8 +200,12 @@ class WalletView(Panels, View):
         return [card, numbers, *lists] if self._is_folded else [card, *lists, numbers]  # the first to be out of view
 
     @property
+    def _width(self) -> int:
+        return self.size.width or self.screen.size.width  # a view that was hidden has no size yet
+
+    @property
     def _is_folded(self) -> bool:
-        return self.size.width < self.BESIDE_FROM or not self.screen.has_class("-tall")
+        return self._width < self.BESIDE_FROM or not self.screen.has_class("-tall")
 
     def turn_to(self, index: int) -> None:
         """Switch to a list, or to the history below the balances."""
@@ -231,7 +237,7 @@ class WalletView(Panels, View):
             return  # a thread is replacing the wallet
         if account is not None and self.has_class("-none"):  # there is a wallet now, and its keys work at once
             self.call_after_refresh(self.history.focus)
-        width = self.size.width or self.screen.size.width  # a view that was hidden has no size yet
+        width = self._width
         self.update_classes(
             {
                 "-none": account is None,
@@ -294,10 +300,10 @@ class WalletView(Panels, View):
         payments = self.app.payments
         hindrance = payments.find_hindrance(account)
         has_form = not self.has_class("-formless")
-        cells = self.size.width - (4 if self._is_folded else 46)
+        cells = self._width - FRAME_CELLS - (0 if self._is_folded else SIDE_CELLS)
         assets = list_assets(payments.world, account.address, view.balance, session.cursor_us)
         fitting = count_large(assets, cells)
-        is_large = fitting and (not has_form or self.size.height >= ROOMY_ROWS + self.form.outage_rows)
+        is_large = fitting and (not has_form or self.screen.size.height >= ROOMY_ROWS + self.form.outage_rows)
         digit_rows = len(DIGITS) if is_large else 1
         balances = self.query_one(Balances)
         balances.show(assets[: max(1, fitting)])
