@@ -105,19 +105,19 @@ def _describe(bids: Bids, ledger: LedgerParameters) -> str:
     if not bids.taken:
         return f"The next block can take none of these. Press {name_key('thing.why')} to see why."
     if bids.taken == bids.ready:
-        return "The next block has room for all that are ready, so even the lowest tip gets in."
+        return "All that are ready fit into the next block, even with the lowest tip."
     lowest = min(range(bids.taken), key=lambda place: get_tip(bids.ranked[place], bids.base_fee))
     return f"Only {bids.taken} of {len(bids.ranked)} fit. The lowest tip that gets in is {write_tip(lowest)}."
 
 
-def build_queue(bids: Bids, holders: Holders, rows: int, cursor: int) -> tuple[QueueFigure, list[int]]:
-    """Return the figure with at most so many rows, and their places: the user's, and those around the cursor."""
+def build_queue(bids: Bids, holders: Holders, rows: int, cursor: int, middle: int) -> tuple[QueueFigure, list[int]]:
+    """Return the figure and the places of its rows: the cursor's, the user's, and as many as fit around ``middle``."""
     left_out = len(bids.ranked) - bids.taken
     outside_rows = min(left_out, max(rows // 3, rows - max(1, bids.taken)))
     room = max(1, rows - outside_rows)
 
     def rank(place: int) -> tuple[bool, bool, int]:
-        return place != cursor, place not in bids.mine, abs(place - cursor)
+        return place != cursor, place not in bids.mine, abs(place - middle)
 
     inside = keep_few(range(bids.taken), room, rank)
     outside = keep_few(range(bids.taken, len(bids.ranked)), outside_rows, rank)
@@ -132,12 +132,11 @@ def build_queue(bids: Bids, holders: Holders, rows: int, cursor: int) -> tuple[Q
         is_mine = place in bids.mine
         return Bid(
             id=signed.id.hex(),
-            label="",
+            label=_explain_place(bids, place),
             who=("◆ " if is_mine else "") + _name(signed, holders),
             state="yours" if is_mine else state,
             size=max(0, tips[place]) / longest,
             amount=format_tip(tips[place], holders.ledger),
-            note=_explain_place(bids, place),
         )
 
     box = bids.box

@@ -20,6 +20,8 @@ class BidQueue(FigureRows):
     bids: Bids | None = None
     _holders: Holders
     _chosen: Hash | None = None
+    _middle = 0
+    """The place around which rows are shown. It stays while the cursor moves among them."""
 
     @property
     def count(self) -> int:
@@ -35,7 +37,10 @@ class BidQueue(FigureRows):
         self._holders = holders
         edge = max(0, bids.taken - 1) if bids.taken < self.count else 0
         chosen = (place for place, signed in enumerate(bids.ranked) if signed.id == self._chosen)
-        self.set_reactive(FigureRows.cursor, next(chosen, max(bids.mine, default=edge)))
+        cursor = next(chosen, None)
+        if cursor is None:
+            cursor = self._middle = max(bids.mine, default=edge)
+        self.set_reactive(FigureRows.cursor, cursor)
         self.redraw()
 
     def choose(self, entity: int) -> bool:
@@ -47,7 +52,10 @@ class BidQueue(FigureRows):
         if self.bids is None:
             return
         height = paint_foot(canvas, self.bids.sentence, (), None, "")
-        figure, places = build_queue(self.bids, self._holders, max(1, height - OTHER_ROWS), self.cursor)
+        if self.cursor not in self.drawn.values():
+            self._middle = self.cursor
+        rows = max(1, height - OTHER_ROWS)
+        figure, places = build_queue(self.bids, self._holders, rows, self.cursor, self._middle)
         paint_figures(canvas, [figure], height, "")
         lines = queue.arrange(figure, canvas.width, height).rows
         self.drawn = {y: place for (_, y), place in zip(lines, places, strict=True) if y < height}

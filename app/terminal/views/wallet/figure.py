@@ -3,11 +3,13 @@
 from collections.abc import Callable
 from typing import Final
 
+from textual import events
+
 from app.base.text import clean, wrap
 from app.figures.wallet import Asset, Entry, WalletFigure
 from app.terminal.figures.rows import FigureRows
 from app.terminal.figures.sheet import Sheet
-from app.terminal.figures.wallet import DIGITS, paint_assets, paint_row
+from app.terminal.figures.wallet import paint_assets, paint_row
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, get_first_line
 from app.terminal.widgets.keys import find_offer
 
@@ -16,7 +18,7 @@ STILL: Final = WalletFigure(sentence="", title="", assets=())
 
 
 class Balances(CanvasWidget):
-    """Coins and tokens, in large digits if it is high enough."""
+    """Coins and tokens, in large digits."""
 
     assets: tuple[Asset, ...] = ()
 
@@ -26,7 +28,7 @@ class Balances(CanvasWidget):
             self.redraw()
 
     def draw(self, canvas: Canvas) -> None:
-        paint_assets(Sheet(canvas, STILL), self.assets, 0, 0, is_large=canvas.height >= len(DIGITS))
+        paint_assets(Sheet(canvas, STILL), self.assets, 0, 0, is_large=True)
 
 
 class History(FigureRows):
@@ -62,9 +64,10 @@ class History(FigureRows):
     def _wrap_empty(self) -> list[str]:
         return wrap(clean(self.empty, 1000), max(8, self.size.width - 2))
 
-    def get_entity(self, x: int, y: int) -> object:
-        """Return the row on a line, or in the text of an empty history, the key that it offers."""
-        if self.count:
-            return super().get_entity(x, y)
+    def get_entity_at(self, event: events.MouseEvent) -> object:
+        """Return the row under the mouse, or in the text of an empty history, the key that it offers."""
+        offset = event.get_content_offset(self)
+        if self.count or offset is None:
+            return super().get_entity_at(event)
         lines = self._wrap_empty()
-        return find_offer(" ".join(lines), sum(len(line) + 1 for line in lines[:y]) + x - 1)
+        return find_offer(" ".join(lines), sum(len(line) + 1 for line in lines[: offset.y]) + offset.x - 1)

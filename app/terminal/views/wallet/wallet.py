@@ -110,6 +110,7 @@ class WalletView(Panels, View):
     WalletView #wallet-side { width: 42; }
     WalletView #wallet-main { padding: 0 1; }
     WalletView #wallet-contacts { height: 5; }
+    WalletView Balances { height: 3; }
     WalletView #wallet-history, WalletView #wallet-numbers { height: 1fr; }
     WalletView #wallet-divider { height: 1; color: $muted; text-wrap: nowrap; }
     WalletView #wallet-actions, WalletView > #wallet-tools { height: 1; }
@@ -302,13 +303,13 @@ class WalletView(Panels, View):
         has_form = not self.has_class("-formless")
         cells = self._width - FRAME_CELLS - (0 if self._is_folded else SIDE_CELLS)
         assets = list_assets(payments.world, account.address, view.balance, session.cursor_us)
-        fitting = count_large(assets, cells)
-        is_large = fitting and (not has_form or self.screen.size.height >= ROOMY_ROWS + self.form.outage_rows)
-        digit_rows = len(DIGITS) if is_large else 1
+        has_room = not has_form or self.screen.size.height >= ROOMY_ROWS + self.form.outage_rows
+        large = count_large(assets, cells) if has_room else 0
+        digit_rows = len(DIGITS) if large else 0
         balances = self.query_one(Balances)
-        balances.show(assets[: max(1, fitting)])
-        balances.styles.height = digit_rows
-        lines = self._build_card(account, view, assets[max(1, fitting) :], session.is_live)
+        balances.show(assets[:large])
+        balances.display = bool(large)
+        lines = self._build_card(account, view, assets[max(1, large) :], session.is_live)
         if self.app.lesson_account is not None:
             lines.append([(OF_LESSON, "muted")])
         elif not has_form:  # which would say so
