@@ -148,7 +148,7 @@ async def test_a_terminal_pays_a_participant_who_has_just_joined(
     async with joined.run_test(size=(80, 24)) as pilot:
         await wait_until(lambda: joined.session is not None and joined.session.now_us >= 5 * MINUTE)
         await pilot.press("3")
-        await wait_until(lambda: shows(joined, "100 CR can be spent"))
+        await wait_until(lambda: shows(joined, "spendable 100"))
         for name in ("Omar", "Ines", "Kenji"):  # simulated people have these names, too
             node = await room.members.join(room.codes.compute(), name)
             await pilot.press("s", *name)
