@@ -37,7 +37,7 @@ class Cells(NamedTuple):
     status: str = ""
 
 
-TITLES: Final = Cells("miner", "power", block="block", nonce="nonce", digits="latest hash")
+TITLES: Final = Cells("miner", "power", block="block", nonce="nonce", digits="last hash")
 
 
 class MinerList(LinesWidget, CanvasWidget, can_focus=True):
@@ -86,7 +86,7 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
             if index == self.cursor:
                 canvas.paint(0, y, NAME_CELLS + 1, self.cursor_pen)
         y = HEAD_ROWS + rows
-        found = race.list_winners(canvas.height - y - 1)
+        found = race.list_winners(max(1, canvas.height - y - 1))
         canvas.put(0, y, "─" * canvas.width, "border")
         canvas.put(1, y, " Latest winners " if found else " Nobody has won yet ", "muted")
         if len(shown) < self.count:

@@ -23,7 +23,7 @@ class MiningPage(Choosing, RunScreen):
     FRAMES = 2
     DEFAULT_CSS = """
     MiningPage #mining-strip.panel { height: 9; }
-    MiningPage.-short #mining-strip.panel { height: 5; }
+    MiningPage.-short #mining-strip.panel { height: 22%; }
     MiningPage.-in-turns #mining-strip.panel { height: 1fr; }
     MiningPage #mining-turn.panel { height: 5; }
     MiningPage #mining-note { height: auto; padding: 0 1; }
