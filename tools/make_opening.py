@@ -27,7 +27,7 @@ from textual.pilot import Pilot
 
 from app.terminal.application import ChainroomApp
 from app.terminal.timeline.follow import FollowPage, follow_transaction
-from app.terminal.timeline.protocol_comparison import CoursesPicture
+from app.terminal.timeline.race_picture import RacePicture
 from app.terminal.widgets.internals import render_screen
 from app.timeline.follow.journey import Stage
 from app.timeline.tour import Step
@@ -188,7 +188,7 @@ async def record_ending(app: StillApp, pilot: Pilot[None]) -> list[set[Ink]]:
     """Return the frames of the race, and of the replay up to the offer to share it."""
     assert app.tour is not None
     app.tour.take()
-    await wait_for(pilot, lambda: bool(app.screen.query(CoursesPicture)))
+    await wait_for(pilot, lambda: bool(app.screen.query(RacePicture)))
     frames = [read_frame(app)] * RACE_FRAMES
     await app.screen.dismiss("stay")
     await wait_for(pilot, lambda: not app.screen.is_modal)
@@ -263,7 +263,8 @@ async def record() -> Film:
                 return Film(frames, [*titles, "The race", "The replay"], mined[len(mined) // 2])
             app.tour.take()
             if scene.step is Step.CUT:
-                await pilot.pause()
+                await wait_for(pilot, lambda: app.screen.is_modal)
+                await app.screen.dismiss()  # the review of the tour's own payment
                 page = await pay_bakery(app, pilot, "a cake")
     raise SystemExit("The tour did not come to its race.")
 

@@ -40,6 +40,8 @@ PAUSED: Final = "paused"
 """Highlight kind for the moment at which the clock was stopped when the run was saved."""
 NOTES: Final = "notes"
 """Highlight kind for what a class has besides its run."""
+FAMILY: Final = "family"
+"""Highlight kind that keeps ``Session.family``."""
 _OPEN_FLAGS: Final = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_APPEND | getattr(os, "O_BINARY", 0)
 """Without O_BINARY, Windows writes two bytes for each line end."""
 _LINE_START: Final = b'{"view":{'
@@ -97,6 +99,8 @@ class Journal:
         }
         if lesson is not None:
             view["lesson"] = lesson
+        if session.family:
+            view["family"] = session.family
         state = (run, run.now_us, run.world.kernel.steps, len(run.log), tuple(session.bookmarks), view, notes)
         if state == self._state or session.is_busy or session.catch_up_us is not None:
             return {}
@@ -378,7 +382,7 @@ def _decode_line(line: bytes, path: Path) -> dict[str, Any]:
 def _add_line(document: SaveDocument, addition: dict[str, Any]) -> dict[str, Any]:
     """Add a line to a run and return its view. A line that raises leaves the run unchanged."""
     view = msgspec.convert(addition.pop("view", {}), dict[str, Any])
-    msgspec.convert((view.get("notes", ""), view.get("written_s", 0.0)), tuple[str, float])
+    msgspec.convert((view.get("notes", ""), view.get("family", ""), view.get("written_s", 0.0)), tuple[str, str, float])
     news = {"rolling": addition.pop("rolling"), "short": addition.pop("short")}
     commands = addition.pop("commands")
     read(document | addition | {"commands": commands, "digests": news, "highlights": ()})
@@ -395,13 +399,14 @@ def _add_line(document: SaveDocument, addition: dict[str, Any]) -> dict[str, Any
 
 
 def _add_view(document: SaveDocument, view: dict[str, Any]) -> SaveDocument:
-    """Return a run with its stopped clock and its notes, or nothing for a recording."""
+    """Return a run with its stopped clock, its notes and its family, or nothing for a recording."""
     if view.get("is_recording") or "scenario" not in document:
         return {}
     if not view.get("is_playing", True):
         document.setdefault("highlights", []).append({"time_us": document["end_us"], "kind": PAUSED, "text": ""})
-    if notes := view.get("notes"):
-        document.setdefault("highlights", []).append({"time_us": document["end_us"], "kind": NOTES, "text": notes})
+    for kind in NOTES, FAMILY:
+        if text := view.get(kind):
+            document.setdefault("highlights", []).append({"time_us": document["end_us"], "kind": kind, "text": text})
     return document
 
 

@@ -23,6 +23,7 @@ from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, Storage
 from app.base.storage.import_export import read_path
 from app.base.storage.installation import name_command, name_program
 from app.base.storage.saves import LAST, SaveDocument, Saves, is_left, read_save_file
+from app.run.branches import SUFFIX as FUTURE
 from app.run.checkpoints import Checkpoints
 from app.run.class_stamp import read_stamp
 from app.run.journal import NOTES, PAUSED, Abandoned, list_pauses, take_abandoned
@@ -35,6 +36,7 @@ from app.run.starting import (
     Source,
     build_session,
     is_experiment,
+    read_family,
     read_own_from,
     record_session,
 )
@@ -279,6 +281,7 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
     )
     session.cursor_us = TimeUs(session.now_us)
     session.own_from = read_own_from(replay.document)
+    session.family = read_family(document)
     session.is_playing = all(highlight.kind != PAUSED for highlight in replay.document.highlights)
     notes = "".join(highlight.text for highlight in replay.document.highlights if highlight.kind == NOTES)
     session.notes = notes
@@ -315,6 +318,26 @@ def open_source(source: Source, saves: Saves, on_progress: Callable[[int], None]
     if source.kind == FILE:
         document = read_save_file(read_path(source.name))
     return build_session(source.scenario or source.name, source.seed, document, report_percent(on_progress))
+
+
+def find_saved_futures(saves: Saves, session: Session, futures: Sequence[Session]) -> list[str]:
+    """Return the names of the saves with futures of a run, without those that an open or a later future continues."""
+    if not session.family:
+        return []
+    relatives = {}
+    for entry in saves.get_own_entries():
+        if entry.summary.get("seed") == session.simulation.seed:
+            with suppress(ChainroomError):  # deleted or damaged meanwhile
+                document = saves.read(entry.name)
+                if _is_comparable(document) and read_family(document) == session.family:
+                    relatives[entry.name] = document
+    known = list(filter(None, map(build_document, futures)))
+    names = []
+    for name in sorted(relatives, key=lambda name: (-relatives[name]["end_us"], FUTURE not in name)):
+        if not any(continues(document, relatives[name], has_marks=False) for document in known):
+            known.append(relatives[name])
+            names.append(name)
+    return names
 
 
 def is_own(session: Session) -> bool:

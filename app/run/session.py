@@ -115,6 +115,8 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """Virtual time of the branch."""
     name: str = ""
     """Name of the save that holds this future while it is not on screen."""
+    family: str = ""
+    """What the saves of all futures of a run have in common. Empty until it has a second one."""
     saved: tuple[int, list[Bookmark]] | None = None
     """The changes in the save ``last``, if that is an earlier state of this run."""
     results: dict[str, ExperimentResult] = field(default_factory=dict)
@@ -126,6 +128,8 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """Start of a branch while the run is still being recomputed up to there, or None."""
     check: Callable[[], None] | None = None
     """Checks that the branch has reached the expected state. Raises InvalidReplay."""
+    is_story: bool = False
+    """Whether the run is to be replayed from its start once it has been computed and checked."""
     asked: Asked | None = None
     """The question to answer, in a participant's terminal."""
     send: Callable[[msgspec.Struct], None] | None = None
@@ -499,6 +503,10 @@ class Session(msgspec.Struct, eq=False, dict=True):
         kept = [bookmark for bookmark in (*self.bookmarks, new) if bookmark is not None and bookmark is not old]
         self.bookmarks = sorted(kept, key=lambda bookmark: bookmark.time_us)
 
+    def found_family(self) -> None:
+        """Let this run and the futures that begin from it be found together, also after a restart."""
+        self.family = self.family or self.simulation.compute_digest()
+
     def branch(self, run: Simulation | None = None) -> "Session":
         """Return a new future that continues from the cursor. This session is paused but otherwise unchanged.
 
@@ -508,6 +516,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
         at_us = self.cursor_us
         other = Session(run or self.build_branch(at_us), self.speed, self.is_playing, clock=self.clock)
         other.parent = self
+        other.family = self.family
         other.began_us = at_us
         other.own_from = min(self.own_from, sum(entry.time_us <= at_us for entry in self.simulation.log))
         other.bookmarks = [bookmark for bookmark in self.bookmarks if bookmark.time_us <= at_us]

@@ -39,7 +39,9 @@ LONGEST_WITH_SOURCES: Final = 100_000
 lesson, which is opened as a line however many contracts it deploys first."""
 MAX_BYTES: Final = 1024 * 1024
 """Maximum size after decompression."""
-_VERSION: Final = 1
+_MOMENT: Final = 1
+_STORY: Final = 2
+"""The versions of a line. They differ only in how it opens: at its moment, or as a replay that leads there."""
 
 
 class _Packed(msgspec.Struct, frozen=True, array_like=True, forbid_unknown_fields=True):
@@ -63,6 +65,7 @@ class MomentLine(NamedTuple):
     events: int
     digest: bytes
     commands: tuple[CommandEntry, ...]
+    is_story: bool
 
     def skip_ahead(self, report: Report = ignore_progress) -> None:
         """Move the run to the latest state before the moment that is in the cache, if there is one."""
@@ -98,7 +101,7 @@ def find_line(text: str) -> str:
     return line if line.startswith(PREFIX) else text
 
 
-def write_line(simulation: Simulation, at_us: TimeUs) -> str:
+def write_line(simulation: Simulation, at_us: TimeUs, *, is_story: bool = False) -> str:
     """Return the line for a moment of a run. Raises InvalidInput if it would be too long.
 
     At the end of a run that a failure has stopped, the line leads into that failure.
@@ -116,7 +119,7 @@ def write_line(simulation: Simulation, at_us: TimeUs) -> str:
         commands += (failure.entry,) if failure.entry else ()
     digest = _get_digest(simulation, events)
     packed = _Packed(
-        version=_VERSION,
+        version=_STORY if is_story else _MOMENT,
         rules_version=version,
         scenario=name,
         changes=changes,
@@ -157,7 +160,8 @@ def read_line(text: str) -> MomentLine:
     with _explaining_errors():
         simulation = build(scenario, packed.seed, rules_version=packed.rules_version)
     simulation.feed(packed.commands)
-    return MomentLine(simulation, packed.at_us, packed.events, packed.digest, packed.commands)
+    is_story = packed.version == _STORY
+    return MomentLine(simulation, packed.at_us, packed.events, packed.digest, packed.commands, is_story=is_story)
 
 
 def is_reproduced(text: str, simulation: Simulation) -> bool:
@@ -182,7 +186,7 @@ def _unpack(text: str) -> tuple[_Packed, Scenario]:
         if len(text) > 2 * LONGEST_WITH_SOURCES or not reader.eof or reader.unused_data:
             raise InvalidReplay("part of this line is missing, or something was added to it")
         packed = build_reader(_Packed)(data)
-        if packed.version != _VERSION or not OLDEST_RULES_VERSION <= packed.rules_version <= RULES_VERSION:
+        if packed.version not in (_MOMENT, _STORY) or not OLDEST_RULES_VERSION <= packed.rules_version <= RULES_VERSION:
             raise InvalidReplay("this line is from a newer chainroom")
         table = merge_tables(_read_base(packed.scenario, packed.rules_version), packed.changes)
         return packed, convert_scenario(table, packed.rules_version)

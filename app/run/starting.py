@@ -17,7 +17,7 @@ from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves, fit_name, is_left
 from app.run.branches import SUFFIX as FUTURE
 from app.run.briefs import RECORDING_BRIEFS, SCENARIO_BRIEFS
-from app.run.journal import PAUSED, list_pauses
+from app.run.journal import FAMILY, PAUSED, list_pauses
 from app.run.run_cache import skip_ahead
 from app.run.session import LESSON, Session
 from app.run.sharing import is_line, read_line
@@ -90,6 +90,7 @@ def build_session(
         speed = replay.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
         session = Session(replay.simulation, speed=speed, replay=replay, bookmarks=list(replay.document.bookmarks))
         session.own_from = read_own_from(replay.document)
+        session.family = read_family(document)
         for highlight in replay.document.highlights:
             if highlight.kind == PAUSED and highlight.time_us < replay.document.end_us:
                 session.seek(highlight.time_us)  # the moment on screen when it was saved
@@ -105,6 +106,7 @@ def build_session(
             is_playing=False,
             catch_up_us=line.at_us,
             check=line.check,
+            is_story=line.is_story,
             own_from=len(line.commands),
         )
     if not isinstance(scenario, Scenario):
@@ -112,12 +114,31 @@ def build_session(
     return Session(build(name_chain(scenario, seed), seed), speed=scenario.view.speed)
 
 
+def rewind(session: Session) -> None:
+    """Turn a run into its own replay, which plays from the start and tells all commands as the user's."""
+    replay = Replay(record(session.simulation))
+    replay.skip_to(session.simulation)
+    session.simulation = replay.simulation
+    session.replay = replay
+    session.own_from = 0
+    session.is_story = False
+    session.is_playing = True
+    session.seek(0)
+
+
 def record_session(session: Session) -> SaveDocument:
-    """Return a session's run with its bookmarks, and with which of the commands are the user's."""
+    """Return a session's run with its bookmarks and its family, and with which of the commands are the user's."""
     document = record(session.simulation, tuple(session.bookmarks))
     if session.own_from < len(session.simulation.log):
         document["highlights"] += ({"time_us": session.now_us, "kind": OWN_FROM, "text": str(session.own_from)},)
+    if session.family:
+        document["highlights"] += ({"time_us": session.now_us, "kind": FAMILY, "text": session.family},)
     return document
+
+
+def read_family(document: SaveDocument) -> str:
+    """Return ``Session.family`` of a saved run that is known to be readable."""
+    return "".join(highlight["text"] for highlight in document.get("highlights", ()) if highlight["kind"] == FAMILY)
 
 
 def read_own_from(document: RunDocument) -> int:

@@ -14,6 +14,7 @@ from textual.timer import Timer
 
 from app.base.formatting import to_sentence
 from app.run.session import Session
+from app.run.starting import rewind
 from app.terminal.autosave import Autosave
 from app.terminal.delivery import Delivery
 from app.terminal.due_payments import DuePayments
@@ -142,13 +143,15 @@ class Clock:
             self._set_timer(ticks_per_s)
 
     def _advance(self, session: Session, elapsed_s: float) -> None:
-        """Give the run its slice. A shared moment is cached as soon as it is reached and checked."""
+        """Give the run its slice. As soon as a shared moment is reached and checked, it is replayed or cached."""
         is_on_way = session.check is not None and not session.is_lesson
         was_awaited = session.awaited_us is not None
         session.tick(self.pace_replay(session, elapsed_s))
         if was_awaited and session.awaited_us is None:
             self._last_frame_s = 0.0  # a run at rest is drawn only once a second
-            if is_on_way:
+            if is_on_way and session.is_story and session.failure is None:
+                rewind(session)
+            elif is_on_way:
                 self._app.run_worker(self._autosave.cache_moment())
 
     def _choose_frames_per_s(self, session: Session) -> int:

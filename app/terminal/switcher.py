@@ -85,6 +85,7 @@ class Switcher:
             app.show_notice(BRANCH_CANCELLED)
             return
         if session is app.session and session.cursor_us == at_us:
+            session.found_family()
             await self._autosave.save_future()
         if session is not app.session or session.cursor_us != at_us:
             app.show_notice(f"There is no branch, because you went to another moment. Press {way} to branch here.")

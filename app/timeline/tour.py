@@ -2,6 +2,7 @@
 
 The step is read from the run whenever it is needed, so the tour goes on after a restart, and after whatever else the
 user has done. Only what a run doesn't record is a setting: whether the tour is on, and the save with its story.
+A throwaway key ends with the program, so its payments are found through the faucet, and the next one gets a new key.
 """
 
 from enum import Enum, auto
@@ -19,26 +20,32 @@ from app.run.transaction_view import TransactionView, TransactionViews
 from app.run.transaction_words import describe_reason
 from app.views.wallet.balances import compute_account
 from chain.consensus.mining import HashingAgent
-from chain.simulation.commands import Partition
+from chain.node.transaction_records import TransactionRecord
+from chain.simulation.commands import Partition, RequestCoins
 from chain.simulation.fault_base import find_faults
 from chain.simulation.fault_record import ActiveFault
 from chain.simulation.world import World
-from chain.units import COIN, Address, Hash, NodeId, TimeUs
+from chain.units import COIN, MINUTE, SECOND, Address, Hash, NodeId, TimeUs
 
 MINING, VOTING = rank_protocols()[:2]
 """The two protocols that a newcomer is offered first."""
 SUGGESTED_COINS: Final = 5
+FIRST_PAYEE: Final = "Omar"
+SECOND_PAYEE: Final = "Mei"
+FAUCET_PATIENCE_US: Final = 5 * MINUTE
 SIDE_SHARE: Final = Fraction(1, 5)
 MAX_SIDE_SHARE: Final = Fraction(1, 3)
 """Hash rate of the side that is cut off: enough to find a block soon, and too little to keep up."""
 SAFE_LEAD: Final = 3
 """Blocks by which the others are ahead before the network heals. Nobody finds as many while the news spreads."""
+PAID_US: Final = 25 * SECOND
+"""Time for which the second payment stays in its block at least, so that this shows on its page and in the race."""
 
 
 class Step(Enum):
     """Where the tour is."""
 
-    WALLET = auto()
+    KEY = auto()
     COINS = auto()
     AWAIT_COINS = auto()
     PAY = auto()
@@ -96,6 +103,18 @@ def choose_cut(world: World, node: NodeId) -> Partition | None:
     return Partition(groups=(tuple(sorted(side)),)) if 0 < held <= MAX_SIDE_SHARE * total else None
 
 
+def skip_to_coins(session: Session, address: Address, node: NodeId) -> None:
+    """Run on at once until the faucet's coins can be spent. Their block could keep a newcomer waiting."""
+    world = session.simulation.world
+    was_playing = session.is_playing
+    end_us = session.now_us + FAUCET_PATIENCE_US
+    while session.now_us < end_us and session.failure is None:
+        if world.view(node).get_account_state().get_account(address).balance:
+            break
+        session.step(1)
+    session.is_playing = was_playing and session.failure is None
+
+
 def find_scene(session: Session, address: Address | None, node: NodeId, *, has_raced: bool) -> Scene | None:
     """Return the scene at the cursor, for an account that pays through a node. None if the run has no part in it."""
     if not fits(session) or (session.replay is not None and not has_raced):
@@ -108,30 +127,33 @@ def find_scene(session: Session, address: Address | None, node: NodeId, *, has_r
         return Scene(
             Step.WATCH, "The run in which you paid is saved. Its replay takes about half a minute.", "Watch your story"
         )
-    if address is None:
-        return Scene(Step.WALLET, "To pay, you need a key. A wallet keeps it.", "Make a wallet")
-    return _Reader(session.simulation.world, session.cursor_us, address, node).read()
+    return _Reader(session, address, node).read()
+
+
+def _name_payment(payee: str) -> str:
+    return f"Pay {payee} {SUGGESTED_COINS} coins"
 
 
 class _Reader:
     """Finds the scene in a run, as the wallet's node sees it."""
 
-    def __init__(self, world: World, at_us: TimeUs, address: Address, node: NodeId) -> None:
-        self.world = world
-        self.at_us = at_us
+    def __init__(self, session: Session, address: Address | None, node: NodeId) -> None:
+        self.world = session.simulation.world
+        self.at_us = session.cursor_us
         self.address = address
         self.node = node
+        commands = (entry.command for entry in session.simulation.log)
+        self.funded = [Address(command.address) for command in commands if isinstance(command, RequestCoins)]
 
     def read(self) -> Scene:
-        records = get_index(self.world).get_payments(self.address, self.at_us)
-        sent = [record for record in records if record.signed.sender == self.address]
+        sent = self._list_sent()
         views = TransactionViews(self.world, self.at_us, self.node)
         standing = [view for view in map(views.get, sent) if not view.is_void]
         first = next((view for view in standing if self._find_cut(view.submission.submitted_us) is None), None)
         if first is None and self._find_cut(self.at_us) is not None:
             return Scene(Step.MEND, "The network is cut. A first payment needs a whole one.", "Heal the network")
         if first is None:
-            return self._offer_payment(Scene(Step.PAY, "Your coins have arrived.", "Pay someone"))
+            return self._offer_payment(Scene(Step.PAY, "Your coins have arrived.", _name_payment(FIRST_PAYEE)))
         if isinstance(first.obstacle, reasons.Outage) and first.standing != "final":
             return Scene(Step.MEND, describe_reason(first.obstacle, self.world), "Heal the network", first.id)
         if first.standing != "final":
@@ -142,6 +164,14 @@ class _Reader:
                 return self._follow_second(views.get(record), cut)
         return self._offer_cut()
 
+    def _list_sent(self) -> list[TransactionRecord]:
+        """Return the payments of the account, and of all that the user has asked the faucet for, in order."""
+        index = get_index(self.world)
+        sent = []
+        for payer in filter(None, dict.fromkeys([self.address, *self.funded])):
+            sent += [record for record in index.get_payments(payer, self.at_us) if record.signed.sender == payer]
+        return sorted(sent, key=lambda record: record.submitted_us)
+
     def _find_cut(self, at_us: TimeUs) -> ActiveFault | None:
         """Return the partition of a network of miners at a time."""
         if self.world.consensus.name != MINING:
@@ -149,7 +179,10 @@ class _Reader:
         return next((fault for fault in find_faults(self.world, at_us) if isinstance(fault.command, Partition)), None)
 
     def _offer_payment(self, scene: Scene) -> Scene:
-        """Return a scene that leads to a payment, once there are coins for it."""
+        """Return a scene that leads to a payment, once there are a key and coins for it."""
+        if self.address is None:
+            text = "Your last key is gone. To pay, you need a new one." if self.funded else "To pay, you need a key."
+            return Scene(Step.KEY, text, "Make a key")
         balance = compute_account(self.world, self.node, self.at_us, self.address, 1).balance
         needed = (SUGGESTED_COINS + 1) * COIN
         if balance.spendable >= needed:
@@ -162,7 +195,8 @@ class _Reader:
         if (cut := self._find_cut(self.at_us)) is not None:
             side = [other for other in range(self.world.node_count) if cut.sides[other] == cut.sides[self.node]]
             names = join_names([name_node(self.world, other) for other in side])
-            return self._offer_payment(Scene(Step.PAY_AGAIN, f"The network is cut. Your side: {names}.", "Pay again"))
+            text = f"The network is cut. Your side: {names}."
+            return self._offer_payment(Scene(Step.PAY_AGAIN, text, _name_payment(SECOND_PAYEE)))
         if self.world.consensus.name != MINING or choose_cut(self.world, self.node) is None:
             return self._offer_race("Your payment is final.", None)
         text = "Your payment is final. Is every payment in a block that safe?"
@@ -191,7 +225,7 @@ class _Reader:
         own = get_node_head(self.world, self.node, self.at_us)
         lead = get_canonical(self.world, self.at_us).height - own.height
         paid = f"On your side, it is paid: block #{view.height} has it."
-        if lead < SAFE_LEAD:
+        if lead < SAFE_LEAD or self.at_us < view.block.published_us + PAID_US:
             return Scene(Step.AWAIT_LEAD, f"{paid} But the others mine, too.", payment=view.id)
         text = f"{paid} But the others' chain is {plural(lead, 'block')} longer."
         return Scene(Step.HEAL, text, "Heal the network", view.id)

@@ -1,10 +1,10 @@
-"""The welcome card for new users, shown over the running network.
+"""The welcome card for new users, shown below the map of the running network.
 
 It offers the tour, the first lesson, a new wallet, and another run. Any other key of the screen behind it
 closes the card and does its usual work there. The Wallet page also restores one.
 """
 
-from typing import Any, Final
+from typing import Final
 
 from textual import events
 
@@ -19,29 +19,34 @@ class FirstRunScreen(Dialog):
     """The welcome card."""
 
     DEFAULT_CSS = """
-    FirstRunScreen { align: right bottom; background: transparent; }
-    FirstRunScreen Form { margin: 0 2 3 0; }
-    FirstRunScreen .buttons Button { min-width: 10; margin: 0 1 0 0; }
+    FirstRunScreen { align: center bottom; background: transparent; }
+    FirstRunScreen Form { margin-bottom: 1; padding: 0 1; }
+    FirstRunScreen Form .lead { margin: 0; }
+    FirstRunScreen Form .buttons { align-horizontal: left; }
+    FirstRunScreen Form .buttons Button { margin: 0 1 0 0; }
+    FirstRunScreen Form .buttons Button:focus { color: $primary; }
+    FirstRunScreen.-tall Form { padding: 0 2; }
+    FirstRunScreen.-tall Form .lead { margin: 1 0; }
     """
 
     def __init__(self) -> None:
         way = f"press {name_key('run.serve')}" if IS_POSSIBLE else "install chainroom"
         lead = (
-            "A blockchain is an account book that many computers keep together. Behind this card, a simulated network "
-            "writes one: each dot is a node with its own copy, and miners look for the next block of payments. The "
-            "tour takes five minutes: pay with simulated coins and real signatures, then see a payment undone. "
+            "A blockchain is an account book that many computers keep together. Each dot above simulates one. "
+            "In the tour, you make a key, pay, and see a payment undone. "
             f"Teachers: {way} to let a class join."
         )
         buttons = [
-            FormButton("Tour", self._begin_tour, ENTER, variant="primary", classes="entry"),
-            FormButton("Lesson", self._begin_lesson, "l"),
+            FormButton("Tour", self._begin_tour, ENTER, classes="entry", compact=True),
+            FormButton("Lesson", self._begin_lesson, "l", compact=True),
             self._build_button("New wallet", "w", "wallet_dialogs.manage:make_wallet"),
             self._build_button("New run", "N", "timeline.new_run:NewRunScreen"),
         ]
-        super().__init__(Form("Welcome to chainroom", lead, others=buttons, way_back="esc look around", width=68))
+        super().__init__(Form("Welcome to chainroom", lead, others=buttons, way_back="esc look around"))
+        self.form.styles.width = "100%"
 
-    def _build_button(self, title: str, key: str, page: str, **options: Any) -> FormButton:
-        return FormButton(title, lambda _: self.app.call_later(self.app.action_page, page), key, **options)
+    def _build_button(self, title: str, key: str, page: str) -> FormButton:
+        return FormButton(title, lambda _: self.app.call_later(self.app.action_page, page), key, compact=True)
 
     def _begin_tour(self, _: Values) -> bool:
         self.app.call_later(self.app.run_action, "tour('begin')")

@@ -17,7 +17,7 @@ from app.run.lesson_marks import read_mark
 from app.run.session import Session
 from app.run.sharing import write_line
 from app.terminal.shell.dialogs import WRITE_KEY, ChoiceDialog, TextDialog
-from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
+from app.terminal.shell.forms import ENTER, Dialog, Field, Form, FormButton, Values
 from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.views.explorer.chain import ChainView
 from app.terminal.views.explorer.entity import EntityPage
@@ -27,6 +27,7 @@ from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.qr_code import QrCode, get_qr_rows
 from app.terminal.widgets.transport_bar import SIGNS
 from app.timeline.captions import UNNAMED, build_lines
+from app.timeline.director import list_own_commands
 from app.timeline.timeline import TimelineEntry, get_timeline
 from app.views.wallet.payment_history import describe_payment
 from chain.replay import Bookmark
@@ -124,33 +125,61 @@ def name_open_page(app: WalletProgram) -> str:
 
 
 def share(app: WalletProgram) -> None:
-    """Copy the current moment as a link or line, and show it as a QR code if it fits."""
+    """Copy the current moment as a link or line, and show it."""
+    dialog = build_share_dialog(app)
+    if app.screen.is_modal:  # the page in a browser has a button for it, and what is typed in a dialog stays
+        app.show_notice(_describe_copy(app))
+    else:
+        app.push_screen(dialog)
+
+
+def build_share_dialog(app: WalletProgram) -> Dialog:
+    """Copy the current moment, and return a dialog that shows it: as a QR code if that fits."""
+    line = _write_link(app)
+    app.copy_to_clipboard(line)
+    title = "This story" if _is_story(app.run_shown) else "This moment"
+    lead = _describe_copy(app)
+    rows = get_qr_rows(line) if len(line) < LONGEST_CODE else []
+    width = len(rows[0]) + 6 if rows else 0
+    if 0 < len(rows) < app.size.height - DIALOG_ROWS and width <= app.size.width:
+        return Dialog(Form(title, lead, [QrCode(line)], "OK", width=width))
+    if IS_POSSIBLE:
+        lead += " If your terminal doesn't let programs copy, select it here, "
+        lead += f"or press {WRITE_KEY} to write it to a file."
+    done = FormButton("Done", lambda _: True, ENTER, classes="entry")
+    dialog = TextDialog(title, lead, line, file_name="moment.txt", others=[done])
+    dialog.area.remove_class("entry")  # the line is copied already
+    return dialog
+
+
+def _is_story(session: Session) -> bool:
+    """Return whether the user has watched all of what somebody did, so that others should see it played, too."""
+    return session.is_over and bool(list_own_commands(session))
+
+
+def _write_link(app: WalletProgram) -> str:
+    """Return the line of the moment on screen, within a link if there is a site."""
     session = app.run_shown
     site = get_site()
-    line = write_line(session.simulation, session.cursor_us)
-    if site:
-        view = name_open_page(app)
-        if view == "wallet":  # others don't have this one, but can see the selected payment
-            payment = app.screen_stack[0].query_one(WalletView).get_payment()
-            view = payment.id.hex() if payment else "network"
-        line = f"{site}#{line}&view={view}"
-    app.copy_to_clipboard(line)
-    rows = get_qr_rows(line) if len(line) < LONGEST_CODE else []
-    way = f"they press {name_key('run.open')} and paste it"
-    lead = f"The line is copied. It is the run up to this moment. Others need chainroom: {way}."
-    if site:
-        lead = "The link is copied. Paste it into a message: it opens this moment in any browser."
-    width = len(rows[0]) + 6 if rows else 0
-    if app.screen.is_modal:  # the page in a browser has a button for it, and what is typed in a dialog stays
-        app.show_notice(lead)
-        return
-    if 0 < len(rows) < app.size.height - DIALOG_ROWS and width <= app.size.width:
-        app.push_screen(Dialog(Form("This moment", lead, [QrCode(line)], "OK", width=width)))
-    else:
-        if IS_POSSIBLE:
-            lead += " If your terminal doesn't let programs copy, select it here, "
-            lead += f"or press {WRITE_KEY} to write it to a file."
-        app.push_screen(TextDialog("This moment", lead, line, file_name="moment.txt"))
+    line = write_line(session.simulation, session.cursor_us, is_story=_is_story(session))
+    if not site:
+        return line
+    if _is_story(session):
+        return f"{site}#{line}"
+    view = name_open_page(app)
+    if view == "wallet":  # others don't have this one, but can see the selected payment
+        payment = app.screen_stack[0].query_one(WalletView).get_payment()
+        view = payment.id.hex() if payment else "network"
+    return f"{site}#{line}&view={view}"
+
+
+def _describe_copy(app: WalletProgram) -> str:
+    is_story = _is_story(app.run_shown)
+    if get_site():
+        effect = "plays this story" if is_story else "opens this moment"
+        return f"The link is copied. Paste it into a message: it {effect} in any browser."
+    content = "It plays this story, with its captions." if is_story else "It is the run up to this moment."
+    return f"The line is copied. {content} Others need chainroom: they press {name_key('run.open')} and paste it."
 
 
 def _go(app: WalletProgram, moment: TimelineEntry) -> None:

@@ -1,5 +1,6 @@
 """Shows the tour's offer in a line, and carries it out with the program's own screens."""
 
+from collections.abc import Awaitable, Callable
 from itertools import count
 from typing import TYPE_CHECKING, Final
 
@@ -8,28 +9,42 @@ from textual.widgets import Button
 from app.base.models import Invitation
 from app.run.healing import heal
 from app.run.session import Session
+from app.run.signing_warnings import IRREVERSIBLE
 from app.run.starting import Source, save_session
 from app.terminal.shell.accessibility import takes_letters
-from app.terminal.timeline.bookmarks import share
+from app.terminal.timeline.bookmarks import build_share_dialog
 from app.terminal.timeline.follow import FollowPage, follow_transaction
+from app.terminal.timeline.key_card import build_key_card, build_last_card
 from app.terminal.timeline.switching import replay_under
 from app.terminal.views.wallet.accounts import get_coins
-from app.terminal.views.wallet.wallet import WalletView
-from app.terminal.wallet_dialogs.manage import make_wallet
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.manage import make_wallet, need_account
+from app.terminal.wallet_dialogs.pay import review_and_send
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.timeline.tour import SUGGESTED_COINS, Scene, Step, choose_cut, choose_rival, find_scene
+from app.timeline.tour import (
+    FIRST_PAYEE,
+    SECOND_PAYEE,
+    SUGGESTED_COINS,
+    Scene,
+    Step,
+    choose_cut,
+    choose_rival,
+    find_scene,
+    skip_to_coins,
+)
 from chain.errors import ChainroomError
+from chain.ledger.actions import Transfer
+from chain.units import COIN
 
 if TYPE_CHECKING:
     from app.base.storage.settings import Value
 
 STORY: Final = "my story"
 """Name of the save that the tour replays."""
-PAYEES: Final = ("Omar", "Mei")
+PAYING: Final = (Step.PAY, Step.CUT, Step.PAY_AGAIN)
 HOLDING: Final = (Step.HEAL, Step.UNDONE)
 """Steps at which the clock stops, because the next block could end them before they are read."""
 PAST: Final = "You are looking at the past."
-IN_FORM: Final = "Enter leads to the review of this payment."
 
 
 class TourGuide:
@@ -40,8 +55,8 @@ class TourGuide:
         self.scene: Scene | None = None
         self._held: Session | None = None
         """The run whose clock the tour has stopped."""
-        self._is_racing = False
-        """Whether the race is under way. The page shows between its dialogs, and must offer nothing then."""
+        self._is_busy = False
+        """Whether an offer's dialogs are under way. The page shows between them, and must offer nothing then."""
 
     @property
     def _step(self) -> Step | None:
@@ -86,13 +101,12 @@ class TourGuide:
         if scene is None or not (page is app.screen_stack[0] or isinstance(page, FollowPage)):
             return None
         if self._is_enter_taken():
-            is_paying = scene.step in (Step.PAY, Step.PAY_AGAIN) and app.get_view_name() == "wallet"
-            return Invitation(f"{scene.text} {IN_FORM}" if is_paying else scene.text)
+            return Invitation(scene.text)
         return Invitation(PAST if self._is_in_past() else scene.text, self._name_button(scene))
 
     def _name_button(self, scene: Scene) -> str:
         session = self._app.run_shown
-        if self._is_racing:
+        if self._is_busy:
             return ""
         if self._is_in_past():
             return "Go to now"
@@ -150,37 +164,65 @@ class TourGuide:
     def _carry_out(self, scene: Scene) -> None:
         app = self._app
         match scene.step:
-            case Step.WALLET:
-                app.start(make_wallet, app)
+            case Step.KEY:
+                self._start(self._make_key)
             case Step.COINS:
                 app.action_go("wallet")
                 get_coins(app)
-            case Step.PAY:
-                self._suggest_payment(PAYEES[0])
-            case Step.CUT:
-                if cut := choose_cut(app.world, app.payments.node):
-                    app.run_shown.submit(cut)
-                self._suggest_payment(PAYEES[1])
-            case Step.PAY_AGAIN:
-                self._suggest_payment(PAYEES[1])
+            case Step.PAY | Step.CUT | Step.PAY_AGAIN:
+                self._start(self._pay)
             case Step.MEND | Step.HEAL:
                 heal(app.run_shown)
                 if scene.payment is not None and not isinstance(app.screen, FollowPage):
                     follow_transaction(app, scene.payment, is_from_start=False)
             case Step.RACE:
-                app.start(self._race)
+                self._start(self._race)
             case Step.WATCH:
                 self._watch()
             case Step.SHARE:
-                share(app)
-                self._remember("tour", "over")
+                self._start(self._finish)
 
-    def _suggest_payment(self, payee: str) -> None:
-        self._app.action_go("wallet")
-        view = self._app.screen_stack[0].query_one(WalletView)
-        view.form.fill(payee, str(SUGGESTED_COINS))
-        view.start_payment()
-        view.form.amount_field.focus()
+    def _start(self, dialogs: Callable[[], Awaitable[None]]) -> None:
+        async def go_through() -> None:
+            self._is_busy = True
+            try:
+                await dialogs()
+            finally:
+                self._is_busy = False
+            self.follow_run()
+
+        self._app.start(go_through)
+
+    async def _make_key(self) -> None:
+        """Make a throwaway key with coins, show how, and go on to the payment."""
+        app = self._app
+        account = app.wallets.take_account()
+        phrase = app.wallets.throwaway
+        if phrase is None:  # another window has made a wallet meanwhile
+            return
+        app.payments.request_coins(account.address)
+        skip_to_coins(app.run_shown, account.address, app.payments.node)
+        self._find_scene()
+        button = self.scene.button if self.scene is not None and self._step in PAYING else "Go on"
+        if await app.push_screen_wait(build_key_card(app, account, phrase, button)):
+            await self._pay()
+
+    async def _pay(self) -> None:
+        """Lead to the review of the scene's payment, if it has one, after the cut if that is due."""
+        app = self._app
+        self._find_scene()
+        step = self._step
+        if step not in PAYING:
+            return
+        name = FIRST_PAYEE if step is Step.PAY else SECOND_PAYEE
+        payee = get_holders(app, app.world).find_simulated(name)
+        if payee is None:
+            raise ChainroomError(f"There is no {name} in this network. Pay someone else from the wallet.")
+        app.action_go("network")  # the map shows the cut
+        if step is Step.CUT and (cut := choose_cut(app.world, app.payments.node)):
+            app.run_shown.submit(cut)
+        draft = app.payments.prepare(need_account(app), Transfer(payee, SUGGESTED_COINS * COIN))
+        await review_and_send(app, draft, IRREVERSIBLE)
 
     async def _race(self) -> None:
         """Save the story, which ends here, and replay it under the other protocol."""
@@ -190,13 +232,11 @@ class TourGuide:
         taken = {entry.name for entry in app.saves.get_entries()}
         names = (STORY if number == 1 else f"{STORY} {number}" for number in count(1))
         name = next(name for name in names if name not in taken)
+        session.own_from = 0  # the story is all of the run, for its author as for those who get its line
+        session.found_family()
         save_session(app.saves, session, name)
         self._remember("story", name)
-        self._is_racing = True
-        try:
-            await replay_under(app, choose_rival(app.world))
-        finally:
-            self._is_racing = False
+        await replay_under(app, choose_rival(app.world))
 
     def _watch(self) -> None:
         name = str(self._app.settings["story"])
@@ -205,6 +245,15 @@ class TourGuide:
         else:
             self._remember("story", "")
             raise ChainroomError(f"The save “{name}” is gone, so the tour goes on with this run.")
+
+    async def _finish(self) -> None:
+        """Share the story, let it go on as the user's run, and offer to keep a throwaway key."""
+        app = self._app
+        self._remember("tour", "over")
+        await app.push_screen_wait(build_share_dialog(app))
+        app.run_shown.is_playing = True
+        if app.wallets.throwaway is not None and await app.push_screen_wait(build_last_card()) == "keep":
+            await make_wallet(app)
 
     def leave(self) -> None:
         """End the tour for good, with a running clock and a whole network."""

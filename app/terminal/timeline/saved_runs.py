@@ -9,29 +9,32 @@ from textual import on
 from textual.theme import BUILTIN_THEMES
 from textual.widgets import OptionList
 
+from app.base.background import run_beside
 from app.base.commands import NOW_KEY
 from app.base.formatting import format_clock, format_span
-from app.base.models import Choice
+from app.base.models import Choice, WorkView
 from app.base.storage.errors import ExistingFile
 from app.base.storage.file_names import has_suffix
 from app.base.storage.import_export import read_path, read_text
-from app.base.storage.saves import LAST, SUFFIX, check_name, is_left
+from app.base.storage.saves import LAST, SUFFIX, Saves, check_name, is_left
 from app.run.attacks import describe_attack
 from app.run.branches import SUFFIX as FUTURE
 from app.run.branches import compare, find_parting
 from app.run.erasing import erase_save
-from app.run.last_run import find_own, is_continued, is_own
+from app.run.index import get_index
+from app.run.last_run import find_own, find_saved_futures, is_continued, is_own, open_source
 from app.run.protocols.presentation import get_presentation
 from app.run.session import Session
 from app.run.sharing import is_line
-from app.run.starting import FILE, LIVE, build_choices, parse_choice, propose_name, save_session
+from app.run.starting import FILE, LIVE, Source, build_choices, parse_choice, propose_name, save_session
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
 from app.terminal.shell.keys_in_force import describe_way
-from app.terminal.timeline.protocol_comparison import name_protocol
+from app.terminal.shell.waiting import Cancelled, Wait
 from app.terminal.timeline.switching import compare_protocols
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.timeline.race import name_protocol
 from chain.errors import ChainroomError
 
 
@@ -209,8 +212,33 @@ MAX_SEARCHED = 1_000
 """Maximum number of accounts compared."""
 
 
-def ask_future(app: WalletProgram) -> None:
+async def _open_saved_futures(app: WalletProgram) -> None:
+    """Open the futures that were left before a restart, or before another run was opened. Raises Cancelled."""
+    futures = app.futures
+    for name in find_saved_futures(app.saves, app.run_shown, futures):
+        with app.waits.begin(WorkView("Opening the other futures")) as wait:
+            try:
+                future = await run_beside(_continue_future, app.saves, name, wait)
+            except ChainroomError as error:
+                app.show_notice(f"The future {name} was not opened: {error}", "warning")
+            else:
+                futures.append(future)
+
+
+def _continue_future(saves: Saves, name: str, wait: Wait) -> Session:
+    future = open_source(Source(LIVE, name), saves, lambda percent: wait.report(percent / 100))
+    future.name = "" if name == LAST else name
+    future.is_playing = False
+    get_index(future.simulation.world)
+    return future
+
+
+async def ask_future(app: WalletProgram) -> None:
     """List the futures and the actions for each."""
+    try:
+        await _open_saved_futures(app)
+    except Cancelled:
+        return
     if len(app.futures) < 2:
         way = describe_way(app, "run.branch")
         app.show_notice(f"There is only one future. To begin another, go back in time and press {way}.")
@@ -288,7 +316,7 @@ def _get_title(app: WalletProgram, future: Session) -> str:
     if future.replay is not None:
         return "the recording"
     protocols = [other.simulation.world.consensus.name for other in app.futures]
-    is_named = bool(future.name) and FUTURE not in future.name
+    is_named = bool(future.name) and FUTURE not in future.name and not is_left(future.name)
     if not is_named and protocols.count(future.simulation.world.consensus.name) == 1 < len(protocols):
         scenario = future.simulation.scenario
         return f"{scenario.title or scenario.name} under {name_protocol(future.simulation.world.consensus.name)}"

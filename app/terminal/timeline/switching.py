@@ -7,29 +7,28 @@ from functools import partial
 from typing import Final, TypeVar
 
 from msgspec.structs import replace
-from textual.widget import Widget
 from textual.widgets import Static
 
 from app.base.models import Choice
 from app.base.storage.errors import WalletLocked
 from app.run.new_run import set_protocol, warn_of_memory
-from app.run.payment_comparison import RunCourse, follow_payments
+from app.run.payment_comparison import RunCourse, compare_runs
 from app.run.protocols.presentation import find_presentation, rank_protocols
 from app.run.session import Session
 from app.run.signing import sign
 from app.run.switching import ProtocolSwitch
 from app.terminal.shell.dialogs import ChoiceDialog
-from app.terminal.shell.forms import Dialog, Form, FormButton
+from app.terminal.shell.forms import TALL_ROWS, Dialog, Form
 from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.timeline.follow import follow_transaction
-from app.terminal.timeline.protocol_comparison import CoursesPicture, name_protocol
+from app.terminal.timeline.protocol_comparison import RaceForm
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import unlock
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.timeline.race import Race
 from chain.errors import ChainroomError
 from chain.ledger.transaction import SignedTransaction
 from chain.scenario import Scenario
-from chain.simulation.simulation import Simulation
 
 T = TypeVar("T")
 TITLE: Final = "Replay under another consensus"
@@ -107,7 +106,8 @@ async def replay_under(app: WalletProgram, protocol: str) -> None:
     finally:
         session.is_playing = was_playing
     app.action_go(app.get_view_name())  # open pages show blocks of this run
-    other = Session(switch.simulation, session.speed, is_playing=False, parent=session)
+    session.found_family()
+    other = Session(switch.simulation, session.speed, is_playing=False, parent=session, family=session.family)
     other.bookmarks = list(session.bookmarks)
     if session.own_from == 0:  # otherwise its position is unknown, since commands may have been left out
         other.own_from = 0
@@ -130,7 +130,7 @@ async def _replay(app: WalletProgram, protocol: str, *, can_sign: bool) -> tuple
     def work() -> Generator[str | None, None, list[RunCourse]]:
         for _ in switch.iter_steps():
             yield f"Replaying under {find_presentation(protocol).title} … {switch.percent} %"
-        return (yield from _follow_both(original, switch.simulation))
+        return (yield from compare_runs(original, switch.simulation))
 
     return switch, await _show_progress(app, work())
 
@@ -143,13 +143,6 @@ def _sign_again(app: WalletProgram, signed: SignedTransaction, fee_cap: int) -> 
         return None
     key = app.wallets.get_key(signer).private_key
     return sign(replace(signed.transaction, max_fee_per_gas=fee_cap), key.reveal())
-
-
-def _follow_both(*runs: Simulation) -> Generator[None, None, list[RunCourse]]:
-    courses = list[RunCourse]()
-    for run in runs:
-        courses.append((yield from follow_payments(run)))
-    return courses
 
 
 async def _show_progress(app: WalletProgram, work: Generator[str | None, None, T]) -> T:
@@ -180,38 +173,21 @@ async def compare_protocols(app: WalletProgram, other: Session) -> None:
         session.settle()
     runs = other.simulation.copy(), app.run_shown.simulation.copy()
     try:
-        courses = await _show_progress(app, _follow_both(*runs))
+        courses = await _show_progress(app, compare_runs(*runs))
     except _Cancelled:
         return
-    await _show_comparison(app, other, courses, notes=None)
+    await _show_comparison(app, other, courses, notes=())
 
 
 async def _show_comparison(
-    app: WalletProgram, other: Session, courses: Sequence[RunCourse], notes: Sequence[str] | None
+    app: WalletProgram, other: Session, courses: Sequence[RunCourse], notes: Sequence[str]
 ) -> None:
     """Show both runs, and let the user choose one. ``notes`` is what the replay couldn't carry over."""
-    before, now = (name_protocol(course.protocol) for course in courses)
-    fields: list[Widget] = [CoursesPicture(courses, get_holders(app, app.world))]
-    lead = f"Both runs stay. Press {describe_way(app, 'run.futures')} to switch or compare later."
-    if notes is not None:
-        lead = "\n".join([lead, *(f"▲ {note}" for note in notes)]) if notes else f"Everything was carried over. {lead}"
-    others = [FormButton(f"Back to {before}", lambda _: "back")]
-    sent = [payment for payment in courses[-1].payments.values() if not payment.is_from_faucet]
-    if sent:
-        tooltip = f"Watch your latest payment under {now}."
-        others.insert(0, FormButton("Watch it", lambda _: "watch", "w", tooltip=tooltip))
-    form = Form(
-        title=f"{before} and {now}",
-        lead=lead,
-        fields=fields,
-        button=f"Go on with {now}",
-        act=lambda _: "stay",
-        others=others,
-        width=100,
-        way_back="esc close",
-    )
+    race = Race(courses, get_holders(app, app.world), may_pair=app.size.height >= TALL_ROWS)
+    form = RaceForm(race, notes, describe_way(app, "run.futures"), app.size.width)
     choice = await app.push_screen_wait(Dialog(form))
     if choice == "back":
         await app.switch_future(other)
     elif choice == "watch":
+        sent = [payment for payment in courses[-1].payments.values() if not payment.is_from_faucet]
         follow_transaction(app, sent[-1].id)

@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 import pytest
 from msgspec.structs import replace
 from quiet_pilot import in_menu
-from wallet_player import PASSWORD, PHRASE
+from wallet_player import PASSWORD, PHRASE, play
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
@@ -164,7 +164,7 @@ async def test_a_click_on_the_protocol_replays_the_run_and_keeps_both(start_stil
         await pilot.click(offset=app.find_text("▾"))
         await pilot.press("enter")
         await app.wait_until(lambda: "Go on with Tendermint" in app.get_text())
-        assert "100 CR from the faucet" in app.get_text()
+        assert "the faucet's payment" in app.get_text()
         await pilot.press("escape")
         await app.wait_until(lambda: app.run_shown.is_playing)
         assert [future.simulation.world.consensus.name for future in app.futures] == ["proof-of-work", "tendermint"]
@@ -176,6 +176,29 @@ async def test_a_click_on_the_protocol_replays_the_run_and_keeps_both(start_stil
         await pilot.pause()
         await pilot.press("left", "enter")
         await app.wait_until(lambda: app.run_shown is first)
+
+
+@pytest.mark.parametrize("is_killed", [False, True])
+async def test_both_runs_are_futures_after_a_restart(tmp_path: Path, monkeypatch: Any, is_killed: bool) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    async with play(tmp_path, (80, 24), scenario="sandbox") as player:
+        await player.advance(5)
+        await player.press(*in_menu("Try another consensus"), "enter")
+        await player.see("Go on with Tendermint", "no payment of yours")
+        await player.press("enter")
+        if is_killed:
+            await player.app.write_journal()
+            await player.app.autosave.end_journal()
+        else:
+            await player.app.autosave.save_run()
+    async with play(tmp_path, (80, 24)) as player:
+        for _ in range(2):
+            await player.press(*in_menu("Futures"))
+            await player.see("Sandbox under Proof of Work", "Sandbox under Tendermint")
+            assert len(player.app.futures) == 2
+            await player.press("enter", "enter")
+            await player.home_again()
+        assert player.app.world.consensus.name == "tendermint"
 
 
 async def test_a_locked_wallet_is_asked_before_it_signs_again(start_still: Any, tmp_path: Path) -> None:

@@ -19,7 +19,7 @@ from real_terminal import Terminal, read_words
 
 from app.run.protocols.presentation import find_presentation, rank_protocols
 from app.terminal.shell.presses import MOMENT_S
-from app.terminal.timeline.protocol_comparison import name_protocol
+from app.timeline.race import name_protocol
 from chain.consensus.registry import PROTOCOLS
 
 pytestmark = [pytest.mark.e2e, pytest.mark.skipif(sys.platform == "win32", reason="no pseudo-terminals")]
@@ -192,7 +192,7 @@ def pay_and_follow(user: Newcomer) -> None:
     user.fill({"name, address": "Omar", "coins, or": "25"})
     user.terminal.wait_for("+25")
     user.press_button("Review and sign ↵", "Sign and send")
-    user.press_button("Sign and send", "mempool of")
+    user.press_button("Sign and send", "spreading")
     user.terminal.wait_until(lambda shown: MINED.search(shown) is not None, "no block took it")
     assert "Refused" not in user.terminal.read()
     user.go_back("History")
@@ -236,40 +236,3 @@ def test_a_newcomer_walks_the_main_path(kind: type[Newcomer], protocol: str, tmp
     run = json.loads((tmp_path / "saves" / "my first run.json").read_bytes())["run"]["1"]
     assert run["scenario"]["consensus"]["protocol"] == other
     assert [entry["command"]["command"] for entry in run["commands"]] == ["request-coins", "submit-transaction"]
-
-
-def read_offer(terminal: Terminal) -> str:
-    """Return the first offer that stays long enough to be read. The run goes on, and may withdraw one."""
-    offers: list[str] = []
-    due_s = 0.0
-
-    def has_stayed(shown: str) -> bool:
-        nonlocal offers, due_s
-        found = re.findall("See what happens next|Race it under Tendermint|Go on with Tendermint", shown)[:1]
-        if found != offers:
-            offers = found
-            due_s = time.monotonic() + READING_S
-        return bool(offers) and time.monotonic() > due_s
-
-    terminal.wait_until(has_stayed, "no offer came")
-    return offers[0]
-
-
-def test_enter_and_typed_values_go_through_the_whole_tour(tmp_path: Path) -> None:
-    with closing(Terminal(tmp_path, columns=80, rows=24)) as terminal:
-        user = Typist(terminal)
-        user.press_button("Tour  ↵", "step 1/4")
-        make_wallet(user)
-        for offer in ("Pay someone  ↵", "Cut the network and pay again  ↵"):
-            user.press_button(offer, "Enter leads")
-            user.press_button("Review and sign ↵", "Sign and send")
-            user.press_button("Sign and send", "mempool of")
-        user.press_button("Heal the network  ↵", "went stale")
-        while (offer := read_offer(terminal)) != "Go on with Tendermint":  # a fork may undo the payment again
-            user.act_at_once(lambda: terminal.press(ENTER), rf"(?s)\A(?!.*{offer})")
-        terminal.wait_for("5 CR to Omar")
-        user.press_button("Go on with Tendermint", NO_DIALOG)
-        user.press_button("Watch your story  ↵", "replaying")
-        terminal.wait_for("You paid Omar 5 CR.")
-        user.press_button("Share it  ↵", "The line is copied")
-    assert json.loads((tmp_path / "settings.json").read_bytes())["settings"]["1"]["tour"] == "over"

@@ -8,7 +8,7 @@ from app.run.healing import heal
 from app.run.signing import sign_action
 from app.run.starting import build_session
 from app.run.transaction_view import TransactionViews
-from app.timeline.tour import Step, choose_cut, find_scene
+from app.timeline.tour import Step, choose_cut, find_scene, skip_to_coins
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction
 from chain.simulation import commands as c
@@ -106,6 +106,18 @@ def test_an_outage_before_the_first_payment_is_final_can_be_healed():
     assert "n00 is cut off" in tourist.wait_for(Step.MEND).text
     heal(tourist.session)
     tourist.wait_for(Step.CUT)
+
+
+def test_the_tour_goes_on_without_the_key_that_has_paid():
+    tourist = Tourist(1)
+    tourist.pay_first()
+    assert find_scene(tourist.session, None, 0, has_raced=False).step is Step.AWAIT_FINALITY
+    tourist.wait_for(Step.CUT)
+    assert find_scene(tourist.session, None, 0, has_raced=False).step is Step.KEY
+    tourist.signer = Signer(bytes(range(32)))
+    tourist.session.submit(c.RequestCoins(0, tourist.signer.address, 100 * COIN))
+    skip_to_coins(tourist.session, tourist.signer.address, 0)
+    assert tourist.scene.step is Step.CUT
 
 
 def test_other_scenarios_have_no_tour():

@@ -2,16 +2,16 @@
 
 import pytest
 from quiet_pilot import USER_TIME
-from wallet_player import PASSWORD, PHRASE, play
+from wallet_player import PASSWORD, PHRASE, keep_account, play
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.base.storage.settings import Settings
 from app.terminal.timeline.follow import FollowPage
-from app.terminal.wallet_dialogs.create import CreateWallet
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from app.timeline.tour import Scene, Step
 from chain.simulation.fault_base import find_active
+from chain.wallet.mnemonic import check_phrase
 from chain.wallet.secret import Secret
 
 SIZE = (80, 24)
@@ -39,23 +39,86 @@ async def wait_for_offer(player, title):
 async def pay_and_cut(player):
     player.app.wallets.unlock(Secret(PASSWORD))
     await player.click("Get coins  ↵")
-    await wait_for_offer(player, "Pay someone")
-    await player.press("2", "enter", "enter")  # from another view
+    await wait_for_offer(player, "Pay Omar 5 coins")
+    await player.press("2", "enter")  # from another view
     await player.expect(ReviewDialog)
     await player.press("enter")
     await player.expect(FollowPage)
     await wait_for_offer(player, "Cut the network and pay again")
     await player.press("enter")
+    await player.expect(ReviewDialog)
+    await player.press("escape")
     await player.see("The network is cut.")
+
+
+async def test_three_presses_pay_from_a_key_that_is_shown_being_made(home):
+    async with play(home, SIZE, VIEWS) as player:
+        await player.see("Welcome to chainroom", *(f"n{node:02d}" for node in range(12)))
+        await player.press("enter")
+        wallets = player.app.wallets
+        key = wallets.get_key(wallets.account)
+        private_key = key.private_key.reveal().hex()
+        bits = f"{int.from_bytes(check_phrase(wallets.throwaway.reveal()).entropy.reveal()):0128b}"
+        await player.see(bits[:64], private_key[:32], key.public_key.hex(), wallets.account.address_text)
+        assert bits[64:] not in player.text
+        assert private_key not in player.text
+        await player.press("r")
+        await player.see(bits[64:], private_key)
+        await player.press("enter")
+        await player.expect(ReviewDialog)
+        await player.press("enter")
+        page = await player.expect(FollowPage)
+        assert page.traveller.signed.sender == wallets.account.address
+        assert player.app.tour.scene.step is Step.AWAIT_FINALITY
+
+
+async def test_presenter_mode_masks_the_secrets_of_the_key(home):
+    async with play(home, SIZE, VIEWS) as player:
+        player.app.action_presenter()
+        await player.press("enter")
+        await player.see(player.app.wallets.account.address_text)
+        await player.press("r")
+        await player.see("Presenter mode hides secrets")
+        assert player.text.count("•" * 64) == 3
+
+
+async def test_after_a_restart_a_new_key_makes_the_next_payment(home):
+    async with play(home, SIZE, VIEWS) as player:
+        await player.press("enter")
+        await player.see("Your throwaway key")
+        await player.press("enter")
+        await player.expect(ReviewDialog)
+        await player.press("enter")
+        await player.expect(FollowPage)
+        await player.app.autosave.save_run()
+    async with play(home, SIZE, VIEWS) as player:
+        await wait_for_offer(player, "Make a key")
+        await player.press("enter")
+        await player.see("Your throwaway key", "Cut the network and pay again  ↵")
+        await player.press("enter")
+        await player.see("You pay 5 CR to Mei")
+        assert find_active(player.app.world)
+
+
+async def test_the_twelve_words_are_offered_at_the_end(home, monkeypatch):
+    monkeypatch.setattr("app.terminal.timeline.guide.find_scene", lambda *_, **__: Scene(Step.SHARE, "Seen.", "Share"))
+    async with play(home, SIZE, VIEWS) as player:
+        account = player.app.wallets.take_account()
+        await player.press("enter")
+        await player.see("The line is copied")
+        await player.press("enter")
+        await player.see("Keep your key?")
+        await keep_account(player)
+        assert player.app.wallets.throwaway is None
+        assert player.app.wallets.account.address == account.address
 
 
 async def test_escape_ends_the_tour_for_good(home):
     async with play(home, SIZE, VIEWS) as player:
         await player.press("enter")
-        await player.expect(CreateWallet)
-        await player.see("enter 12 words")
+        await player.see("Your throwaway key")
         await player.press("escape")
-        await player.see("Make a wallet  ↵")
+        await player.see("Pay Omar 5 coins  ↵")
         await player.press("escape")
         await player.see("You have left the tour.")
     async with play(home, SIZE, VIEWS) as player:
@@ -68,7 +131,7 @@ async def test_the_tour_goes_on_after_a_restart_and_leaves_no_cut_behind(begun):
         await pay_and_cut(player)
         await player.app.autosave.save_run()
     async with play(begun, SIZE, VIEWS) as player:
-        await player.see("The network is cut.", "Pay again  ↵")
+        await player.see("The network is cut.", "Pay Mei 5 coins  ↵")
         await player.press("escape")
         await player.see("the network is whole again")
         assert not find_active(player.app.world)
@@ -79,10 +142,10 @@ async def test_a_double_press_takes_one_offer(begun):
         await player.see("Get coins  ↵")
         with USER_TIME.hurry():
             await player.press("enter")
-            await wait_for_offer(player, "Pay someone")
+            await wait_for_offer(player, "Pay Omar 5 coins")
             await player.press("enter")
         assert len(player.session.simulation.log) == 1
-        assert not player.wallet.form.to_field.value
+        assert player.app.screen is player.app.home
         await player.see("too fast")
 
 

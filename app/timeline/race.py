@@ -1,0 +1,300 @@
+"""The race of two protocols: the user's payments in both runs, the blocks and faults around them, and the conclusion.
+
+Payments that are far apart in time would be specks on one axis, so they are shown in separate *heats*.
+"""
+
+from bisect import bisect_left
+from collections.abc import Sequence
+from itertools import takewhile
+from typing import Final, NamedTuple
+
+from app.base.formatting import format_coins, format_span, name_node, plural, to_sentence
+from app.base.models import BlockState, ChainBlock
+from app.base.text import clean
+from app.run.action_words import describe_action
+from app.run.address_holders import Holders
+from app.run.heads import get_canonical, get_finalized, get_node_head
+from app.run.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse
+from app.run.protocols.presentation import find_presentation
+from chain.consensus.block_tree import BlockRecord
+from chain.simulation.commands import Partition
+from chain.simulation.facts import is_ancestor
+from chain.simulation.fault_record import ActiveFault
+from chain.simulation.world import World
+from chain.units import MINUTE, NEVER, SECOND, NodeId, TimeUs
+
+NAME_CELLS: Final = 18
+PAYEE_LETTERS: Final = 14
+MAX_BLOCKS: Final = 40
+"""More blocks of a chain than any window has room for."""
+SHORTEST_US: Final = 10 * SECOND
+IDLE_US: Final = MINUTE
+"""The time that is shown if there is no payment, or if one only waits."""
+
+
+class TimedBlock(NamedTuple):
+    """A block, and when it joined its chain. A proposal does that once it has its votes."""
+
+    at_us: int
+    block: ChainBlock
+    fork_height: int = 0
+    """For a stale block, the height of its latest ancestor on the chain."""
+
+
+class Cut(NamedTuple):
+    """A fault and its duration."""
+
+    name: str
+    since_us: int
+    until_us: int
+
+
+class Lane(NamedTuple):
+    """One run in a heat."""
+
+    name: str
+    brief: str
+    known_us: int
+    """How far it has been computed."""
+    chain: list[TimedBlock]
+    stale: list[TimedBlock]
+    """Blocks that the user's node has followed, and that have lost. A failed proposal is not among them."""
+    cuts: list[Cut]
+    payments: list[tuple[str, PaymentCourse | None]]
+
+
+class Heat(NamedTuple):
+    """Both runs during some payments."""
+
+    start_us: int
+    end_us: int
+    now_us: int
+    """Anything later is a forecast."""
+    lanes: list[Lane]
+    conclusion: str
+
+
+def name_protocol(protocol: str) -> str:
+    """Return a protocol's title, abbreviated if it is long."""
+    presentation = find_presentation(protocol)
+    return presentation.title if len(presentation.title) <= NAME_CELLS else presentation.short
+
+
+class Race:
+    """Two runs with the same commands. ``heats`` has the payments that are shown together, the latest first."""
+
+    def __init__(self, runs: Sequence[RunCourse], holders: Holders, *, may_pair: bool) -> None:
+        self.runs = runs
+        self.protocols = [run.ahead.world.consensus.name for run in runs]
+        self.names = [name_protocol(protocol) for protocol in self.protocols]
+        self._holders = holders
+        known = {key: course for run in reversed(runs) for key, course in run.payments.items()}
+        own = {key: course for key, course in known.items() if not course.is_from_faucet}
+        self._payments = own or known
+        latest = sorted(self._payments, key=lambda key: self._payments[key].sent_us)[-MAX_PAYMENTS:]
+        self.heats: list[list[PaymentKey]] = []
+        while latest:
+            count = 2 if may_pair and len(latest) > 1 and self._are_close(latest[-2:]) else 1
+            self.heats.append(latest[-count:])
+            del latest[-count:]
+
+    def find_first_heat(self) -> int:
+        """Return the heat to begin with: the latest in which a payment is undone, or else the latest."""
+        return next((number for number, keys in enumerate(self.heats) if self._has_undone(keys)), 0)
+
+    def build_heat(self, number: int) -> Heat:
+        """Return a heat by its position. Without payments, the only one has the latest blocks."""
+        now_us = min(run.now_us for run in self.runs)
+        keys = self.heats[number] if self.heats else []
+        if keys:
+            start_us, end_us = self._measure(keys)
+            conclusion = self._conclude(next((key for key in reversed(keys) if self._has_undone([key])), keys[-1]))
+        else:
+            start_us = max(0, now_us - IDLE_US)
+            end_us = start_us + IDLE_US
+            conclusion = self._count_blocks(now_us)
+        lanes = [self._build_lane(run, keys, start_us, end_us) for run in self.runs]
+        return Heat(start_us=start_us, end_us=end_us, now_us=now_us, lanes=lanes, conclusion=conclusion)
+
+    def _list_courses(self, keys: Sequence[PaymentKey]) -> list[PaymentCourse]:
+        return [run.payments[key] for run in self.runs for key in keys if key in run.payments]
+
+    def _has_undone(self, keys: Sequence[PaymentKey]) -> bool:
+        return any(course.is_undone for course in self._list_courses(keys))
+
+    def _measure(self, keys: Sequence[PaymentKey]) -> tuple[int, int]:
+        """Return when the first of some payments is sent, and when the last thing happens to one."""
+        courses = self._list_courses(keys)
+        start_us = min(course.sent_us for course in courses)
+        last_turns = [course.turns[-1] for course in courses]
+        ends_us = [turn.at_us + (IDLE_US if turn.stage == "waiting" else 0) for turn in last_turns]
+        return start_us, max(start_us + SHORTEST_US, *ends_us)
+
+    def _are_close(self, keys: Sequence[PaymentKey]) -> bool:
+        """Return whether one of the payments takes at least half of the time of all."""
+        start_us, end_us = self._measure(keys)
+        spans = [self._measure([key]) for key in keys]
+        return end_us - start_us <= 2 * max(last_us - first_us for first_us, last_us in spans)
+
+    # The pictures -----------------------------------------------------------------------------------------------------
+
+    def _build_lane(self, run: RunCourse, keys: Sequence[PaymentKey], start_us: int, end_us: int) -> Lane:
+        world = run.ahead.world
+        known_us = TimeUs(min(end_us, world.now_us))
+        since_us = max(0, start_us - (end_us - start_us) // 2)  # the blocks before the payment stand above its name
+        courses = [run.payments[key] for key in keys if key in run.payments]
+        reader = _BlockReader(world, known_us, courses)
+        faults = [fault for fault in world.faults if fault.since_us < end_us and since_us < fault.until_us]
+        return Lane(
+            name=name_protocol(world.consensus.name),
+            brief=find_presentation(world.consensus.name).brief,
+            known_us=known_us,
+            chain=reader.list_chain(since_us),
+            stale=reader.list_stale(start_us),
+            cuts=[Cut(_name_fault(fault), fault.since_us, fault.until_us) for fault in faults],
+            payments=[(self._label(key), run.payments.get(key)) for key in keys],
+        )
+
+    def _label(self, key: PaymentKey) -> str:
+        payment = self._payments[key]
+        amount = format_coins(payment.action.amount, self._holders.ledger)
+        if payment.is_from_faucet:
+            return f"{amount} from the faucet"
+        phrase = describe_action(payment.action, self._holders)
+        name = clean(phrase.object, PAYEE_LETTERS)
+        return f"{amount} to {name}" if phrase.verb == "pay" else f"{phrase.verb} {name}"
+
+    # The conclusion ---------------------------------------------------------------------------------------------------
+
+    def _name_subject(self, key: PaymentKey) -> str:
+        payment = self._payments[key]
+        if payment.is_from_faucet:
+            return "the faucet's payment"
+        phrase = describe_action(payment.action, self._holders)
+        return f"your payment to {clean(phrase.object, PAYEE_LETTERS)}" if phrase.verb == "pay" else "your transaction"
+
+    def _conclude(self, key: PaymentKey) -> str:
+        """Compare what the runs do to a payment. It is in the present tense, which also suits a forecast."""
+        subject = self._name_subject(key)
+        courses = [run.payments.get(key) for run in self.runs]
+        has_undone = self._has_undone([key])
+        waits_us = [course.final_us - course.sent_us for course in self._list_courses([key]) if course.final_us < NEVER]
+        if has_undone or len(waits_us) < len(courses):
+            first, second = (
+                _describe_outcome(course, what, is_contrasted=has_undone)
+                for course, what in zip(courses, (subject, "it"), strict=True)
+            )
+            return f"{self.names[0]} {first}; {self.names[1]} {second}."
+        (sooner_us, winner), (later_us, loser) = sorted(zip(waits_us, self.names, strict=True))
+        sooner = format_span(sooner_us)
+        later = format_span(later_us)
+        if sooner == later:
+            return f"Neither undoes {subject}, and both make it final after {sooner}."
+        times = f"after {sooner}, while {loser} takes {later}"
+        return f"Neither undoes {subject}, but {winner} makes it final sooner: {times}."
+
+    def _count_blocks(self, at_us: TimeUs) -> str:
+        counts = []
+        for name, run in zip(self.names, self.runs, strict=True):
+            blocks = plural(get_canonical(run.ahead.world, at_us).height, "block")
+            counts.append(f"{name} has {blocks} ({get_finalized(run.ahead.world, at_us).height} final)")
+        return f"There is no payment of yours to compare yet: after {format_span(at_us)}, {' and '.join(counts)}."
+
+
+def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted: bool) -> str:
+    """Return what a protocol does to a payment. ``is_contrasted`` says that one of the two undoes it."""
+    if course is None:
+        return f"never gets {what}"
+    last = course.turns[-1]
+    included = next((turn for turn in course.turns if turn.stage in ("in a block", "final")), None)
+    if included is None and last.stage == "dropped":
+        return f"refuses {what}" if course.state == "refused" else f"drops {what} before any block has it"
+    if included is None:
+        return f"leaves {what} waiting"
+    wait = format_span(included.at_us - course.sent_us)
+    paid = f"puts {what} in a block after {wait}"
+    if course.is_undone:
+        return f"{paid} but undoes it{' for good' if last.stage == 'dropped' else ''}"
+    if last.stage == "final" and is_contrasted:
+        return f"makes {what} wait {wait} and never takes it back"
+    if last.stage == "final":
+        return f"makes {what} final after {format_span(last.at_us - course.sent_us)}"
+    if course.state not in ("confirmed", "failed"):
+        return f"{paid} but only on your node's own branch"
+    return f"{paid} but doesn't make it final"
+
+
+def _name_fault(fault: ActiveFault) -> str:
+    if isinstance(fault.command, Partition):
+        return "The network is cut"
+    return to_sentence(fault.command.describe()).removesuffix(".")
+
+
+class _BlockReader:
+    """Lists a run's blocks as they stand at a time, with some payments marked."""
+
+    def __init__(self, world: World, at_us: TimeUs, courses: Sequence[PaymentCourse]) -> None:
+        self._world = world
+        self._at_us = at_us
+        self._head = get_canonical(world, at_us)
+        self._final_height = get_finalized(world, at_us).height
+        self._node = courses[-1].node if courses else NodeId(0)
+        self._marked = {course.id for course in courses}
+        records = filter(None, map(world.transactions.get, self._marked))
+        self._with_payment = {index for record in records for index in record.blocks}
+
+    def list_chain(self, since_us: int) -> list[TimedBlock]:
+        """Return the canonical blocks from a time on."""
+        branch = takewhile(lambda record: record.published_us >= since_us, self._world.tree.iter_branch(self._head))
+        blocks = []
+        for record in self._thin_out([*branch][::-1]):
+            state: BlockState = "final" if max(1, record.height) <= self._final_height else "canonical"
+            blocks.append(TimedBlock(self._find_joining(record), self._build_block(record, state)))
+        return blocks
+
+    def list_stale(self, since_us: int) -> list[TimedBlock]:
+        """Return the blocks off the chain that the payer's node, or the canonical chain, has had since a time."""
+        world = self._world
+        first, end = (world.tree.count_published(TimeUs(time_us)) for time_us in (since_us - 1, self._at_us))
+        others = [record for record in world.tree.records[first:end] if not is_ancestor(world, record, self._head)]
+        blocks = []
+        for record in self._thin_out([*filter(self._was_followed, others)]):
+            fork = next(base for base in world.tree.iter_branch(record) if is_ancestor(world, base, self._head))
+            blocks.append(TimedBlock(record.published_us, self._build_block(record, "stale"), fork.height))
+        return blocks
+
+    def _was_followed(self, record: BlockRecord) -> bool:
+        world = self._world
+        heads = [get_node_head(world, self._node, TimeUs(min(self._at_us, record.get_known_us(self._node))))]
+        if record.index in self._with_payment:
+            heads.append(world.get_canonical(record.published_us))
+        return any(is_ancestor(world, record, head) for head in heads)
+
+    def _thin_out(self, records: list[BlockRecord]) -> list[BlockRecord]:
+        step = len(records) // MAX_BLOCKS + 1
+        return [
+            record for index, record in enumerate(records) if not index % step or record.index in self._with_payment
+        ]
+
+    def _find_joining(self, record: BlockRecord) -> int:
+        """Return when the chain reached a block's height, to a tenth of a second, but not before it was published."""
+
+        def get_height(time_us: int) -> int:
+            return self._world.get_canonical(TimeUs(time_us)).height
+
+        if get_height(record.published_us) >= record.height:
+            return record.published_us
+        times_us = range(record.published_us, self._at_us + 1, SECOND // 10)
+        return times_us[min(len(times_us) - 1, bisect_left(times_us, record.height, key=get_height))]
+
+    def _build_block(self, record: BlockRecord, state: BlockState) -> ChainBlock:
+        transactions = record.block.transactions
+        return ChainBlock(
+            block=record.hash.hex(),
+            parent=None if record.parent is None else record.parent.hash.hex(),
+            height=record.height,
+            proposer=name_node(self._world, record.origin),
+            transactions=len(transactions),
+            state=state,
+            mine=tuple(index for index, signed in enumerate(transactions) if signed.id in self._marked),
+        )

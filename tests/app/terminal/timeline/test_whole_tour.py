@@ -1,0 +1,100 @@
+"""A newcomer takes the tour in a real terminal with enter alone, and a friend pastes its line."""
+
+import json
+import re
+import sys
+import time
+from base64 import b64decode
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+from real_terminal import Terminal
+
+from app.terminal.shell.presses import MOMENT_S
+
+pytestmark = [pytest.mark.e2e, pytest.mark.skipif(sys.platform == "win32", reason="no pseudo-terminals")]
+ENTER = "\r"
+READING_S = MOMENT_S + 0.3
+AGAIN_AFTER_S = 3.0
+"""Time after which a press is repeated if the program says that it came too fast."""
+OFFERS = re.compile(
+    "(Tour|Pay Omar 5 coins|Sign and send|Cut the network and pay again|Heal the network|See what happens next"
+    "|Race it under Tendermint|Go on with Tendermint|Watch your story|Share it|Done|OK|Finish the tour)  ↵"
+)
+CAPTION = "You paid Omar 5 CR."
+
+
+def find_offer(shown: str) -> str:
+    """Return the button that enter presses. A dialog's stands above the tour's line."""
+    found = OFFERS.search(shown)
+    return found[1] if found else ""
+
+
+def read_offer(terminal: Terminal) -> str:
+    """Return the first offer that stays long enough to be read. The run goes on, and may withdraw one."""
+    offer = ""
+    due_s = 0.0
+
+    def has_stayed(shown: str) -> bool:
+        nonlocal offer, due_s
+        if find_offer(shown) != offer:
+            offer = find_offer(shown)
+            due_s = time.monotonic() + READING_S
+        return bool(offer) and time.monotonic() > due_s
+
+    terminal.wait_until(has_stayed, "no offer came")
+    return offer
+
+
+def take(terminal: Terminal, offer: str) -> None:
+    """Press enter, and wait until the offer is gone. On a busy machine, the guard may ask for the press again."""
+    terminal.press(ENTER)
+    due_s = time.monotonic() + AGAIN_AFTER_S
+
+    def is_taken(shown: str) -> bool:
+        nonlocal due_s
+        if find_offer(shown) == offer and "too fast" in shown and time.monotonic() > due_s:
+            terminal.press(ENTER)
+            due_s = time.monotonic() + AGAIN_AFTER_S
+        return find_offer(shown) != offer
+
+    terminal.wait_until(is_taken, f"{offer!r} stayed")
+
+
+def take_until(terminal: Terminal, last: str) -> list[str]:
+    """Take offers until one is on the screen, and return those before it."""
+    taken = []
+    while (offer := read_offer(terminal)) != last:
+        take(terminal, offer)
+        taken.append(offer)
+    return taken
+
+
+def test_enter_alone_goes_through_the_tour_and_its_line_plays_the_story(tmp_path: Path) -> None:
+    home = tmp_path / "newcomer"
+    with closing(Terminal(home, columns=80, rows=24)) as terminal:
+        assert take_until(terminal, "Cut the network and pay again") == ["Tour", "Pay Omar 5 coins", "Sign and send"]
+        assert "Heal the network" in take_until(terminal, "Go on with Tendermint")
+        for text in ("The network is cut", "5 CR to Mei", "✕ undone", "undoes", "✔ final"):
+            terminal.wait_for(text)
+        take_until(terminal, "Watch your story")
+        take(terminal, "Watch your story")
+        terminal.wait_for(CAPTION)
+        take_until(terminal, "Finish the tour")
+        terminal.wait_for("twelve words")
+        take(terminal, "Finish the tour")
+        terminal.wait_for("live")
+        line = b64decode(re.findall(rb"\x1b]52;c;([\w+/=]+)", terminal.raw)[-1]).decode()
+    assert json.loads((home / "settings.json").read_bytes())["settings"]["1"]["tour"] == "over"
+    assert not (home / "wallet.json").exists()
+
+    with closing(Terminal(tmp_path / "friend", columns=80, rows=24)) as terminal:
+        terminal.wait_for("Welcome to chainroom")
+        terminal.press("o")
+        terminal.wait_for("Replay or open a run")
+        terminal.press(f"\x1b[200~{line}\x1b[201~")
+        terminal.wait_for("the moment you pasted")
+        terminal.press(ENTER)
+        terminal.wait_for("replaying")
+        terminal.wait_for(CAPTION)
