@@ -70,7 +70,7 @@ def build_consensus_shots() -> tuple[Shot, ...]:
         size=(80, 24),
         after_s=305,
         moment="quiet",
-        keys=("c", "v"),
+        keys=("c",),
         settings=("consensus.protocol=tendermint",),
     )
     return (*shots, narrow, Shot("new-run", moment="quiet", keys=("N",)))

@@ -3,11 +3,15 @@
 Sizes are shares of a column's full height, from 0 to 1.
 """
 
-from typing import Literal
+from collections.abc import Callable, Mapping
+from typing import Final, Literal
 
 import msgspec
 
-from app.figures.model import Figure, Part
+from app.figures.model import Figure, Part, State
+
+MAX_SEGMENTS: Final = 12
+"""The most segments of a group of nodes. More nodes than that share one segment."""
 
 
 class Segment(Part, frozen=True):
@@ -58,3 +62,22 @@ class TallyFigure(Figure, frozen=True, kw_only=True, tag="tally"):
     line: Line
     members: tuple[Member, ...] = ()
     gauges: tuple[Gauge, ...] = ()
+
+
+class Group(msgspec.Struct, frozen=True):
+    """Nodes that lie side by side in a column."""
+
+    name: str
+    state: State
+    amounts: Mapping[int, float]
+    """By node."""
+
+    def stack(self, column: str, full: float, format_amount: Callable[[float], str]) -> list[Segment]:
+        """Return its segments in a column that holds the amount ``full``."""
+        shares = [(str(node), f"n{node:02d}", amount) for node, amount in self.amounts.items()]
+        if len(shares) > MAX_SEGMENTS:
+            shares = [(self.name, self.name, sum(self.amounts.values()))]
+        return [
+            Segment(f"{column}-{key}", label, self.state, amount / full, format_amount(amount))
+            for key, label, amount in shares
+        ]

@@ -3,12 +3,16 @@
 import re
 from collections.abc import Callable
 from functools import partial
-from typing import Final
+from typing import Final, NamedTuple
 
-from app.base.formatting import FULL_CELLS, join_names, name_node
+from app.base.formatting import FULL_CELLS, join_names, name_node, to_sentence
+from app.run.advice import explain_mistake
+from app.run.side_words import describe_sides
+from app.run.sides import foresee_sides
+from chain.errors import InvalidInput
 from chain.network.placement import BRIDGE, SLUGS
 from chain.network.regions import NAMES
-from chain.simulation.commands import FaultCommand, Partition
+from chain.simulation.commands import Fault, FaultCommand, Partition, Stop
 from chain.simulation.fault_record import describe_location
 from chain.simulation.faults import get_name
 from chain.simulation.world import World
@@ -20,17 +24,38 @@ _LOCATION: Final = re.compile(
     re.IGNORECASE,
 )
 """A node, a region or a word such as ``half`` in a location as it is typed."""
-_BRIEF_EFFECTS: Final = {
-    "partition": "the links between the sides are cut",
-    "crash": "switched off, and the mempool is lost",
-    "old-keys": "their sold keys sign a second history",
-    "collude": "they vote for two rival blocks",
-    "long-range": "a newcomer is shown a second history",
-    "loss": "messages get lost and are sent again",
-    "eclipse": "attackers take over the links",
-    "block-size": "blocks get another size limit",
+
+
+class Verb(NamedTuple):
+    """A kind of fault in plain words."""
+
+    title: str
+    effect: str = ""
+    """A few words for a list, if the fault's own are too long."""
+    synonyms: str = ""
+
+
+VERBS: Final = {
+    "partition": Verb("Cut off", "the links between the sides are cut", "split, disconnect, isolate, outage"),
+    "stop": Verb("Switch off", "they neither send nor receive", "outage, offline, shut down, kill"),
+    "lag": Verb("Slow down", synonyms="delay, latency"),
+    "loss": Verb("Lose messages", "messages get lost and are sent again", "drop, packet loss"),
+    "traffic": Verb("Flood with payments", synonyms="spam, load, congestion"),
+    "crash": Verb("Crash", "switched off, and the mempool is lost", "outage"),
+    "eclipse": Verb("Surround", "attackers take over the links"),
+    "churn": Verb("Let come and go"),
+    "clock-skew": Verb("Set clocks wrong", synonyms="time"),
+    "block-size": Verb("Change the block size", "blocks get another size limit", "hard fork, soft fork"),
+    "collude": Verb("Let collude", "they vote for two rival blocks"),
+    "old-keys": Verb("Sell old keys", "their sold keys sign a second history"),
+    "long-range": Verb("Fool a newcomer", "it is shown a second history"),
 }
-"""For the faults whose own words are too long for a list."""
+"""By the name of the fault, the most common ones first."""
+
+
+def get_verb(name: str) -> Verb:
+    """Return the words for a kind of fault. One that isn't listed goes by its name."""
+    return VERBS.get(name) or Verb(name.capitalize())
 
 
 def name_nodes(world: World) -> NameNode:
@@ -62,7 +87,7 @@ def describe_briefly(fault: FaultCommand) -> str:
     """Return a fault's effect in the few words that fit beside its name and location in a list."""
     if isinstance(fault, Partition) and fault.where == BRIDGE:
         return "only one node joins the two halves"
-    return _BRIEF_EFFECTS.get(get_name(fault)) or fault.describe_effect(False)
+    return get_verb(get_name(fault)).effect or fault.describe_effect(False)
 
 
 def describe_fault(fault: FaultCommand, name: NameNode, is_over: bool = False) -> str:
@@ -71,3 +96,20 @@ def describe_fault(fault: FaultCommand, name: NameNode, is_over: bool = False) -
     if not where or (isinstance(fault, Partition) and fault.groups):
         return fault.describe(is_over)
     return f"{join_names(list_locations(where, name))}: {fault.describe_effect(is_over)}"
+
+
+def preview_fault(world: World, fault: Fault) -> str:
+    """Return what a fault would do if it began now: who could go on or, if nobody can tell, only its effect."""
+    try:
+        fault.find_target(world)
+        if refusal := fault.find_refusal(world):
+            return to_sentence(refusal)
+        sides = foresee_sides(world, fault)
+    except InvalidInput as error:
+        return explain_mistake(error)
+    if sides is None:
+        return to_sentence(describe_fault(fault, name_nodes(world)))
+    outcome = describe_sides(world, sides, has_heights=False)
+    return (
+        f"Then: {outcome}" if len(sides) != 1 or isinstance(fault, Stop) else f"All still reach each other. {outcome}"
+    )

@@ -43,7 +43,7 @@ def parse_fault(text: str) -> c.AnyFault:
             values[key] = matches[key]
         else:
             location.append(word)
-    if location or _has_location(kind):
+    if location or has_location(kind):
         values["where"] = " ".join(location) or "half"
     if duration.strip():
         values["duration"] = duration.strip()
@@ -55,7 +55,8 @@ def parse_fault(text: str) -> c.AnyFault:
     return fault
 
 
-def _has_location(kind: type[c.Fault]) -> bool:
+def has_location(kind: type[c.Fault]) -> bool:
+    """Return whether a kind of fault is aimed at some nodes, rather than at the whole run."""
     return "where" in kind.__struct_fields__
 
 
@@ -79,7 +80,7 @@ def _list_patterns(kind: type[c.Fault], parameter: inspect.Field) -> list[str]:
             return [f"({_SPAN})"]
         case inspect.IntType():
             forms = [kind.FORMS[parameter.name]] if parameter.name in kind.FORMS else ["{}%", "{}/s", "#{}"]
-            if not _has_location(kind):  # otherwise a bare number is a node
+            if not has_location(kind):  # otherwise a bare number is a node
                 forms.append("{}")
             return [re.escape(form).replace(re.escape("{}"), _DECIMAL) for form in forms]
     return []
@@ -126,14 +127,14 @@ def _write_span(text: str) -> str:
 
 
 def list_faults(world: World, node: int) -> Iterator[c.AnyFault]:
-    """Yield the faults available in a run: for half of the nodes, for each region, and for one node."""
+    """Yield the faults available in a run: for one node, for shares of the nodes, and for each region."""
     present = {location.region for location in world.network.places}
     regions = [name for name, region in SLUGS.items() if region in present]
-    for where in ("half", BRIDGE, *regions, f"n{node:02d}"):
+    for where in (f"n{node:02d}", "half", "minority", *regions, "all", BRIDGE):
         for kind in c.FAULTS.values():
             if not kind.is_offered(world, where):
                 continue
-            if _has_location(kind):
+            if has_location(kind):
                 yield kind(where=where)  # type: ignore[call-arg]  # it has this field
             elif where == "half":  # only once
                 yield kind()

@@ -4,6 +4,7 @@ Nodes that are running and connected form a side. A side makes progress if it ho
 (``Rules.get_quorum``). What that can't foresee, such as validators that keep silent, shows as overdue blocks.
 """
 
+from collections.abc import Sequence
 from fractions import Fraction
 from typing import Final
 
@@ -35,7 +36,7 @@ def get_interval_us(world: World) -> int | None:
 _latest_groups = per_world(list[tuple[object, object, IntArray]])
 
 
-def _get_groups(world: World, at_us: TimeUs) -> IntArray:
+def get_groups(world: World, at_us: TimeUs) -> IntArray:
     """Return a label per node, which connected nodes share. They are kept until the links change."""
     links = world.network.links
     moment = min(at_us, links.changed_us), links.get_new_links(at_us)
@@ -53,17 +54,18 @@ class Liveness:
         self._world = world
         self._at_us = at_us
         self._head = head
-        self._groups = _get_groups(world, at_us)
+        self._groups = get_groups(world, at_us)
         self._online = world.network.links.get_online(at_us)
         holdings = consensus.rules.get_holdings(head.state, consensus.agents)
         self._resource = holdings.resource
-        self._amounts: dict[int, int] = {}
+        self.holdings: dict[int, int] = {}
+        """By node, without those that hold nothing."""
         for node, amount in zip(holdings.nodes, holdings.amounts, strict=True):
             miner = consensus.find(HashingAgent, node)
             if held := amount if miner is None else miner.get_hash_rate(at_us):
-                self._amounts[node] = self._amounts.get(node, 0) + held
-        self._quorum = consensus.rules.get_quorum(sum(self._amounts.values()))
-        self._running = [node for node in self._amounts if world.network.links.is_online(node, at_us)]
+                self.holdings[node] = self.holdings.get(node, 0) + held
+        self._quorum = consensus.rules.get_quorum(sum(self.holdings.values()))
+        self._running = [node for node in self.holdings if world.network.links.is_online(node, at_us)]
 
     def find_strongest(self, is_candidate: npt.NDArray[np.bool_] | None = None) -> int | None:
         """Return a running node, of the candidates or of all, on the side that holds most. None if all are off."""
@@ -72,7 +74,7 @@ class Liveness:
         held: dict[int, int] = {}
         for node in self._running:
             side = self._groups.item(node)
-            held[side] = held.get(side, 0) + self._amounts[node]
+            held[side] = held.get(side, 0) + self.holdings[node]
         return max(nodes[first_of_sides].tolist(), key=lambda node: held.get(self._groups.item(node), 0), default=None)
 
     def is_connected(self, node: int, other: int) -> bool:
@@ -85,7 +87,7 @@ class Liveness:
 
     def find_outage(self, node: int | None, *, is_for_finality: bool) -> TooFewValidators | Partitioned | Halted | None:
         """Return what keeps the side of a running node from a block that lasts, or from finality."""
-        running = self._count(self._running)
+        running = self.count(self._running)
         needed = running.needed if is_for_finality or self._quorum.is_needed_for_blocks else 1
         if node is None or running.present < needed:
             return TooFewValidators(running)
@@ -102,17 +104,18 @@ class Liveness:
 
     def count_side(self, node: int) -> Turnout:
         """Return how much of what makes blocks is running on a node's side."""
-        return self._count([other for other in self._running if self.is_connected(node, other)])
+        return self.count([other for other in self._running if self.is_connected(node, other)])
 
-    def _count(self, present: list[int]) -> Turnout:
+    def count(self, present: Sequence[int]) -> Turnout:
+        """Return the turnout of some holders."""
         return Turnout(
             resource=self._resource,
-            holders=len(self._amounts),
+            holders=len(self.holdings),
             holders_present=len(present),
-            total=sum(self._amounts.values()),
-            present=sum(self._amounts[node] for node in present),
+            total=sum(self.holdings.values()),
+            present=sum(self.holdings[node] for node in present),
             needed=self._quorum.amount,
-            is_even=len(set(self._amounts.values())) == 1,
+            is_even=len(set(self.holdings.values())) == 1,
         )
 
     def _find_silence(self) -> Halted | None:

@@ -17,6 +17,7 @@ from app.base.text import clean
 from app.run import reasons
 from app.run.action_words import describe_action
 from app.run.address_holders import Holders
+from app.run.side_words import describe_turnout, name_holders, name_needed, name_present
 from app.run.transaction_view import State, TransactionView, TransactionViews
 from chain.contracts.abi import Abi
 from chain.ledger.actions import Batch, Call, Create, Deposit, Exit, Transfer, Vote
@@ -139,14 +140,12 @@ _TITLES: Final[dict[type, str]] = {
     reasons.Undecided: "undecided",
     reasons.Confirming: "not final yet",
 }
-_HOLDERS: Final = {"hash rate": "miners", "stake": "validators", "seats": "producers"}
-"""Who holds a resource, unless it is named after them."""
 
 
 def name_reason(reason: reasons.Reason) -> str:
     """Return a reason in a few words, for a cell or a title: ``too few validators``."""
     if isinstance(reason, reasons.TooFewValidators):
-        return f"too few {_name_holders(reason.turnout)}"
+        return f"too few {name_holders(reason.turnout)}"
     return _TITLES[type(reason)]
 
 
@@ -248,7 +247,7 @@ def _describe_outage(reason: reasons.Outage, world: World) -> str:
         case reasons.Halted(silence_us):
             return f"There has been no block for {format_span(silence_us // SECOND * SECOND)}."
         case reasons.TooFewValidators(turnout):
-            return _describe_absence(turnout)
+            return describe_turnout(turnout)
         case reasons.Partitioned(turnout, nodes):
             side = _describe_side(turnout)
             if len(nodes) == 1:
@@ -256,45 +255,14 @@ def _describe_outage(reason: reasons.Outage, world: World) -> str:
             return f"A partition separates {len(nodes)} of {world.node_count} nodes from the rest. {side}"
 
 
-def _describe_absence(turnout: reasons.Turnout) -> str:
-    holders = _name_holders(turnout)
-    if not turnout.holders_present:
-        return f"No {holders} are running."
-    off = turnout.holders - turnout.holders_present
-    absent = f"{off} of {turnout.holders} {holders} {'is' if off == 1 else 'are'} off"
-    if turnout.is_even:
-        return f"{absent}, and {_count_needed(turnout)} must vote."
-    return f"{absent}. The others hold {_format_present(turnout)}, and {_format_needed(turnout)} must vote."
-
-
 def _describe_side(turnout: reasons.Turnout) -> str:
-    holders = _name_holders(turnout)
+    present = f"That side has {name_present(turnout)}"
     if not turnout.holders_present:
-        return f"That side has no {holders}."
+        return f"{present}."
     if turnout.needed == 1:
-        return f"That side has {_format_present(turnout)}, and its blocks count only if its branch wins."
-    if turnout.is_even:
-        present = f"{turnout.holders_present} of {turnout.holders} {holders}"
-        return f"That side has {present}, and {_count_needed(turnout)} must vote."
-    return f"That side has {_format_present(turnout)}, and {_format_needed(turnout)} must vote."
+        return f"{present}, and its blocks count only if its branch wins."
+    return f"{present}, and {name_needed(turnout)} must vote."
 
 
 def _name(world: World, node: int) -> str:
     return name_node(world, node, FULL_CELLS)
-
-
-def _name_holders(turnout: reasons.Turnout) -> str:
-    return _HOLDERS.get(turnout.resource, turnout.resource)
-
-
-def _count_needed(turnout: reasons.Turnout) -> int:
-    return -(-turnout.needed * turnout.holders // turnout.total)
-
-
-def _format_present(turnout: reasons.Turnout) -> str:
-    """Round down, and what is needed up, so that too little never reads as enough."""
-    return f"{100 * turnout.present // turnout.total} % of the {turnout.resource}"
-
-
-def _format_needed(turnout: reasons.Turnout) -> str:
-    return f"{-(-100 * turnout.needed // turnout.total)} %"

@@ -17,8 +17,8 @@ from chain.simulation.commands import PlayWarGame
 from chain.simulation.simulation import Simulation
 
 FAULTS: Final = (
-    ("partition half for 1m", "Split the network", "Each half builds its own chain. In the end, one is lost."),
-    ("partition europe for 1m", "Cut Europe off", "Europe builds its own chain, which is probably shorter."),
+    ("partition half for 1m", "Split the network", "The halves can't hear each other. Miners would build two chains."),
+    ("partition europe for 1m", "Cut Europe off", "Europe and the rest of the world can't hear each other."),
     ("lag all 5s for 1m", "Slow messages down", "Messages take five seconds longer, which causes more forks."),
     ("loss all for 1m", "Lose messages", "Some messages are lost and must be sent again."),
     ("stop minority for 1m", "Switch nodes off", "With fewer miners, blocks take longer."),

@@ -2,7 +2,7 @@
 
 import re
 from bisect import bisect_right
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from itertools import islice
 from typing import Final, NamedTuple
 
@@ -14,15 +14,15 @@ from app.run.lesson_marks import read_mark
 from app.run.protocols.events import get_log
 from app.run.protocols.presentation import get_making, get_presentation
 from app.run.session import Session
+from app.run.side_words import describe_sides
+from app.run.sides import is_disrupted, list_sides
 from app.timeline.headlines import find_shown_story
 from app.views.network.map import get_newest, get_spread
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.parameters import TRANSFER_GAS
-from chain.network.placement import BRIDGE
 from chain.replay import Bookmark
-from chain.simulation.commands import MineBlock, Partition, RequestCoins, SubmitTransaction, TakeNode, TurnByzantine
+from chain.simulation.commands import MineBlock, RequestCoins, SubmitTransaction, TakeNode, TurnByzantine
 from chain.simulation.facts import find_recovery, find_rivals, get_online_heads, is_ancestor
-from chain.simulation.faults import find_faults
 from chain.simulation.world import World
 from chain.units import NEVER, SECOND, TimeUs
 
@@ -54,7 +54,7 @@ class RunCaption(NamedTuple):
 
     text: str
     subject: object = None
-    """Equal for captions that follow one block or one attack."""
+    """Equal for captions that follow one block or one attack. For a split or halt, the nodes and course by side."""
     news: str = ""
     """What is enough for someone who has heard an earlier caption on the subject, if that is less than ``text``."""
     is_routine: bool = False
@@ -92,7 +92,7 @@ def build_caption(session: Session, since_us: int = 0) -> str:
 
 
 def choose_caption(session: Session, since_us: int = 0, *, has_commands: bool = True) -> RunCaption:
-    """Return the caption at the cursor: an attack, an important event, the story's headline, or the newest block.
+    """Return the caption at the cursor: an attack, an event, a split or halt, a story's headline, or the newest block.
 
     It leaves out forks that ended before ``since_us``, when the audience began to watch, and forks of one block in a
     run with a story.
@@ -111,17 +111,23 @@ def choose_caption(session: Session, since_us: int = 0, *, has_commands: bool = 
         return RunCaption(describe_recorded(session, command, at_us))
     newest = get_newest(world, at_us)
     change = next(reversed(get_log(world).get_until(at_us)), None)
+    sides = list_sides(world, at_us)
+    if change is not None and change.kind == "finality undone" and len(sides) > 1:
+        change = None  # that the sides disagree is no news
     changed = (change.time_us, f"{change.text}.") if change is not None else NOTHING
     story = find_shown_story(session)
-    fork = _describe_fork(world, at_us, stays_us, has_short=story is None)
+    fork = NOTHING if is_disrupted(sides) else _describe_fork(world, at_us, stays_us, has_short=story is None)
     if fork[0] < since_us or fork[0] < at_us < changed[0] + stays_us:  # forks are frequent, while changes are rare
         fork = NOTHING
     time_us, text = max(fork, changed, key=lambda candidate: candidate[0])  # the first one wins a tie
-    if not newest.height or at_us - max(time_us, commanded_us) < stays_us:
+    is_recent = at_us - max(time_us, commanded_us) < stays_us
+    if is_recent or not (newest.height or is_disrupted(sides)):
         if command is not None and commanded_us > time_us:
             return RunCaption(describe_recorded(session, command, at_us))
         if text:
             return RunCaption(text)
+    if is_disrupted(sides):
+        return RunCaption(describe_sides(world, sides), tuple((side.nodes, side.course) for side in sides))
     if not newest.height:
         return RunCaption(f"The network has started. {get_presentation(world).beginning}")
     if fees := _describe_fees(world, at_us):
@@ -195,9 +201,7 @@ def _find_command(session: Session) -> tuple[int, int | None]:
 
 
 def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: bool) -> tuple[int, str]:
-    """Return the time and description of the latest fork. Partitions take precedence."""
-    if text := _describe_sides(world, at_us):
-        return at_us, text
+    """Return the time and description of the latest fork."""
     head = world.get_canonical(at_us)
     rivals = find_rivals(world, at_us, head)
     tip, fork = next(rivals, (head, head))
@@ -206,14 +210,7 @@ def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: boo
     over_us = _find_end(world, tip, fork, head)
     if over_us is None or over_us > at_us:
         if tip.height - fork.height > 1:
-            first_height = fork.height + 1  # nodes that are behind count with the longest branch
-            text = _count_blocks(
-                world,
-                at_us,
-                lambda _, node_head: (
-                    (node_head if node_head.height > fork.height else head).get_ancestor(first_height).index
-                ),
-            )
+            text = _count_blocks(world, at_us, fork, head)
         elif not has_short:
             return NOTHING
         else:
@@ -237,24 +234,13 @@ def _find_end(world: World, tip: BlockRecord, fork: BlockRecord, head: BlockReco
     return find_recovery(world, max(tip.published_us, world.tree.get_ancestor(head, fork.height + 1).published_us))
 
 
-def _describe_sides(world: World, at_us: TimeUs) -> str:
-    """Return the number of blocks on each side of a partition. Empty without one, or if it has just begun."""
-    partitions = [
-        fault for fault in find_faults(world, at_us) if isinstance(fault.command, Partition) and fault.sides.any()
-    ]
-    if not partitions or any(partition.command.get_where() == BRIDGE for partition in partitions):
-        return ""
-    if at_us - max(partition.since_us for partition in partitions) < STAYS_US:
-        return ""
-    return _count_blocks(world, at_us, lambda node, _: tuple(int(partition.sides[node]) for partition in partitions))
-
-
-def _count_blocks(world: World, at_us: TimeUs, get_side: Callable[[int, BlockRecord], object]) -> str:
-    """Return the number of nodes and blocks on each side, by node and head. Empty if there is only one side."""
-    sides: dict[object, list[BlockRecord]] = {}
-    for node, index in get_online_heads(world, at_us).items():
+def _count_blocks(world: World, at_us: TimeUs, fork: BlockRecord, best: BlockRecord) -> str:
+    """Return the number of nodes and blocks on each branch after a fork. Empty if all nodes are on one."""
+    sides: dict[int, list[BlockRecord]] = {}
+    for index in get_online_heads(world, at_us).values():
         head = world.tree.records[index]
-        sides.setdefault(get_side(node, head), []).append(head)
+        tip = head if head.height > fork.height else best  # nodes that are behind count with the longest branch
+        sides.setdefault(tip.get_ancestor(fork.height + 1).index, []).append(head)
     if len(sides) < 2:
         return ""
     heads = [max(record, key=lambda side: (side.weight, -side.index)) for record in sides.values()]

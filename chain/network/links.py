@@ -144,6 +144,15 @@ class Links:
         self._node_changes[node] = (*self._node_changes.get(node, ()), now_us)
         self._refresh(now_us)
 
+    def stop(self, nodes: Iterable[int], now_us: int) -> None:
+        """Take many nodes offline at once."""
+        self._advance(now_us)
+        self._offline = self._offline.copy()
+        for node in filter(self.is_online_now, nodes):
+            self._offline[node] = True
+            self._node_changes[node] = (*self._node_changes.get(node, ()), now_us)
+        self._refresh(now_us)
+
     def partition(self, groups: Sequence[Iterable[int]], now_us: int) -> None:
         """Close all links between groups. Nodes not listed form another group.
 

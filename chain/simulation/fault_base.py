@@ -36,6 +36,11 @@ class LinkEffects:
     sides: IntArray
     """Label per node. Nodes with different labels cannot reach each other."""
 
+    @property
+    def delays_us(self) -> IntArray:
+        """The delays of all links, followed by those of all nodes."""
+        return np.concatenate([self.link_delay_us, self.node_delay_us])
+
     def separate(self, fault: ActiveFault) -> None:
         """Close the links of a fault, and split the network into its sides."""
         self.closed |= fault.links

@@ -16,7 +16,7 @@ from chain.adversary.byzantine import WrongClock
 from chain.consensus.delegated_proof_of_stake import DelegatedRules
 from chain.consensus.tendermint_rules import TendermintRules
 from chain.ledger.parameters import TRANSFER_GAS
-from chain.network.placement import BRIDGE
+from chain.network.placement import BRIDGE, HALVES
 from chain.randomness import draw_below, draw_exponential
 from chain.simulation.agent_changes import refresh_agent
 from chain.simulation.collusion_attack import end_collusion, share_keys, split_honest_nodes
@@ -58,12 +58,12 @@ class Partition(LocalFault, frozen=True):
 
     groups: tuple[tuple[int, ...], ...] = ()
 
-    EFFECT = "cut off from the others, so each side builds its own chain"
+    EFFECT = "cut off from the others"
     ENDING = "connected again"
 
     @classmethod
     def is_offered(cls, world: World, where: str) -> bool:
-        return True
+        return where != "all"
 
     def get_where(self) -> str:
         members = " ".join(f"n{node:02d}" for group in self.groups for node in group)
@@ -76,7 +76,7 @@ class Partition(LocalFault, frozen=True):
 
     def describe_effect(self, is_over: bool) -> str:
         if self.where == BRIDGE and not is_over:
-            return "they reach the others only through one node, so all still build one chain"
+            return "they reach the others only through one node"
         if self.where == "all":
             return "as before" if is_over else "there is no other node to cut them off from"
         if "-" in describe_location(self.where):
@@ -343,7 +343,7 @@ class Eclipse(LocalFault, frozen=True, kw_only=True):
 
     @classmethod
     def is_offered(cls, world: World, where: str) -> bool:
-        return where not in ("half", BRIDGE)
+        return where not in (*HALVES, BRIDGE)
 
     def describe_effect(self, is_over: bool) -> str:
         if self.honest_peers and not is_over:

@@ -8,6 +8,8 @@ import msgspec
 import numpy as np
 
 from chain.errors import CommandRefused, InvalidInput
+from chain.network.links import Links
+from chain.network.peer_discovery import find_new_links
 from chain.schema import explain
 from chain.simulation.commands import Heal
 from chain.simulation.event_queue import LANE_SCENARIO, ScheduledEvent
@@ -34,6 +36,7 @@ __all__ = [
     "check_fault",
     "end_faults",
     "find_faults",
+    "foresee_links",
     "get_name",
     "get_payers",
     "on_fault",
@@ -113,8 +116,29 @@ def switch(world: World, node: int, is_online: bool) -> None:
     world.switch_node(node, is_online)
 
 
+def foresee_links(world: World, command: Fault) -> Links:
+    """Return the links if a fault began now, with its cuts and stopped nodes. Raises InvalidInput."""
+    now_us = world.now_us
+    target = command.find_target(world)
+    fault = ActiveFault(0, command, target.nodes, target.links, since_us=now_us, sides=target.sides)
+    effects = _combine(world, [*find_active(world), fault])
+    links = world.network.links.copy()
+    links.set_faults(now_us, effects.closed, effects.delays_us, effects.loss_percent, effects.sides)
+    links.stop(command.get_stopped(fault), now_us)
+    if world.network.finds_peers:
+        links.set_new_links(find_new_links(links, world.network.seed), now_us)
+    return links
+
+
 def _refresh_links(world: World) -> None:
     """Recompute the combined effect of all active faults on the links, and which nodes can reach each other."""
+    effects = _combine(world, find_active(world))
+    now_us = world.now_us
+    changed = world.network.set_faults(now_us, effects.closed, effects.delays_us, effects.loss_percent, effects.sides)
+    world.refresh_arrivals(changed)
+
+
+def _combine(world: World, faults: list[ActiveFault]) -> LinkEffects:
     link_count = len(world.network.topology.links)
     effects = LinkEffects(
         closed=np.zeros(link_count, dtype=np.bool_),
@@ -123,8 +147,6 @@ def _refresh_links(world: World) -> None:
         node_delay_us=np.zeros(world.node_count, dtype=np.int64),
         sides=np.zeros(world.node_count, dtype=np.int64),
     )
-    for fault in find_active(world):
+    for fault in faults:
         get_command(fault).disturb_links(fault, effects)
-    delays_us = np.concatenate([effects.link_delay_us, effects.node_delay_us])
-    changed = world.network.set_faults(world.now_us, effects.closed, delays_us, effects.loss_percent, effects.sides)
-    world.refresh_arrivals(changed)
+    return effects

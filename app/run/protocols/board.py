@@ -1,21 +1,26 @@
 """Model of the consensus page at a point in time: values, a grid, and the participating nodes.
 
 A presentation (``app/run/protocols/NAME.py``) fills a ``Board`` from the view of one node, or of an observer who hears
-everything at once. Votes come from the message table, so past moments show what was known then.
+everything at once. Votes come from the message table, so past moments show what was known then. There may be thousands
+of nodes, so the rows of the grid and of the members are built only when they are read.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from functools import cache, cached_property
 from itertools import islice
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, TypeVar
 
 from app.base.entities import Entity
 from app.base.formatting import format_span, name_node, shorten_hash
 from app.base.glyphs import get_bar
 from app.base.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Tone
+from app.run.side_words import describe_side, name_course, name_side
+from app.run.sides import GOING, Side, list_sides
 from chain.consensus.base import Topic
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.protocol_file import find_file_name
+from chain.lazy_list import LazyList
 from chain.node.message_records import MessageRecord
 from chain.node.view import ObserverView
 from chain.simulation.world import World
@@ -23,6 +28,9 @@ from chain.units import NodeId, TimeUs
 
 WINDOW_BLOCKS: Final = 120
 """Recent blocks from which the members' statistics are computed."""
+MAX_SIDES: Final = 6
+T = TypeVar("T")
+Name = TypeVar("Name", int, str)
 Number = tuple[str, object]
 """Name and value of a number that a displayed value is derived from."""
 
@@ -30,10 +38,38 @@ Number = tuple[str, object]
 class Member(NamedTuple):
     """A participant: a miner, validator or signer."""
 
-    node: int
-    cells: tuple[Cell, ...]
-    numbers: tuple[Number, ...]
+    state: str
+    tone: Tone
+    cells: Mapping[str, object]
+    """By the title of their column."""
+    numbers: tuple[Number, ...] = ()
     """Shown only in the explanation (``?``)."""
+
+
+class Votes(NamedTuple):
+    """Who has backed the block that is being agreed on."""
+
+    title: str
+    nodes: Collection[int]
+
+
+class _Rows(LazyList[T]):
+    """Rows that are built when they are first read."""
+
+    def __init__(self, count: int, build: Callable[[int], T]) -> None:
+        self._count = count
+        self._build_row = cache(build)
+
+    def __len__(self) -> int:
+        return self._count
+
+    def _build(self, index: int) -> T:
+        return self._build_row(index)
+
+    def __eq__(self, other: object) -> bool:
+        return self is other  # comparing the rows would build them all
+
+    __hash__ = None
 
 
 def _name_row(node: int) -> str:
@@ -69,16 +105,36 @@ class Board:
         """Whether the view shows the present, for which agents can be queried too."""
 
         self.title = title
-        self.members_title = "Nodes"
         self.grid_rule = ""
         self.fields: list[NamedValue] = []
-        self.grid = Grid(empty="This protocol has no grid")
-        self.members: list[Member] = []
-        self.titles: tuple[str, ...] = ()
-        """Titles of the member columns."""
-        self._rows: list[tuple[int | str, Sequence[GridCell]]] = []
+        self.grid = Grid(empty="This protocol shows no votes or turns. The members have its blocks.")
+        self.votes: Votes | None = None
+        self.member_nodes: Sequence[int] = ()
+        self.members: Sequence[Member] = ()
+        self._row_names: Sequence[int | str] = ()
 
     # What the viewer knows --------------------------------------------------------------------------------------------
+
+    @cached_property
+    def sides(self) -> list[Side]:
+        """The sides of the network, the strongest first."""
+        return list_sides(self.world, self.at_us)
+
+    @cached_property
+    def side(self) -> Side | None:
+        """In a split network, the viewer's side. An observer, or a node that is off, takes that of its head."""
+        if len(self.sides) < 2:
+            return None
+        own = [side for side in self.sides if self.node in side.nodes]
+        following = [side for side in self.sides if side.head is self.head]
+        return (own or following or self.sides)[0]
+
+    def keep_side(self, nodes: Iterable[int]) -> list[int]:
+        """Return those of some validators or miners that count on the viewer's side: the votes of two don't add up."""
+        if self.side is None:
+            return list(nodes)
+        voters = set(self.side.voters)
+        return [node for node in nodes if node in voters]
 
     def get_messages(self, topic: Topic) -> list[MessageRecord]:
         """Return the messages published on a topic so far, oldest first."""
@@ -103,8 +159,9 @@ class Board:
 
     def list_nodes(self, nodes: Iterable[int], most: int = 6) -> str:
         """Return node names, shortened if there are many: ``n03, n07 and 4 more``."""
-        names = [name_node(self.world, node) for node in nodes if node >= 0]
-        return ", ".join(names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "") or "none"
+        listed = [node for node in nodes if node >= 0]
+        names = ", ".join(name_node(self.world, node) for node in listed[:most])
+        return names + (f" and {len(listed) - most} more" if len(listed) > most else "") or "none"
 
     # Content ----------------------------------------------------------------------------------------------------------
 
@@ -145,38 +202,63 @@ class Board:
         )
         return Explanation(title, rule, (*((name, str(number)) for name, number in numbers), more), words)
 
+    def add_sides(self) -> None:
+        """Add a value for each side, if the network is split."""
+        for number, side in enumerate(self.sides[:MAX_SIDES] if self.side is not None else (), start=1):
+            self.texts["side"] = "consensus/fork-choice", describe_side(self.world, side)
+            numbers = ("nodes", self.list_nodes(side.nodes, 12)), ("final", describe_block(side.final))
+            self.add(
+                f"side {number}",
+                f"{name_side(self.world, side)} · #{side.head.height}",
+                *numbers,
+                tone="good" if side.course in GOING else "warning",
+                note=name_course(side),
+                entity=Entity("block", side.head.hash),
+                text="side",
+            )
+
     def add_running(self) -> None:
         """Add the share of stake, seats or members that is online, and whether it is enough to make progress."""
-        held = self.rules.get_holdings(self.state, self.world.consensus.agents)
-        amounts = zip(held.nodes, held.amounts, strict=True)
-        total = sum(held.amounts)
-        running = sum(amount for node, amount in amounts if self.is_online(node))
-        is_enough = running >= self.rules.get_quorum(total).amount
-        stops = ("stops when silent", f"{held.threshold} of the {held.resource}")
-        value = f"{format_share(running, total)} of the {held.resource}"
-        self.add("running", value, stops, tone="good" if is_enough else "bad", note="" if is_enough else "halted")
+        if len(self.sides) != 1:
+            return
+        turnout = self.sides[0].turnout
+        is_enough = turnout.present >= turnout.needed
+        needed = ("needed", format_share(turnout.needed, turnout.total))
+        value = f"{format_share(turnout.present, turnout.total)} of the {turnout.resource}"
+        self.add("running", value, needed, tone="good" if is_enough else "bad", note="" if is_enough else "halted")
 
-    def add_member(self, node: int, state: str, tone: Tone, cells: Mapping[str, object], *numbers: Number) -> None:
-        """Add a member row. ``cells`` are keyed by column title."""
-        if not self.is_online(node):
-            state = "○ off"
-            tone = "warning"
-        self.titles = ("node", "state", *cells)
-        shown = (Cell(_name_row(node), "strong"), Cell(state, tone), *map(_build_cell, cells.values()))
-        self.members.append(Member(node, shown, numbers))
+    def list_members(self, nodes: Sequence[int], build: Callable[[int], Member]) -> None:
+        """Set the members. ``build`` takes a position in ``nodes``."""
+
+        def build_member(index: int) -> Member:
+            member = build(index)
+            return member if self.is_online(nodes[index]) else member._replace(state="○ off", tone="warning")
+
+        self.member_nodes = nodes
+        self.members = _Rows(len(nodes), build_member)
+
+    def get_member_cells(self, index: int) -> tuple[Cell, ...]:
+        """Return a member's row."""
+        member = self.members[index]
+        name = Cell(_name_row(self.member_nodes[index]), "strong")
+        return name, Cell(member.state, member.tone), *map(_build_cell, member.cells.values())
 
     def explain_member(self, index: int) -> Explanation:
         """Return an explanation of a member, with its cells and further numbers."""
-        cells = self.members[index].cells
-        numbers = self.members[index].numbers
-        named = [(title, cell.text) for title, cell in zip(self.titles, cells, strict=True)]
-        return self.explain("members", f"{cells[0].text} {cells[1].text}", (*named[2:], *numbers))
+        member = self.members[index]
+        named = [(title, _build_cell(value).text) for title, value in member.cells.items()]
+        title = f"{_name_row(self.member_nodes[index])} {member.state}"
+        return self.explain("members", title, (*named, *member.numbers))
 
-    def get_columns(self) -> tuple[Column, ...]:
-        """Return the member columns, sized to their content. The state column takes the remaining width."""
-        columns = [Column("node", 4), Column("state", 10, is_flexible=True)]
-        for column, title in enumerate(self.titles[2:], start=2):
-            width = max(len(member.cells[column].text) for member in self.members)
+    def measure_columns(self, visible: slice) -> tuple[Column, ...]:
+        """Return the member columns, sized to the visible rows. The state column takes the remaining width."""
+        members = self.members[visible]
+        columns = [
+            Column("node", max(4, len(_name_row(self.world.node_count - 1)))),
+            Column("state", 10, is_flexible=True),
+        ]
+        for title in members[0].cells if members else ():
+            width = max(len(_build_cell(member.cells[title]).text) for member in members)
             columns.append(Column(title, max(len(title), width), "right"))
         return tuple(columns)
 
@@ -184,11 +266,12 @@ class Board:
         self,
         rule: str,
         title: str,
-        rows: Mapping[int, Sequence[GridCell]] | Mapping[str, Sequence[GridCell]],
+        names: Sequence[Name],
+        build_cells: Callable[[Name], Iterable[GridCell]],
+        *,
         legend: str,
         headings: Iterable[str] = (),
-        current: int | str | None = None,
-        *,
+        current: Name | None = None,
         is_newest_last: bool = False,
         empty: str = "No blocks yet",
     ) -> None:
@@ -196,17 +279,19 @@ class Board:
 
         Cells without an entity open their row's node.
         """
-        shown = []
-        for row, spots in rows.items():
-            name = _name_row(row) if isinstance(row, int) else str(row)
-            shown.append(GridRow(("▸" if row == current else " ") + name, tuple(spots), row == current))
+
+        def build_row(index: int) -> GridRow:
+            name = names[index]
+            label = _name_row(name) if isinstance(name, int) else name
+            return GridRow(("▸" if name == current else " ") + label, tuple(build_cells(name)), name == current)
+
+        rows = _Rows(len(names), build_row)
         self.grid_rule = rule
-        self._rows = list(rows.items())
-        has_columns = any(rows.values())
+        self._row_names = names
         self.grid = Grid(
             title=title,
             columns=tuple(headings),
-            rows=tuple(shown) if has_columns else (),
+            rows=rows if rows and rows[0].cells else (),
             legend=legend,
             empty=empty,
             is_newest_last=is_newest_last,
@@ -214,10 +299,11 @@ class Board:
 
     def get_entity(self, row: int, column: int) -> Entity | None:
         """Return the entity that a grid cell represents."""
-        if row >= len(self._rows) or column >= len(self._rows[row][1]):
+        rows = self.grid.rows
+        if row >= len(rows) or column >= len(rows[row].cells):
             return None
-        name, spots = self._rows[row]
-        return spots[column].entity or (Entity("node", name) if isinstance(name, int) else None)
+        name = self._row_names[row]
+        return rows[row].cells[column].entity or (Entity("node", name) if isinstance(name, int) else None)
 
 
 def _build_cell(value: object) -> Cell:

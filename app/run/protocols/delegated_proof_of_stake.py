@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterator
-from itertools import pairwise
+from itertools import islice, pairwise, takewhile
 from typing import Any, Final
 
 from msgspec.structs import replace
@@ -11,7 +11,7 @@ from app.base.entities import Entity
 from app.base.formatting import format_span, format_stake, name_node, plural, read_amount
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
-from app.run.protocols.board import Board, format_left, format_share
+from app.run.protocols.board import Board, Member, Votes, format_left, format_share
 from app.run.protocols.presentation import NodeChange, Presentation, ProtocolEvent, Wording
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
@@ -21,6 +21,8 @@ from chain.units import Address
 
 MAX_ROUNDS: Final = 12
 """Rounds shown in the grid, one per row."""
+MAX_UNCONFIRMED: Final = 500
+"""Blocks searched for those who have confirmed the next one. Without finality, they pile up."""
 
 
 def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
@@ -96,6 +98,12 @@ def draw(board: Board) -> None:
     _add_votes(board)
     _draw_rounds(board)
     _add_candidates(board)
+    known = board.state.confirmations
+    height = (known.proposed if board.rules.is_eos else known.irreversible) + 1
+    later = takewhile(lambda record: record.height >= height, board.world.tree.iter_branch(board.head))
+    board.votes = Votes(
+        f"Who has built on block {height}", {record.origin for record in islice(later, MAX_UNCONFIRMED)}
+    )
 
 
 def _get_turn(board: Board, slot: int) -> int:
@@ -159,17 +167,19 @@ def _draw_rounds(board: Board) -> None:
     now = board.at_us // board.rules.parameters.interval
     made = {record.state.slot: record for record in board.branch}
     last = now // (turns * repetitions)
-    rows = {}
-    for number in range(max(0, last - MAX_ROUNDS + 1), last + 1):
+    rounds = {f"round {number}": number for number in range(max(0, last - MAX_ROUNDS + 1), last + 1)}
+
+    def build_cells(name: str) -> list[GridCell]:
         cells = []
         for turn in range(turns):
-            start = (number * turns + turn) * repetitions
+            start = (rounds[name] * turns + turn) * repetitions
             slots = range(max(1, start), start + repetitions)  # slot 0 belongs to genesis
             records = [made[slot] for slot in slots if slot in made]
             cells.append(_build_turn(board, slots, records, now) if slots else GridCell("   "))
-        rows[f"round {number}"] = cells
+        return cells
+
     legend = "■ all blocks made  ◇ some  ✕ missed  ◌ now  · to come"
-    board.draw("dpos/slot", "Rounds and turns", rows, legend, current=f"round {last}")
+    board.draw("dpos/slot", "Rounds and turns", [*rounds], build_cells, legend=legend, current=f"round {last}")
 
 
 def _build_turn(board: Board, slots: range, blocks: list[BlockRecord], now: int) -> GridCell:
@@ -197,7 +207,6 @@ def _add_candidates(board: Board) -> None:
     ballots = board.state.electorate.ballots
     elected = schedule.producers
     coming = schedule.pending or schedule.proposed
-    board.members_title = f"Producers · {len(elected)} elected"
     stakes = board.state.electorate.book.compute_stakes()
     tally = Counter[int]()
     voters = Counter[int]()
@@ -210,7 +219,10 @@ def _add_candidates(board: Board) -> None:
         for slot in range(before.state.slot + 1, min(after.state.slot, before.state.slot + 1000)):
             missed[board.get_node(board.rules.get_turn(before.state, slot))] += 1
     candidates = range(len(board.rules.keyring.validators))
-    for index in sorted(candidates, key=lambda index: (index not in elected, -tally[index], index)):
+    order = sorted(candidates, key=lambda index: (index not in elected, -tally[index], index))
+
+    def build_member(place: int) -> Member:
+        index = order[place]
         node = board.get_node(index)
         cells = {
             "place": elected.index(index) + 1 if index in elected else "–",
@@ -221,7 +233,9 @@ def _add_candidates(board: Board) -> None:
         }
         state: tuple[str, Tone] = ("◔ elected", "pending") if index in coming else ("○ standby", "muted")
         state = ("● produces", "good") if index in elected else state
-        board.add_member(node, *state, cells, ("voters", voters[index]))
+        return Member(*state, cells, (("voters", voters[index]),))
+
+    board.list_members([*map(board.get_node, order)], build_member)
 
 
 BITSHARES: Final = Presentation(

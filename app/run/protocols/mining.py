@@ -4,14 +4,16 @@ A miner's expected blocks are its share of the recent ones, at its hash rate at 
 """
 
 from collections import Counter
+from collections.abc import Iterable
 from typing import Final
 
 from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.formatting import format_count, format_hashes, format_quantity, format_span, name_maker, plural
 from app.base.models import Cell, GridCell
-from app.run.protocols.board import Board, format_share
+from app.run.protocols.board import Board, Member, format_share
 from app.run.protocols.presentation import get_hash_rate
+from app.run.sides import Side
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.world import World
 from chain.units import SECOND, TimeUs
@@ -54,18 +56,14 @@ def describe_cost(world: World, record: BlockRecord, head: BlockRecord) -> str:
     return f"To undo it, a rival chain needs more work than all miners do in {span}."
 
 
-def get_running_rates(board: Board) -> dict[int, int]:
-    """Return the hash rates of running miners, by node."""
-    return {node: rate for node, rate in _get_rates(board).items() if rate and board.is_online(node)}
-
-
-def _get_rates(board: Board) -> dict[int, int]:
-    return {node: get_hash_rate(board.world, node, board.at_us) for node in board.world.consensus.agents}
+def _get_running_rates(sides: Iterable[Side]) -> dict[int, int]:
+    """Return the hash rates of the miners on some sides, by node."""
+    return {node: side.holdings[node] for side in sides for node in side.voters}
 
 
 def add_next_block(board: Board, work: int) -> None:
-    """Add the expected time and number of hashes until the next block."""
-    rates = get_running_rates(board)
+    """Add the expected time and number of hashes until the next block, on the viewer's side."""
+    rates = _get_running_rates([board.side] if board.side else board.sides)
     waited = format_span(board.at_us - board.head.published_us)
     total = sum(rates.values())
     parameters = board.rules.parameters
@@ -85,7 +83,7 @@ def add_next_block(board: Board, work: int) -> None:
 
 def draw_race(board: Board, uncles: dict[bytes, int] | None = None) -> None:
     """Show the finders of recent blocks and each miner's statistics. ``uncles`` maps them to their nephew's height."""
-    rates = get_running_rates(board)
+    rates = _get_running_rates(board.sides)
     blocks = len(board.branch)
     aside = _find_aside(board)
     total = sum(rates.values())
@@ -95,19 +93,29 @@ def draw_race(board: Board, uncles: dict[bytes, int] | None = None) -> None:
     seen = blocks + len(aside)
     board.add("stale", format_share(len(aside), seen), note=f"{len(aside)} of the last {plural(seen, 'block')}")
     _draw_grid(board, aside, uncles or {})
-    board.members_title = f"Miners · last {plural(blocks, 'block')}"
-    rates = _get_rates(board)
-    stale = Counter[int](record.origin for record in aside)
-    for node in sorted(rates, key=lambda node: (-rates[node], node)):
-        share = rates[node] / total if total and board.is_online(node) else 0.0
+    _add_miners(board, rates, Counter[int](record.origin for record in aside))
+
+
+def _add_miners(board: Board, running: dict[int, int], stale: Counter[int]) -> None:
+    blocks = len(board.branch)
+    total = sum(running.values())
+    rates = board.sides[0].holdings if board.sides else {}
+    nodes = sorted(board.world.consensus.agents, key=lambda node: (-rates.get(node, 0), node))
+
+    def build_member(index: int) -> Member:
+        node = nodes[index]
+        rate = get_hash_rate(board.world, node, board.at_us)
+        share = running.get(node, 0) / max(1, total)
         cells = {
-            "hash rate": f"{format_hashes(rates[node])}/s",
+            "hash rate": f"{format_hashes(rate)}/s",
             "share": format_share(share, 1),
-            "found": Cell(str(board.made[node]), "good"),
+            f"found of {blocks}": Cell(str(board.made[node]), "good"),
             "expected": Cell(f"{share * blocks:.1f}", "muted"),
             "stale": Cell(str(stale[node]), "stale"),
         }
-        board.add_member(node, *(("● mines", "good") if rates[node] else ("○ no miner", "muted")), cells)
+        return Member("● mines", "good", cells) if rate else Member("○ no miner", "muted", cells)
+
+    board.list_members(nodes, build_member)
 
 
 def _find_aside(board: Board) -> list[BlockRecord]:
@@ -134,12 +142,14 @@ def _draw_grid(board: Board, aside: list[BlockRecord], uncles: dict[bytes, int])
             )
         return GridCell("□", "stale", f"{who}; it is off the branch.", entity)
 
-    order = sorted(board.world.consensus.agents, key=lambda node: (node not in found, node))
-    rows = dict.fromkeys(map(int, order), (NOTHING,) * len(shown))
-    for node in found.intersection(rows):
-        rows[node] = tuple(build_spot(record) if record.origin == node else NOTHING for record in shown)
+    def build_cells(node: int) -> list[GridCell]:
+        return [build_spot(record) if record.origin == node else NOTHING for record in shown]
+
+    order: list[int] = sorted(board.world.consensus.agents, key=lambda node: (node not in found, node))
     uncle_legend = "  ◇ uncle" if uncles else ""
     legend = f"■ on the branch  □ stale{uncle_legend}  one column per block: last digit of its height"
     headings = [str(record.height % 10) for record in shown]
     title = "The race: who found the last blocks"
-    board.draw("consensus/fork-choice", title, rows, legend, headings, is_newest_last=True)
+    board.draw(
+        "consensus/fork-choice", title, order, build_cells, legend=legend, headings=headings, is_newest_last=True
+    )

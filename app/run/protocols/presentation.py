@@ -16,7 +16,7 @@ from msgspec.structs import replace
 from app.base.entities import Entity
 from app.base.models import NamedValue
 from app.run.heads import get_canonical
-from app.run.protocols.board import Board, describe_block
+from app.run.protocols.board import Board, Member, describe_block
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent
 from chain.consensus.protocol_file import find_file_name
@@ -102,10 +102,18 @@ class NodeChange(NamedTuple):
 
 def draw_nodes(board: Board) -> None:
     """Show the node details that all protocols have in common."""
-    for node in sorted(board.world.consensus.agents):
-        view = board.world.view(node, board.at_us)
-        cells = {"head": describe_block(view.get_head()), "final": f"#{view.get_finalized().height}"}
-        board.add_member(node, "● runs", "good", cells | {board.made_title: board.made[node]})
+    nodes = sorted(board.world.consensus.agents)
+
+    def build_member(index: int) -> Member:
+        view = board.world.view(nodes[index], board.at_us)
+        cells = {
+            "head": describe_block(view.get_head()),
+            "final": f"#{view.get_finalized().height}",
+            board.made_title: board.made[nodes[index]],
+        }
+        return Member("● runs", "good", cells)
+
+    board.list_members(nodes, build_member)
 
 
 def get_nothing(*_: Any) -> tuple[()]:

@@ -10,7 +10,7 @@ from app.base.entities import Entity
 from app.base.formatting import format_span, name_maker, name_node, plural
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
-from app.run.protocols.board import Board, format_left, format_share
+from app.run.protocols.board import Board, Member, Votes, format_left, format_share
 from app.run.protocols.presentation import NodeChange, Presentation, ProtocolEvent, Wording
 from chain.consensus.aura import AuraRules, count_unfinal
 from chain.consensus.block_tree import BlockRecord
@@ -84,8 +84,20 @@ def draw_clique(board: Board) -> None:
     every = ("every", plural(parameters.epoch_blocks, "block"))
     board.add("checkpoint", f"in {left} {get_bar(done / parameters.epoch_blocks, 6)}", every)
     _draw_signatures(board, nodes, node)
-    board.members_title = f"Nodes · {plural(len(snapshot.signers), 'signer')}"
-    for account, signer_node in sorted(nodes.items(), key=lambda pair: (pair[0] not in snapshot.signers, pair[1])):
+    _add_clique_nodes(board, in_turn)
+    if latest := board.branch[-snapshot.signer_limit :]:
+        board.votes = Votes(f"Who signed the last {plural(len(latest), 'block')}", {block.origin for block in latest})
+
+
+def _add_clique_nodes(board: Board, in_turn: list[BlockRecord]) -> None:
+    snapshot = board.state.snapshot
+    accounts = board.world.tables.proposers
+    signers = set(snapshot.signers)
+    nodes = sorted(range(len(accounts)), key=lambda node: accounts[node] not in signers)
+
+    def build_member(index: int) -> Member:
+        signer_node = nodes[index]
+        account = accounts[signer_node]
         votes = [vote for vote in snapshot.votes if vote.beneficiary == account]
         cells = {
             board.made_title: board.made[signer_node],
@@ -94,11 +106,13 @@ def draw_clique(board: Board) -> None:
         }
         seen = snapshot.get_seen(account)
         state: tuple[str, Tone] = ("● may sign", "good")
-        if account not in snapshot.signers:
+        if account not in signers:
             state = "○ not a signer", "muted"
         elif seen is not None:
             state = f"◔ waits until #{seen + snapshot.signer_limit}", "pending"
-        board.add_member(signer_node, *state, cells, ("needed", snapshot.signer_limit))
+        return Member(*state, cells, (("needed", snapshot.signer_limit),))
+
+    board.list_members(nodes, build_member)
 
 
 def _get_verb(authorize: bool) -> str:
@@ -142,14 +156,23 @@ def _draw_signatures(board: Board, nodes: dict[Address, int], next_node: int) ->
             return GridCell("+" if adds else "✖", "accent", words, entity)
         return GridCell("■", "good", words, entity) if is_in_turn else GridCell("□", "warning", words, entity)
 
+    def build_cells(node: int) -> list[GridCell]:
+        return [build_spot(record) if record.origin == node else NOTHING for record in shown]
+
     signers = {nodes[signer] for signer in board.state.snapshot.signers} | {int(record.origin) for record in shown}
-    rows = {
-        node: [build_spot(record) if record.origin == node else NOTHING for record in shown] for node in sorted(signers)
-    }
     legend = "■ in turn, difficulty 2  □ out of turn, 1  + votes to add  ✖ to drop  ▸ in turn next"
     headings = [str(record.height % 10) for record in shown]
     title = "Who signed the last blocks"
-    board.draw("clique/difficulty", title, rows, legend, headings=headings, current=next_node, is_newest_last=True)
+    board.draw(
+        "clique/difficulty",
+        title,
+        sorted(signers),
+        build_cells,
+        legend=legend,
+        headings=headings,
+        current=next_node,
+        is_newest_last=True,
+    )
 
 
 # Aura ----------------------------------------------------------------------------------------------------------------
@@ -178,9 +201,18 @@ def draw_aura(board: Board) -> None:
     builders = len(set(signers[len(signers) - unfinal :]))
     board.add("built on", f"{builders} of {len(validators)} signers on #{board.final.height + 1}")
     _draw_steps(board, step)
-    board.members_title = f"Signers · {len(validators)}"
+    _add_aura_signers(board, step)
+    above = board.branch[len(board.branch) - unfinal :]
+    board.votes = Votes(f"Who has built on block {board.final.height + 1}", {record.origin for record in above})
+
+
+def _add_aura_signers(board: Board, step: int) -> None:
+    rules = board.rules
+    validators = rules.keyring.validators
     first = board.branch[0].state.step if board.branch else step
-    for validator in validators:
+
+    def build_member(index: int) -> Member:
+        validator = validators[index]
         turns = sum(rules.get_primary(earlier) == validator.index for earlier in range(first, step))
         missed = max(0, turns - board.made[validator.node])
         wait = (validator.index - step) % len(validators)
@@ -189,7 +221,9 @@ def draw_aura(board: Board) -> None:
             board.made_title: board.made[validator.node],
             "missed": Cell(str(missed), "warning" if missed else "muted"),
         }
-        board.add_member(validator.node, "● signs", "good", cells)
+        return Member("● signs", "good", cells)
+
+    board.list_members([validator.node for validator in validators], build_member)
 
 
 def _format_score(record: BlockRecord) -> str:
@@ -199,7 +233,7 @@ def _format_score(record: BlockRecord) -> str:
 def _draw_steps(board: Board, step: int) -> None:
     made = {record.state.step: record for record in board.branch}
     rules = board.rules
-    rows = {}
+    indexes = {int(validator.node): validator.index for validator in rules.keyring.validators}
     steps = range(max(1, step - SHOWN_BLOCKS + 1), step + 1)
 
     def build_spot(name: str, shown_step: int) -> GridCell:
@@ -211,17 +245,22 @@ def _draw_steps(board: Board, step: int) -> None:
             return GridCell("◌", "pending", f"{name} may propose in step {shown_step}, now.")
         return GridCell("✕", "bad", f"Step {shown_step} of {name} stayed empty on this branch.")
 
-    for validator in rules.keyring.validators:
-        name = name_node(board.world, validator.node)
-        rows[int(validator.node)] = [
-            build_spot(name, shown_step) if rules.get_primary(shown_step) == validator.index else EMPTY
-            for shown_step in steps
-        ]
+    def build_cells(node: int) -> list[GridCell]:
+        name = name_node(board.world, node)
+        return [build_spot(name, shown) if rules.get_primary(shown) == indexes[node] else EMPTY for shown in steps]
+
     headings = [str(shown_step % 10) for shown_step in steps]
     current = board.get_node(rules.get_primary(step))
     legend = "■ block  ✕ empty  ◌ due  ▸ this step"
     board.draw(
-        "aura/step", "Steps and their signers", rows, legend, headings=headings, current=current, is_newest_last=True
+        "aura/step",
+        "Steps and their signers",
+        [*indexes],
+        build_cells,
+        legend=legend,
+        headings=headings,
+        current=current,
+        is_newest_last=True,
     )
 
 

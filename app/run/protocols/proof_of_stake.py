@@ -12,7 +12,7 @@ from app.base.entities import Entity
 from app.base.formatting import format_span, format_stake, name_node, plural
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
-from app.run.protocols.board import Board, describe_block, format_left, format_share
+from app.run.protocols.board import Board, Member, Votes, describe_block, format_left, format_share
 from app.run.protocols.presentation import EventKind, Presentation, ProtocolEvent, Wording
 from chain.consensus.beacon_chain import NOBODY, BeaconState, get_proposer
 from chain.consensus.block_tree import BlockRecord
@@ -151,10 +151,17 @@ def draw(board: Board) -> None:
     _add_leak(board, at)
     _add_registry(board, at)
     _draw_slots(board, at)
+    _add_validators(board, at)
+    voters = [board.get_node(index) for index, votes in at.votes.items() if any(map(board.has_heard, votes))]
+    board.votes = Votes(f"Who has voted in epoch {at.number}", voters)
+
+
+def _add_validators(board: Board, at: _Epoch) -> None:
     active = at.duties.active
     validators = at.state.registry.validators
-    board.members_title = f"Validators · {len(active)} of {len(validators)} active"
-    for index, validator in enumerate(validators):
+
+    def build_member(index: int) -> Member:
+        validator = validators[index]
         flags = at.state.previous_flags[index]
         balance = at.state.registry.balances[index]
         votes = ((SOURCE_FLAG, "source"), (TARGET_FLAG, "target"), (HEAD_FLAG, "head"))
@@ -173,7 +180,10 @@ def draw(board: Board) -> None:
             ("inactivity score", at.state.registry.scores[index]),
         )
         state, tone = STANDINGS[get_standing(validator, at.number)]
-        board.add_member(node, state, tone, cells, *numbers)
+        return Member(state, tone, cells, numbers)
+
+    nodes = [*map(board.get_node, range(len(validators)))]
+    board.list_members(nodes, build_member)
 
 
 def _add_slot(board: Board, at: _Epoch) -> None:
@@ -260,14 +270,25 @@ def _add_registry(board: Board, at: _Epoch) -> None:
 
 def _draw_slots(board: Board, at: _Epoch) -> None:
     """Draw one row per slot, with its block and its committee's votes."""
-    rows = {}
-    for slot, committee in enumerate(at.duties.committees, start=at.first):
-        votes = [_build_vote(board, at, slot, index) for index in committee]
-        rows[f"slot {slot}"] = [_build_proposal(at, slot), *votes]
+    slots = {f"slot {slot}": slot for slot in range(at.first, at.first + len(at.duties.committees))}
+
+    def build_cells(name: str) -> list[GridCell]:
+        slot = slots[name]
+        votes = [_build_vote(board, at, slot, index) for index in at.duties.committees[slot - at.first]]
+        return [_build_proposal(at, slot), *votes]
+
     legend = "■ block  ✕ missed  ● voted head and target  ◆ other branch  ◔ on its way  ◌ due  ! contradicts itself"
     headings = ("block", *("vote" for _ in range(max(map(len, at.duties.committees), default=0))))
     title = f"Epoch {at.number}: blocks and votes, as heard by {board.viewer}"
-    board.draw("proof-of-stake/attestation", title, rows, legend, headings=headings, current=f"slot {at.slot}")
+    board.draw(
+        "proof-of-stake/attestation",
+        title,
+        [*slots],
+        build_cells,
+        legend=legend,
+        headings=headings,
+        current=f"slot {at.slot}",
+    )
 
 
 def _build_proposal(at: _Epoch, slot: int) -> GridCell:

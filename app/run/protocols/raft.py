@@ -1,7 +1,7 @@
 """Raft: leader, term, replication progress and latest heartbeats.
 
 Everything is derived from the messages sent so far: AppendEntries names the leader, and replies contain the match
-index. Old messages are discarded.
+index. Old messages are discarded. Each side of a split network has its own term, and perhaps its own leader.
 """
 
 from bisect import bisect_right
@@ -10,8 +10,9 @@ from typing import Final
 from app.base.entities import Entity
 from app.base.formatting import format_span, name_node, plural
 from app.base.models import Cell, GridCell, Tone
-from app.run.protocols.board import Board
+from app.run.protocols.board import Board, Member, Votes
 from app.run.protocols.presentation import Presentation, ProtocolEvent, Wording
+from app.run.sides import Side
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.raft_rules import AppendEntries, AppendReply, RequestVote, VoteReply
 from chain.node.message_records import MessageRecord
@@ -24,11 +25,14 @@ NOBODY: Final = -1
 
 
 class _ClusterState:
-    """Cluster state, reconstructed from the latest messages."""
+    """The state of one side, reconstructed from its latest messages."""
 
-    def __init__(self, board: Board) -> None:
-        self.messages = _get_recent(board)
-        self.term = max((record.message.term for record in self.messages), default=0)
+    def __init__(self, board: Board, recent: list[MessageRecord], side: Side | None) -> None:
+        self.nodes = frozenset(side.nodes if side else ())
+        self.has_majority = side is not None and side.turnout.present >= side.turnout.needed
+        self.head = side.head if side else board.head
+        self.messages = [record for record in recent if record.message.sender in self.nodes]
+        self.term = max((record.message.term for record in self.messages), default=self.head.state.term)
         latest = self.messages[::-1]
         self.beat = next((record for record in latest if isinstance(record.message, AppendEntries)), None)
         """The latest AppendEntries from any leader."""
@@ -47,10 +51,9 @@ class _ClusterState:
         """By node: highest known term, match index, and time of the last message from the leader."""
         for record in latest:
             self._read(board, record)
-        if not self.messages and board.head.parent is not None:  # they are discarded, but the blocks remain
-            self.term = board.head.state.term
-            self.leader = int(board.head.origin)
-            self.terms = dict.fromkeys(range(board.world.node_count), self.term)
+        if not recent and self.head.parent is not None and self.head.origin in self.nodes:
+            self.leader = int(self.head.origin)  # the messages are discarded, but the blocks remain
+            self.terms = dict.fromkeys(self.nodes, self.term)
 
     def _read(self, board: Board, record: MessageRecord) -> None:
         """Apply a message. Must be called with the newest message first."""
@@ -63,7 +66,7 @@ class _ClusterState:
             if record.spread.arrival_us(self.leader) <= board.at_us:
                 self.matches.setdefault(sender, message.last_index)
         elif isinstance(message, AppendEntries) and sender == self.leader:
-            for node in range(board.world.node_count) if record.target is None else (int(record.target),):
+            for node in self.nodes if record.target is None else (int(record.target),):
                 if node not in self.heard_us and record.spread.arrival_us(node) <= board.at_us:
                     self.heard_us[node] = record.spread.arrival_us(node)
                     self.terms[node] = max(self.terms.get(node, 0), message.term)
@@ -85,17 +88,20 @@ def _get_recent(board: Board) -> list[MessageRecord]:
 
 def draw(board: Board) -> None:
     """Show the leader, the log and the latest election."""
-    at = _ClusterState(board)
+    recent = _get_recent(board)
+    clusters = [_ClusterState(board, recent, side) for side in board.sides] or [_ClusterState(board, recent, None)]
+    at = clusters[board.sides.index(board.side) if board.side else 0]
     rules = board.rules
     stop = board.world.tree.count_published(board.at_us)
     entries = board.world.tree.records[max(1, stop - MAX_ENTRIES) : stop]
-    last = max((entry.height for entry in entries if entry.state.term == entries[-1].state.term), default=0)
+    last = _find_last(entries, at)
     leader = name_node(board.world, at.leader)
-    said = f"{leader} in term {at.term}" if at.leader != NOBODY else "none: election under way"
+    lack = "election under way" if at.has_majority else "too few to elect one"
+    said = f"{leader} in term {at.term}" if at.leader != NOBODY else f"none: {lack}"
     note = ""
     entity = Entity("node", max(0, at.leader))
     if at.beat is not None:
-        note = f"last heartbeat {format_span(board.at_us - at.beat.published_us)} ago"
+        note = f"heartbeat {format_span(board.at_us - at.beat.published_us)} ago"
     board.add("leader", said, tone="strong" if at.leader != NOBODY else "warning", note=note, entity=entity)
     pending = last - board.head.height
     value = f"{last} written · {board.head.height} committed"
@@ -111,7 +117,16 @@ def draw(board: Board) -> None:
     timeout = format_span(parameters.election_timeout)
     board.add("election", value, *numbers, beat, note=f"timeout {timeout}")
     _draw_logs(board, entries, at.leader)
-    _add_nodes(board, at, last)
+    _add_nodes(board, clusters, entries)
+    if board.head.height:
+        holding = [node for node in rules.members if board.head.known_us.item(node) <= board.at_us]
+        board.votes = Votes(f"Who has stored block {board.head.height}", holding)
+
+
+def _find_last(entries: list[BlockRecord], at: _ClusterState) -> int:
+    """Return the index of the last entry that was written on a side."""
+    own = [entry for entry in entries if entry.origin in at.nodes]
+    return max([at.head.height, *(entry.height for entry in own if entry.state.term == own[-1].state.term)])
 
 
 def _draw_logs(board: Board, entries: list[BlockRecord], leader: int) -> None:
@@ -126,21 +141,28 @@ def _draw_logs(board: Board, entries: list[BlockRecord], leader: int) -> None:
             return GridCell("■", tone, f"{name} has {what}, but does not know that it is committed.", entity)
         return GridCell("◌", "pending", f"{name} does not have {what} yet.", entity)
 
-    rows = {}
-    for node in range(board.world.node_count):
+    def build_cells(node: int) -> list[GridCell]:
         final = board.world.view(node, board.at_us).get_finalized()
-        rows[node] = [build_spot(node, final, record) for record in entries]
+        return [build_spot(node, final, record) for record in entries]
+
     headings = [str(record.height % 10) for record in entries]
     legend = "▣ committed  ■ written  ◌ not yet  ▸ leader  one column per entry: last digit of its index"
     board.draw(
-        "raft/term", "The log of each node", rows, legend, headings=headings, current=leader, is_newest_last=True
+        "raft/term",
+        "The log of each node",
+        range(board.world.node_count),
+        build_cells,
+        legend=legend,
+        headings=headings,
+        current=leader,
+        is_newest_last=True,
     )
 
 
-def _add_nodes(board: Board, at: _ClusterState, last: int) -> None:
-    board.members_title = f"Nodes · {plural(len(board.rules.members), 'member')}"
-    never = "not yet" if at.messages else "–"
-    for node in range(board.world.node_count):
+def _add_nodes(board: Board, clusters: list[_ClusterState], entries: list[BlockRecord]) -> None:
+    def build_member(node: int) -> Member:
+        at = next((cluster for cluster in clusters if node in cluster.nodes), clusters[0])
+        never = "not yet" if at.messages and node in at.nodes else "–"
         state: tuple[str, Tone] = ("● follower", "text")
         if node not in board.rules.members:
             state = "○ learner", "muted"
@@ -150,13 +172,15 @@ def _add_nodes(board: Board, at: _ClusterState, last: int) -> None:
             state = "◆ candidate", "pending"
         heard = f"{format_span(board.at_us - at.heard_us[node])} ago" if node in at.heard_us else never
         cells = {
-            "term": at.terms.get(node, 0),
-            "match": last if node == at.leader else at.matches.get(node, "–"),
+            "term": at.terms.get(node, "–"),
+            "match": _find_last(entries, at) if node == at.leader else at.matches.get(node, "–"),
             "final": Cell(str(board.world.view(node, board.at_us).get_finalized().height), "final"),
             board.made_title: board.made[node],
             "heard leader": Cell("leads" if node == at.leader else heard, "muted"),
         }
-        board.add_member(node, *state, cells)
+        return Member(*state, cells)
+
+    board.list_members(range(board.world.node_count), build_member)
 
 
 def _describe_majority(world: World, _record: BlockRecord, _head: BlockRecord) -> str:

@@ -10,9 +10,10 @@ from app.base.entities import Entity
 from app.base.formatting import format_span, format_stake, name_node, plural
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
-from app.run.protocols.board import Board, describe_block
+from app.run.protocols.board import Board, Member, Votes, describe_block
 from app.run.protocols.presentation import Presentation, Wording
 from chain.consensus.block_tree import BlockRecord
+from chain.simulation.facts import compute_heads, is_ancestor
 from chain.units import NodeId
 
 MAX_OPEN: Final = 12
@@ -25,7 +26,8 @@ def draw(board: Board) -> None:
     tree = board.world.tree
     parameters = board.rules.parameters
     nodes = range(board.world.node_count)
-    heads = Counter(board.world.view(node, board.at_us).get_head().index for node in nodes).most_common()
+    preferred = compute_heads(board.world, board.at_us).tolist()
+    heads = Counter(preferred).most_common()
     names = {f"#{tree.records[index].height} {tree.records[index].hash.hex()[:4]}": count for index, count in heads}
     said = " · ".join(f"{name} {count}/{len(nodes)}" for name, count in list(names.items())[:3])
     is_one = len(heads) == 1
@@ -63,6 +65,10 @@ def draw(board: Board) -> None:
     board.add_running()
     _draw_preferences(board, base, undecided[-MAX_OPEN:], streaks)
     _add_nodes(board, streaks)
+    block = board.head.get_ancestor(min(board.head.height, board.final.height + 1))
+    backing = {index for index, _ in heads if is_ancestor(board.world, block, tree.records[index])}
+    if block.height:
+        board.votes = Votes(f"Who prefers block {block.height}", [node for node in nodes if preferred[node] in backing])
 
 
 def _add_window(board: Board) -> None:
@@ -109,24 +115,25 @@ def _draw_preferences(board: Board, base: BlockRecord, shown: list[BlockRecord],
         after = f" after {plural(streak, 'successful poll')} in a row of {beta}" if streak else ""
         return GridCell(f"{streak or ''}●", "good", f"{name} prefers {what}{after}.", entity)
 
-    rows = {}
-    for node in range(board.world.node_count):
+    def build_cells(node: int) -> list[GridCell]:
         head = board.world.view(node, board.at_us).get_head()
-        rows[node] = [build_spot(node, head, record) for record in shown]
+        return [build_spot(node, head, record) for record in shown]
+
     legend = "▣ accepted  n● preferred, n polls in a row  ○ known, another preferred  ◌ not known yet"
     headings = [f"{record.height}·{record.hash.hex()[:3]}" for record in shown]
     empty = f"All nodes have accepted every block up to #{base.height}; polls begin with the next one"
     title = "What each node prefers among undecided blocks"
-    board.draw("consensus/fork-choice", title, rows, legend, headings, empty=empty)
+    nodes = range(board.world.node_count)
+    board.draw("consensus/fork-choice", title, nodes, build_cells, legend=legend, headings=headings, empty=empty)
 
 
 def _add_nodes(board: Board, streaks: dict[int, Any]) -> None:
     keyring = board.rules.keyring
     beta = board.rules.parameters.beta
     tree = board.world.tree
-    board.members_title = f"Nodes · {plural(len(keyring.validators), 'validator')}"
     stakes = {int(validator.node): validator.power for validator in keyring.validators}
-    for node in range(board.world.node_count):
+
+    def build_member(node: int) -> Member:
         head = board.world.view(node, board.at_us).get_head()
         final = tree.get_final(NodeId(node), board.at_us)
         open_ = [int(streak[node]) for index, streak in streaks.items() if tree.records[index].height > final.height]
@@ -137,7 +144,9 @@ def _add_nodes(board: Board, streaks: dict[int, Any]) -> None:
             "polls in a row": f"{best:>3}/{beta} {get_bar(best / beta, 8)}" if open_ else "–",
             "accepted": Cell(f"#{final.height}", "final"),
         }
-        board.add_member(node, "● polls", "good", cells, ("blocks", board.made[node]))
+        return Member("● polls", "good", cells, (("blocks", board.made[node]),))
+
+    board.list_members(range(board.world.node_count), build_member)
 
 
 PRESENTATION: Final = Presentation(

@@ -12,7 +12,7 @@ from app.base.entities import Entity
 from app.base.formatting import format_delay, format_span, name_node, plural, shorten_hash
 from app.base.glyphs import get_bar
 from app.base.models import Cell, GridCell, Tone
-from app.run.protocols.board import Board, format_share
+from app.run.protocols.board import Board, Member, Votes, format_share
 from app.run.protocols.presentation import Presentation, ProtocolEvent, Wording
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.tendermint import KEPT_HEIGHTS
@@ -63,15 +63,17 @@ class _Height:
         """The latest round with a proposal or vote."""
         self.rounds = range(max(0, self.round - MAX_ROUNDS + 1), self.round + 1)
         self.seated = [index for index, power in enumerate(self.state.powers) if power]
+        seats = {board.get_node(index): index for index in self.seated}
+        self._counted = [seats[node] for node in board.keep_side(seats)]
+
+    def list_heard(self, kind: str, value: bytes | None = None) -> list[int]:
+        """Return the validators that the viewer's side has heard in the latest round, for one value or for all."""
+        sent = (vote for index in self._counted for vote in self.get_votes(kind, self.round, index))
+        return sorted({vote.sender for vote in sent if self.board.has_heard(vote) and value in (None, vote.value)})
 
     def sum_power(self, kind: str, value: bytes | None = None) -> int:
-        """Return the voting power heard in the latest round, for one value or for all."""
-        power = 0
-        for index in self.seated:
-            votes = self.get_votes(kind, self.round, index)
-            if any(self.board.has_heard(vote) and value in (None, vote.value) for vote in votes):
-                power += self.state.powers[index]
-        return power
+        """Return their voting power."""
+        return sum(self.state.powers[index] for index in self.list_heard(kind, value))
 
     def get_votes(self, kind: str, round_: int, index: int) -> list[MessageRecord]:
         """Return a validator's votes in a round."""
@@ -103,6 +105,8 @@ def draw(board: Board) -> None:
     board.add("evidence", said, *numbers, tone="attack" if accused else "good")
     _draw_votes(board, shown)
     _add_validators(board, at, accused)
+    backers = shown.list_heard(PRECOMMIT, shown.proposals[shown.round]) if shown.round in shown.proposals else []
+    board.votes = Votes(f"Who has voted for block {shown.number}", [*map(board.get_node, backers)])
 
 
 def _add_round(board: Board, at: _Height) -> None:
@@ -165,10 +169,11 @@ def _find_accused(board: Board, at: _Height) -> list[int]:
 
 
 def _draw_votes(board: Board, at: _Height) -> None:
-    rows = {}
+    seats = {board.get_node(index): index for index in at.seated}
     kinds = [(kind, round_) for round_ in at.rounds for kind in (PREVOTE, PRECOMMIT)]
-    for index in at.seated:
-        node = board.get_node(index)
+
+    def build_cells(node: int) -> list[GridCell]:
+        index = seats[node]
         lock = at.get_lock(index)
         lock_cell = GridCell(" ", "accent")
         if lock:
@@ -176,14 +181,23 @@ def _draw_votes(board: Board, at: _Height) -> None:
                 "◆", "accent", f"{name_node(board.world, node)} is locked on {shorten_hash(lock.value)}."
             )
         spots = [_build_vote(board, at, kind, round_, index) for kind, round_ in kinds]
-        rows[node] = [*spots, lock_cell]
+        return [*spots, lock_cell]
+
     legend = "pv prevote  pc precommit  ● for the block  ○ nil  ◔ on its way  · none  ◆ locked  ! two votes  ▸ proposes"
     abbreviations = {PREVOTE: "pv", PRECOMMIT: "pc"}
     headings = [f"{abbreviations[kind]}{round_}" for kind, round_ in kinds]
     decided = " (decided)" if at.number <= board.head.height else ""
     proposer = board.get_node(board.rules.get_proposer(at.state, at.round))
     title = f"Votes of height {at.number}{decided}, as heard by {board.viewer}"
-    board.draw("tendermint/proposer", title, rows, legend, headings=[*headings, "lock"], current=proposer)
+    board.draw(
+        "tendermint/proposer",
+        title,
+        [*seats],
+        build_cells,
+        legend=legend,
+        headings=[*headings, "lock"],
+        current=proposer,
+    )
 
 
 def _build_vote(board: Board, at: _Height, kind: str, round_: int, index: int) -> GridCell:
@@ -209,10 +223,11 @@ def _build_vote(board: Board, at: _Height, kind: str, round_: int, index: int) -
 
 
 def _add_validators(board: Board, at: _Height, accused: list[int]) -> None:
-    board.members_title = f"Validators · {len(at.seated)} with a seat"
+    validators = board.rules.keyring.validators
     priorities = {seat.address: seat.priority for seat in at.state.seats}
-    for validator in board.rules.keyring.validators:
-        index = validator.index
+
+    def build_member(index: int) -> Member:
+        validator = validators[index]
         power = at.state.powers[validator.index]
         lock = at.get_lock(validator.index)
         state: tuple[str, Tone] = ("! accused", "attack") if index in accused else ("● votes", "good")
@@ -223,7 +238,10 @@ def _add_validators(board: Board, at: _Height, accused: list[int]) -> None:
             board.made_title: board.made[validator.node],
             "locked on": Cell(shorten_hash(lock.value), "accent") if lock else "–",
         }
-        board.add_member(validator.node, *(state if power else ("○ no seat", "muted")), cells)
+        return Member(*state, cells) if power else Member("○ no seat", "muted", cells)
+
+    nodes = [validator.node for validator in validators]
+    board.list_members(nodes, build_member)
 
 
 PRESENTATION: Final = Presentation(

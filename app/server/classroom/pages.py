@@ -24,7 +24,7 @@ class ActiveFaultModel(BaseModel):
     """An active fault."""
 
     number: int
-    text: str = Field(examples=["Europe: cut off from the others, so each side builds its own chain"])
+    text: str = Field(examples=["Europe: cut off from the others"])
     left_s: int | None = Field(description="Seconds until it ends; null: it lasts until the teacher ends it.")
 
 

@@ -3,14 +3,14 @@
 The cursor keeps its position while the content changes.
 """
 
-from itertools import groupby
+from collections.abc import Sequence
 from typing import Final
 
 from rich.cells import cell_len
 from textual.actions import SkipAction
 from textual.reactive import reactive
 
-from app.base.models import Grid, GridCell
+from app.base.models import Grid, GridCell, GridRow
 from app.base.text import clean, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, get_first_line
 from app.terminal.widgets.keys import bind
@@ -32,12 +32,14 @@ class VoteGrid(CanvasWidget, can_focus=True):
     grid: reactive[Grid] = reactive(Grid())
     row: reactive[int] = reactive(0)
     column: reactive[int] = reactive(0)
+    has_title = False
+    """Whether the first row says what the grid shows, because its frame doesn't."""
     _top = _left = 0
 
     def show(self, grid: Grid) -> None:
         """Update the grid. The cursor keeps its position, clamped to the new size."""
         if grid.is_newest_last and not (self.grid.rows and self.grid.is_newest_last):
-            self.column = max((len(row.cells) for row in grid.rows), default=1) - 1
+            self.column = len(grid.rows[0].cells) - 1 if grid.rows else 0
         self.grid = grid
         self.choose((self.row, self.column))
 
@@ -51,19 +53,24 @@ class VoteGrid(CanvasWidget, can_focus=True):
         """Draw the headings, the rows that fit, and the legend."""
         grid = self.grid
         if not grid.rows:
-            canvas.put(1, 0, clean(grid.empty, canvas.width - 2), "muted")
+            for y, line in enumerate(wrap(clean(grid.empty, 400), max(8, canvas.width - 2))):
+                canvas.put(1, y, line, "muted")
             return
-        label = min(MAX_LABEL_CELLS, max(cell_len(row.label) for row in grid.rows))
-        widths = self._compute_widths()
-        first_y = 1 if any(grid.columns) else 0
+        has_headings = any(grid.columns)
+        first_y = self.has_title + has_headings
+        if self.has_title:
+            canvas.put(1, 0, clean(grid.title, canvas.width - 2), "strong")
         legend = self._wrap_legend(canvas.width - 2, canvas.height - first_y - 1)
         height = max(1, canvas.height - first_y - len(legend))
         self._top = get_first_line(self._top, self.row, len(grid.rows), height)
+        visible = grid.rows[self._top : self._top + height]
+        label = min(MAX_LABEL_CELLS, max(cell_len(row.label) for row in visible))
+        widths = self._compute_widths(visible)
         self._scroll_columns(widths, canvas.width - label - 3)
-        if first_y:
+        if has_headings:
             self._draw_cells(
                 canvas,
-                y=0,
+                y=first_y - 1,
                 x=label + 3,
                 widths=widths,
                 cells=[GridCell(text, "muted") for text in grid.columns],
@@ -80,9 +87,8 @@ class VoteGrid(CanvasWidget, can_focus=True):
         for number, line in enumerate(legend):
             canvas.put(1, canvas.height - len(legend) + number, line, "muted")
 
-    def _compute_widths(self) -> list[int]:
-        distinct = (cells for cells, _ in groupby(row.cells for row in self.grid.rows))  # idle nodes look alike
-        rows = [self.grid.columns, *([cell.text for cell in cells] for cells in distinct)]
+    def _compute_widths(self, visible: Sequence[GridRow]) -> list[int]:
+        rows = [self.grid.columns, *([cell.text for cell in row.cells] for row in visible)]
         widths = [1] * max(len(row) for row in rows)
         for row in rows:
             for column, text in enumerate(row):

@@ -29,6 +29,7 @@ def build_board(world: World, at_us: TimeUs, node: int | None = None) -> Board:
     entity = Entity("block", board.head.hash)
     board.add("head", describe_block(board.head), made, tone="strong", note=age, entity=entity)
     _add_final(board)
+    board.add_sides()
     presentation.draw(board)
     return board
 

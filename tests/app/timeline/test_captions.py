@@ -39,15 +39,12 @@ def test_a_partition_caption_counts_both_sides_and_then_the_lost_blocks(seed: in
     world = session.simulation.world
     session.submit(parse_fault("partition half"))
     assert play(session, 1) == "You cut half of the nodes off from the others."
-    for _ in range(10):
-        caption = play(session, 15)
-        if caption.startswith("Two"):
-            sizes = [int(number) for number in re.findall(r"(\d+) nodes? ha", caption)]
-            assert sizes == [6, 6]
+    caption = play(session, 150)
     heads = [world.tree.records[head] for head in get_online_heads(world, session.now_us).values()]
-    heights = {head.height for head in heads}
-    assert caption.startswith("Two chains: 6 nodes have ")
-    assert {int(number) for number in re.findall(r"have (\d+)", caption)} <= heights
+    assert caption.startswith("The network is split. ")
+    heights = re.findall(r"and 4 others mine with \d+ % of the hash rate, at block (\d+)", caption)
+    assert len(heights) == 2
+    assert {*map(int, heights)} <= {head.height for head in heads}
     assert not any(get_block_status(world, head, session.now_us).state == "stale" for head in heads), "still built on"
     session.submit(c.Heal())
     while "All nodes follow one chain again" not in (caption := play(session, 1)):

@@ -12,15 +12,13 @@ from app.course.subjects.picking import list_picked
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tally._controls import build_picks, build_slider, find_focus
 from app.figures.model import Pick, State
-from app.figures.tally import Column, Gauge, Line, Member, Segment, TallyFigure
+from app.figures.tally import Column, Gauge, Group, Line, Member, Segment, TallyFigure
 from app.run.actions.language import TERAHASH, parse_actions
 from app.run.protocols.presentation import get_hash_rate
 from chain.errors import InvalidInput
 from chain.simulation.commands import SetHashRate, StopNode
 from chain.units import TimeUs
 
-MAX_SEGMENTS: Final = 12
-"""The most segments of each side. More miners than that share one segment."""
 PLANNED: Final = ("set-hash-rate", "spread", "stop-node")
 """The actions whose effect is shown before the commit."""
 Rates = dict[int, float]
@@ -174,12 +172,8 @@ def _stack(column: str, amounts: Mapping[int, float], own: _Side, full: float) -
     """Return a segment for each miner, with those of the counted side at the foot."""
     segments = []
     for side in (own, _Side("Others", "plain", set(amounts) - own.nodes)):
-        nodes = sorted(side.nodes.intersection(amounts))
-        shares = [(str(node), f"n{node:02d}", amounts[node]) for node in nodes]
-        if len(shares) > MAX_SEGMENTS:
-            shares = [(side.name, side.name, side.add(amounts))]
-        for key, name, amount in shares:
-            segments.append(Segment(f"{column}-{key}", name, side.state, amount / full, format_value(amount)))
+        shares = {node: amounts[node] for node in sorted(side.nodes.intersection(amounts))}
+        segments += Group(side.name, side.state, shares).stack(column, full, format_value)
     return tuple(segments)
 
 

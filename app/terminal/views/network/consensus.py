@@ -1,4 +1,4 @@
-"""The consensus page: protocol values, a grid of votes or turns, and the participants.
+"""The consensus page: a tally, and behind it the protocol's values, its members, and a grid of votes or turns.
 
 It shows the run at the cursor, from the view of one node (``[`` and ``]``) or of an observer who hears everything at
 once. Each value, cell and member has an explanation. The buttons change the selected member.
@@ -7,12 +7,13 @@ once. Each value, cell and member has an explanation. The buttons change the sel
 from collections.abc import Callable, Sequence
 from typing import Final
 
-from textual import getters, on
+from textual import events, getters, on
+from textual.actions import SkipAction
 from textual.app import ComposeResult
-from textual.containers import Horizontal, Vertical
+from textual.containers import Horizontal
 from textual.widgets import Button, Static
 
-from app.base.commands import get_command, get_key, name_key, name_keys
+from app.base.commands import get_command, get_key, name_keys
 from app.base.entities import Entity
 from app.base.formatting import format_clock, name_node
 from app.base.models import Cell, Choice, Column, Explanation
@@ -22,6 +23,7 @@ from app.run.protocols.events import MemberEvent, get_log
 from app.run.protocols.presentation import NodeChange
 from app.run.session import Session
 from app.run.transaction_words import YOU
+from app.terminal.figures.view import FigureView
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog
 from app.terminal.shell.forms import Refused
@@ -33,6 +35,7 @@ from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.virtual_table import Row, VirtualTable
 from app.terminal.widgets.vote_grid import VoteGrid
 from app.views.network.consensus import build_board, list_changes
+from app.views.network.tally import build_tally
 from chain.adversary.behaviours import BEHAVIOURS
 from chain.errors import ChainroomError
 from chain.ledger.actions import Action
@@ -41,45 +44,52 @@ from chain.units import Address
 MAX_BUTTONS: Final = 8
 LINKS: Final = ("run.switch", "go.access", "run.new")
 """Related commands, each with a button."""
-FEWEST_EVENT_ROWS: Final = 4
 EVENT_COLUMNS: Final = (Column("when", 8), Column("what happened", 20, is_flexible=True))
-NO_EVENTS: Final = f"Nothing yet. Press {name_key('run.moments')} for faults and commands."
+
+
+class TallyView(FigureView, can_focus=True):
+    """The arrows move over its cards, so tab can lead on to the page's buttons."""
+
+    def action_tab(self, step: int) -> None:
+        """Leave the key to the page."""
+        raise SkipAction
 
 
 class ConsensusPage(Panels, RunScreen):
-    """Values on the left, grid and members on the right, or tabs on small screens."""
+    """The tally and its details as tabs. In a tall window, the tally stays above them."""
 
     app: WalletProgram
 
     BINDINGS = get_bindings("consensus")
+    BESIDE = (0, 1)
     DEFAULT_CSS = """
-    ConsensusPage #consensus-left { width: 56; height: 1fr; }
-    ConsensusPage #consensus-right { width: 1fr; height: 1fr; }
-    ConsensusPage.-wide #consensus-left { width: 76; }
-    ConsensusPage.-folded #consensus-left, ConsensusPage.-folded #consensus-right { width: 1fr; }
+    ConsensusPage #consensus-tally { height: 16; padding: 0 1; }
+    ConsensusPage.-folded #consensus-tally { height: 1fr; }
     ConsensusPage .buttons { height: 1; padding: 0 1; }
     ConsensusPage .buttons Button { margin-right: 1; min-width: 8; width: auto; }
     ConsensusPage #consensus-chosen { width: auto; margin-right: 1; color: $muted; }
     """
 
+    _tally = getters.query_one(TallyView)
     _fields = getters.query_one(FieldList)
     _grid = getters.query_one(VoteGrid)
     _members = getters.query_one("#consensus-members", VirtualTable)
     _events = getters.query_one("#consensus-events", VirtualTable)
     _node: int | None = None
+    """Whose view is shown."""
+    _chosen: int | None = None
+    """The member that the buttons apply to."""
     _board: Board | None = None
     _changes: tuple[NodeChange, ...] = ()
     _shown_events: Sequence[MemberEvent] = ()
 
     def compose_body(self) -> ComposeResult:
         """Lay out the panels and a row of buttons."""
-        with Horizontal(id="consensus"):
-            with Vertical(id="consensus-left"):
-                yield FieldList(empty="Nothing has happened yet", classes="panel")
-                yield VirtualTable(EVENT_COLUMNS, empty=NO_EVENTS, id="consensus-events", classes="panel")
-            with Vertical(id="consensus-right", classes="panels"):
-                yield VoteGrid(classes="panel")
-                yield VirtualTable((), empty="No participants", id="consensus-members", classes="panel")
+        yield TallyView(id="consensus-tally", classes="panel")
+        yield FieldList(empty="Nothing has happened yet", classes="panel")
+        yield VirtualTable((), empty="No node takes part.", id="consensus-members", classes="panel")
+        yield VoteGrid(classes="panel")
+        yield VirtualTable(EVENT_COLUMNS, id="consensus-events", classes="panel")
         with Horizontal(id="consensus-buttons", classes="buttons"):
             yield Static(id="consensus-chosen", markup=False)
             for index in range(MAX_BUTTONS):
@@ -90,6 +100,11 @@ class ConsensusPage(Panels, RunScreen):
                 label = f"{spec.title} ({get_key(spec)})" if spec.key else spec.title
                 yield Button(label, id=name, action=spec.action, compact=True, tooltip=spec.help)
 
+    def on_mount(self) -> None:
+        """Size the members' columns to the rows that scroll into view."""
+        self._grid.has_title = True
+        self.watch(self._members, "scroll_y", self._fit_members, init=False)
+
     # Display ---------------------------------------------------------------------------------------------------------
 
     def show_body(self, session: Session) -> None:
@@ -97,19 +112,21 @@ class ConsensusPage(Panels, RunScreen):
         world = session.simulation.world
         at_us = session.cursor_us
         if self.pace.is_due(session, self._node, world.kernel.steps if not session.is_playing else 0):
-            node = self.get_node()
             self._board = board = build_board(world, at_us, self._node)
+            self._tally.show([build_tally(board)])
             self._fields.show(tuple(board.fields))
             self._grid.show(board.grid)
-            if self._members.columns != (columns := board.get_columns()):
-                self._members.columns = columns
-            self._members.show(len(board.members), lambda index: board.members[index].cells)
-            # keep the same node selected if the order has changed
-            self._members.cursor = next((index for index, member in enumerate(board.members) if member.node == node), 0)
+            self._members.show(len(board.members), board.get_member_cells)
+            self._fit_members()
+            self._choose(self.get_node())
             self._shown_events = get_log(world).get_until(at_us)[::-1]
             self._events.show(len(self._shown_events), self._get_event_row)
-            self._show_buttons(session)
         self.fold()
+
+    def _fit_members(self) -> None:
+        if self._board is not None:
+            top = min(self._members.scroll_offset.y, max(0, self._members.count - 1))
+            self._members.columns = self._board.measure_columns(slice(top, top + self.size.height))
 
     def _get_event_row(self, index: int) -> Row:
         event = self._shown_events[index]
@@ -127,26 +144,18 @@ class ConsensusPage(Panels, RunScreen):
                 button.refresh(layout=True)  # the width depends on the label
 
     def get_panels(self) -> list[Panel]:
-        """Return values, grid and members, with short titles for tabs."""
+        """Return the tally and its details, in the order in which they are turned to."""
         board = self._board
         if board is None:
             return []
-        titles = (board.title, board.grid.title, board.members_title)
-        titles = (f"Numbers · {board.viewer}", "Grid", "Members") if self.has_class("-narrow") else titles
-        return list(map(Panel, (self._fields, self._grid, self._members), titles))
-
-    def fold(self) -> None:
-        """Show the event list below the values if there is room."""
-        super().fold()
-        if self._board is None:
-            return
-        rows = len(self._board.fields) + 2
-        self._events.display = self._fields.display and self.size.height - rows > FEWEST_EVENT_ROWS + 6
-        self._fields.styles.height = rows if self._events.display else "1fr"
-        self._events.border_title = "What blocks changed"
-        self.query_one("#consensus-left").display = self._fields.display
-        if not self.has_class("-narrow"):
-            self._fields.border_subtitle = f"seen by {self._board.viewer} · [ ]"
+        viewer = f"side {board.sides.index(board.side) + 1}" if board.side and board.node is None else board.viewer
+        numbers = Panel(self._fields, f"Numbers · {viewer}")
+        members = Panel(self._members, "Members")
+        grid = Panel(self._grid, "Grid")
+        changes = Panel(self._events, "Changes", is_there=bool(self._shown_events))
+        if self.has_class("-tall") and not self.has_class("-narrow"):
+            return [Panel(self._tally, board.title), grid, numbers, members, changes]
+        return [Panel(self._tally, "Tally"), numbers, members, grid, changes]
 
     def action_turn(self, step: int) -> None:
         """Switch to the next node's view. The observer's view comes between the last node and the first."""
@@ -159,14 +168,28 @@ class ConsensusPage(Panels, RunScreen):
 
     def get_node(self) -> int:
         """Return the selected member's node, which the buttons apply to."""
-        members = self._board.members if self._board is not None else []
-        return members[self._members.cursor].node if self._members.cursor < len(members) else self._node or 0
+        nodes = self._board.member_nodes if self._board is not None else ()
+        if self._chosen is not None and self._chosen in nodes:
+            return self._chosen
+        return nodes[0] if nodes else self._node or 0
+
+    def _choose(self, node: int) -> None:
+        """Select a member in the tally and in the list, whose order may have changed."""
+        self._chosen = node
+        if self._board is not None and node in self._board.member_nodes:
+            self._members.cursor = self._board.member_nodes.index(node)
+        if str(node) in self._tally.list_stops() and self._tally.cursor != str(node):
+            self._tally.move_to(str(node))
+            self._tally.redraw()
+        self._show_buttons(self.app.run_shown)
 
     def get_chosen(self) -> tuple[Entity | None, Explanation | None]:
         """Return the entity and the explanation of the selected value, cell, event or member."""
         board = self._board
         if board is None or self._fields.has_focus:
             return super().get_chosen()
+        if self._tally.has_focus:
+            return Entity("node", self.get_node()), board.explain("proposer", "Who makes the next block", ())
         if self._grid.has_focus:
             cell = self._grid.get_chosen()
             why = (
@@ -183,10 +206,22 @@ class ConsensusPage(Panels, RunScreen):
             return Entity("block", event.block), Explanation(event.text, "", numbers, event.why)
         return Entity("node", self.get_node()), board.explain_member(self._members.cursor) if board.members else None
 
-    @on(VirtualTable.RowChosen)
+    @on(VirtualTable.RowChosen, "#consensus-members")
     def on_row_chosen(self) -> None:
-        """Update the buttons for the newly selected member."""
-        self._show_buttons(self.app.run_shown)
+        """Select the member of a row."""
+        if self._board is not None and self._board.member_nodes:
+            self._choose(self._board.member_nodes[self._members.cursor])
+
+    @on(events.DescendantFocus)
+    def on_card_chosen(self, event: events.DescendantFocus) -> None:
+        """Select the member whose card the cursor has moved to."""
+        if event.widget is self._tally and self._tally.cursor and self.is_ready:
+            self._choose(int(self._tally.cursor))
+
+    def on_figure_view_touched(self, message: FigureView.Touched) -> None:
+        """Ask what to change about the member whose card was picked."""
+        self._choose(int(message.control_id))
+        self.action_change()
 
     # What can be changed ---------------------------------------------------------------------------------------------
 

@@ -1,81 +1,201 @@
-"""The fault dialog: lists available and active faults, and accepts typed ones."""
+"""The fault dialogs: first what goes wrong, then for whom. Both also take a fault as it is typed in full."""
+
+from collections.abc import Sequence
+from typing import Final
 
 from app.base.entities import Entity
+from app.base.formatting import plural
 from app.base.models import Choice
+from app.base.search import Terms, search
 from app.run.address_holders import find_people
 from app.run.advice import explain_mistake
-from app.run.fault_words import describe_briefly, describe_fault, name_nodes
-from app.run.faults import list_endings, list_faults, parse_fault, write_fault
+from app.run.fault_words import (
+    VERBS,
+    describe_briefly,
+    describe_fault,
+    get_verb,
+    name_location,
+    name_nodes,
+    preview_fault,
+)
+from app.run.faults import has_location, list_endings, list_faults, parse_fault, write_fault
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen
 from chain.errors import InvalidInput
-from chain.network.placement import SLUGS, check_place
-from chain.simulation.commands import Fault, Heal, Partition, Stop, get_node
-from chain.simulation.faults import find_faults
+from chain.network.placement import BRIDGE, SLUGS, check_place, find_nodes
+from chain.simulation.commands import FAULTS, Fault, Heal, get_node
+from chain.simulation.faults import find_faults, get_name
 from chain.simulation.world import World
 
-HEAL = "heal "
-HONEST = "end the attack"
+HEAL: Final = "heal "
+HONEST: Final = "end the attack"
+WHOM: Final = "whom "
+"""Begins the key of a verb, before the name of its fault."""
+COMMON_VERBS: Final = 5
+OTHER: Final = Choice("other", "Do something else", "crashes, wrong clocks, rule changes and more")
+"""The sixth verb, which lists the rest."""
 
 
 class FaultDialog(ChoiceDialog):
-    """Select a fault, or type one in full: its name, where, how much and how long."""
+    """Select a line, or type a fault in full: its name, where, how much and how long."""
+
+    DEFAULT_CSS = "FaultDialog Form .in-full { height: 5; padding-top: 1; }"
+
+    def __init__(
+        self,
+        title: str,
+        choices: Sequence[Choice],
+        current: str = "",
+        *,
+        hint: str = "",
+        hidden: Sequence[Choice] = (),
+        name: str = "",
+    ) -> None:
+        """Only typing finds ``hidden`` lines. With the ``name`` of a fault, the text is what follows that name."""
+        super().__init__(title, choices, current, hint=hint)
+        self._hidden = hidden
+        self._fault_name = name
 
     def find(self, text: str) -> list[Choice]:
-        """Return the matching faults and the one that the text describes, which leads unless a name is incomplete."""
-        found = super().find(text)
+        """Return the matching lines, and the fault that the text describes, which leads if it is complete."""
+        if not text.strip():
+            return super().find(text)
+        found = self._search(text)
+        world = self.app.world
         try:
-            fault = parse_fault(find_people(self.app.world, text))
-        except InvalidInput:
-            return found
-        try:
-            check_place(self.app.world.network.places, getattr(fault, "where", "") or "half")
+            fault = parse_fault(find_people(world, f"{self._fault_name} {text}"))
         except InvalidInput as error:
-            return [*found, Choice("", explain_mistake(error))]
-        own = build_choice(self.app.world, fault)
-        others = [choice for choice in found if choice.title != own.title]
-        is_begun = len(others) == len(found) and any(choice.title.startswith(text) for choice in found)
-        return [*others, own] if is_begun else [own, *others]
+            return found or ([Choice("", explain_mistake(error))] if self._fault_name else [])
+        try:
+            check_place(world.network.places, fault.get_where() or "half")
+        except InvalidInput as error:
+            return found or [Choice("", explain_mistake(error))]
+        own = build_choice(world, fault)
+        if self._fault_name:
+            own = next((choice for choice in found if choice.key == own.key), own)
+        verbs = [choice for choice in found if choice.key == f"{WHOM}{text.strip().lower()}"]
+        return [*verbs, own, *(choice for choice in found if choice.key != own.key and choice not in verbs)]
+
+    def _search(self, text: str) -> list[Choice]:
+        """Return the matching lines. If one word names a verb, its many whole faults are left out."""
+        lines = [*super().find(""), *self._hidden]
+        found = search(((line, Terms(line.title, line.more, f"{line.note} {line.detail}")) for line in lines), text)
+        verbs = [line for line in found if line.key.startswith(WHOM)]
+        if verbs and len(text.split()) == 1:
+            return [line for line in found if line in verbs or line not in self._hidden]
+        return found
+
+    def describe(self, choice: Choice) -> str:
+        """Return a fault's preview. It is computed only for the highlighted line, since it weighs all nodes."""
+        if choice.key.partition(" ")[0] not in FAULTS:
+            return choice.detail
+        return preview_fault(self.app.world, parse_fault(choice.key))
 
 
 def ask_fault(app: Program) -> None:
-    """Ask for a fault to start or heal, and submit it."""
+    """Ask what is to go wrong or be healed, and then for whom."""
+    world = app.world
+    faults = [*list_faults(world, _find_selected(app))]
+    verbs = _build_verbs(faults)
+    hidden = [*verbs[COMMON_VERBS:], *(build_choice(world, fault) for fault in faults if fault.get_where())]
     hint = "type to search, or a fault such as: stop n01 n02 for 1m"
-    app.push_screen(
-        FaultDialog("Start or heal a fault", build_choices(app), hint=hint), lambda key: start_fault(app, key)
-    )
+    choices = [*_build_cures(app), *verbs[:COMMON_VERBS], OTHER]
+
+    def go_on(key: str | None) -> None:
+        if key == OTHER.key:
+            app.push_screen(FaultDialog(OTHER.title, verbs[COMMON_VERBS:], hint=hint), go_on_or_back)
+        elif key and key.startswith(WHOM):
+            app.push_screen(_build_whom_dialog(world, key.removeprefix(WHOM), faults), go_on_or_back)
+        else:
+            start_fault(app, key)
+
+    def go_on_or_back(key: str | None) -> None:
+        if key is None:
+            ask_fault(app)
+        else:
+            go_on(key)
+
+    app.push_screen(FaultDialog("Start or heal a fault", choices, hint=hint, hidden=hidden), go_on)
+
+
+def _find_selected(app: Program) -> int:
+    """Return the node that is selected on the screen, or else the first."""
+    entity = isinstance(app.screen, RunScreen) and app.screen.get_focused_entity()
+    return entity.key if isinstance(entity, Entity) and entity.kind == "node" and isinstance(entity.key, int) else 0
+
+
+def _build_verbs(faults: Sequence[Fault]) -> list[Choice]:
+    """Return a line for each kind among some faults. Its note begins with the word that commands use."""
+    examples = {get_name(fault): fault for fault in reversed(faults)}
+    verbs = []
+    for name in filter(examples.__contains__, dict.fromkeys([*VERBS, *FAULTS])):
+        fault = examples[name]
+        verb = get_verb(name)
+        asks_whom = has_location(type(fault))
+        verbs.append(
+            Choice(
+                key=f"{WHOM}{name}" if asks_whom else write_fault(fault),
+                title=verb.title,
+                note=f"{name}: {describe_briefly(fault)}",
+                more=f"{name}, {verb.synonyms}",
+                detail="Next, you choose whom.",
+            )
+        )
+    return verbs
+
+
+def _build_whom_dialog(world: World, name: str, faults: Sequence[Fault]) -> FaultDialog:
+    choices = [_build_whom(world, fault) for fault in faults if get_name(fault) == name]
+    hint = "type to search, or nodes and a time such as: n01 n02 for 1m"
+    return FaultDialog(f"{get_verb(name).title}: whom?", choices, hint=hint, name=name)
+
+
+def _build_whom(world: World, fault: Fault) -> Choice:
+    where = fault.get_where()
+    choice = build_choice(world, fault)
+    if where == BRIDGE:
+        return choice._replace(title="Half, but for a bridge", more=where)
+    nodes = find_nodes(world.network.places, where)
+    title = name_location(where, name_nodes(world))
+    is_node = where == f"n{nodes[0]:02d}" if nodes else False
+    note = f"in {world.network.places[nodes[0]].city}" if is_node else plural(len(nodes), "node")
+    return Choice(choice.key, title if is_node else title[0].upper() + title[1:], note, more=where, detail=title)
 
 
 def build_choice(world: World, fault: Fault) -> Choice:
-    """Return a fault with its effect. In a class, nodes have their participants' names."""
-    text = write_fault(fault)
-    more = "region " if getattr(fault, "where", "") in SLUGS else ""
-    if isinstance(fault, Partition | Stop):
-        more += "outage"
+    """Return a fault as it is typed, with its effect. In a class, nodes have their participants' names."""
     name = name_nodes(world)
+    verb = get_verb(get_name(fault))
+    region = "region" if fault.get_where() in SLUGS else ""
     return Choice(
-        text, write_fault(fault, name), describe_briefly(fault), more=more, detail=describe_fault(fault, name)
+        key=write_fault(fault),
+        title=write_fault(fault, name),
+        note=describe_briefly(fault),
+        more=" ".join((verb.title, verb.synonyms.replace(",", ""), region)),
+        detail=describe_fault(fault, name),
     )
 
 
 def build_choices(app: Program) -> list[Choice]:
-    """Return the active faults to heal, and the faults to start, including those of the selected node."""
-    session = app.run_shown
-    world = session.simulation.world
-    entity = isinstance(app.screen, RunScreen) and app.screen.get_focused_entity()
-    node = entity.key if isinstance(entity, Entity) and isinstance(entity.key, int) else 0
-    active = find_faults(world, session.now_us)
+    """Return all that can be healed, and each fault with each place, for the menu's search."""
+    faults = list_faults(app.world, _find_selected(app))
+    return [*_build_cures(app), *(build_choice(app.world, fault) for fault in faults)]
+
+
+def _build_cures(app: Program) -> list[Choice]:
+    world = app.world
+    active = find_faults(world, app.run_shown.now_us)
     choices = [
-        Choice(f"{HEAL}{fault.number}", f"heal {write_fault(fault.command)}", "end this fault") for fault in active
+        Choice(f"{HEAL}{fault.number}", f"Heal {write_fault(fault.command)}", "end this fault") for fault in active
     ]
     if active:
-        choices.append(Choice(f"{HEAL}0", "heal everything", "end all faults, and open every link"))
+        choices.append(Choice(f"{HEAL}0", "Heal everything", "end all faults, and open every link"))
     if attackers := sorted({get_node(ending) for ending in list_endings(world)} - {-1}):
         names = " ".join(f"n{attacker:02d}" for attacker in attackers)
         detail = f"Honest again, and as fast as before: {names}."
-        choices.append(Choice(HONEST, HONEST, "the attackers turn honest", more="heal undo stop", detail=detail))
-    return choices + [build_choice(world, fault) for fault in list_faults(world, node)]
+        choices.append(Choice(HONEST, "End the attack", "the attackers turn honest", more="heal, undo", detail=detail))
+    return choices
 
 
 def start_fault(app: Program, text: str | None) -> None:

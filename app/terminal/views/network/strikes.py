@@ -18,6 +18,10 @@ class StrikeDialog(faults.FaultDialog):
         """Return the matching strikes with their prices."""
         return [_add_price(choice) if choice.key else choice for choice in super().find(text)]
 
+    def describe(self, choice: Choice) -> str:
+        """Return a strike's preview, if it is for sale."""
+        return super().describe(choice) if choice.detail else choice.note
+
 
 def _add_price(choice: Choice) -> Choice:
     fault = parse_fault(choice.key)
@@ -25,7 +29,7 @@ def _add_price(choice: Choice) -> Choice:
     if not price:
         return choice._replace(note="This is not for sale.", detail="")
     coins = plural(price, "coin")
-    return choice._replace(note=f"{coins} · {choice.note}", detail=f"{coins}. {choice.detail}")
+    return choice._replace(note=f"{coins} · {choice.note}")
 
 
 def ask_fault(app: Program) -> None:

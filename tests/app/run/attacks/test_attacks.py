@@ -143,7 +143,7 @@ async def test_the_f_key_ends_an_attack(start_still: Any) -> None:
         await pilot.press("enter")
         assert [agent.hash_rate_per_s for agent in app.world.consensus.agents.values()] == before
         await pilot.press("f")
-        assert "end the attack" not in app.get_text()
+        assert "End the attack" not in app.get_text()
 
 
 async def test_shows_both_chains_after_a_double_spend(start_still: Any) -> None:

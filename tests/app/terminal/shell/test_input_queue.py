@@ -184,7 +184,7 @@ async def test_a_choice_right_after_its_key_is_taken_on_a_slow_computer(
     await burst(program, "escape", "1")
     with monkeypatch.context() as slow:
         slow.setattr(asyncio, "to_thread", start_late)
-        await burst(program, "oattack-double", "enter", "fst", "enter")
+        await burst(program, "oattack-double", "enter", "fstop n01", "enter")
         assert program.session is not None
         assert program.session.simulation.scenario.name == "attack-double-spend"
         assert [type(entry.command) for entry in program.session.simulation.log] == [Stop]

@@ -15,7 +15,7 @@ from app.run.starting import read_shipped_scenario
 from app.terminal.shell.dialogs import NameDialog
 from app.terminal.timeline.new_run import NewRunScreen
 from app.terminal.views.explorer.entity import EntityPage
-from app.terminal.views.network.consensus import ConsensusPage
+from app.terminal.views.network.consensus import ConsensusPage, TallyView
 from app.terminal.views.network.permissions import AccessPage
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from app.terminal.widgets.explanation import ExplanationModal
@@ -67,6 +67,7 @@ def show_run(app: Any, case: str) -> None:
 def check_numbers(app: Any, case: str) -> None:
     """Every number, cell and member has an explanation."""
     assert TITLES[case] in app.get_text()
+    assert " are running" in app.screen.query_one(TallyView).figures[0].sentence
     fields = app.screen.query_one(FieldList)
     assert {"head", "final"} <= {field.key for field in fields.fields}
     fields.focus()
@@ -87,15 +88,16 @@ def check_numbers(app: Any, case: str) -> None:
 
 
 async def check_tabs(app: Any, pilot: Any) -> None:
-    """In small windows, the three panels are tabs. Events may be below the numbers."""
+    """In small windows, the page opens on the tally, and the others are tabs."""
+    names = ["consensus-tally", None, "consensus-members", None]
+    names += ["consensus-events"] if app.screen.query_one("#consensus-events").count else []
     seen = set()
-    for kind in (FieldList, VoteGrid, VirtualTable):
-        shown = [panel for panel in app.screen.query(".panel") if panel.display and panel.parent.display]
-        assert [type(panel) for panel in shown if panel.id != "consensus-events" or kind is not FieldList] == [kind]
+    for name in names:
+        assert [panel.id for panel in app.screen.query(".panel") if panel.display] == [name]
         assert "v next" in app.get_text()
         seen.add(app.get_text())
         await pilot.press("v")
-    assert len(seen) == 3
+    assert len(seen) == len(names)
 
 
 async def test_every_number_has_an_explanation_and_panels_collapse_under_each_protocol(start_still: Any) -> None:
@@ -130,6 +132,17 @@ async def test_a_cell_can_be_explained_opened_and_viewed_from_one_node(start_sti
         assert "as heard by n00" in app.get_text()
         await pilot.press("left_square_bracket", "left_square_bracket")
         assert "as heard by n05" in app.get_text()
+
+
+async def test_a_validator_is_stopped_from_its_card_and_the_tally_follows(start_still: Any) -> None:
+    async with start_still((80, 24), 41, get_scenario("tendermint")) as (app, pilot):
+        await pilot.press("c")
+        assert "6 validators are running, and 5 must vote." in app.get_text()
+        for _ in range(2):
+            await pilot.press("right", "enter", *"stop", "enter")
+        assert app.world.network.links.get_online_now().tolist() == [0, 3, 4, 5]
+        assert "2 of 6 validators are off, and 5 must vote. The chain has halted." in app.get_text()
+        assert "4: waits" in app.get_text()
 
 
 def test_partitioned_halves_draw_different_proposers_without_equivocating() -> None:
@@ -178,6 +191,7 @@ async def test_signers_vote_another_out_on_screen(start_still: Any) -> None:
         buttons["Vote out"].press()
         await pilot.pause()
         app.play(60)
+        await pilot.press("v", "v", "v")
         assert f"n{node:02d} was voted out" in app.get_text()
         assert len(app.run_shown.simulation.world.get_canonical().state.snapshot.signers) == 5
 
@@ -216,8 +230,7 @@ def find_button(app: Any, title: str) -> Button:
 
 async def choose_member(player: Player, node: int) -> None:
     """Select a node in the members list, so that the buttons apply to it."""
-    members = [member.node for member in player.app.screen._board.members]
-    get_members(player.app).choose(members.index(node))
+    get_members(player.app).choose(player.app.screen._board.member_nodes.index(node))
     await player.see(f"n{node:02d}:")
 
 
@@ -264,6 +277,7 @@ async def test_a_user_stakes_votes_for_two_nodes_and_withdraws(tmp_path: Path, s
         indices = tuple(rules.candidates[world.tables.proposers[node]] for node in (4, 5))
         assert dict(electorate.ballots)[voter] == indices
         await player.advance(90)  # counted, proposed, pending, active
+        await player.press("v", "v", "v", "v")
         await player.see("n04 was elected", "n05 was elected")
         assert {record.origin for record in world.tree.records[-9:]} == {0, 4, 5}
 

@@ -1,0 +1,153 @@
+"""The figure of the consensus page: who takes part against the quorum, and each side if the network is split."""
+
+from collections.abc import Collection, Iterator, Mapping
+from typing import Final
+
+from app.figures.model import Pick, State
+from app.figures.tally import MAX_SEGMENTS, Column, Group, Line, Member, Segment, TallyFigure
+from app.run.byzantine import list_dishonest
+from app.run.protocols.board import Board
+from app.run.side_words import (
+    TOLD_SIDES,
+    describe_sides,
+    is_counted,
+    name_course,
+    name_holders,
+    name_needed,
+    name_side,
+)
+from app.run.sides import GOING, Side
+
+LARGE_SHARE: Final = 0.06
+"""Among many nodes, one with this share still gets a segment of its own."""
+
+
+def build_tally(board: Board) -> TallyFigure:
+    """Return the tally of a board. A few members get cards, whose ids are their nodes."""
+    sentence = describe_sides(board.world, board.sides)
+    if not board.sides or not board.sides[0].holdings:
+        nobody = Column("running", "Who is running", "broken", "nobody", ())
+        return TallyFigure(sentence=sentence, columns=(nobody,), line=Line(0, ""))
+    side = board.sides[0]
+    liars = set(list_dishonest(board.world, board.at_us))
+    members = tuple(_iter_members(board, liars)) if len(side.holdings) <= MAX_SEGMENTS else ()
+    picks = (Pick(id=card.id, label=f"Change {card.label}") for card in members)
+    return TallyFigure(
+        sentence=sentence,
+        tags=tuple(each.course for each in board.sides),
+        controls=tuple(picks),
+        columns=tuple(_iter_sides(board, liars) if board.side else _iter_whole(board, liars)),
+        line=_build_line(side),
+        members=members,
+    )
+
+
+def _build_line(side: Side) -> Line:
+    turnout = side.turnout
+    if turnout.resource == "hash rate":
+        return Line(0.5, "half")
+    if side.course == "unknown":
+        return Line(0, "")
+    return Line(turnout.needed / turnout.total, f"{name_needed(turnout)} must vote")
+
+
+def _iter_members(board: Board, liars: Collection[int]) -> Iterator[Member]:
+    side = board.sides[0]
+    for node, held in sorted(side.holdings.items()):
+        state: State = "plain"
+        note = "on"
+        if not board.is_online(node):
+            state, note = "faded", "off"
+        elif node in liars:
+            state, note = "broken", "lies"
+        percent = 1 if side.turnout.is_even else round(100 * held / side.turnout.total)
+        yield Member(str(node), f"n{node:02d}", state, amount=percent, unit="%", note=note)
+
+
+def _iter_sides(board: Board, liars: Collection[int]) -> Iterator[Column]:
+    for index, side in enumerate(board.sides[:TOLD_SIDES]):
+        column = f"side-{index}"
+        yield Column(
+            id=column,
+            label=f"{name_side(board.world, side)}, at block {side.head.height}",
+            state=_judge(side),
+            note=f"{_count(side, side.voters)}: {name_course(side)}",
+            segments=_stack(column, side, side.voters, liars),
+            side="second" if index % 2 else "first",
+            tags=(side.course,),
+        )
+
+
+def _iter_whole(board: Board, liars: Collection[int]) -> Iterator[Column]:
+    """Yield who is running, and below it the votes or, where there are none, who made the blocks."""
+    side = board.sides[0]
+    turnout = side.turnout
+    off = _get_holdings(side, set(side.holdings).difference(side.voters))
+    absent = Group("off", "faded", off).stack("running", turnout.total, lambda _: "off")
+    unit = "" if is_counted(turnout) else f", in % of the {turnout.resource}"
+    yield Column(
+        id="running",
+        label=f"{name_holders(turnout).capitalize()} that are running{unit}",
+        state=_judge(side),
+        note=f"{_count(side, side.voters)}: {name_course(side)}",
+        segments=(*_stack("running", side, side.voters, liars), *absent),
+        tags=(side.course,),
+    )
+    if board.votes is not None:
+        voters = [node for node in board.votes.nodes if node in side.holdings]
+        is_enough = sum(side.holdings[node] for node in voters) >= turnout.needed
+        yield Column(
+            id="votes",
+            label=board.votes.title,
+            state="holds" if is_enough else "pending",
+            note=f"{_count(side, voters)}: enough" if is_enough else f"{_count(side, voters)} so far",
+            segments=_stack("votes", side, voters, liars),
+        )
+    elif board.branch:
+        yield _build_makers(board, side)
+
+
+def _build_makers(board: Board, side: Side) -> Column:
+    blocks = len(board.branch)
+    nodes = sorted(board.made, key=lambda node: (-side.holdings.get(node, 0), node))
+    groups = _split_large({node: board.made[node] for node in nodes}, blocks)
+    segments = (segment for group in groups for segment in group.stack("blocks", blocks, "{:g}".format))
+    heights = f"{board.branch[0].height} to {board.head.height}"
+    label = f"Who made blocks {heights}" if blocks > 1 else "Who made the first block"
+    return Column("blocks", label, "plain", f"{len(nodes)} of them", tuple(segments))
+
+
+def _judge(side: Side) -> State:
+    return "holds" if side.course in GOING else "broken"
+
+
+def _count(side: Side, nodes: Collection[int]) -> str:
+    if is_counted(side.turnout):
+        return str(len(nodes))
+    return f"{100 * sum(side.holdings[node] for node in nodes) // side.turnout.total} %"
+
+
+def _get_holdings(side: Side, nodes: Collection[int]) -> dict[int, float]:
+    """Return what some nodes hold, the largest first."""
+    return {node: side.holdings[node] for node in sorted(nodes, key=lambda node: (-side.holdings[node], node))}
+
+
+def _stack(column: str, side: Side, nodes: Collection[int], liars: Collection[int]) -> tuple[Segment, ...]:
+    total = side.turnout.total
+    honest = _get_holdings(side, [node for node in nodes if node not in liars])
+    lying = Group("liars", "broken", _get_holdings(side, [node for node in nodes if node in liars]))
+
+    def format_share(amount: float) -> str:
+        return "" if is_counted(side.turnout) else f"{100 * amount / total:.0f}"
+
+    groups = (*_split_large(honest, total), lying)
+    return tuple(segment for group in groups for segment in group.stack(column, total, format_share))
+
+
+def _split_large(amounts: Mapping[int, float], total: float) -> tuple[Group, ...]:
+    """Return nodes as one group or, if they would share a segment, the large ones apart from the others."""
+    if len(amounts) <= MAX_SEGMENTS:
+        return (Group("all", "plain", amounts),)
+    large = {node: amount for node, amount in amounts.items() if amount >= LARGE_SHARE * total}
+    small = {node: amount for node, amount in amounts.items() if node not in large}
+    return Group(f"{len(large)} nodes", "plain", large), Group(f"{len(small)} nodes", "plain", small)
