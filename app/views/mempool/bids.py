@@ -61,7 +61,7 @@ class Bids(NamedTuple):
     """How many compete for room. The others are held up by a nonce, the balance or the base fee."""
     base_fee: int
     mine: Collection[int]
-    """The places of the user's transactions."""
+    """The positions of the user's transactions."""
     sentence: str = ""
 
 
@@ -82,8 +82,10 @@ def read_bids(world: World, mempool: Mempool, own: Collection[Address]) -> Bids:
         box = Part("block", f"Block #{height} took {plural(count, 'transaction')}", "holds")
         bids = Bids(box, block.transactions, taken=count, ready=count, base_fee=block.header.base_fee_per_gas, mine=())
     if own:
-        places = enumerate(bids.ranked)
-        bids = bids._replace(mine={place for place, signed in places if not {*get_parties(signed)}.isdisjoint(own)})
+        positions = enumerate(bids.ranked)
+        bids = bids._replace(
+            mine={position for position, signed in positions if not {*get_parties(signed)}.isdisjoint(own)}
+        )
     if outage := compute_outlook(world, mempool.node, mempool.at_us).outage:
         return bids._replace(sentence=describe_reason(outage, world))
     quiet = f"Nothing waits at {name_node(world, mempool.node)}. Press {name_key('do.send')} to send a payment."
@@ -91,52 +93,54 @@ def read_bids(world: World, mempool: Mempool, own: Collection[Address]) -> Bids:
 
 
 def _describe(bids: Bids, ledger: LedgerParameters) -> str:
-    def write_tip(place: int) -> str:
-        return format_tip(get_tip(bids.ranked[place], bids.base_fee), ledger)
+    def write_tip(position: int) -> str:
+        return format_tip(get_tip(bids.ranked[position], bids.base_fee), ledger)
 
     why = f"Select it and press {name_key('thing.why')} to see why."
     if bids.mine:
-        place = max(bids.mine)
+        position = max(bids.mine)
         whose = "the last of yours" if len(bids.mine) > 1 else "yours"
-        if place >= bids.ready:
+        if position >= bids.ready:
             return f"{whose.capitalize()} is held up, so the next block can't take it. {why}"
-        prospect = "It fits into the next block." if place < bids.taken else "It has to wait."
-        return f"With a tip of {write_tip(place)}, {whose} is number {place + 1} of {len(bids.ranked)}. {prospect}"
+        prospect = "It fits into the next block." if position < bids.taken else "It has to wait."
+        return (
+            f"With a tip of {write_tip(position)}, {whose} is number {position + 1} of {len(bids.ranked)}. {prospect}"
+        )
     if not bids.taken:
         return f"The next block can take none of these. Press {name_key('thing.why')} to see why."
     if bids.taken == bids.ready:
         return "All that are ready fit into the next block, even with the lowest tip."
-    lowest = min(range(bids.taken), key=lambda place: get_tip(bids.ranked[place], bids.base_fee))
+    lowest = min(range(bids.taken), key=lambda position: get_tip(bids.ranked[position], bids.base_fee))
     return f"Only {bids.taken} of {len(bids.ranked)} fit. The lowest tip that gets in is {write_tip(lowest)}."
 
 
 def build_queue(bids: Bids, holders: Holders, rows: int, cursor: int, middle: int) -> tuple[QueueFigure, list[int]]:
-    """Return the figure and the places of its rows: the cursor's, the user's, and as many as fit around ``middle``."""
+    """Return the figure, and the positions of its rows: the cursor's, the user's, and those around ``middle``."""
     left_out = len(bids.ranked) - bids.taken
     outside_rows = min(left_out, max(rows // 3, rows - max(1, bids.taken)))
     room = max(1, rows - outside_rows)
 
-    def rank(place: int) -> tuple[bool, bool, int]:
-        return place != cursor, place not in bids.mine, abs(place - middle)
+    def rank(position: int) -> tuple[bool, bool, int]:
+        return position != cursor, position not in bids.mine, abs(position - middle)
 
     inside = keep_few(range(bids.taken), room, rank)
     outside = keep_few(range(bids.taken, len(bids.ranked)), outside_rows, rank)
     if room >= ROOMY_ROWS and 2 * len(inside) <= room:
         room = (room + 1) // 2
-    tips = {place: get_tip(bids.ranked[place], bids.base_fee) for place in (*inside, *outside)}
+    tips = {position: get_tip(bids.ranked[position], bids.base_fee) for position in (*inside, *outside)}
     longest = max([1, *tips.values()])
 
-    def build_row(place: int) -> Bid:
-        signed = bids.ranked[place]
-        state: State = "holds" if place < bids.taken else "plain"
-        is_mine = place in bids.mine
+    def build_row(position: int) -> Bid:
+        signed = bids.ranked[position]
+        state: State = "holds" if position < bids.taken else "plain"
+        is_mine = position in bids.mine
         return Bid(
             id=signed.id.hex(),
-            label=_explain_place(bids, place),
+            label=_explain_position(bids, position),
             who=("◆ " if is_mine else "") + _name(signed, holders),
             state="yours" if is_mine else state,
-            size=max(0, tips[place]) / longest,
-            amount=format_tip(tips[place], holders.ledger),
+            size=max(0, tips[position]) / longest,
+            amount=format_tip(tips[position], holders.ledger),
         )
 
     box = bids.box
@@ -154,12 +158,12 @@ def build_queue(bids: Bids, holders: Holders, rows: int, cursor: int, middle: in
     return figure, [*inside, *outside]
 
 
-def _explain_place(bids: Bids, place: int) -> str:
+def _explain_position(bids: Bids, position: int) -> str:
     """Return why a bid is further down than its tip suggests; empty if it isn't."""
-    if place >= bids.ready:
+    if position >= bids.ready:
         return "held up"
-    signed = bids.ranked[place]
-    earlier = (other for other in bids.ranked[:place] if other.sender == signed.sender)
+    signed = bids.ranked[position]
+    earlier = (other for other in bids.ranked[:position] if other.sender == signed.sender)
     is_behind = any(get_tip(other, bids.base_fee) < get_tip(signed, bids.base_fee) for other in earlier)
     return "behind own lower bid" if is_behind else ""
 

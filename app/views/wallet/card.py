@@ -16,12 +16,12 @@ from chain import units
 from chain.simulation.world import World
 from chain.units import COIN_SYMBOL, Address, NodeId, TimeUs
 
-PLACES: Final = 4
+SHOWN_DECIMALS: Final = 4
 
 
-def build_asset(name: str, unit: str, amount: int, decimals: int, *, places: int, change: str = "") -> Asset:
-    """Return an amount of something with so many ``decimals``, rounded down to ``places``."""
-    whole, point, fraction = units.format_amount(amount, places, decimals).partition(".")
+def build_asset(name: str, unit: str, amount: int, decimals: int, *, shown_decimals: int, change: str = "") -> Asset:
+    """Return an amount of something with so many ``decimals``, rounded down to ``shown_decimals``."""
+    whole, point, fraction = units.format_amount(amount, shown_decimals, decimals).partition(".")
     return Asset(f"asset {name}", unit, "plain", whole, fraction=point + fraction, change=change)
 
 
@@ -29,10 +29,12 @@ def list_assets(world: World, address: Address, balance: Balance, at_us: TimeUs)
     """Return an account's coins, with what is on its way, and then its tokens."""
     ledger = world.setup.ledger
     under_way = balance.incoming - round_up(balance.held, ledger)
-    change = f"{format_signed(under_way, ledger, PLACES)} on its way" if under_way else ""
-    coins = build_asset("coins", COIN_SYMBOL, balance.confirmed, ledger.decimals, places=PLACES, change=change)
+    change = f"{format_signed(under_way, ledger, SHOWN_DECIMALS)} on its way" if under_way else ""
+    coins = build_asset(
+        "coins", COIN_SYMBOL, balance.confirmed, ledger.decimals, shown_decimals=SHOWN_DECIMALS, change=change
+    )
     tokens = (
-        build_asset(token.address.hex(), token.unit, amount, token.decimal_count, places=token.decimal_count)
+        build_asset(token.address.hex(), token.unit, amount, token.decimal_count, shown_decimals=token.decimal_count)
         for token, amount in read_holdings(world, address, at_us).items()
     )
     return coins, *tokens

@@ -115,6 +115,8 @@ def build_entry(
     if view.ending is not None:
         state = "broken" if tone == "bad" else "faded"
     fee = f"fee {format_amount(round_up(payment.own_fee, holders.ledger), holders.ledger, 4)}   "
+    when = format_clock(payment.time_us).split(".")[0]
+    aside = fee + when if payment.own_fee else when
     return Entry(
         id=f"entry {payment.id.hex()[:16]} {payment.part}",
         label="",
@@ -124,7 +126,7 @@ def build_entry(
         is_named=payment.other is None or holders.get(payment.other) is not None,
         what=change if payment.tokens or is_cramped else f"{change} {COIN_SYMBOL}",
         note=progress,
-        aside="" if is_narrow else (fee if payment.own_fee else "") + format_clock(payment.time_us).split(".")[0],
+        aside="" if is_narrow else aside,
     )
 
 

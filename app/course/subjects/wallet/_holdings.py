@@ -136,7 +136,7 @@ def _build_asset(name: str, unit: str, before: int, now: int, decimals: int) -> 
     change = (now - before + step // 2) // step * step
     sign = "+" if change > 0 else "−"
     written = sign + units.format_amount(abs(change), DECIMALS, decimals) if change else ""
-    return build_asset(name, unit, now, decimals, places=DECIMALS, change=written)
+    return build_asset(name, unit, now, decimals, shown_decimals=DECIMALS, change=written)
 
 
 def find_named(moment: Moment, name: str) -> Address:

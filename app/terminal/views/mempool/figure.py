@@ -21,7 +21,7 @@ class BidQueue(FigureRows):
     _holders: Holders
     _chosen: Hash | None = None
     _middle = 0
-    """The place around which rows are shown. It stays while the cursor moves among them."""
+    """The position around which rows are shown. It stays while the cursor moves among them."""
 
     @property
     def count(self) -> int:
@@ -36,7 +36,7 @@ class BidQueue(FigureRows):
         self.bids = bids
         self._holders = holders
         edge = max(0, bids.taken - 1) if bids.taken < self.count else 0
-        chosen = (place for place, signed in enumerate(bids.ranked) if signed.id == self._chosen)
+        chosen = (position for position, signed in enumerate(bids.ranked) if signed.id == self._chosen)
         cursor = next(chosen, None)
         if cursor is None:
             cursor = self._middle = max(bids.mine, default=edge)
@@ -55,10 +55,10 @@ class BidQueue(FigureRows):
         if self.cursor not in self.drawn.values():
             self._middle = self.cursor
         rows = max(1, height - OTHER_ROWS)
-        figure, places = build_queue(self.bids, self._holders, rows, self.cursor, self._middle)
+        figure, positions = build_queue(self.bids, self._holders, rows, self.cursor, self._middle)
         paint_figures(canvas, [figure], height, "")
         lines = queue.arrange(figure, canvas.width, height).rows
-        self.drawn = {y: place for (_, y), place in zip(lines, places, strict=True) if y < height}
-        for y, place in self.drawn.items():
-            if place == self.cursor:
+        self.drawn = {y: position for (_, y), position in zip(lines, positions, strict=True) if y < height}
+        for y, position in self.drawn.items():
+            if position == self.cursor:
                 canvas.paint(1, y, queue.measure_left(figure, canvas.width) - 2, self.cursor_pen)

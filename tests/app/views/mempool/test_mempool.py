@@ -87,8 +87,8 @@ def test_the_box_of_the_queue_holds_what_the_next_block_then_takes() -> None:
     bids = read()
     assert bids.sentence == "Only 4 of 6 fit. The lowest tip that gets in is 60."
     assert read(payer.address).sentence == "With a tip of 40, the last of yours is number 6 of 6. It has to wait."
-    figure, places = build_queue(bids._replace(mine={0}), Holders(payer.world), rows=3, cursor=3, middle=3)
-    assert places == [0, 3, 4], "the user's own, the cursor's, and the best that is left out"
+    figure, positions = build_queue(bids._replace(mine={0}), Holders(payer.world), rows=3, cursor=3, middle=3)
+    assert positions == [0, 3, 4], "the user's own, the cursor's, and the best that is left out"
     assert [row.state for row in (*figure.inside, *figure.outside)] == ["yours", "holds", "plain"]
     assert (figure.box.label[-13:], figure.outside_label) == ("(2 not shown)", "Left out: 2 (1 not shown)")
     payer.simulation.submit(MineBlock(0))
