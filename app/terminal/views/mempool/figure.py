@@ -15,7 +15,10 @@ OTHER_ROWS: Final = queue.FRAME_ROWS + 1
 
 
 class BidQueue(FigureRows):
-    """Until a bid is chosen, the cursor is on the user's own, or else where the block ends."""
+    """The transactions that the node's next block would take, and those left out. A bar is a tip, and ◆ marks yours.
+
+    Until a bid is chosen, the cursor is on the user's own, or else where the block ends.
+    """
 
     bids: Bids | None = None
     _holders: Holders

@@ -77,7 +77,7 @@ NO_PAYMENTS: Final = (
     f"No payments yet in this network. Press {name_key('wallet.faucet')} for coins, "
     f"{name_key('run.open')} for earlier networks."
 )
-ELSEWHERE: Final = f"No payments yet in this account. Press {name_key('go.panel')} for your others."
+ELSEWHERE: Final = f"No payments yet in this account. Press {name_key('wallet.next')} for the next one."
 NONE_FOUND: Final = (
     f"No matching payments. Press {name_key('wallet.filter')} to change the search, or clear it to show all."
 )
