@@ -125,7 +125,9 @@ def build_queue(bids: Bids, holders: Holders, rows: int, cursor: int, middle: in
 
     inside = keep_few(range(bids.taken), room, rank)
     outside = keep_few(range(bids.taken, len(bids.ranked)), outside_rows, rank)
-    if room >= ROOMY_ROWS and 2 * len(inside) <= room:
+    if 0 < bids.taken < bids.ready:  # a full block shows no free room
+        room = len(inside)
+    elif room >= ROOMY_ROWS and 2 * len(inside) <= room:
         room = (room + 1) // 2
     tips = {position: get_tip(bids.ranked[position], bids.base_fee) for position in (*inside, *outside)}
     longest = max([1, *tips.values()])
