@@ -22,7 +22,7 @@ from chain.consensus.snowman import SnowmanRules
 from chain.network.topology import IntArray
 from chain.simulation import commands as c
 from chain.simulation.fault_base import find_faults
-from chain.simulation.faults import foresee_links
+from chain.simulation.faults import foresee_groups
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -79,11 +79,11 @@ def foresee_sides(world: World, fault: c.Fault) -> list[Side] | None:
     if not isinstance(fault, _FORESEEABLE):
         return None
     now_us = world.now_us
-    links = foresee_links(world, fault)
+    online, groups = foresee_groups(world, fault)
     colluders = _list_colluders(world, now_us)
     if isinstance(fault, c.Collude):
         colluders.update(fault.find_target(world).nodes)
-    sides = _build_sides(world, now_us, links.get_online_now().tolist(), links.compute_groups(now_us), colluders)
+    sides = _build_sides(world, now_us, online, groups, colluders)
     return None if any(side.course == "unknown" for side in sides) else sides
 
 

@@ -5,6 +5,7 @@ as in real networks. The new links last as long as their cause. Links closed man
 replaced. Source: Bitcoin Core replaces lost outbound peers (``ThreadOpenConnections`` in net.cpp).
 """
 
+from itertools import islice
 from typing import Final
 
 import numpy as np
@@ -39,7 +40,7 @@ def find_new_links(links: Links, seed: int) -> tuple[Pair, ...]:
         largest, *rest = sorted(side.values(), key=lambda part: (-len(part), part[0]))
         for part in rest:
             pairs = (_draw_pair(part, largest, seed, attempt) for attempt in range(ATTEMPTS))
-            new_links += [pair for pair in pairs if topology.get_link(*pair) is None][:1]
+            new_links += islice((pair for pair in pairs if topology.get_link(*pair) is None), 1)
     return tuple(new_links)
 
 

@@ -8,8 +8,8 @@ import msgspec
 import numpy as np
 
 from chain.errors import CommandRefused, InvalidInput
-from chain.network.links import Links
 from chain.network.peer_discovery import find_new_links
+from chain.network.topology import IntArray, label_parts
 from chain.schema import explain
 from chain.simulation.commands import Heal
 from chain.simulation.event_queue import LANE_SCENARIO, ScheduledEvent
@@ -36,7 +36,7 @@ __all__ = [
     "check_fault",
     "end_faults",
     "find_faults",
-    "foresee_links",
+    "foresee_groups",
     "get_name",
     "get_payers",
     "on_fault",
@@ -116,8 +116,11 @@ def switch(world: World, node: int, is_online: bool) -> None:
     world.switch_node(node, is_online)
 
 
-def foresee_links(world: World, command: Fault) -> Links:
-    """Return the links if a fault began now, with its cuts and stopped nodes. Raises InvalidInput."""
+def foresee_groups(world: World, command: Fault) -> tuple[list[int], IntArray]:
+    """Return the nodes that would run if a fault began now, and a label per node that connected ones would share.
+
+    Raises InvalidInput.
+    """
     now_us = world.now_us
     target = command.find_target(world)
     fault = ActiveFault(0, command, target.nodes, target.links, since_us=now_us, sides=target.sides)
@@ -125,9 +128,12 @@ def foresee_links(world: World, command: Fault) -> Links:
     links = world.network.links.copy()
     links.set_faults(now_us, effects.closed, effects.delays_us, effects.loss_percent, effects.sides)
     links.stop(command.get_stopped(fault), now_us)
-    if world.network.finds_peers:
-        links.set_new_links(find_new_links(links, world.network.seed), now_us)
-    return links
+    ends = links.topology.ends
+    new_links = find_new_links(links, world.network.seed) if world.network.finds_peers else ()
+    open_ends = np.concatenate(
+        (ends[links.open_since[: len(ends)] != NEVER], np.array(new_links, np.int64).reshape(-1, 2))
+    )
+    return links.get_online_now().tolist(), label_parts(world.node_count, open_ends)
 
 
 def _refresh_links(world: World) -> None:

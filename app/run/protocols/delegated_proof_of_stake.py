@@ -2,7 +2,7 @@
 
 from collections import Counter
 from collections.abc import Iterator
-from itertools import islice, pairwise, takewhile
+from itertools import pairwise
 from typing import Any, Final
 
 from msgspec.structs import replace
@@ -14,6 +14,8 @@ from app.base.models import Cell, GridCell, Tone
 from app.run.protocols.board import Board, Member, Votes, format_left, format_share
 from app.run.protocols.presentation import NodeChange, Presentation, ProtocolEvent, Wording
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.delegated_proof_of_stake import DelegatedSeal
+from chain.encoding import decode
 from chain.errors import InvalidInput
 from chain.ledger.actions import Action, Deposit, Exit, Vote
 from chain.simulation.world import World
@@ -21,8 +23,6 @@ from chain.units import Address
 
 MAX_ROUNDS: Final = 12
 """Rounds shown in the grid, one per row."""
-MAX_UNCONFIRMED: Final = 500
-"""Blocks searched for those who have confirmed the next one. Without finality, they pile up."""
 
 
 def find_events(world: World, parent: BlockRecord, record: BlockRecord) -> Iterator[ProtocolEvent]:
@@ -98,12 +98,23 @@ def draw(board: Board) -> None:
     _add_votes(board)
     _draw_rounds(board)
     _add_candidates(board)
+    board.votes = _find_confirmers(board)
+
+
+def _find_confirmers(board: Board) -> Votes:
+    """Return who has confirmed the oldest block that needs it. Under EOS rules, a block says which it confirms."""
     known = board.state.confirmations
-    height = (known.proposed if board.rules.is_eos else known.irreversible) + 1
-    later = takewhile(lambda record: record.height >= height, board.world.tree.iter_branch(board.head))
-    board.votes = Votes(
-        f"Who has built on block {height}", {record.origin for record in islice(later, MAX_UNCONFIRMED)}
-    )
+    is_eos = board.rules.is_eos
+    height = (known.proposed if is_eos else known.irreversible) + 1
+    height = max(height, board.branch[0].height if board.branch else 1)  # without finality, old ones pile up
+    later = [record for record in board.branch if record.height >= height]
+    if is_eos:
+        later = [record for record in later if record.height - _count_confirmed(record) <= height]
+    return Votes(f"Who has confirmed block {height}", {record.origin for record in later})
+
+
+def _count_confirmed(record: BlockRecord) -> int:
+    return decode(DelegatedSeal, record.block.header.consensus).confirmed
 
 
 def _get_turn(board: Board, slot: int) -> int:
@@ -221,8 +232,8 @@ def _add_candidates(board: Board) -> None:
     candidates = range(len(board.rules.keyring.validators))
     order = sorted(candidates, key=lambda index: (index not in elected, -tally[index], index))
 
-    def build_member(place: int) -> Member:
-        index = order[place]
+    def build_member(position: int) -> Member:
+        index = order[position]
         node = board.get_node(index)
         cells = {
             "place": elected.index(index) + 1 if index in elected else "–",

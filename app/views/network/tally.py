@@ -57,9 +57,11 @@ def _iter_members(board: Board, liars: Collection[int]) -> Iterator[Member]:
         state: State = "plain"
         note = "on"
         if not board.is_online(node):
-            state, note = "faded", "off"
+            state = "faded"
+            note = "off"
         elif node in liars:
-            state, note = "broken", "lies"
+            state = "broken"
+            note = "lies"
         percent = 1 if side.turnout.is_even else round(100 * held / side.turnout.total)
         yield Member(str(node), f"n{node:02d}", state, amount=percent, unit="%", note=note)
 

@@ -79,7 +79,7 @@ def begin(case, *faults, seconds=SETTLING_S):
     return run
 
 
-def tell(run):
+def describe(run):
     return describe_sides(run.world, list_sides(run.world, run.now_us))
 
 
@@ -130,7 +130,7 @@ def test_each_side_does_what_is_said_of_it(case, text):
 
     board = build_board(world, run.now_us)
     figure = build_tally(board)
-    assert (figure.sentence, figure.tags) == (tell(run), tuple(side.course for side in sides))
+    assert (figure.sentence, figure.tags) == (describe(run), tuple(side.course for side in sides))
     assert sum(field.label.startswith("side ") for field in board.fields) == (len(sides) if len(sides) > 1 else 0)
     assert all(board.get_member_cells(index) for index in range(len(board.members)))
     assert all(row.cells for row in board.grid.rows)
@@ -141,7 +141,7 @@ def test_each_side_does_what_is_said_of_it(case, text):
         any(event.time_us > since_us for event in get_log(world).events) or describe_attack(world, run.now_us).text
     )
     if is_disrupted(sides) and not has_news:
-        assert caption.text == tell(run)
+        assert caption.text == describe(run)
 
 
 @pytest.mark.parametrize(
@@ -157,7 +157,7 @@ def test_each_side_does_what_is_said_of_it(case, text):
         ("tendermint", "stop all", "No node is running, so the chain has halted."),
     ],
 )
-def test_tell_describes_each_side_once(case, fault, sentences):
+def test_the_narrator_describes_each_side_once(case, fault, sentences):
     run = begin(case, seconds=0)
     narrator = Narrator(Session(run, cursor_us=run.now_us))
     narrator.plan(fault)
@@ -189,6 +189,12 @@ def test_each_side_of_raft_has_its_own_leader_or_none(cuts_leader):
 def test_the_votes_of_two_sides_are_not_added_up():
     run = begin("tendermint", "partition half")
     assert read_value(build_board(run.world, run.now_us), "prevotes").startswith("96 of 192")
+
+
+@pytest.mark.parametrize("second", [5, 15, 29])
+def test_the_block_whose_confirmations_are_shown_has_too_few(second):
+    board = build_board(_build_run("delegated-proof-of-stake").world, second * SECOND)
+    assert 0 < len(board.votes.nodes) < board.sides[0].turnout.needed
 
 
 def test_a_board_builds_only_the_rows_that_are_read():
