@@ -413,7 +413,7 @@ class ChainroomApp(WalletProgram):
             arrange(self, attempt)
 
     def action_tour(self, what: str) -> None:
-        """Call ``begin``, ``follow_run``, ``take`` or ``leave`` of the tour's guide."""
+        """Call ``begin``, ``restart``, ``follow_run``, ``take`` or ``leave`` of the tour's guide."""
         from app.terminal.timeline.guide import TourGuide
 
         if self.tour is None:

@@ -224,7 +224,7 @@ def _iter_groups(app: WalletProgram, general: Entries) -> Iterator[MenuEntry]:
     if "go.lists" in general:
         groups[_find_group("go.lists")] += _iter_lists(app)
     if "go.lesson" in general:
-        tour = MenuEntry("Take the tour", TOUR, partial(app.run_action, "tour('begin')"))
+        tour = MenuEntry("Take the tour", TOUR, partial(app.run_action, "tour('restart')"))
         groups[_find_group("app.help")].insert(0, tour)
     return (_build_group(title, entries) for title, entries in groups.items())
 

@@ -21,7 +21,7 @@ def copy_text(app: Program, text: str, what: str) -> None:
     is_again = text == app.clipboard and read_time_s() < app.copied_s + AGAIN_S
     app.copy_to_clipboard(text)
     if is_again and not app.is_presenting:
-        app.press_guard.once(lambda: _show(app, text))
+        app.press_guard.once(lambda: show_text(app, text))
         return
     app.copied_s = read_time_s()
     shown = text if len(text) <= 24 else f"{text[:12]}…{text[-8:]}"
@@ -29,6 +29,7 @@ def copy_text(app: Program, text: str, what: str) -> None:
     app.show_notice(f"{ASKED} {named}. If nothing pastes, copy it again to see it in full.")
 
 
-def _show(app: Program, text: str) -> None:
+def show_text(app: Program, text: str) -> None:
+    """Show a text in full, for a terminal that doesn't copy."""
     app.copied_s = -inf
     app.push_screen(find_page("shell.dialogs:TextDialog")("Copy it by hand", BY_HAND, text))

@@ -16,6 +16,7 @@ from app.run.index import get_index
 from app.run.lesson_marks import read_mark
 from app.run.session import Session
 from app.run.sharing import write_line
+from app.terminal.shell.clipboard import ASKED, show_text
 from app.terminal.shell.dialogs import WRITE_KEY, ChoiceDialog, TextDialog
 from app.terminal.shell.forms import ENTER, Dialog, Field, Form, FormButton, Values
 from app.terminal.shell.keys_in_force import describe_way
@@ -142,13 +143,14 @@ def build_share_dialog(app: WalletProgram) -> Dialog:
     rows = get_qr_rows(line) if len(line) < LONGEST_CODE else []
     width = len(rows[0]) + 6 if rows else 0
     if 0 < len(rows) < app.size.height - DIALOG_ROWS and width <= app.size.width:
-        return Dialog(Form(title, lead, [QrCode(line)], "OK", width=width))
+        as_text = FormButton("As text", lambda _: show_text(app, line), "t")
+        return Dialog(Form(title, lead, [QrCode(line)], "OK", others=[as_text], width=width))
     if IS_POSSIBLE:
         lead += " If your terminal doesn't let programs copy, select it here, "
         lead += f"or press {WRITE_KEY} to write it to a file."
     done = FormButton("Done", lambda _: True, ENTER, classes="entry")
     dialog = TextDialog(title, lead, line, file_name="moment.txt", others=[done])
-    dialog.area.remove_class("entry")  # the line is copied already
+    dialog.area.remove_class("entry")  # enter is for Done
     return dialog
 
 
@@ -177,9 +179,9 @@ def _describe_copy(app: WalletProgram) -> str:
     is_story = _is_story(app.run_shown)
     if get_site():
         effect = "plays this story" if is_story else "opens this moment"
-        return f"The link is copied. Paste it into a message: it {effect} in any browser."
+        return f"{ASKED} the link. Paste it into a message: it {effect} in any browser."
     content = "It plays this story, with its captions." if is_story else "It is the run up to this moment."
-    return f"The line is copied. {content} Others need chainroom: they press {name_key('run.open')} and paste it."
+    return f"{ASKED} the line. {content} Others need chainroom: they press {name_key('run.open')} and paste it."
 
 
 def _go(app: WalletProgram, moment: TimelineEntry) -> None:

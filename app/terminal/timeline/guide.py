@@ -10,7 +10,7 @@ from app.base.models import Invitation
 from app.run.healing import heal
 from app.run.session import Session
 from app.run.signing_warnings import IRREVERSIBLE
-from app.run.starting import Source, save_session
+from app.run.starting import DEFAULT_SCENARIO, Source, save_session
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.timeline.bookmarks import build_share_dialog
 from app.terminal.timeline.follow import FollowPage, follow_transaction
@@ -71,6 +71,12 @@ class TourGuide:
         self._remember("tour", "on")
         self.follow_run()
         self.take()
+
+    def restart(self) -> None:
+        """Offer the first step again, in a new network, since the tour reads its progress from the run."""
+        self._remember("story", "")
+        self._remember("tour", "on")
+        self._app.open_run(Source("scenario", DEFAULT_SCENARIO))
 
     def follow_run(self) -> None:
         """Find the scene, and stop the clock if it is one to look at."""

@@ -2,11 +2,14 @@
 
 from typing import Any
 
+from quiet_pilot import in_menu
+
 from app.base.commands import COMMANDS, list_directions
 from app.terminal.menu import build_menu
 from app.terminal.palette import list_offers
 from app.terminal.shell.menu import MenuScreen, find_entries, iter_entries
 from app.terminal.shell.synonyms import SYNONYMS
+from app.timeline.tour import Step
 
 NEWCOMER = {
     "Take the tour": "tour, intro, getting started, walkthrough, where do I begin, welcome",
@@ -116,3 +119,14 @@ async def test_says_why_not_and_what_to_do(start_still: Any) -> None:
         assert not isinstance(app.screen, MenuScreen)
         assert app.get_view_name() == "wallet"
         assert "Select one of your pending payments" in app.notices[-1]
+
+
+async def test_the_tour_can_be_taken_again_from_any_run(start_still: Any) -> None:
+    async with start_still((80, 24), seconds=0) as (app, pilot):
+        app.settings.change("tour", "over")
+        app.settings.change("story", "my story")
+        await pilot.press(*in_menu("tour"))
+        await app.wait_until(lambda: app.run_shown.simulation.scenario.name == "sandbox")
+        app.play(0)
+        await app.wait_until(lambda: f"{app.tour.scene.button}  ↵" in app.get_text())
+        assert app.tour.scene.step is Step.KEY
