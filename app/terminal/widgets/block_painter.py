@@ -130,7 +130,8 @@ class StripPainter:
         first = self._viewpoint.first
         if first is None or selected is None:
             return choose_heights(self._low, self._top, count, self._list_wanted())
-        first = max(min(first, selected.height), selected.height - most + 1)
+        first = min(first, selected.height - 1)  # its parent shows whether the chain forks here
+        first = max(first, selected.height - most + 1)
         first = max(self._low, min(first, self._top - count + 1))
         return [*range(first, min(first + most, self._top + 1))]
 
