@@ -25,7 +25,7 @@ class FirstRunScreen(Dialog):
     FirstRunScreen Form .buttons { align-horizontal: left; }
     FirstRunScreen Form .buttons Button { margin: 0 1 0 0; }
     FirstRunScreen Form .buttons Button:focus { color: $primary; }
-    FirstRunScreen.-tall Form { padding: 0 2; }
+    FirstRunScreen.-tall Form { min-height: 9; padding: 0 2; }
     FirstRunScreen.-tall Form .lead { margin: 1 0; }
     """
 

@@ -85,6 +85,10 @@ def test_enter_alone_goes_through_the_tour_and_its_line_plays_the_story(tmp_path
         terminal.wait_for("twelve words")
         take(terminal, "Finish the tour")
         terminal.wait_for("live")
+        terminal.press("M")
+        terminal.wait_for("All commands")
+        terminal.press(f"Futures{ENTER}")
+        terminal.wait_for("Sandbox under Tendermint")
         line = b64decode(re.findall(rb"\x1b]52;c;([\w+/=]+)", terminal.raw)[-1]).decode()
     assert json.loads((home / "settings.json").read_bytes())["settings"]["1"]["tour"] == "over"
     assert not (home / "wallet.json").exists()
