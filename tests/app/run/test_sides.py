@@ -125,8 +125,9 @@ def test_each_side_does_what_is_said_of_it(case, text):
             progress = measure_progress(world, side.nodes, since_us, run.now_us)
             for promised, happened in zip(OUTCOMES[side.course], progress, strict=True):
                 assert promised in (None, happened), (describe_side(world, side), progress)
-        elif foreseen is not None:
-            assert case == "proof-of-stake", "only the inactivity leak changes who has the quorum"
+    for preview, side in zip(foreseen or (), sides, strict=False):
+        is_leaked = case == "proof-of-stake" and preview.course == "unfinal"  # the absent stake has melted by now
+        assert is_leaked or side.course == {"running out": "waiting"}.get(preview.course, preview.course)
 
     board = build_board(world, run.now_us)
     figure = build_tally(board)

@@ -63,7 +63,7 @@ class ConsensusPage(Panels, RunScreen):
     BINDINGS = get_bindings("consensus")
     BESIDE = (0, 1)
     DEFAULT_CSS = """
-    ConsensusPage #consensus-tally { height: 16; padding: 0 1; }
+    ConsensusPage #consensus-tally { height: 17; padding: 0 1; }
     ConsensusPage.-folded #consensus-tally { height: 1fr; }
     ConsensusPage .buttons { height: 1; padding: 0 1; }
     ConsensusPage .buttons Button { margin-right: 1; min-width: 8; width: auto; }
