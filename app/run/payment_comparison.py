@@ -141,18 +141,18 @@ def _iter_sent(world: World) -> Iterator[tuple[PaymentKey, PaymentCourse]]:
 
 
 def _list_turns(world: World, record: TransactionRecord, end_us: int) -> Generator[None, None, tuple[Turn, ...]]:
-    """Look at a payment whenever a block appears or reaches its node, and search between looks that differ."""
+    """Sample a payment whenever a block appears or reaches its node, and search between samples that differ."""
     blocks = world.tree.records[_find_first_rival(world, record) : world.tree.count_published(TimeUs(end_us))]
-    looks_us = {time_us for block in blocks for time_us in (block.published_us, block.get_known_us(record.origin))}
+    samples_us = {time_us for block in blocks for time_us in (block.published_us, block.get_known_us(record.origin))}
     turns = [Turn(record.submitted_us, "waiting")]
     seen: Stage = "waiting"
     before_us: int = record.submitted_us
-    for look_us in sorted(time_us for time_us in (*looks_us, end_us) if time_us <= end_us):
-        while _find_stage(world, record, look_us) != seen:
-            before_us = _find_change(world, record, range(before_us, look_us + 1), seen)
+    for sample_us in sorted(time_us for time_us in (*samples_us, end_us) if time_us <= end_us):
+        while _find_stage(world, record, sample_us) != seen:
+            before_us = _find_change(world, record, range(before_us, sample_us + 1), seen)
             seen = _find_stage(world, record, before_us)
             turns += _name_turns(turns, before_us, seen)
-        before_us = max(before_us, look_us)
+        before_us = max(before_us, sample_us)
         yield
     return tuple(turns)
 

@@ -28,7 +28,7 @@ UNITS: Final = ((SECOND, "s", (1, 2, 5, 10, 20, 30)), (MINUTE, "min", (1, 2, 5, 
 """The steps of the axis, in each unit."""
 
 
-class _Look(NamedTuple):
+class _StageStyle(NamedTuple):
     """How a stage of a payment is drawn."""
 
     line: str
@@ -41,13 +41,13 @@ class _Look(NamedTuple):
     """Later stages give way, so that a short one can still be read."""
 
 
-LOOKS: Final[dict[Stage, _Look]] = {
-    "waiting": _Look("┄", "pending", ("waits",), PAYMENT, "payment"),
-    "in a block": _Look("━", "good", ("in a block", "paid")),
-    "undone": _Look("┄", "pending", ("waits",), f" {CUT} undone ", "solid-broken", least_cells=10),
-    "in a block again": _Look("━", "good", ("in a block again", "paid again", "again"), least_cells=7),
-    "final": _Look("━", "final", (), f" {FINAL} final ", "chip-final", least_cells=9),
-    "dropped": _Look(" ", "muted", (), f" {CUT} dropped ", "solid-broken", least_cells=11),
+STYLES: Final[dict[Stage, _StageStyle]] = {
+    "waiting": _StageStyle("┄", "pending", ("waits",), PAYMENT, "payment"),
+    "in a block": _StageStyle("━", "good", ("in a block", "paid")),
+    "undone": _StageStyle("┄", "pending", ("waits",), f" {CUT} undone ", "solid-broken", least_cells=10),
+    "in a block again": _StageStyle("━", "good", ("in a block again", "paid again", "again"), least_cells=7),
+    "final": _StageStyle("━", "final", (), f" {FINAL} final ", "chip-final", least_cells=9),
+    "dropped": _StageStyle(" ", "muted", (), f" {CUT} dropped ", "solid-broken", least_cells=11),
 }
 
 
@@ -155,7 +155,7 @@ class _Painter:
         for course in _list_courses(heat):
             needed = 0
             for turn in reversed(course.turns):
-                needed += LOOKS[turn.stage].least_cells
+                needed += STYLES[turn.stage].least_cells
                 limits.append((room - needed) * (heat.end_us - heat.start_us) // max(1, turn.at_us - heat.start_us))
         return max(1, room // 3, min(limits))
 
@@ -207,7 +207,7 @@ class _Painter:
 
     # Blocks -----------------------------------------------------------------------------------------------------------
 
-    def _place(self, lane: Lane, blocks: list[TimedBlock], size: BoxSize) -> list[_Placed]:
+    def _arrange(self, lane: Lane, blocks: list[TimedBlock], size: BoxSize) -> list[_Placed]:
         """Return the blocks with a payment, and the others as far as there is room. Each begins at its time."""
         placed: list[_Placed] = []
         edges = [columns.start for columns in self._locate_cuts(lane)]
@@ -225,7 +225,7 @@ class _Painter:
 
     def _draw_chain(self, lane: Lane, y: int) -> list[_Placed]:
         size = self.layout.chain
-        boxes = self._place(lane, lane.chain, size)
+        boxes = self._arrange(lane, lane.chain, size)
         middle = y + size.rows // 2
         for box in boxes:
             draw_box(self.canvas, box.left, y, build_box(box.timed.block), size)
@@ -254,7 +254,7 @@ class _Painter:
         y = chain_y + self.layout.chain.rows
         middle = y + size.rows // 2
         before = None
-        for box in self._place(lane, lane.stale, size):
+        for box in self._arrange(lane, lane.stale, size):
             draw_box(self.canvas, box.left, y, build_box(box.timed.block), size)
             if before is not None and before.timed.fork_height == box.timed.fork_height:
                 self._link(before, box, middle)
@@ -285,26 +285,26 @@ class _Painter:
         if course is None:
             canvas.put(self._left, y, "not sent in this run", "muted")
             return
-        starts = self._place_turns(course)
+        starts = self._locate_turns(course)
         for turn, (left, right) in zip(course.turns, pairwise([*starts, canvas.width]), strict=True):
-            look = LOOKS[turn.stage]
-            canvas.put(left, y, look.line * (right - left), look.pen)
-            free = canvas.put(left, y, look.mark, look.mark_pen or look.pen)
-            words = look.words
+            style = STYLES[turn.stage]
+            canvas.put(left, y, style.line * (right - left), style.pen)
+            free = canvas.put(left, y, style.mark, style.mark_pen or style.pen)
+            words = style.words
             if right == canvas.width and course.reason:
                 words = (cut(clean(course.reason), right - free - 2),)
-            self._write_between(free, right, y, words, look.pen)
+            self._write_between(free, right, y, words, style.pen)
         if self.layout.has_times:
             times = _describe_times(course)
             canvas.put(min(starts[0], canvas.width - len(times)), y + 1, times, "muted")
 
-    def _place_turns(self, course: PaymentCourse) -> list[int]:
+    def _locate_turns(self, course: PaymentCourse) -> list[int]:
         """Return the column of each turn: that of its time, unless the one before needs the room."""
         starts = []
         free = 0
         for turn in course.turns:
             starts.append(max(free, self._locate(turn.at_us)))
-            free = starts[-1] + LOOKS[turn.stage].least_cells
+            free = starts[-1] + STYLES[turn.stage].least_cells
         return starts
 
     def _write_between(self, left: int, right: int, y: int, words: tuple[str, ...], pen: str) -> None:
