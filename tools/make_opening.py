@@ -76,6 +76,9 @@ SHAPES: Final = {
     "╮": ("thin", "m0 10q5 0 5 5v5"),
     "╰": ("thin", "m10 10q-5 0-5-5v-5"),
     "╯": ("thin", "m0 10q5 0 5-5v-5"),
+    "├": ("thin", "m5 0v20m0-10h5"),
+    "┤": ("thin", "m5 0v20m0-10h-5"),
+    "┬": ("thin", "m0 10h10m-5 0v10"),
     "━": ("heavy", "m0 10h10"),
     "┃": ("heavy", "m5 0v20"),
     "┏": ("heavy", "m10 10h-5v10"),
@@ -90,7 +93,7 @@ SHAPES: Final = {
     "●": ("solid", "m0 10a5 5 0 0 0 10 0a5 5 0 0 0-10 0"),
     "◆": ("solid", "m5 3l6 7-6 7-6-7z"),
     "■": ("solid", "m0 5h10v10h-10z"),
-    "▣": ("solid", "m-1 4h12v12h-12zm2 2v8h8v-8zm2 2h4v4h-4z"),
+    "✔": ("heavy", "m1 10l3 4 5-9"),
     "◀": ("solid", "m0 10l10-6v12z"),
 }
 """Style and outline of glyphs, relative to the corner of their cell."""

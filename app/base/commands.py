@@ -64,7 +64,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("run.new", "N", "New run", "Choose scenario, protocol and parameters.", "app.page('timeline.new_run:NewRunScreen')", scope=RUN),
     # Where to
     CommandSpec("go.network", "1", "Network", "The nodes, and the messages between them.", "go('network')"),
-    CommandSpec("go.chain", "2", "Chain", "The block tree, and every field of a block.", "go('chain')"),
+    CommandSpec("go.chain", "2", "Chain", "The blocks and their branches, and every field of a block.", "go('chain')"),
     CommandSpec("go.wallet", "3", "Wallet", "Your accounts: receive, send, history.", "go('wallet')"),
     CommandSpec("go.mempool", "4", "Mempool", "Pending transactions and their fees.", "go('mempool')"),
     CommandSpec("go.contracts", "5", "Contracts", "Smart contracts: read, deploy, use, debug.", "go('contracts')"),

@@ -88,16 +88,16 @@ def search(lines: Iterable[tuple[T, Terms]], query: str, share: float = 1.0) -> 
 def _score(index: _Index, matches: list[Matches]) -> float:
     """Return the mean worth of the typed words."""
     typed_in_full = {word for match in matches for word in index.words.intersection(match) if match[word] >= TYPO}
-    places: list[tuple[Iterable[str], float]] = [
+    sources: list[tuple[Iterable[str], float]] = [
         (index.words, IN_TEXT),
         (index.title[:1], TITLE_START),
         (index.title, WHOLE_TITLE if typed_in_full.issuperset(index.title) else IN_TITLE),
     ]
     for number, phrase in enumerate(index.synonyms):
         worth = WHOLE_SYNONYM if typed_in_full.issuperset(phrase) else IN_SYNONYM
-        places.append((phrase, worth - number * LATER_SYNONYM))
+        sources.append((phrase, worth - number * LATER_SYNONYM))
     best = (
-        max((worth * match[word] for words, worth in places for word in words if word in match), default=0)
+        max((worth * match[word] for words, worth in sources for word in words if word in match), default=0)
         for match in matches
     )
     return sum(best) / len(matches)
@@ -177,7 +177,8 @@ def _is_near(typed: str, word: str, slips: int) -> bool:
     if abs(len(typed) - len(word)) > slips:
         return False
     while typed and word and typed[0] == word[0]:
-        typed, word = typed[1:], word[1:]
+        typed = typed[1:]
+        word = word[1:]
     if not (typed and word and slips):
         return max(len(typed), len(word)) <= slips
     rests = [(typed[1:], word[1:]), (typed, word[1:]), (typed[1:], word)]

@@ -16,12 +16,14 @@ from app.run.address_holders import Holders
 from app.run.heads import get_canonical, get_finalized, get_node_head
 from app.run.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse
 from app.run.protocols.presentation import find_presentation
+from app.run.side_words import name_present
+from app.run.sides import list_sides
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.commands import Partition
 from chain.simulation.facts import is_ancestor
 from chain.simulation.fault_record import ActiveFault
 from chain.simulation.world import World
-from chain.units import MINUTE, NEVER, SECOND, NodeId, TimeUs
+from chain.units import MINUTE, NEVER, SECOND, Hash, NodeId, TimeUs
 
 NAME_CELLS: Final = 18
 PAYEE_LETTERS: Final = 14
@@ -61,6 +63,8 @@ class Lane(NamedTuple):
     """Blocks that the user's node has followed, and that have lost. A failed proposal is not among them."""
     cuts: list[Cut]
     payments: list[tuple[str, PaymentCourse | None]]
+    shortfalls: dict[Hash, str]
+    """By payment, if it was sent on a side that lacks the votes for a block: ``2 of 12 validators``."""
 
 
 class Heat(NamedTuple):
@@ -153,6 +157,7 @@ class Race:
             stale=reader.list_stale(start_us),
             cuts=[Cut(_name_fault(fault), fault.since_us, fault.until_us) for fault in faults],
             payments=[(self._label(key), run.payments.get(key)) for key in keys],
+            shortfalls={course.id: text for course in courses if (text := _find_shortfall(world, course))},
         )
 
     def _label(self, key: PaymentKey) -> str:
@@ -222,6 +227,12 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     if course.state not in ("confirmed", "failed"):
         return f"{paid} but only on your node's own branch"
     return f"{paid} but doesn't make it final"
+
+
+def _find_shortfall(world: World, course: PaymentCourse) -> str:
+    sides = list_sides(world, TimeUs(course.sent_us))
+    waiting = (side for side in sides if course.node in side.nodes and side.course == "waiting")
+    return next((name_present(side.turnout) for side in waiting), "")
 
 
 def _name_fault(fault: ActiveFault) -> str:

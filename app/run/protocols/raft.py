@@ -135,7 +135,7 @@ def _draw_logs(board: Board, entries: list[BlockRecord], leader: int) -> None:
         what = f"entry #{record.height} of term {record.state.term}"
         entity = Entity("block", record.hash)
         if record.height <= final.height and board.world.tree.get_ancestor(final, record.height) is record:
-            return GridCell("▣", "final", f"{name} has committed {what}.", entity)
+            return GridCell("✔", "final", f"{name} has committed {what}.", entity)
         if record.known_us.item(node) <= board.at_us:
             tone: Tone = "good" if record.origin == node else "text"
             return GridCell("■", tone, f"{name} has {what}, but does not know that it is committed.", entity)
@@ -146,7 +146,7 @@ def _draw_logs(board: Board, entries: list[BlockRecord], leader: int) -> None:
         return [build_spot(node, final, record) for record in entries]
 
     headings = [str(record.height % 10) for record in entries]
-    legend = "▣ committed  ■ written  ◌ not yet  ▸ leader  one column per entry: last digit of its index"
+    legend = "✔ committed  ■ written  ◌ not yet  ▸ leader  one column per entry: last digit of its index"
     board.draw(
         "raft/term",
         "The log of each node",

@@ -106,7 +106,7 @@ def _draw_preferences(board: Board, base: BlockRecord, shown: list[BlockRecord],
         what = describe_block(record)
         entity = Entity("block", record.hash)
         if record.final_us is not None and int(record.final_us[node]) <= board.at_us:
-            return GridCell("▣", "final", f"{name} has accepted {what}.", entity)
+            return GridCell("✔", "final", f"{name} has accepted {what}.", entity)
         if record.get_known_us(NodeId(node)) > board.at_us:
             return GridCell("◌", "pending", f"{name} does not know {what} yet.", entity)
         if record.height > head.height or tree.get_ancestor(head, record.height) is not record:
@@ -119,7 +119,7 @@ def _draw_preferences(board: Board, base: BlockRecord, shown: list[BlockRecord],
         head = board.world.view(node, board.at_us).get_head()
         return [build_spot(node, head, record) for record in shown]
 
-    legend = "▣ accepted  n● preferred, n polls in a row  ○ known, another preferred  ◌ not known yet"
+    legend = "✔ accepted  n● preferred, n polls in a row  ○ known, another preferred  ◌ not known yet"
     headings = [f"{record.height}·{record.hash.hex()[:3]}" for record in shown]
     empty = f"All nodes have accepted every block up to #{base.height}; polls begin with the next one"
     title = "What each node prefers among undecided blocks"

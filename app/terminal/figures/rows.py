@@ -9,7 +9,10 @@ from app.terminal.widgets.keys import bind
 
 
 class FigureRows(LinesWidget, CanvasWidget, can_focus=True):
-    """Implement ``count`` and ``draw``, which builds only the rows that fit, and notes in ``drawn`` where they are."""
+    """Choose a row with the arrows, and open it with enter.
+
+    Implement ``count`` and ``draw``, which builds only the rows that fit, and notes in ``drawn`` where they are.
+    """
 
     BINDINGS = [
         bind("up", "move(-1)", "rows.up", "Choose the row above"),

@@ -18,6 +18,8 @@ FRAME_S: Final = 0.05
 LETTERS_PER_FRAME: Final = 10
 LINE_LETTERS: Final = 64
 INDENT: Final = 3
+SHOWN_PART: Final = 4
+"""A quarter of a secret is shown. That leaves 96 of the random bits to guess."""
 MASK: Final = "•"
 
 
@@ -44,7 +46,7 @@ def _list_stages(app: WalletProgram, account: WalletAccount, phrase: Secret[str]
 
 
 class KeyMaking(CanvasWidget):
-    """Writes one value after the other. The account may be kept, so half of each secret is masked until revealed."""
+    """Writes one value after the other. The account may be kept, so most of each secret is masked until revealed."""
 
     app: WalletProgram
     DEFAULT_CSS = "KeyMaking { height: 12; margin-top: 1; }"
@@ -103,7 +105,7 @@ class KeyMaking(CanvasWidget):
         if stage.is_secret and self.app.is_presenting:
             return MASK * len(value)
         if stage.is_secret and not self._is_revealed:
-            return value[: len(value) // 2].ljust(len(value), MASK)
+            return value[: len(value) // SHOWN_PART].ljust(len(value), MASK)
         return value
 
 

@@ -18,7 +18,10 @@ FULL_NAMES_FROM: Final = 80
 
 
 class RaceForm(Form):
-    """Fills the screen. Its dialog returns ``stay``, ``back`` or ``watch``."""
+    """The same payments and faults under two protocols, on one time axis.
+
+    Its dialog returns ``stay``, ``back`` or ``watch``.
+    """
 
     BINDINGS = [bind(OTHERS_KEY, "turn", "race.earlier", "Show earlier payments, and after them the latest again")]
     DEFAULT_CSS = """

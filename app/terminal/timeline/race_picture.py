@@ -201,7 +201,7 @@ class _Painter:
         y += 1 + self.layout.chain.rows + (self.layout.stale.rows if lane.stale else 0)
         for label, course in lane.payments:
             self.canvas.put(0, y, cut(label, self._left - 1), "payment")
-            self._draw_course(course, y)
+            self._draw_course(course, y, lane.shortfalls.get(course.id, "") if course else "")
             y += 2 if self.layout.has_times else 1
         return y + self.layout.gap
 
@@ -280,7 +280,7 @@ class _Painter:
 
     # Payments ---------------------------------------------------------------------------------------------------------
 
-    def _draw_course(self, course: PaymentCourse | None, y: int) -> None:
+    def _draw_course(self, course: PaymentCourse | None, y: int, shortfall: str) -> None:
         canvas = self.canvas
         if course is None:
             canvas.put(self._left, y, "not sent in this run", "muted")
@@ -291,6 +291,8 @@ class _Painter:
             canvas.put(left, y, style.line * (right - left), style.pen)
             free = canvas.put(left, y, style.mark, style.mark_pen or style.pen)
             words = style.words
+            if shortfall and turn is course.turns[0] and turn.stage == "waiting":
+                words = (f"waits: your side has {shortfall}", f"waits: {shortfall}", *words)
             if right == canvas.width and course.reason:
                 words = (cut(clean(course.reason), right - free - 2),)
             self._write_between(free, right, y, words, style.pen)

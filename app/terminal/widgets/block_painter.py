@@ -18,6 +18,8 @@ FEED_CELLS: Final = 2
 FOLLOWER_CELLS: Final = 11
 LEAST_COLUMNS: Final = 3
 """With fewer, the mempool is left out, and then the boxes shrink."""
+RECENT_HEIGHTS: Final = 6
+"""Until the chain is so much longer, the beginning of a lost branch of several blocks stays in view."""
 LEGEND: Final = (
     (DOT, "muted", "a transaction"),
     (PAYMENT, "payment", "yours"),
@@ -144,12 +146,19 @@ class StripPainter:
         return [anchor - 1, anchor] if has_rival else [anchor]
 
     def _find_anchor(self) -> int | None:
+        """Return the picture's anchor, or else where a branch begins that nodes follow or have just abandoned."""
         if self._picture.anchor is not None:
             return self._picture.anchor
-        followed = {self._lanes.get(chain.block) for chain in self._picture.followers[1:]}
-        rivals = (block for block in self._picture.blocks if block.state == "pending" or block.is_conflicting)
-        root = min((block.height for block in rivals if self._lanes[block.block] in followed), default=self._low)
-        return root if root > self._low else None
+        followed = {chain.block for chain in self._picture.followers[1:]}
+        roots: dict[str, int] = {}
+        anchors = []
+        for block in sorted(self._picture.blocks, key=lambda block: block.height):
+            if self._lanes[block.block]:
+                root = roots[block.block] = roots.get(block.parent or "", block.height)
+                is_deep_and_recent = root < block.height > self._top - RECENT_HEIGHTS
+                if root > self._low and (block.block in followed or is_deep_and_recent):
+                    anchors.append(root)
+        return min(anchors, default=None)
 
     def _get_size(self, lane: int) -> BoxSize:
         return self.plan.side if lane else self.plan.main
@@ -221,9 +230,10 @@ class StripPainter:
         column = plan.heights.index(GAP)
         before = plan.heights[column - 1]
         after = plan.heights[column + 1]
+        lanes = self._lanes
         left_out = [block for block in self._picture.blocks if before < block.height < after]
         for lane in plan.lanes:
-            blocks = [block for block in left_out if self._lanes[block.block] == lane and block.state != "stale"]
+            blocks = [block for block in left_out if lanes[block.block] == lanes.get(block.parent or "") == lane]
             count = len(blocks) if lane else after - before - 1
             if count:
                 text = f"+{count}".center(plan.pitch, "┄")
@@ -281,7 +291,7 @@ class StripPainter:
         plan = self.plan
         y = canvas.height - 1
         if y < plan.main.rows + (len(plan.lanes) - 1) * plan.side.rows:
-            if hidden_lanes or unseen:
+            if unseen or (hidden_lanes and canvas.height > 1):
                 canvas.put(0, y, "▼", "pending")
             return
         if unseen:

@@ -27,6 +27,7 @@ from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why
 from app.views.wallet.balances import AccountView
 from chain.ledger.parameters import LedgerParameters
 from chain.units import COIN_SYMBOL, Address
+from chain.wallet.address import encode_address, encode_ethereum_address
 
 ACCOUNT_COLUMNS: Final = (
     Column("account", 8, is_flexible=True),
@@ -326,6 +327,7 @@ def _build_csv_row(payment: Payment, holders: Holders, label: str) -> list[str]:
     phrase = describe_action(payment.action, holders)
     name = f"{phrase.verb} {phrase.object}" if _is_deed(payment) else holders.describe(payment.other)
     view = payment.view
+    write_other = encode_ethereum_address if holders.ledger.is_for_tests else encode_address  # as programs expect it
     change = 0 if view.block is None else payment.shown_amount - payment.own_fee
     return [
         format_clock(payment.time_us),
@@ -333,7 +335,7 @@ def _build_csv_row(payment: Payment, holders: Holders, label: str) -> list[str]:
         payment.state,
         "out" if payment.is_outgoing else "in",
         make_harmless(name),
-        holders.write(payment.other) if payment.other is not None else "",
+        write_other(payment.other) if payment.other is not None else "",
         format_number(payment.signed_amount, holders.ledger),
         format_number(payment.own_fee, holders.ledger),
         make_harmless(payment.memo),

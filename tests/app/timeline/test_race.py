@@ -1,6 +1,7 @@
 """The race of two protocols tells each payment's whole course, and its conclusion is true."""
 
 import os
+import re
 from functools import cache
 
 import pytest
@@ -78,6 +79,8 @@ def test_proof_of_work_undoes_what_tendermint_holds_back():
     for size in ((76, 15), (116, 28)):
         picture = draw(heat, *size)
         assert all(text in picture for text in ("The network is cut", "✕ undone", "again", "stale", "✔ final", "0 s"))
+    assert not mining.shortfalls
+    assert re.search(r"waits: your side has [1-4] of 12 validators", draw(heat, 116, 28))
     for size in ((1, 1), (20, 3), (56, 9)):
         assert draw(heat, *size)
 

@@ -153,7 +153,9 @@ async def test_shows_both_chains_after_a_double_spend(start_still: Any) -> None:
             app.play(5)
             if "longer chain" in app.get_text():
                 break
-        await app.wait_until(lambda: app.show() or "└─□─" in app.get_text())  # where they part
+        await app.wait_until(
+            lambda: app.show() or ("├┬┤" in app.get_text() and "stale" in app.get_text())
+        )  # where they part
 
 
 @pytest.mark.parametrize(

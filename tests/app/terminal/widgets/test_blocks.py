@@ -96,6 +96,12 @@ def test_a_fork_stays_in_view_with_both_tips_and_your_payment(high: int) -> None
     assert "mempool" not in upper, "it feeds the branch that its node follows"
 
 
+@pytest.mark.parametrize(("high", "is_in_view"), [(817, True), (818, False)])
+def test_a_lost_branch_stays_in_view_while_it_is_recent(high: int, is_in_view: bool) -> None:
+    rows = draw(ChainPicture(make_chain(high=high)[:-1], intake=WAITING._replace(head=f"b{high}")), 78, 6)
+    assert ("811′" in " ".join(rows)) == is_in_view
+
+
 def test_names_a_followed_branch_that_is_out_of_sight() -> None:
     picture = make_split(900)
     rows = draw(picture._replace(blocks=picture.blocks[60:-2]), 78, 4)
