@@ -17,7 +17,7 @@ from app.run.outlook import compute_outlook
 from app.run.transaction_words import describe_reason
 from app.views.mempool.mempool import Mempool, get_tip
 from chain.ledger.actions import Transfer
-from chain.ledger.parameters import LedgerParameters
+from chain.ledger.parameters import TRANSFER_GAS, LedgerParameters
 from chain.ledger.transaction import SignedTransaction
 from chain.node.mempool import NodeMempool
 from chain.simulation.world import World
@@ -63,6 +63,8 @@ class Bids(NamedTuple):
     mine: Collection[int]
     """The positions of the user's transactions."""
     sentence: str = ""
+    room: str = ""
+    """What the block's free part could take; empty if a bid is left out."""
 
 
 def read_bids(world: World, mempool: Mempool, own: Collection[Address]) -> Bids:
@@ -74,13 +76,18 @@ def read_bids(world: World, mempool: Mempool, own: Collection[Address]) -> Bids:
         taken = fill_next_block(mempool.view, mempool.base_fee, mempool.ledger)
         ids = {signed.id for signed in taken}
         ranked = [*taken, *(signed for signed in held if signed.id not in ids)]
-        percent = -(-100 * sum(signed.transaction.gas_limit for signed in taken) // mempool.ledger.gas_limit)
+        gas = sum(signed.transaction.gas_limit for signed in taken)
+        percent = -(-100 * gas // mempool.ledger.gas_limit)
         box = Part("block", f"The next block, #{height + 1}: {percent} % full", "pending")
         bids = Bids(box, ranked, taken=len(taken), ready=len(mempool.view.pending), base_fee=mempool.base_fee, mine=())
     else:
         count = len(block.transactions)
+        gas = block.header.gas_used
         box = Part("block", f"Block #{height} took {plural(count, 'transaction')}", "holds")
         bids = Bids(box, block.transactions, taken=count, ready=count, base_fee=block.header.base_fee_per_gas, mine=())
+    spare = (mempool.ledger.gas_limit - gas) // TRANSFER_GAS
+    if spare and bids.taken == len(bids.ranked):
+        bids = bids._replace(room=f"room for {plural(spare, 'more payment' if bids.taken else 'payment')}")
     if own:
         positions = enumerate(bids.ranked)
         bids = bids._replace(

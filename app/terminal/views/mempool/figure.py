@@ -60,7 +60,10 @@ class BidQueue(FigureRows):
         rows = max(1, height - OTHER_ROWS)
         figure, positions = build_queue(self.bids, self._holders, rows, self.cursor, self._middle)
         paint_figures(canvas, [figure], height, "")
-        lines = queue.arrange(figure, canvas.width, height).rows
+        top, below, lines = queue.arrange(figure, canvas.width, height)
+        last = max((y for _, y in lines), default=top)
+        if last < below - 2:
+            canvas.put((canvas.width - len(self.bids.room)) // 2, (last + below) // 2, self.bids.room, "muted")
         self.drawn = {y: position for (_, y), position in zip(lines, positions, strict=True) if y < height}
         for y, position in self.drawn.items():
             if position == self.cursor:

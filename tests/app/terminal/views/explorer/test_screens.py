@@ -20,6 +20,7 @@ from app.terminal.widgets.block_strip import BlockStrip
 from app.terminal.widgets.explanation import ExplanationModal
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.timeline import Timeline
+from chain.ledger.parameters import TRANSFER_GAS
 
 Opened = Callable[..., Any]
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -128,6 +129,7 @@ async def test_the_mempool_screen_fits_the_window(opened: Opened, size: tuple[in
         assert "Bids at n00" in text
         assert "The next block, #4" in text
         assert "Left out: none" in text
+        assert f"room for {app.ledger.gas_limit // TRANSFER_GAS - 1} more payments" in text
         assert "faucet" in text
 
 
