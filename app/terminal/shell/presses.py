@@ -118,7 +118,7 @@ class PressGuard:
         """When the effects of the previous press were complete."""
         self._pressed_s = -inf
         """When the previous key was pressed."""
-        self._is_double = False
+        self.is_double = False
         """Whether the current press repeats the previous one."""
 
     def accepts(self, event: events.Event) -> bool:
@@ -133,7 +133,7 @@ class PressGuard:
         press = event.key if isinstance(event, events.Key) else event.screen_offset
         state = self._read_state(event, target)
         verdict = judge_press(state, press)
-        self._is_double = state.is_early and press == state.previous
+        self.is_double = state.is_early and press == state.previous
         self._pressed_s = event.time
         if verdict is not PressVerdict.IGNORE:
             self._previous = press
@@ -153,7 +153,7 @@ class PressGuard:
         This is for presses that are often repeated on purpose and leave the screen in place, so that ``accepts`` lets
         them through. Only a dropped enter says so, since it may have been meant for the next offer.
         """
-        if not self._is_double:
+        if not self.is_double:
             act()
         elif self._previous == "enter":
             self.report_dropped("enter")

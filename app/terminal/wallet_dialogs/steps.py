@@ -5,7 +5,6 @@ A phrase is drawn only while it is revealed, and never in presenter mode. Comple
 
 import unicodedata
 from collections.abc import Sequence
-from math import inf
 from typing import Any, Final
 
 from textual.suggester import Suggester
@@ -16,7 +15,6 @@ from app.base.storage.accounts import check_label
 from app.base.storage.errors import WeakPassword
 from app.base.storage.passwords import check_password
 from app.terminal.shell.forms import Act, Field, Form, FormButton, Refused, Values
-from app.terminal.shell.presses import MOMENT_S, read_time_s
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
@@ -64,12 +62,7 @@ class WordGrid(CanvasWidget):
         super().__init__()
         self._phrase = phrase
         self.is_revealed = is_revealed
-        self.revealed_s = read_time_s() if is_revealed else inf
-        """When the words were first shown."""
-
-    @property
-    def was_revealed(self) -> bool:
-        return self.revealed_s < inf
+        self.was_revealed = is_revealed
 
     def toggle(self, _: Values) -> None:
         """Reveal or mask the words. Raises Refused in presenter mode."""
@@ -80,8 +73,7 @@ class WordGrid(CanvasWidget):
     def reveal(self, *, is_revealed: bool) -> None:
         """Reveal or mask the words."""
         self.is_revealed = is_revealed
-        if is_revealed:
-            self.revealed_s = min(self.revealed_s, read_time_s())
+        self.was_revealed |= is_revealed
         self.refresh()
 
     def draw(self, canvas: Canvas) -> None:
@@ -99,6 +91,7 @@ class WordGrid(CanvasWidget):
 class WordsForm(Form):
     """Reveals a phrase when a key is pressed, and goes on only once it can have been seen."""
 
+    app: WalletProgram
     BINDINGS = [bind("f2", "reveal", "words.reveal", "Reveal or mask the words")]
 
     def __init__(self, title: str, lead: str, grid: WordGrid, button: str, act: Act, **options: Any) -> None:
@@ -122,8 +115,7 @@ class WordsForm(Form):
         grid = self._grid
         if not grid.was_revealed:
             raise Refused(f"Press {REVEAL_KEY} to show the words, and write them down first.")
-        if read_time_s() < grid.revealed_s + MOMENT_S:
-            grid.revealed_s = read_time_s()  # so that a held key doesn't get past them either
+        if self.app.press_guard.is_double:  # its first half has revealed them
             raise Refused("Write the words down first, then press enter again.")
         grid.reveal(is_revealed=False)
         return self._act(values)
