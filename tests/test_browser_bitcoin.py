@@ -17,7 +17,7 @@ async def test_a_visitor_steps_through_a_signature_check(serve: Callable[..., An
     await desktop.keyboard.press("Control+p")
     await expect(terminal).to_contain_text("Send coins")
     await desktop.keyboard.type("real bitcoin")
-    await expect(terminal).to_contain_text("step through its Script")
+    await expect(terminal).to_contain_text("Open a real block")
     assert "bitcoin.dat" not in downloads
     await desktop.keyboard.press("Enter")
     await expect(terminal).to_contain_text("A plain payment")

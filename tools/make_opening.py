@@ -128,7 +128,7 @@ class StillApp(ChainroomApp):
     def start_clock(self) -> None:
         """Leave the clock stopped."""
 
-    def _prepare_pages(self) -> None:
+    def _prepare_pages(self, step: int = 0) -> None:
         """Mount no pages in the background."""
 
     def play_replay(self, elapsed_s: float) -> None:

@@ -33,6 +33,7 @@ from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.garbage_collection import calm_collector
 from app.terminal.shell.keys_in_force import find_key, list_nodes
+from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
 from app.terminal.shell.themes import DEFAULT_THEME
@@ -210,14 +211,19 @@ class ChainroomApp(WalletProgram):
         """Append the run's latest changes to its journal."""
         await self.delivery.write(self.autosave.write_changes)
 
-    def _prepare_pages(self) -> None:
-        """Mount the explorer's pages in a pause of the user."""
+    def _prepare_pages(self, step: int = 0) -> None:
+        """Prepare the pages that are slow to open, one step in each pause of the user."""
         if time.perf_counter() - self.delivery.input_s < PREPARE_AFTER_S:
-            self.set_timer(PREPARE_AFTER_S, self._prepare_pages)
+            self.set_timer(PREPARE_AFTER_S, partial(self._prepare_pages, step))
             return
-        from app.terminal.kept_pages import prepare_pages
+        from app.terminal.kept_pages import IMPORTED_EARLY, prepare_pages
 
-        prepare_pages(self)
+        if step:
+            find_page(IMPORTED_EARLY[step - 1])
+        else:
+            prepare_pages(self)
+        if step < len(IMPORTED_EARLY):
+            self.set_timer(REST_AFTER_S, partial(self._prepare_pages, step + 1))
 
     def _offer_first_run(self) -> None:
         """Go on with the tour, or welcome new users, unless they opened a specific run or continue their last one."""

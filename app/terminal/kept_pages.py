@@ -1,7 +1,7 @@
 """The explorer's pages, which are mounted once and reused, since mounting is the slowest part of opening one."""
 
 from collections.abc import Callable
-from typing import TypeVar, cast
+from typing import Final, TypeVar, cast
 
 from textual import events
 from textual.screen import Screen
@@ -15,6 +15,8 @@ from app.terminal.widgets.internals import mount_installed_screen
 
 W = TypeVar("W")
 P = TypeVar("P", bound=Screen[None])
+IMPORTED_EARLY: Final = ("menu:build_menu", "timeline.saved_runs:ask_open", "course.lesson:ask_lesson")
+"""Pages that most people open, and whose modules take longer to import than a key should."""
 
 
 def open_entity(app: Program, entity: Entity) -> None:

@@ -30,7 +30,7 @@ class _Stage(ChainroomApp):
     def start_clock(self) -> None:
         """Leave the clock stopped."""
 
-    def _prepare_pages(self) -> None:
+    def _prepare_pages(self, step: int = 0) -> None:
         """Mount no pages in the background, since the picture may be finished first."""
 
 
