@@ -294,7 +294,7 @@ async def test_a_phone_visitor_shares_a_picture_keeps_coins_and_takes_a_lesson(
     await see(phone, "get coins")  # the list has the focus
     await see(phone, "← faucet")  # the wallet had no coins in this run
     await phone.get_by_role("button", name="menu").tap()
-    await see(phone, "Search for commands", "Send coins")
+    await see(phone, "type to search all commands", "Send coins")
     first = await phone.locator(".xterm-rows > div").nth(9).inner_text()
     await swipe(phone, *((200, y) for y in range(600, 300, -20)))
     await expect(phone.locator(".xterm-rows > div").nth(9)).not_to_have_text(first)

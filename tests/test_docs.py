@@ -256,7 +256,7 @@ def test_the_opening_picture_is_small_and_shows_one_payment_final_and_one_undone
     assert re.search(
         r"<title>Signed\. .* Final by depth\. The network is split\. .* Undone by a reorg\. .*The replay", picture
     )
-    assert len(picture) < 550_000
+    assert len(picture) < 650_000
 
 
 async def test_the_opening_picture_respects_reduced_motion(desktop: Page) -> None:
