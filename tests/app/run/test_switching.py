@@ -192,13 +192,14 @@ async def test_both_runs_are_futures_after_a_restart(tmp_path: Path, monkeypatch
         else:
             await player.app.autosave.save_run()
     async with play(tmp_path, (80, 24)) as player:
-        for _ in range(2):
+        assert player.app.world.consensus.name == "tendermint"
+        for other in ("proof-of-work", "tendermint"):
             await player.press(*in_menu("Futures"))
             await player.see("Sandbox under Proof of Work", "Sandbox under Tendermint")
             assert len(player.app.futures) == 2
             await player.press("enter", "enter")
+            await player.until(lambda other=other: player.app.world.consensus.name == other, other)
             await player.home_again()
-        assert player.app.world.consensus.name == "tendermint"
 
 
 async def test_a_locked_wallet_is_asked_before_it_signs_again(start_still: Any, tmp_path: Path) -> None:

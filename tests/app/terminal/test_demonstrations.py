@@ -67,7 +67,7 @@ DEMONSTRATIONS: Final = {
     "fork": Demonstration(
         "classroom", "space z → z space", 60, "The fork is over", lambda app: list(find_forks(get_world(app)))
     ),
-    "partition": Demonstration("classroom", "f enter … f enter", 30, "4 blocks are undone", is_together, 120),
+    "partition": Demonstration("classroom", "f enter ↓ enter … f enter", 30, "4 blocks are undone", is_together, 120),
     "double spend": Demonstration("classroom", "a enter", 200, "the 30 coins are gone", has_lost_coins),
     "selfish mining": Demonstration(
         "classroom", "a s e l f enter", 4500, "has 42 % of the hash rate and earns 5",
@@ -79,9 +79,11 @@ DEMONSTRATIONS: Final = {
         "attack-reentrancy", "> … a enter", 0, "", lambda app: "withdraws again" in app.get_text(), 600
     ),
     "old blocks": Demonstration(
-        "classroom", "2 ← ← t enter 9 enter R", 0, "", lambda app: "signature no longer matches" in app.get_text()
+        "classroom", "2 ← ← t enter 9 enter R", 0, "", lambda app: "signature doesn't fit" in app.get_text()
     ),
-    "difficulty": Demonstration("classroom", "f s t enter > > >", 2000, "the difficulty has fallen by", is_easier),
+    "difficulty": Demonstration(
+        "classroom", "f s t enter ↓ enter > > >", 2000, "the difficulty has fallen by", is_easier
+    ),
     "fees": Demonstration("classroom", "f t r enter 4", 200, "", is_dearer),
 }  # fmt: skip
 
