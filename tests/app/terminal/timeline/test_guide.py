@@ -59,7 +59,7 @@ async def test_three_presses_pay_from_a_key_that_is_shown_being_made(home):
         key = wallets.get_key(wallets.account)
         private_key = key.private_key.reveal().hex()
         bits = f"{int.from_bytes(check_phrase(wallets.throwaway.reveal()).entropy.reveal()):0128b}"
-        await player.see(bits[:64], private_key[:32], key.public_key.hex(), wallets.account.address_text)
+        await player.see(f"{bits[:32]}•", f"{private_key[:16]}•", key.public_key.hex(), wallets.account.address_text)
         assert bits[64:] not in player.text
         assert private_key not in player.text
         await player.press("r")

@@ -68,7 +68,7 @@ async def test_searches_the_manual_and_follows_its_links(start_still: Any) -> No
         await pilot.press("enter", "pagedown")
         await app.wait_until(lambda: "The menu" in app.get_text())
         await pilot.press("right", "enter")
-        await app.wait_until(lambda: "Manual · Keys" in app.get_text())
+        await app.wait_until(lambda: "Manual · Saving and replaying runs" in app.get_text())
 
         await pilot.press("escape", "escape")
         await pilot.type("try another consensus")
