@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from app.base.storage.installation import name_command
 from app.base.storage.protocol_files import is_protocol_path, load_protocol
-from app.cli.scenario_options import PROTOCOL_KEY
+from app.cli.base import PROTOCOL_KEY
 from chain.consensus.protocol_file import find_file_name
 
 

@@ -10,7 +10,8 @@ from typing import Any
 import click
 
 from app.base.storage.installation import name_program
-from app.cli.base import RootGroup, ascii_option, debug_option, get_state, open_saves, saves_option
+from app.cli.base import ascii_option, debug_option, get_state, open_saves, saves_option
+from app.cli.root_group import RootGroup
 from app.cli.scenario_options import build_settings, consensus_option, nodes_option, settings_option
 
 SECTIONS: dict[str, dict[str, tuple[str, ...]]] = {

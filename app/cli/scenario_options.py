@@ -9,11 +9,10 @@ from typing import Any, Final
 
 import click
 
-from app.cli.base import note
+from app.cli.base import PROTOCOL_KEY, note
 
 Function = Callable[..., Any]
 Decorator = Callable[[Function], Function]
-PROTOCOL_KEY: Final = "consensus.protocol"
 SHORT_FOR: Final = {"consensus": PROTOCOL_KEY, "nodes": "network.nodes"}
 """The key that each option sets."""
 

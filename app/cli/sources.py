@@ -21,9 +21,9 @@ from app.base.storage.installation import name_program
 from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.saves import SaveDocument, read_save_file
 from app.base.storage.texts import read_text
-from app.cli.base import note, open_saves, show_progress
+from app.cli.base import PROTOCOL_KEY, note, open_saves, show_progress
 from app.cli.protocol_files import leave_out_files
-from app.cli.scenario_options import PROTOCOL_KEY, SHORT_FOR, list_short_options, note_own_protocol
+from app.cli.scenario_options import SHORT_FOR, list_short_options, note_own_protocol
 from app.run.checkpoints import Checkpoints
 from app.run.new_run import warn_of_line, warn_of_memory
 from app.run.run_cache import cache_run

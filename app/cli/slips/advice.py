@@ -30,20 +30,20 @@ def offer(alternatives: Iterable[str]) -> str:
 
 def offer_correction(given: Given) -> str:
     """Return the nearest values, or an empty string."""
-    corrected = get_kind(given.context.command, given.parameter).correct(given.text)
+    corrected = get_kind(given.context.command, given.parameter).correct(given.typed)
     return offer(map(given.write, corrected)) if corrected else ""
 
 
 def give_example(given: Given) -> str:
     """Return a good value, as in ``Example: --until 30m``."""
-    usual = find_usual_setting(given.text) if given.parameter.metavar in SETTINGS and given.text else ""
+    usual = find_usual_setting(given.typed) if given.parameter.metavar in SETTINGS and given.typed else ""
     return f"Example: {given.write(usual or get_kind(given.context.command, given.parameter).example)}"
 
 
 def refuse(given: Given, label: str, reason: str) -> str:
     """Return the message about a value: with the nearest values, or else with the reason and an example."""
     if correction := offer_correction(given):
-        return f"{label}: '{format_value(given.text)}' is not allowed. {correction}"
+        return f"{label}: '{format_value(given.typed)}' is not allowed. {correction}"
     return f"{label}: {reason.rstrip('.')}. {give_example(given)}"
 
 

@@ -27,26 +27,26 @@ def explain_refusal(error: ChainroomError, line: TypedLine) -> str:
 
 
 def _explain_name(error: UnknownName, line: TypedLine) -> str:
-    given = next((given for given in line.values if error.name in (given.text, *given.text.split(","))), None)
+    given = next((given for given in line.values if error.name in (given.typed, *given.typed.split(","))), None)
     if given is None:
         return str(error)
-    if given.text == HELP:
+    if given.typed == HELP:
         advice = f"Try {line.context.command_path} --help"
     else:
-        advice = explain_thing(given.text, given.context) or offer_correction(given)
+        advice = explain_thing(given.typed, given.context) or offer_correction(given)
     text = f"{error.fact}. {advice}" if advice else f"{str(error).rstrip('.')}. {give_example(given)}"
     return f"{given.option}: {text}" if given.option else text
 
 
 def _explain_file(error: StorageError, line: TypedLine) -> str:
     path = os.path.abspath(error.where) if error.where else None
-    given = next((given for given in line.values if given.text and os.path.abspath(given.text) == path), None)
+    given = next((given for given in line.values if given.typed and os.path.abspath(given.typed) == path), None)
     if given is None:
         return str(error)
     text = f"{given.option} {error}".lstrip()
     if not isinstance(error, MissingFile):
         return text
-    if near := correct_file(given.text):
+    if near := correct_file(given.typed):
         return f"{text.rstrip('.')}. {offer(map(given.write, near))}"
     return f"{text.rstrip('.')}. {give_example(given)}" if given.option else text
 
@@ -55,7 +55,7 @@ def _explain_mistake(mistake: Mistake, error: InvalidInput, line: TypedLine) -> 
     given = max(line.values, key=lambda given: _measure_blame(given, mistake, error), default=None)
     if given is not None and _measure_blame(given, mistake, error):
         return refuse(given, *_label(given, mistake))
-    changes = [given.write(given.text) for given in line.values if _find_key(given)]
+    changes = [given.write(given.typed) for given in line.values if _find_key(given)]
     return f"With {' '.join(changes)}, {mistake}" if changes and isinstance(error, InvalidScenario) else str(mistake)
 
 
@@ -63,17 +63,17 @@ def _label(given: Given, mistake: Mistake) -> tuple[str, str]:
     """Return what a message begins with, and the reason. It keeps the mistake's key if that says more."""
     if not given.option:
         return mistake.key, mistake.reason
-    if isinstance(mistake.value, float) and _is_same(given.text, mistake.value):  # 30, not 30.0
-        return given.option, f"'{format_value(given.text)}' is not allowed; allowed: {mistake.allowed}"
-    is_about_key = given.parameter.metavar in SETTINGS and not _is_same(given.text, mistake.value)
-    is_plain = given.parameter.name in SHORT_FOR or _has_word(given.text, mistake.value)
+    if isinstance(mistake.value, float) and _is_same(given.typed, mistake.value):  # 30, not 30.0
+        return given.option, f"'{format_value(given.typed)}' is not allowed; allowed: {mistake.allowed}"
+    is_about_key = given.parameter.metavar in SETTINGS and not _is_same(given.typed, mistake.value)
+    is_plain = given.parameter.name in SHORT_FOR or _has_word(given.typed, mistake.value)
     return given.option, mistake.reason if is_plain and not is_about_key else str(mistake)
 
 
 def _find_key(given: Given) -> str:
     """Return the key of the scenario that an option sets, or an empty string."""
     if given.parameter.metavar in SETTINGS:
-        return given.text.partition("=")[0].strip()
+        return given.typed.partition("=")[0].strip()
     return SHORT_FOR.get(given.parameter.name or "", "")
 
 
@@ -101,9 +101,9 @@ def _measure_blame(given: Given, mistake: Mistake, error: InvalidInput) -> int:
     is_named = any(len(name) > 2 and name in fold(mistake.key) for name in names)
     if hasattr(given.parameter.type, "min") and not is_named:  # click has checked its range, so it is a coincidence
         return 0
-    if _is_same(given.text, mistake.value):
+    if _is_same(given.typed, mistake.value):
         return 4 if is_named else 3
-    if _has_word(given.text, mistake.value):
+    if _has_word(given.typed, mistake.value):
         return 2
     is_about = is_named and fold(mistake.key).startswith(tuple(names - {""}))  # such as an address's length
     return int(is_about and not isinstance(error, InvalidScenario))

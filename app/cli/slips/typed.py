@@ -18,7 +18,7 @@ class Given(NamedTuple):
     parameter: click.Parameter
     option: str
     """The option's name as it was typed; empty for an argument."""
-    text: str
+    typed: str
 
     def write(self, text: str) -> str:
         """Return what to type for another value."""

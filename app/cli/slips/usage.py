@@ -134,12 +134,12 @@ def _explain_count(option: click.Option, context: click.Context, line: TypedLine
 
 def _explain_value(error: click.BadParameter, parameter: click.Parameter, line: TypedLine) -> str:
     values = [given for given in line.values if given.parameter is parameter]
-    refused = [given for given in values if not is_accepted(given.text, parameter.type)]
+    refused = [given for given in values if not is_accepted(given.typed, parameter.type)]
     given = [*refused, *values, Given(line.context, parameter, line.name_option(parameter), "")][0]
     label = given.option or name_parameter(parameter)
     allowed = describe_number(parameter.type) or ", ".join(getattr(parameter.type, "choices", ()))
     if refused and allowed:
-        return refuse(given, label, f"'{format_value(given.text)}' is not allowed; allowed: {allowed}")
+        return refuse(given, label, f"'{format_value(given.typed)}' is not allowed; allowed: {allowed}")
     if refused:
         return refuse(given, label, error.message)
     return f"{label}: {error.message.rstrip('.')}. {give_example(given)}"

@@ -8,8 +8,9 @@ from typing import Any, Final, Literal, NamedTuple, get_args, get_origin
 
 import click
 
+from app.cli.base import PROTOCOL_KEY
 from app.cli.completion import list_files
-from app.cli.scenario_options import PROTOCOL_KEY, SHORT_FOR
+from app.cli.scenario_options import SHORT_FOR
 from app.cli.slips.nearest import find_nearest
 from app.cli.slips.typed import name_parameter
 from chain.errors import ChainroomError, InvalidInput
