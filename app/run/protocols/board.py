@@ -109,6 +109,8 @@ class Board:
         self.fields: list[NamedValue] = []
         self.grid = Grid(empty="This protocol shows no votes or turns. The members have its blocks.")
         self.votes: Votes | None = None
+        self.side_notes: Sequence[str] = ()
+        """For each side, a few words that only this protocol has, such as its leader."""
         self.member_nodes: Sequence[int] = ()
         self.members: Sequence[Member] = ()
         self._row_names: Sequence[int | str] = ()

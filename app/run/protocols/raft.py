@@ -91,6 +91,10 @@ def draw(board: Board) -> None:
     recent = _get_recent(board)
     clusters = [_ClusterState(board, recent, side) for side in board.sides] or [_ClusterState(board, recent, None)]
     at = clusters[board.sides.index(board.side) if board.side else 0]
+    board.side_notes = [
+        "no leader" if cluster.leader == NOBODY else f"leader {name_node(board.world, cluster.leader)}"
+        for cluster in clusters
+    ]
     rules = board.rules
     stop = board.world.tree.count_published(board.at_us)
     entries = board.world.tree.records[max(1, stop - MAX_ENTRIES) : stop]

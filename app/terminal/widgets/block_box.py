@@ -69,7 +69,7 @@ def draw_box(canvas: Canvas, x: int, y: int, box: Box, size: BoxSize, *, cursor_
     top_left, top_right, low_left, low_right, across, down = tuple(_EDGES["chosen" if cursor_pen else style])
     pen = "strong" if cursor_pen else box.pen
     inner = size.width - 2
-    top = set_in(box.title, inner, across)
+    top = set_in(box.title, inner, across) if box.title else across * inner
     bottom = set_in(clean(box.foot, inner), inner, across) if box.foot else across * inner
     canvas.put(x, y, f"{top_left}{top}{top_right}", pen, box.entity)
     for row in range(y + 1, y + size.rows - 1):

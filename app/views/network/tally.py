@@ -71,7 +71,7 @@ def _iter_sides(board: Board, liars: Collection[int]) -> Iterator[Column]:
         column = f"side-{index}"
         yield Column(
             id=column,
-            label=f"{name_side(board.world, side)}, at block {side.head.height}",
+            label=f"{name_side(board.world, side)}, at block {side.head.height}{_get_note(board, index)}",
             state=_judge(side),
             note=f"{_count(side, side.voters)}: {name_course(side)}",
             segments=_stack(column, side, side.voters, liars),
@@ -89,7 +89,7 @@ def _iter_whole(board: Board, liars: Collection[int]) -> Iterator[Column]:
     unit = "" if is_counted(turnout) else f", in % of the {turnout.resource}"
     yield Column(
         id="running",
-        label=f"{name_holders(turnout).capitalize()} that are running{unit}",
+        label=f"{name_holders(turnout).capitalize()} that are running{unit}{_get_note(board, 0)}",
         state=_judge(side),
         note=f"{_count(side, side.voters)}: {name_course(side)}",
         segments=(*_stack("running", side, side.voters, liars), *absent),
@@ -117,6 +117,10 @@ def _build_makers(board: Board, side: Side) -> Column:
     heights = f"{board.branch[0].height} to {board.head.height}"
     label = f"Who made blocks {heights}" if blocks > 1 else "Who made the first block"
     return Column("blocks", label, "plain", f"{len(nodes)} of them", tuple(segments))
+
+
+def _get_note(board: Board, index: int) -> str:
+    return f" · {board.side_notes[index]}" if board.side_notes else ""
 
 
 def _judge(side: Side) -> State:

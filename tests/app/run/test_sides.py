@@ -183,7 +183,10 @@ def test_each_side_of_raft_has_its_own_leader_or_none(cuts_leader):
     board = build_board(run.world, run.now_us)
     assert read_value(board, "leader").startswith(f"n{leader:02d} in term ")
     assert board.members[leader].state == "★ leader"
+    larger, smaller = build_tally(board).columns
+    assert larger.label.endswith(f"leader n{leader:02d}")
     if not cuts_leader:
+        assert smaller.label.endswith("no leader")
         assert read_value(build_board(run.world, run.now_us, cut), "leader") == "none: too few to elect one"
 
 
