@@ -56,8 +56,6 @@ class Lane(NamedTuple):
 
     name: str
     brief: str
-    known_us: int
-    """How far it has been computed."""
     chain: list[TimedBlock]
     stale: list[TimedBlock]
     """Blocks that the user's node has followed, and that have lost. A failed proposal is not among them."""
@@ -152,7 +150,6 @@ class Race:
         return Lane(
             name=name_protocol(world.consensus.name),
             brief=find_presentation(world.consensus.name).brief,
-            known_us=known_us,
             chain=reader.list_chain(since_us),
             stale=reader.list_stale(start_us),
             cuts=[Cut(_name_fault(fault), fault.since_us, fault.until_us) for fault in faults],

@@ -2,13 +2,13 @@
 
 from typing import Final
 
-from app.base.glyphs import BLOCK, FINAL, RIVAL
+from app.base.glyphs import BLOCK, FINAL
 from app.base.text import clean
 from app.figures.blocks import Banner, Block, BlocksFigure, Lane
 from app.figures.model import State
 from app.terminal.figures import ruler
 from app.terminal.figures.sheet import SOLID_PENS, STATE_PENS, Sheet
-from app.terminal.widgets.block_box import ROW, SMALL, Box, BoxSize, couple, draw_box
+from app.terminal.widgets.block_box import ROW, SMALL, Box, BoxSize, couple, draw_box, mark_title
 
 BANNER_ROWS: Final = 3
 MAX_BLOCK_ROWS: Final = 5
@@ -133,7 +133,7 @@ def _build_box(sheet: Sheet, block: Block, lane: Lane) -> Box:
     is_stale = block.state == "faded"
     label = clean(block.label, MAX_PITCH)
     return Box(
-        title=f"{FINAL if is_final else ''}{label}{RIVAL if is_stale else ''}",
+        title=mark_title(label, is_final=is_final, is_off_chain=is_stale),
         pen="final" if is_final and block.state == "holds" else BOX_PENS[block.state],
         is_dashed=block.state == "pending" or lane.is_secret,
         entity=sheet.get_spot(block.id),

@@ -42,16 +42,22 @@ class Box(NamedTuple):
     """What a click on it means."""
 
 
+def mark_title(name: str, *, is_final: bool, is_off_chain: bool) -> str:
+    """Return a block's name with its marks."""
+    before = FINAL if is_final else ""
+    after = RIVAL if is_off_chain else ""
+    return f"{before}{name}{after}"
+
+
 def build_box(block: ChainBlock, *, is_rival: bool = False) -> Box:
     """Return the box of a block. A rival stands beside the chain, and not on top of it."""
     is_final = block.state == "final" or block.is_conflicting
     is_off_chain = is_rival or block.state == "stale" or block.is_conflicting
-    title = f"{FINAL if is_final else ''}{block.height}{RIVAL if is_off_chain else ''}"
     foot = block.proposer if block.height else ""
     if block.state == "stale" and not block.is_conflicting:
         foot = "failed" if block.is_proposal else "stale"
     return Box(
-        title=title,
+        title=mark_title(str(block.height), is_final=is_final, is_off_chain=is_off_chain),
         pen="bad" if block.is_conflicting else block.state,
         load=Load(block.transactions, block.mine),
         foot=foot,
