@@ -325,7 +325,7 @@ class LessonRun:
         progress = self.progress
         number = progress.number
         first = self.first_answer
-        if first is None and progress.has_points:
+        if first is None and progress.records_answers:
             text = f"Step {number} was answered."
             self._record(Mark(progress.begin_us, text, "first", step=number, fields=dict(entries)))
         elif first is not None and abridge(first.fields) != abridge(entries):

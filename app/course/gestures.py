@@ -39,7 +39,7 @@ def build_moment(run: LessonRun, entries: Entries | None = None) -> Moment:
         entries=entries,
         probe=probe._replace(fields=_read_values(step, entries)),
         simulation=run.session.simulation,
-        is_challenge=run.lesson.kind != "lesson",
+        is_prediction=step.predict or run.lesson.kind != "lesson",
         memo=run.memo,
     )
 

@@ -14,7 +14,7 @@ from chain.units import TimeUs
 
 
 def _names_values(progress: Progress) -> bool:
-    return progress.lesson.kind == "lesson" and (progress.step.practice or not progress.has_points)
+    return progress.lesson.kind == "lesson" and (progress.step.practice or not progress.records_answers)
 
 
 def count_hints(progress: Progress) -> int:

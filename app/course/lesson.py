@@ -56,6 +56,17 @@ class Question(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         return replace(self, answers=answers, right=order.index(self.right - 1) + 1)
 
 
+class Story(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """The page that opens a lesson."""
+
+    says: Annotated[tuple[Long, ...], Meta(min_length=1, max_length=4)]
+    """A few plain sentences, each a paragraph."""
+    terms: tuple[Short, ...] = ()
+    """The new words that they explain."""
+    figure: FigureTable = {}
+    """The picture; by default that of the first step."""
+
+
 class Choice(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """An option of a step's form."""
 
@@ -149,7 +160,7 @@ class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """One idea and one task."""
 
     text: Annotated[str, Meta(max_length=400)]
-    """The idea. Like ``task`` and ``hints``, it may have placeholders, and must fit ``Text`` once filled in."""
+    """The idea. Like ``task`` and ``hints``, it may have placeholders."""
     task: Long
     goal: dict[str, str | int | Values]
     """``is`` names a goal in app/course/goals.py; the other keys are its parameters."""
@@ -184,6 +195,8 @@ class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The figure that replaces ``figure`` and ``beside`` once the entries are committed."""
     practice: bool = False
     """Whether it has no point to earn or lose: it is only watched, or the learner is meant to fail or to search."""
+    predict: bool = False
+    """Whether its figures show no outcome before the commit."""
 
     @property
     def is_either_or(self) -> bool:
@@ -298,6 +311,7 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     title: Short
     idea: Text
     step: Annotated[tuple[Step, ...], Meta(min_length=1, max_length=12)]
+    story: Story | None = None
     notes: tuple[Long, ...] = ()
     """Notes for the teacher, each with its minute: ``3m Ask who is right.``"""
     question: Question | None = None
@@ -380,6 +394,7 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     def iter_statements(self) -> Iterator[str]:
         """Yield the texts that the lesson presents as true."""
         yield self.idea
+        yield from self.story.says if self.story else ()
         for question in filter(None, (self.question, self.review)):
             yield from (question.right_answer, question.reveal, question.misconception)
         for step in self.step:

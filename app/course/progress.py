@@ -13,14 +13,14 @@ from msgspec.structs import replace
 from app.course.catalogue import explain_limit
 from app.course.conditions import evaluate, fill_template
 from app.course.dice import roll
-from app.course.editions import get_edition
+from app.course.editions import MARKED_REVISIONS, get_edition
 from app.course.editions.answers import explain_wrong_answer, is_right
 from app.course.goals import is_personal, probe_goal
 from app.course.lesson import Lesson, Step, Values, adapt_lesson, fill_dice, name_controls
 from app.course.marks import find_first
 from app.course.playgrounds.playground import RULES, Playground, act, get_playground
 from app.course.probe import Probe, get_command_name
-from app.course.runs import compute_begin
+from app.course.runs import compute_begin, get_revision
 from app.course.wording import Reader
 from app.run.lesson_marks import REPLY, Mark
 from chain.errors import InvalidInput
@@ -53,8 +53,11 @@ class Progress:
         """The lesson with the placeholders for keys and buttons."""
         self.lesson = name_controls(self.written, reader)
         self.begin_us = compute_begin(lesson)
-        self.has_points = not reader.is_in_class and (lesson.is_exam or get_edition(run.rules_version).has_points)
-        """Whether first answers are recorded and counted. In a class, the teacher gives them."""
+        edition = get_edition(run.rules_version)
+        self.records_answers = not reader.is_in_class and (lesson.is_exam or edition.has_points)
+        """Whether the first answer to each step is kept for the teacher, who gives the answers in a class."""
+        self.has_points = self.records_answers and (lesson.is_exam or get_revision(run) in MARKED_REVISIONS)
+        """Whether those answers make a mark."""
         self.own_node: int | None = None
         """In a class's terminal, the learner's node. What classmates do doesn't complete personal steps."""
         self.reached: list[Mark] = []

@@ -154,11 +154,11 @@ def _check_id(reader: TomlReader, lesson: Lesson, index: int) -> None:
 def _check_step(reader: TomlReader, step: Step, key: str) -> None:
     for name in ("text", "task"):
         with reader.at(f"{key}.{name}"):
-            _check_length(getattr(step, name))
+            _check_length(step, getattr(step, name))
     with reader.at(f"{key}.hints"):
         for index, hint in enumerate(step.hints):
             with reader.at(f"{key}.hints[{index}]"):
-                _check_length(hint)
+                _check_length(step, hint)
     with reader.at(f"{key}.goal"):
         if step.goal.get("is") in (*MEASURED_GOALS,):
             _check_measured(reader, step.goal, f"{key}.goal")
@@ -244,9 +244,10 @@ def _check_measured(reader: TomlReader, goal: Goal, key: str) -> None:
             raise InvalidInput("page", goal["page"], ", ".join(pages))
 
 
-def _check_length(text: str) -> None:
-    if excess := fill_controls(text)[MAX_LETTERS:]:
-        raise InvalidLesson(f"a text may have {MAX_LETTERS} letters, so “{excess}” doesn't fit")
+def _check_length(step: Step, text: str) -> None:
+    excess = fill_controls(text)[MAX_LETTERS:]
+    if excess and not step.figure:
+        raise InvalidLesson(f"without a figure, a text may have {MAX_LETTERS} letters, so “{excess}” doesn't fit")
 
 
 def _check_button(reader: TomlReader, step: Step, key: str) -> None:

@@ -1,12 +1,21 @@
 """Which lessons the tests play."""
 
 import os
+from pathlib import Path
 
 from app.course import editions
 from app.course.catalogue import read_lesson
 from app.course.forms import is_plain_payment
+from app.course.validation import parse_lesson
 
 FIRST_EDITION = editions.FOLDER / "first"
+RELEASED = Path(__file__).parents[1] / "released/files/991971ae"
+
+
+def read_released(name):
+    """Return a lesson of 0.5.0, with its claims and wrong solutions. Teachers' lessons on figures are like these."""
+    path = RELEASED / "lessons" / f"{name}.toml"
+    return parse_lesson(path.read_text(encoding="utf-8"), path, is_trusted=True)
 
 
 def list_second_edition():

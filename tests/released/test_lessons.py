@@ -41,6 +41,7 @@ START = ("scenario", "seed", "dice", "settings", "before", "begin")
 FREE_IN_LESSON = {
     "title",
     "idea",
+    "story",
     "notes",
     "background",
     "words",

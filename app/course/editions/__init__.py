@@ -16,6 +16,8 @@ from typing import Final, NamedTuple
 import msgspec
 
 FOLDER: Final = Path(__file__).parent
+MARKED_REVISIONS: Final = (1,)
+"""Those in which lessons had points. Since then, only exams have."""
 
 
 class Vocabulary(NamedTuple):

@@ -32,7 +32,7 @@ class Moment:
     """The present; once the step is done, its end. Its fields are what the entries stand for."""
     simulation: Simulation
     """Only to be read."""
-    is_challenge: bool
+    is_prediction: bool
     memo: dict[Hashable, Any]
 
     @property
@@ -52,8 +52,8 @@ class Moment:
 
     @property
     def shows_outcome(self) -> bool:
-        """Whether the figure may show what the entries lead to. A challenge does so only once they are committed."""
-        return self.phase != "trying" or not self.is_challenge
+        """Whether the figure may show what the entries lead to. A prediction does so only once they are committed."""
+        return self.phase != "trying" or not self.is_prediction
 
     def get_input(self, key: str) -> StepInput:
         """Return an input of the step. Raises InvalidInput."""

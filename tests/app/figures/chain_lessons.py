@@ -1,13 +1,13 @@
 """Steps of the course, played second by second, for the tests of blocks and networks."""
 
-from app.course.catalogue import find_lesson
 from app.course.gestures import commit
 from app.course.solving import copy_run, iter_solution
 from tests.app.figures.number_lessons import get_figure
+from tests.app.lesson_files import read_released
 
 
 def open_step(name, number):
-    lesson = find_lesson(name)
+    lesson = read_released(name)
     solved = next(run for run in iter_solution(lesson) if run.progress.number == number)
     run = copy_run(lesson, solved)
     run.guess(0)

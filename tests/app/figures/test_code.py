@@ -6,7 +6,6 @@ import pytest
 from msgspec.structs import replace
 
 from app.base.glyphs import to_ascii
-from app.course.catalogue import find_lesson
 from app.course.gestures import build_moment, list_figures, touch
 from app.course.solving import copy_run, iter_solution, play_entries
 from app.course.subjects import read_subject
@@ -16,8 +15,9 @@ from app.terminal.figures.layout import paint_figure
 from app.terminal.widgets.canvas import Canvas
 from chain.contracts.library import load_artifact
 from chain.errors import InvalidInput
+from tests.app.lesson_files import read_released
 
-LESSON = replace(find_lesson("robbed-bank"), dice={"savings": (120,), "pile": (20,), "late": (0,)})
+LESSON = replace(read_released("robbed-bank"), dice={"savings": (120,), "pile": (20,), "late": (0,)})
 ZERO = "self.balances[msg.sender] = 0"
 
 

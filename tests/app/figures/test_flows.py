@@ -7,7 +7,7 @@ import msgspec
 import pytest
 
 from app.base.glyphs import to_ascii
-from app.course.catalogue import find_lesson, read_lesson
+from app.course.catalogue import read_lesson
 from app.course.gestures import build_moment, list_figures, touch
 from app.course.solving import copy_run, iter_solution, play_entries
 from app.course.subjects import read_subject
@@ -16,6 +16,7 @@ from app.terminal.figures.flows import count_rows, paint
 from app.terminal.figures.sheet import Sheet
 from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
+from tests.app.lesson_files import read_released
 
 LESSON = read_lesson(Path(__file__).with_name("flows.toml"))
 
@@ -140,7 +141,7 @@ def test_a_coin_travels_along_a_new_payment():
 
 
 def test_the_moves_before_the_knob_are_set_apart_until_the_real_ones_replace_them():
-    lesson = find_lesson("honeypot")
+    lesson = read_released("honeypot")
     run = copy_run(lesson, next(iter_solution(lesson, 1)))
     run.guess(0)
     touch(run, AMOUNT, "1")

@@ -4,7 +4,6 @@ from functools import cache
 
 import pytest
 
-from app.course.catalogue import COURSE
 from app.course.conditions import evaluate, format_value
 from app.course.gestures import build_moment
 from app.course.own_dice import roll_dice
@@ -14,13 +13,14 @@ from app.run.sharing import read_line, write_line
 from app.terminal.figures import chart, queue
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import draw, get_figure
+from tests.app.lesson_files import RELEASED
 
 AS_LESSON = ('kind = "challenge"', "")
 
 
 @cache
 def load(name, old="", new=""):
-    path = COURSE / f"{name}.toml"
+    path = RELEASED / "lessons" / f"{name}.toml"
     text = path.read_text(encoding="utf-8")
     assert old in text
     return Stages(parse_lesson(text.replace(old, new), path))

@@ -3,7 +3,6 @@
 import pytest
 from msgspec.structs import replace
 
-from app.course.catalogue import find_lesson
 from app.course.gestures import build_moment, touch
 from app.course.solving import solve
 from app.run.heads import get_node_head
@@ -11,6 +10,7 @@ from app.terminal.figures import network
 from chain.errors import InvalidInput
 from tests.app.figures.chain_lessons import iter_figures, open_step
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
+from tests.app.lesson_files import read_released
 
 SPLIT = """
 figure = { is = "network", of = "branches" }
@@ -78,7 +78,7 @@ def test_a_teachers_network_shows_a_stopped_node_and_a_partition(nodes, topology
 
 
 def test_forks_can_be_played_on_the_larger_ring_of_a_class():
-    lesson = find_lesson("forks")
+    lesson = read_released("forks")
     run = solve(replace(lesson, settings=(*lesson.settings, "network.nodes=60")))
     assert run.progress.is_done
     run.seen = 1

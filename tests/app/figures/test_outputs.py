@@ -2,7 +2,6 @@
 
 import pytest
 
-from app.course.catalogue import find_lesson
 from app.course.gestures import build_moment, list_figures, touch
 from app.course.measurements.outputs import DUST, Payment, pay_at_rate
 from app.course.solving import copy_run, iter_solution
@@ -13,10 +12,11 @@ from app.terminal.figures.sheet import Sheet
 from app.terminal.widgets.canvas import Canvas
 from app.views.explorer.inspector import workbench
 from chain.errors import InvalidInput
+from tests.app.lesson_files import read_released
 
 
 def begin(name):
-    lesson = find_lesson(name)
+    lesson = read_released(name)
     run = copy_run(lesson, next(iter_solution(lesson, 1)))
     run.guess(0)
     return run

@@ -1,13 +1,13 @@
 import pytest
 
-from app.course.catalogue import find_lesson
 from app.course.gestures import commit, touch
 from app.course.solving import copy_run, iter_solution, play_entries
 from app.terminal.figures import queue
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
+from tests.app.lesson_files import read_released
 
-FEES = find_lesson("fees")
+FEES = read_released("fees")
 CROWD = """
 begin = "1s"
 settings = ['consensus.mining="manual"', "ledger.gas_limit=210_000", "traffic.rate_per_s=0", "traffic.people=48"]

@@ -6,7 +6,6 @@ from functools import cache
 
 import pytest
 
-from app.course.catalogue import find_lesson
 from app.course.gestures import build_moment, commit, list_figures, touch
 from app.course.solving import Stages
 from app.course.subjects import read_subject
@@ -14,8 +13,9 @@ from app.figures.code import RUN, TEXT
 from app.terminal.figures.layout import paint_figure
 from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
+from tests.app.lesson_files import read_released
 
-LESSON = find_lesson("script")
+LESSON = read_released("script")
 
 
 @cache

@@ -4,7 +4,6 @@ from functools import cache
 
 import pytest
 
-from app.course.catalogue import find_lesson
 from app.course.gestures import build_moment, list_figures, touch
 from app.course.solving import Stages, play_entries
 from app.course.subjects import read_subject
@@ -12,11 +11,12 @@ from app.figures.code import MOVE
 from app.terminal.figures.layout import paint_figure
 from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
+from tests.app.lesson_files import read_released
 
 
 @cache
 def get_stages(name):
-    return Stages(find_lesson(name), 1)
+    return Stages(read_released(name), 1)
 
 
 def use(run, *controls):

@@ -2,12 +2,12 @@
 
 import pytest
 
-from app.course.catalogue import find_lesson
 from app.course.conditions import evaluate
 from app.course.gestures import build_moment, commit, touch
 from app.course.solving import Stages, play_entries
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, get_figure
+from tests.app.lesson_files import read_released
 
 EVIDENCE = """
 figure = { is = "blocks", of = "votes", votes = "n01:7 n02:8 / n01:8 n02:8", pick = "found" }
@@ -25,7 +25,7 @@ goal = { is = "condition", holds = "seconds > 1", says = "Done." }
 
 
 def open_step(name, solved):
-    run = Stages(find_lesson(name)).open(solved)
+    run = Stages(read_released(name)).open(solved)
     run.leave_moment()
     return run
 

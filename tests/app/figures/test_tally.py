@@ -1,6 +1,5 @@
 import pytest
 
-from app.course.catalogue import find_lesson
 from app.course.conditions import evaluate
 from app.course.gestures import build_moment, touch
 from app.course.solving import iter_solution, iter_surveys, play_entries
@@ -8,6 +7,7 @@ from app.figures.model import COMMIT
 from app.terminal.figures import tally
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
+from tests.app.lesson_files import read_released
 
 MINERS = """
 begin = "1s"
@@ -70,7 +70,7 @@ settings = ["consensus={protocol='tendermint'}", "network={nodes=4, degree=3}", 
 
 
 def bribe(*names):
-    run = next(iter_solution(find_lesson("buy-a-fork")))
+    run = next(iter_solution(read_released("buy-a-fork")))
     run.guess(0)
     for name in names:
         touch(run, f"bribed-{name}")
@@ -104,7 +104,7 @@ def test_a_column_reaches_the_line_if_its_block_is_final(names, finals):
 
 
 def test_only_two_of_the_affordable_bribes_work():
-    [survey] = iter_surveys(find_lesson("buy-a-fork"))
+    [survey] = iter_surveys(read_released("buy-a-fork"))
     assert survey.is_whole
     assert [outcome.entries["bribed"] for outcome in survey.outcomes if outcome.is_right] == ["n01 n03", "n02 n03 n05"]
 

@@ -1,7 +1,6 @@
 import pytest
 from mnemonic import Mnemonic
 
-from app.course.catalogue import find_lesson
 from app.course.gestures import commit, touch
 from app.course.playgrounds.figures import build_output
 from app.course.playgrounds.playground import get_playground
@@ -11,6 +10,7 @@ from app.terminal.figures import tree as painter
 from chain.crypto.merkle import compute_root
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
+from tests.app.lesson_files import read_released
 
 PROOF = """
 figure = { is = "tree", of = "proof", block = "4 9 2 7", leaf = "B", pick = "proof" }
@@ -40,7 +40,7 @@ def get_nodes(figure):
 
 
 def open_keys(solved):
-    run = next(run for run in iter_solution(find_lesson("keys")) if len(run.progress.reached) == solved)
+    run = next(run for run in iter_solution(read_released("keys")) if len(run.progress.reached) == solved)
     run.guess(0)
     run.go_on()
     return run

@@ -7,7 +7,6 @@ import pytest
 from msgspec.structs import replace
 
 from app.base.glyphs import to_ascii
-from app.course.catalogue import find_lesson
 from app.course.gestures import build_moment, is_complete, list_figures, touch
 from app.course.lesson import fill_lesson
 from app.course.solving import copy_run, iter_solution, play_entries
@@ -19,16 +18,17 @@ from app.terminal.figures.sheet import Sheet
 from app.terminal.figures.wallet import paint
 from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
+from tests.app.lesson_files import read_released
 
 
 @cache
 def list_starts(name, seed):
-    lesson = find_lesson(name)
+    lesson = read_released(name)
     return [copy_run(lesson, run) for run in iter_solution(lesson, seed)]
 
 
 def begin(name, step, seed=1):
-    run = copy_run(find_lesson(name), list_starts(name, seed)[step - 1])
+    run = copy_run(read_released(name), list_starts(name, seed)[step - 1])
     run.guess(0)
     return run
 
@@ -178,7 +178,7 @@ def test_a_signed_approval_is_exploited():
 
 def test_a_class_pays_without_figures():
     for reader in (Reader.CLASS, Reader.CLASS_TERMINAL):
-        steps = fill_lesson(find_lesson("your-first-payment"), 1, reader).step
+        steps = fill_lesson(read_released("your-first-payment"), 1, reader).step
         assert [(step.is_personal, step.figure) for step in steps] == [(True, {})] * 3
 
 
