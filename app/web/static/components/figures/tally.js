@@ -5,6 +5,8 @@ import { Knob, Mark, Part, Slider, vars } from "./parts.js";
 /** @import {Column, Gauge, Member, TallyFigure} from "./tally.d.ts" */
 /** @import {Hands} from "./model.js" */
 
+const NODE_NAME = /^n\d+$/;
+
 /** @type {import("./model.js").Painter<TallyFigure>} */
 export function Tally({ columns, line, members, gauges }, hands) {
   const areEqual = members.every((member) => member.amount === 1);
@@ -14,8 +16,9 @@ export function Tally({ columns, line, members, gauges }, hands) {
     h(
       "div",
       { class: "tally-board", style: vars({ columns: columns.length, "line-at": line.position }) },
+      h("div", { key: "line", class: "tally-line" }),
       columns.map((column, index) => [Heading(column, index), Stack(column, index)]),
-      h("div", { class: "tally-line" }, h("div", null, h("b", null, line.label), h("span", null, line.note))),
+      h("div", { key: "legend", class: "tally-legend" }, h("b", null, line.label), h("span", null, line.note)),
     ),
     members.length + gauges.length > 0 &&
       h(
@@ -57,7 +60,7 @@ function Stack(/** @type {Column} */ { id, segments, side }, index) {
       h(
         "div",
         { key, class: `tally-segment state-${state}`, style: vars({ from, size }) },
-        h("div", null, h("span", { translate: "no" }, label), h("b", null, amount)),
+        h("div", null, Label("span", label), h("b", null, amount)),
       ),
     ),
   );
@@ -69,9 +72,13 @@ function Card(/** @type {Member} */ member, /** @type {boolean} */ areEqual, /**
     member,
     { class: "tally-member" },
     !areEqual && h("b", null, member.amount),
-    h(areEqual ? "strong" : "span", { translate: "no" }, member.label),
+    Label(areEqual ? "strong" : "span", member.label),
     h("small", null, member.note),
   );
+}
+
+function Label(/** @type {string} */ tag, /** @type {string} */ label) {
+  return h(tag, { translate: NODE_NAME.test(label) ? "no" : null }, label);
 }
 
 function Meter(/** @type {Gauge} */ { id, label, state, share, text }, /** @type {Hands} */ hands) {
