@@ -17,6 +17,7 @@ from app.course.homework.assignment import Assignment
 from app.course.homework.links import LESSON_KEY, write_homework_link
 from tests.conftest import CHROMIUM, QUIET
 from tests.web_bridge import SITE, Bridge
+from tests.web_flaws import PHONE, find_flaws, find_flaws_both_ways
 from tests.web_player import Player
 
 PATIENCE_MS: Final = 30_000
@@ -33,7 +34,7 @@ async def play(page: Page, name: str) -> dict[str, bytes]:
     try:
         async for moment in player.play(lesson):
             pictures[moment] = await page.screenshot()
-            for flaw in await player.find_flaws():
+            for flaw in await (find_flaws_both_ways if page.viewport_size == PHONE else find_flaws)(page):
                 print(f"{moment}: {flaw}")
     except AssertionError as error:
         print(f"stuck: {error}")
