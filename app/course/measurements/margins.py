@@ -1,0 +1,32 @@
+"""The losses on a step's figure ``tally of margin``. Goals, setbacks and solutions can use them; claims have tags."""
+
+from app.course.probe import Probe
+from app.course.subjects import read_subject
+from app.course.subjects.tally.margin import Subject, Survey
+from chain.errors import InvalidInput
+
+
+def measure_average_loss(probe: Probe, margin: int) -> float:
+    """Return the average loss with a margin, on the step's `tally of margin`."""
+    survey = _survey(probe)
+    return float(survey.trials[survey.values.index(str(margin))].average)
+
+
+def measure_least_sensible(probe: Probe) -> int:
+    """Return the lowest sensible margin on that figure."""
+    survey = _survey(probe)
+    return int(survey.values[survey.sensible[0]])
+
+
+def measure_most_sensible(probe: Probe) -> int:
+    """Return the highest sensible margin on that figure."""
+    survey = _survey(probe)
+    return int(survey.values[survey.sensible[-1]])
+
+
+def _survey(probe: Probe) -> Survey:
+    if step := probe.step:
+        for table in filter(None, (step.figure, step.beside, step.afterwards)):
+            if isinstance(subject := read_subject(table), Subject):
+                return subject.survey(probe, step.input)
+    raise InvalidInput("measurement", "of a margin", "in a goal, setback or solution of a step with a tally of margin")
