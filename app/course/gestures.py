@@ -37,7 +37,7 @@ def build_moment(run: LessonRun, entries: Entries | None = None) -> Moment:
         step=step,
         phase="trying" if phase == "refused" and entries != present else phase,  # any gesture ends a refusal
         entries=entries,
-        probe=probe._replace(fields=_read_values(step, entries)),
+        probe=probe._replace(fields=_read_values(step, entries), step=step),
         simulation=run.session.simulation,
         is_prediction=step.predict or run.lesson.kind != "lesson",
         memo=run.memo,

@@ -136,6 +136,7 @@ class Progress:
             fields or {},
             has_onlookers=has_onlookers,
             too_much=self.too_much,
+            step=None if self.is_done else self.step,
         )
 
     def count_commands(self, world: World) -> int:

@@ -8,6 +8,7 @@ from typing import Final, Literal
 
 import msgspec
 
+from app.figures.margin import Margin
 from app.figures.model import Figure, Part, State
 
 MAX_SEGMENTS: Final = 12
@@ -62,6 +63,8 @@ class TallyFigure(Figure, frozen=True, kw_only=True, tag="tally"):
     line: Line
     members: tuple[Member, ...] = ()
     gauges: tuple[Gauge, ...] = ()
+    margin: Margin | None = None
+    """Is drawn instead of all the rest."""
 
 
 class Group(msgspec.Struct, frozen=True):

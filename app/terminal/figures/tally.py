@@ -5,6 +5,7 @@ from typing import Final
 from app.base.text import cut, fit
 from app.figures.model import Drag, State
 from app.figures.tally import Column, Gauge, Member, Segment, TallyFigure
+from app.terminal.figures.margin import MARGIN_ROWS, paint_margin
 from app.terminal.figures.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
 
 MEMBER_ROWS: Final = 4
@@ -19,6 +20,8 @@ FILLINGS: Final = {"broken": "╱", "pending": "╌", "faded": "·"}
 
 def count_rows(figure: TallyFigure, width: int) -> int:  # noqa: ARG001  # all painters take these
     """Return the rows of a tally with thin bars."""
+    if figure.margin:
+        return MARGIN_ROWS
     return _count_control_rows(figure) + 1 + 2 * len(figure.columns)
 
 
@@ -28,6 +31,9 @@ def _count_control_rows(figure: TallyFigure) -> int:
 
 def paint(sheet: Sheet, figure: TallyFigure) -> None:
     """Draw what the learner acts on, and below it the columns."""
+    if figure.margin:
+        paint_margin(sheet, figure.margin)
+        return
     count = len(figure.columns)
     spare = max(0, sheet.height - count_rows(figure, sheet.width))
     gaps = count + len(figure.gauges) - bool(figure.members)

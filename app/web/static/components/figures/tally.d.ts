@@ -28,6 +28,7 @@ export interface TallyFigure extends Figure {
   line: { position: number; label: string; note: string };
   members: Member[];
   gauges: Gauge[];
+  margin: import("./margin.js").MarginModel | null;
 }
 
 export function Tally(figure: TallyFigure, hands: import("./model.js").Hands): import("../dom.js").Child;

@@ -1,5 +1,6 @@
 // Columns that are stacked against a line, with the members and gauges that fill them.
 import { classes, h } from "../dom.js";
+import { Margin } from "./margin.js";
 import { Knob, Mark, Part, Slider, vars } from "./parts.js";
 
 /** @import {Column, Gauge, Member, TallyFigure} from "./tally.d.ts" */
@@ -8,7 +9,8 @@ import { Knob, Mark, Part, Slider, vars } from "./parts.js";
 const NODE_NAME = /^n\d+$/;
 
 /** @type {import("./model.js").Painter<TallyFigure>} */
-export function Tally({ columns, line, members, gauges }, hands) {
+export function Tally({ columns, line, members, gauges, margin }, hands) {
+  if (margin) return Margin(margin, hands);
   const areEqual = members.every((member) => member.amount === 1);
   return h(
     "div",
