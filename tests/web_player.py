@@ -159,8 +159,13 @@ class Player:
         await self.engine.finish_attempt()
 
     async def play(self, lesson: Lesson) -> AsyncIterator[str]:
-        """Go from the guess to the summary. A step without a figure is shown."""
+        """Go from the story to the summary. A step without a figure is shown."""
         page = self.page
+        if lesson.story:
+            await page.wait_for_selector("#lesson[data-stage=story]")
+            yield "story"
+            await self.tap(page.locator("#start"))
+            await page.wait_for_selector("#lesson[data-stage=guess]")
         yield "guess"
         await page.locator("#answers button").first.tap()
         for number, step in enumerate(lesson.step, 1):

@@ -29,7 +29,7 @@ from chain.errors import ChainroomError, CommandRefused, InvalidInput, InvalidTr
 from chain.simulation.world import World
 from chain.units import TimeUs
 
-Stage = Literal["guess", "rule", "step", "reached", "review", "summary"]
+Stage = Literal["story", "guess", "rule", "step", "reached", "review", "summary"]
 """``rule`` begins homework or an exam that has no guess to show the rule with. ``reached`` follows each step, until the
 learner goes on."""
 MAX_SECONDS: Final = 200
@@ -53,6 +53,8 @@ class LessonRun:
         """The number of steps that the learner has gone on from."""
         is_marked = (self.lesson.is_exam or bool(get_student(session.simulation))) and not session.is_copy
         self._is_rule_due = progress.has_points and is_marked and not self.lesson.is_task  # the list of tasks has it
+        self.is_story_due = self.lesson.story is not None and not self.lesson.is_exam and session.replay is None
+        """Whether Start is yet to be pressed. Anything else that the learner does leaves the story, too."""
         self.hints: list[str] = []
         """Those of the current step that were read."""
         self.entries: Values = {}
@@ -84,6 +86,8 @@ class LessonRun:
         progress = self.progress
         marks = self.marks
         asks = not progress.reader.is_in_class
+        if asks and self.is_story_due and not (marks or progress.reached):
+            return "story"
         if asks and self.lesson.question and not progress.reached and find_first(marks, "guess") is None:
             return "guess"
         if self._is_rule_due and not marks:
@@ -113,6 +117,10 @@ class LessonRun:
         """Whether there is something to undo in the current step."""
         return bool(self.progress.attempt or self.progress.setback or self.progress.count_commands(self.world))
 
+    def start(self) -> None:
+        """Leave the story."""
+        self.is_story_due = False
+
     # The questions ----------------------------------------------------------------------------------------------------
 
     def guess(self, choice: int) -> None:
@@ -135,7 +143,8 @@ class LessonRun:
     # A step -----------------------------------------------------------------------------------------------------------
 
     def go_on(self) -> None:
-        """Leave the rule, or the outcome of the last step, for the next step."""
+        """Leave the story, the rule, or the outcome of the last step, for what follows."""
+        self.is_story_due = False
         self._is_rule_due = False
         if self.seen != len(self.progress.reached):
             self.seen = len(self.progress.reached)

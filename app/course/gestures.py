@@ -1,5 +1,6 @@
 """The figures of the step that a learner is at, and what a gesture on them does."""
 
+import dataclasses
 from collections.abc import Sequence
 from contextlib import suppress
 
@@ -21,6 +22,14 @@ def list_figures(run: LessonRun, entries: Entries | None = None) -> list[Figure]
     tables = [step.afterwards] if step.afterwards and not moment.is_open else [step.figure, step.beside]
     figures = [read_subject(table).build(moment) for table in tables if table]
     return figures if moment.is_open and not run.is_missed else [_drop_inputs(figure, step) for figure in figures]
+
+
+def list_story_figures(run: LessonRun) -> list[Figure]:
+    """Return the picture of a lesson's story, if there is one. It has no controls, and gives no outcome away."""
+    assert run.lesson.story is not None
+    table = run.lesson.story.figure or run.lesson.step[0].figure
+    moment = dataclasses.replace(build_moment(run), is_prediction=True)
+    return [replace(read_subject(table).build(moment), controls=(), focus="")] if table else []
 
 
 def build_moment(run: LessonRun, entries: Entries | None = None) -> Moment:
@@ -119,9 +128,4 @@ def commit(run: LessonRun) -> None:
 
 def is_complete(step: Step, entries: Entries) -> bool:
     """Return whether some entries fill all inputs of a step."""
-    try:
-        step.parse_entries(entries)
-    except InvalidInput:
-        return False
-    # An empty entry would pass for a choice that stands for no action.
-    return all(entries.get(field.key) for field in step.input if field.choices and field.least)
+    return step.is_complete(entries)

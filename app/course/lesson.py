@@ -225,15 +225,27 @@ class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         """Whether the learner does it with the program's own pages and forms."""
         return bool(self.show or self.keys or not self.button)
 
-    def fill_button(self, entered: Values) -> str:
-        """Return the label of the button, with the entries that it names as far as they are made."""
-        label = self.button
+    def fill_entries(self, text: str, entered: Values) -> str:
+        """Return a text, such as the button's label, with the entries that it names as far as they are made."""
         for field in self.input:
             shown = ""
             with suppress(InvalidInput):
                 shown = field.get_label(entered.get(field.key, ""))
-            label = label.replace(f"{{{field.key}}}", shown or "…")
-        return label
+            text = text.replace(f"{{{field.key}}}", shown or "…")
+        return text
+
+    def fill_button(self, entered: Values) -> str:
+        """Return the label of the button."""
+        return self.fill_entries(self.button, entered)
+
+    def is_complete(self, entered: Values) -> bool:
+        """Return whether some entries fill all inputs."""
+        try:
+            self.parse_entries(entered)
+        except InvalidInput:
+            return False
+        # An empty entry would pass for a choice that stands for no action.
+        return all(entered.get(field.key) for field in self.input if field.choices and field.least)
 
     def parse_entries(self, entered: Values) -> Values:
         """Return what the learner has entered, with the keys of choices. Raises InvalidInput."""

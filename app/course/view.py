@@ -7,13 +7,14 @@ from msgspec.structs import replace
 
 from app.course.driver import LessonRun, Stage
 from app.course.forms import StepFormModel, build_form, is_offered
-from app.course.gestures import is_complete, list_figures
+from app.course.gestures import list_figures, list_story_figures
 from app.course.hints import count_hints
 from app.course.lesson import Question, Step, Values
 from app.course.marks import compute_independence, find_choice, find_first
 from app.course.playgrounds.figures import build_output
 from app.course.playgrounds.playground import RULES, get_playground
 from app.course.points import compute_score, describe_price, describe_rule
+from app.course.story import StoryView, describe_story
 from app.course.wording import Reader
 from app.figures.model import Figure
 from app.run.address_holders import get_person_name
@@ -145,6 +146,8 @@ class LessonView:
     is_task: bool
     """Whether it is a task of an exam."""
     is_missed: bool
+    story: StoryView | None = None
+    """At every stage, so that it can be read again."""
     question: QuestionView | None = None
     step: StepView | None = None
     summary: SummaryView | None = None
@@ -167,11 +170,13 @@ def describe(run: LessonRun) -> LessonView:
         is_task=lesson.is_task,
         is_missed=run.is_missed,
     )
+    if lesson.story is not None and not lesson.is_exam:
+        view.story = describe_story(lesson.story, list_story_figures(run) if view.stage == "story" else ())
     if view.stage in ("step", "reached"):
         view.step = describe_step(run, run.seen)
     elif view.stage == "summary":
         view.summary = describe_summary(run)
-    elif view.stage != "rule":
+    elif view.stage in ("guess", "review"):
         question = lesson.review if view.stage == "review" else lesson.question
         assert question is not None
         view.question = QuestionView(question.ask, question.answers)
@@ -208,7 +213,7 @@ def describe_step(run: LessonRun, index: int) -> StepView:
         view.figures = list_figures(run)
         if view.lead == "commit" and all(figure.has_button for figure in view.figures):
             entries = run.list_entries()
-            view.button = ButtonView(step.fill_button(entries), is_complete(step, entries))
+            view.button = ButtonView(step.fill_button(entries), step.is_complete(entries))
     elif progress.playground is not None:
         given = progress.build_boxes(run.world, run.session.now_us) | run.given
         view.playground = _describe_playground(run, step, given, run.list_entries())

@@ -11,6 +11,7 @@ from typing import Final, Literal, NamedTuple
 from msgspec import Struct
 from msgspec.structs import replace
 
+from app.figures.cast import Cast
 from app.figures.model import Figure, Part, State
 
 MAX_HOLDERS: Final = 6
@@ -97,6 +98,8 @@ class FlowsFigure(Figure, frozen=True, kw_only=True, tag="flows"):
     holders: tuple[Holder, ...]
     flows: tuple[Flow, ...] = ()
     spending: Spending | None = None
+    cast: Cast | None = None
+    """Takes the place of all the rest."""
 
 
 def route_flows(flows: Iterable[Flow], holders: Sequence[Holder]) -> tuple[Flow, ...]:

@@ -46,7 +46,8 @@ MIN_ANIMATED_US: Final = 2 * SECOND
 """Real time between blocks below which each one's animation would be cut short by the next."""
 MAX_NAMED_NODES: Final = 16
 STAGES: Final = {
-    "guess": ("guess",),
+    "start": ("story",),
+    "guess": ("story", "guess"),
     "touch": ("step", "reached"),
     "continue": ("rule", "reached"),
     "review": ("review",),
@@ -138,6 +139,10 @@ class WebLesson(PageRun):
             finally:
                 self._figures = []
                 self._keep_marks()
+
+    def on_start(self, values: Values) -> None:
+        """Leave the story."""
+        self.run.start()
 
     def on_guess(self, values: Values) -> None:
         """Note the guess."""
@@ -234,7 +239,7 @@ class WebLesson(PageRun):
         steps = self.run.lesson.step
         page["progress"] = self._describe_progress()
         if view.step is None:
-            is_on_map = view.stage != "summary" and not any(step.figure for step in steps)
+            is_on_map = view.stage not in ("story", "summary") and not any(step.figure for step in steps)
         else:
             self._figures = view.step.figures
             page["terms"] = _explain_terms(f"{view.step.text} {view.step.task}")

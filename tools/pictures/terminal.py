@@ -56,8 +56,11 @@ class Photographer:
         self.pictures[name] = build_png(draw_cells(rows, *self.app.size))
 
     async def play(self) -> None:
-        """Go from the guess to the summary."""
+        """Go from the story to the summary."""
         attempt = self.attempt
+        if attempt.stage == "story":
+            await self.take("story")
+            attempt.start()
         await self.take("guess")
         attempt.guess(0)
         for number, step in enumerate(attempt.lesson.step, 1):

@@ -75,17 +75,22 @@ class Attempt(LessonRun):
         return find_set(self.written, get_student(self.session.simulation))
 
     @property
-    def is_on_figures(self) -> bool:
-        """Whether this lesson is shown on figures. Replays and classes have the column."""
+    def may_have_screen(self) -> bool:
+        """Whether the lesson's own screen can be used. Replays and classes have the column."""
         session = self.session
         is_own = self.is_mirrored if session.is_copy else session.replay is None and session.send is None
-        return is_own and not self.is_closed and any(step.figure for step in self.lesson.step)
+        return is_own and not self.is_closed
+
+    @property
+    def is_on_figures(self) -> bool:
+        """Whether this lesson is shown on figures."""
+        return self.may_have_screen and any(step.figure for step in self.lesson.step)
 
     @property
     def has_screen(self) -> bool:
         """Whether the present stage is shown on the lesson's own screen, instead of the column."""
         if not self.is_on_figures:
-            return False
+            return self.may_have_screen and self.stage == "story"
         return self.stage not in ("step", "reached") or bool(self.lesson.step[self.seen].figure)
 
     def find_account(self) -> WalletAccount | None:

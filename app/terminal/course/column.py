@@ -60,7 +60,7 @@ def build_column(app: Program) -> Content | None:
         needed = [optional.pop(), _build_button("Continue")]
     elif reached == len(lesson.step):
         needed = _build_ending(session, attempt, app.saves.directory)
-    elif attempt.stage == "rule":
+    elif attempt.stage in ("story", "rule"):
         optional.append((lesson.idea, PROSE))
         needed = [(find_rule(attempt), PROSE), _build_button("Begin")]
     elif attempt.stage != "guess" or lesson.question is None:

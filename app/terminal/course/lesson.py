@@ -23,9 +23,16 @@ from app.terminal.course.answering import commit, open_playground
 from app.terminal.course.attempt import Attempt, driving, get_attempt
 from app.terminal.course.column import waits_on_outcome
 from app.terminal.course.course_map import CourseMap, UnitDialog, list_units
-from app.terminal.course.questions import REVIEW_NOTE, GuessDialog, SummaryDialog, build_step_form
+from app.terminal.course.questions import (
+    REVIEW_NOTE,
+    GuessDialog,
+    ScrollingText,
+    SummaryDialog,
+    build_step_form,
+    build_story,
+)
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog
-from app.terminal.shell.forms import Dialog
+from app.terminal.shell.forms import Dialog, Form
 from app.terminal.shell.program import Program
 from chain.units import SECOND
 
@@ -33,6 +40,7 @@ JUST_BEGUN_US: Final = 5 * SECOND
 """Within this time after a step began, "Undo" returns to the previous one."""
 ONLY_WATCHING: Final = "This terminal only watches. Use the other one to go on."
 SET_LIST: Final = "course.set_list"
+STORY: Final = Choice("story", "The story", "Read how the lesson began.")
 OTHERS: Final = (
     Choice("close", "Close the lesson", "The network stays as it is."),
     Choice("notes", "Notes for the teacher", "They give the answers away."),
@@ -59,7 +67,7 @@ def ask_lesson(app: Program) -> None:
         choose_lesson(app)
     elif attempt.stage == "guess":
         _ask_guess(app, attempt)
-    elif attempt.stage == "rule":
+    elif attempt.stage in ("story", "rule"):
         choose_lesson(app)
     else:
         _offer_help(app, attempt)
@@ -94,6 +102,8 @@ async def press_button(app: Program) -> None:
         ask_lesson(app)
     elif attempt.has_screen:
         _return_to_screen(app, attempt)
+    elif attempt.stage == "story":
+        attempt.start()
     elif attempt.stage == "rule" or waits_on_outcome(app, attempt):
         attempt.go_on()
         app.arrange_lesson()
@@ -176,6 +186,8 @@ def _offer_help(app: Program, attempt: Attempt) -> None:
         Choice("list", "Another lesson", "Your progress is saved."),
         *OTHERS,
     ]
+    if attempt.lesson.story is not None and not attempt.lesson.is_exam:
+        choices.insert(3, STORY)
     if step.goal["is"] == "answer":
         choices.insert(0, Choice("answer", "Answer", "Type the number or word that you found."))
     if terms := find_terms(f"{step.text} {step.task}"):
@@ -301,7 +313,10 @@ def show_course(app: Program) -> None:
     elif begun is not None and begun.lesson in lessons and begun.lesson != present:
         title = lessons[begun.lesson].title
         first = Choice(f"save/{begun.lesson}", f"Continue: {title}", f"From step {begun.steps + 1}.")
-    others = OTHERS if attempt is not None and not attempt.is_closed else ()
+    others: tuple[Choice, ...] = ()
+    if attempt is not None and not attempt.is_closed:
+        has_story = attempt.lesson.story is not None and not attempt.lesson.is_exam and attempt.stage != "story"
+        others = (STORY, *OTHERS) if has_story else OTHERS
 
     def open_named(name: str | None) -> None:
         if name is None:
@@ -328,10 +343,12 @@ def show_course(app: Program) -> None:
 
 
 def _do_other(app: Program, attempt: Attempt, key: str) -> None:
-    """Hide the lesson, show it again, or show the notes."""
+    """Hide the lesson, show it again, or show its notes or its story."""
     attempt.is_closed = key == "close" or (key != "open" and attempt.is_closed)
     if key == "notes":
         show_notes(app)
+    elif key == "story" and attempt.lesson.story is not None:
+        app.push_screen(Dialog(Form(attempt.lesson.title, "", [ScrollingText(build_story(attempt.lesson.story))])))
     app.call_later(app.arrange_lesson)
     app.show()
 

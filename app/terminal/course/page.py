@@ -1,6 +1,7 @@
 """What the lesson's own screen shows at each stage, and what its button does."""
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
@@ -8,13 +9,13 @@ from msgspec.structs import replace
 from textual.content import Content
 
 from app.base.text import clean
-from app.course.gestures import commit, commits, use
+from app.course.gestures import commit, commits, list_story_figures, use
 from app.course.view import StepView, describe_step, describe_summary, find_rule
 from app.figures.model import COMMIT, Control, Figure, Pick
 from app.terminal.course.attempt import Attempt
 from app.terminal.course.column import describe_hand_in, link_terms
 from app.terminal.course.lesson import choose_lesson, leave_task
-from app.terminal.course.questions import GUESS_NOTE, REVIEW_NOTE, build_summary
+from app.terminal.course.questions import GUESS_NOTE, REVIEW_NOTE, build_story, build_summary
 from app.terminal.figures.answers import build_answers
 from app.terminal.figures.layout import Button
 from app.terminal.shell.program import Program
@@ -30,6 +31,8 @@ class Page:
     lead: Sequence[Content] = ()
     """The lines above the figure."""
     figures: Sequence[Figure] = ()
+    picture: Sequence[Figure] | None = None
+    """That of a story, above its text."""
     reading: Content | None = None
     """A long text in place of a figure."""
     button: Button | None = None
@@ -55,6 +58,8 @@ def build_page(app: Program, attempt: Attempt) -> Page:
     if attempt.session.catch_up_us is not None:
         percent = int(100 * attempt.session.computed_share)
         return Page("", [Content.styled(f"◌ preparing the lesson … {percent} %", "$muted")])
+    if stage == "story":
+        return _build_story(attempt)
     if stage == "guess" and lesson.question is not None:
         lead = [link_terms(lesson.idea), Content(), _style_task(lesson.question.ask)]
         answers = build_answers(lesson.question.answers, find_rule(attempt) or GUESS_NOTE)
@@ -75,6 +80,15 @@ def build_page(app: Program, attempt: Attempt) -> Page:
     except ChainroomError as error:
         problem = f"This step can't be drawn: {clean(str(error), 300)}. Its author can test it with “lesson check”."
         return Page(f"step {attempt.seen + 1}", [Content.styled(problem, "$error")], phase="faulty")
+
+
+def _build_story(attempt: Attempt) -> Page:
+    assert attempt.lesson.story is not None
+    story = build_story(attempt.lesson.story)
+    page = Page("the story", picture=(), reading=story, button=Button("Start"), press=attempt.start)
+    with suppress(ChainroomError):  # “lesson check” tells its author
+        page.picture = list_story_figures(attempt)
+    return page
 
 
 def _style_task(task: str) -> Content:

@@ -8,7 +8,9 @@ from textual.containers import VerticalScroll
 from textual.content import Content
 from textual.widgets import OptionList, Static
 
-from app.course.lesson import Question, StepInput, Values
+from app.base.text import clean_lines
+from app.course.lesson import Question, StepInput, Story, Values
+from app.course.story import Piece, describe_story
 from app.course.view import ResultView, StepView, SummaryView
 from app.run.session import Asked
 from app.terminal.course.column import link_terms
@@ -121,6 +123,15 @@ class SummaryDialog(Dialog):
     def action_go_on(self) -> None:
         """Press the button while the text has the focus."""
         self.form.submit()
+
+
+def build_story(story: Story) -> Content:
+    """Return the paragraphs of a story, with its new terms in bold."""
+
+    def style(piece: Piece) -> Content:
+        return Content.styled(clean_lines(piece.words), "bold $primary" if piece.is_term else "")
+
+    return Content("\n\n").join(Content().join(map(style, pieces)) for pieces in describe_story(story).paragraphs)
 
 
 def build_summary(summary: SummaryView) -> Content:

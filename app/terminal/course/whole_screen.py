@@ -1,6 +1,6 @@
 """The screen that a lesson with figures has to itself. It has none of the keys that change the run."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 from math import inf
 from typing import Final
@@ -16,10 +16,12 @@ from app.base.commands import get_command
 from app.base.models import Bars, Invitation
 from app.base.text import clean, cut
 from app.course.gestures import find_control
+from app.figures.model import Figure
 from app.run.session import Session
 from app.terminal.course.attempt import Attempt, driving, get_attempt
 from app.terminal.course.lesson import ONLY_WATCHING, ask_lesson
 from app.terminal.course.page import Page, build_page
+from app.terminal.figures.layout import paint_figures
 from app.terminal.figures.view import FigureView
 from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program
@@ -56,6 +58,20 @@ class LessonHeader(CanvasWidget):
         canvas.put(end, 0, position, "muted")
 
 
+class Picture(CanvasWidget):
+    """The figure of a story, which is only looked at."""
+
+    figures: Sequence[Figure] = ()
+
+    def show(self, figures: Sequence[Figure]) -> None:
+        if figures != self.figures:
+            self.figures = figures
+            self.redraw()
+
+    def draw(self, canvas: Canvas) -> None:
+        paint_figures(canvas, self.figures, canvas.height, "")
+
+
 class LessonScreen(RunScreen, inherit_bindings=False):
     """A lesson. Enter always goes on; the rest of the program is behind escape."""
 
@@ -68,6 +84,11 @@ class LessonScreen(RunScreen, inherit_bindings=False):
     LessonScreen #reading Static { max-width: 100; padding-right: 1; }
     LessonScreen.-reading #reading { display: block; }
     LessonScreen.-reading FigureView { height: 3; }
+    LessonScreen Picture { display: none; height: 1fr; max-height: 20; }
+    LessonScreen.-story #lead { display: none; }
+    LessonScreen.-story Picture { display: block; }
+    LessonScreen.-story #reading { height: auto; max-height: 55%; }
+    LessonScreen.-story FigureView { height: 1; margin-top: 1; }
     """
     BINDINGS = [
         bind("escape", "back", "lesson.program", "Look at the network and the rest of the program"),
@@ -81,6 +102,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         super().__init__(classes="-lesson")
         self.page = Page("")
         self.figure_view = FigureView()
+        self.picture = Picture()
         self.figure_view.can_focus = True
         self._lead = Static(id="lead", markup=False)
         self._lead.auto_links = False  # a term keeps the colour of its sentence
@@ -94,6 +116,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         yield LessonHeader()
         with Vertical(id="page"):
             yield self._lead
+            yield self.picture
             with VerticalScroll(id="reading", can_focus=False):
                 yield Static(markup=False)
             yield self.figure_view
@@ -129,6 +152,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
             self.figure_view.reset_cursor()
         if (page.lead, page.reading) != (before.lead, before.reading):
             self._show_texts(page)
+        self.picture.show(page.picture or ())
         self.figure_view.show(page.figures, page.button)
         self.show_hints()
 
@@ -138,6 +162,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         is_crowded = rows < TALL and lead.get_height({}, max(1, columns - 2)) in CROWDED_ROWS and page.is_step
         self._lead.update(lead if is_crowded else Content("\n") + lead)
         self.set_class(page.reading is not None, "-reading")
+        self.set_class(page.picture is not None, "-story")
         self.query_one("#reading Static", Static).update(page.reading or "")
 
     def on_resize(self, event: events.Resize) -> None:  # as in the base class
@@ -151,7 +176,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
             super().show_hints()
             return
         hints = self.figure_view.list_hints()
-        if self.page.reading is not None:
+        if self.page.reading is not None and self.page.picture is None:
             hints.insert(0, Hint("lesson.down", "↑↓", "scroll", "down"))
         key = TYPING_HELP_KEY if self.figure_view.has_class("typed") else HELP_KEY
         hints.append(Hint("lesson.help", key, "hint" if self.page.has_hints else "more", key, is_pinned=True))

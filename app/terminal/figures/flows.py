@@ -9,6 +9,7 @@ from rich.cells import cell_len
 from app.base.text import cut, wrap
 from app.figures.flows import AMOUNT, GUTTER, Flow, FlowsFigure, Holder, Pile, Slot
 from app.figures.model import Drag
+from app.terminal.figures.cast import count_cast_rows, paint_cast
 from app.terminal.figures.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
 from app.terminal.figures.spending import SPENDING_ROWS, paint_spending
 
@@ -64,6 +65,8 @@ class Layout(NamedTuple):
 
 def count_rows(figure: FlowsFigure, width: int) -> int:  # noqa: ARG001  # flat boxes fit any width
     """Return the rows of the small figure."""
+    if figure.cast:
+        return count_cast_rows(figure.cast)
     if figure.spending:
         return SPENDING_ROWS
     scale = SCALE_ROWS if figure.find_control(AMOUNT) else 0
@@ -72,6 +75,9 @@ def count_rows(figure: FlowsFigure, width: int) -> int:  # noqa: ARG001  # flat 
 
 def paint(sheet: Sheet, figure: FlowsFigure) -> None:
     """Draw the figure."""
+    if figure.cast:
+        paint_cast(sheet, figure.cast)
+        return
     if figure.spending:
         paint_spending(sheet, figure.spending, figure.holders)
         return

@@ -87,7 +87,7 @@ def paint_foot(canvas: Canvas, caption: str, bar: Sequence[Button], main: Button
     needed = len(bar_rows) + (gap if bar_rows else 0) + len(lines)
     kept = FOOT_ROWS - (canvas.height < LOW_ROWS) + gap
     top = canvas.height - max(needed, kept)
-    main_y = max(top, canvas.height - 2)
+    main_y = max(0, top, canvas.height - 2)
     y = min(main_y, canvas.height - len(lines)) if is_beside else top
     for row in bar_rows:
         x = 0

@@ -2,10 +2,19 @@
 import { byId, classes, h } from "../components/dom.js";
 import { Button } from "../components/form.js";
 import { act, call } from "./engine.js";
+import { Paragraphs } from "./lesson-story.js";
 import { LinkButton } from "./parts.js";
 import { getSet } from "./routes.js";
 import { ShareButton } from "./share.js";
 import { store } from "./state.js";
+
+const STAGES = {
+  story: "Not begun",
+  guess: "Guess first",
+  rule: "Not begun",
+  review: "One last question",
+  summary: "Complete",
+};
 
 export const linkInside = (route) => `#lesson=${route.target}&view=network`;
 
@@ -29,11 +38,10 @@ export function HandIn(label, props = {}) {
 }
 
 function Dots({ stage, number, count }) {
-  const done = { guess: 0, rule: 0, review: count, summary: count }[stage] ?? number;
-  const label = { guess: "Guess first", rule: "Not begun", review: "One last question", summary: "Complete" }[stage];
+  const done = { story: 0, guess: 0, rule: 0, review: count, summary: count }[stage] ?? number;
   return h(
     "span",
-    { class: "dots", role: "img", "aria-label": label ?? `Step ${number} of ${count}` },
+    { class: "dots", role: "img", "aria-label": STAGES[stage] ?? `Step ${number} of ${count}` },
     Array.from({ length: count }, (_, index) => h("i", { class: classes(index < done && "done") })),
   );
 }
@@ -98,6 +106,9 @@ function Help(route, title, view) {
       null,
       h("h2", { id: "help-title" }, "Help"),
       isOpen && (view.is_task ? h("p", null, "An exam has no hints.") : StepHelp(view)),
+      view?.story &&
+        view.stage !== "story" &&
+        h("details", { id: "story-again" }, h("summary", null, "Read the story again"), Paragraphs(view.story)),
       view?.terms?.length > 0 &&
         h("details", { key: "terms" }, h("summary", null, "What do these words mean?"), view.terms.map(drawTerm)),
       route.student &&

@@ -21,6 +21,7 @@ import {
   Onward,
   SeeSolution,
 } from "./lesson-frame.js";
+import { Story } from "./lesson-story.js";
 import { Loading, MainLink, Picture, Preparing } from "./parts.js";
 import { Playground } from "./playground.js";
 import { findListed, linkToLesson } from "./routes.js";
@@ -224,12 +225,15 @@ export function LessonPage(state, route) {
   const { view } = state.page;
   const { problem } = state.unsaved;
   const hasFigures = isOnFigures(view) && !state.page.question;
+  const story = view?.stage === "story" && !state.page.question && view.story;
   const data = { "data-stage": view?.stage, "data-step": view?.number, "data-busy": state.busy.length > 0 };
   return h(
     "section",
-    { id: "lesson", class: hasFigures && "on-figures", ...data },
+    { id: "lesson", class: (hasFigures || story) && "on-figures", ...data },
     LessonHeader(route, getLessonTitle(route.name, view), view ?? findEarlyView(state)),
     problem && h("p", { class: "unsaved", role: "alert" }, `Not saved: ${problem}`),
-    hasFigures ? FigureStep(state, view) : Stage(state, route),
+    story && Story(story, Action("start", "Start", { class: "main leading" })),
+    hasFigures && FigureStep(state, view),
+    !story && !hasFigures && Stage(state, route),
   );
 }

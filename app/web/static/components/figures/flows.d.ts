@@ -1,5 +1,6 @@
 // app/figures/flows.py
 import type { Child } from "../dom.js";
+import type { CastModel } from "./cast.js";
 import type { Figure, Hands, Part, State } from "./model.js";
 
 export type Slot = [rank: number, lane: number];
@@ -44,6 +45,7 @@ export interface FlowsFigure extends Figure {
   holders: Holder[];
   flows: Flow[];
   spending: Spending | null;
+  cast: CastModel | null;
 }
 
 export function Flows(figure: FlowsFigure, hands: Hands): Child;

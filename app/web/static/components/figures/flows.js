@@ -1,6 +1,7 @@
 // Holders as cards, with arrows between them. Positions are shares of the stage, along the line of holders and across
 // it. The style sheet decides whether the line runs downwards or to the right.
 import { classes, h } from "../dom.js";
+import { Cast } from "./cast.js";
 import { Knob, locate, Mark, Part, Slider, Verbatim, vars } from "./parts.js";
 import { Spending } from "./spending.js";
 
@@ -24,7 +25,8 @@ const FEW_PILES = 10;
  * @param {Hands} hands
  */
 export function Flows(figure, hands) {
-  const { holders, flows, spending } = figure;
+  const { holders, flows, spending, cast } = figure;
+  if (cast) return Cast(cast, hands);
   if (spending) return Spending(spending, holders, hands);
   const ranks = 1 + Math.max(...holders.map(({ slot }) => slot[0]));
   const lanes = 1 + Math.max(...holders.map(({ slot }) => slot[1]));

@@ -1,0 +1,20 @@
+// The page that opens a lesson: a picture, a few sentences, and one button.
+import { h } from "../components/dom.js";
+import { Figures } from "../components/figures/index.js";
+import { Sentence } from "../components/figures/parts.js";
+
+/** The story's sentences, with its new terms in bold. */
+export function Paragraphs({ paragraphs }) {
+  const drawPiece = ([words, isTerm]) => (isTerm ? h("b", null, words) : Sentence(words));
+  return paragraphs.map((pieces) => h("p", null, pieces.map(drawPiece)));
+}
+
+export function Story(story, start) {
+  return h(
+    "div",
+    { key: "story", class: "lesson-story" },
+    story.figures.length > 0 && Figures({ figures: story.figures }),
+    h("div", { id: "story-words" }, Paragraphs(story)),
+    h("div", { class: "figure-bar" }, start),
+  );
+}
