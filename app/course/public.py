@@ -16,7 +16,7 @@ from app.course.measurements import list_measurements
 from chain.schema import join_key
 
 FIGURE_KEYS: Final = ("figure", "beside", "afterwards")
-CONDITION_KEYS: Final = ("holds", "claim")
+CONDITION_KEYS: Final = ("holds", "claim", "when")
 _DIE_OR_TEXT: Final = re.compile(r"""\{[^={}][^{}]*\}|'[^']*'|"[^"]*\"""")
 _FIELD: Final = re.compile(r"\{=((?:[^{}]|\{[^{}]*\})+)\}")
 
@@ -38,11 +38,12 @@ def read_public() -> Public:
 def iter_internal(lesson: Lesson) -> Iterator[tuple[str, str]]:
     """Yield each internal subject and measurement of a valid lesson, after the key that uses it."""
     public = read_public()
+    tables = {"story.figure": lesson.story.figure} if lesson.story else {}
     for index, step in enumerate(lesson.step):
-        for key in FIGURE_KEYS:
-            table = getattr(step, key)
-            if table and table["of"] not in public.subjects.get(table["is"], ()):
-                yield f"step[{index}].{key}", f"the figure '{table['is']} of {table['of']}'"
+        tables |= {f"step[{index}].{key}": getattr(step, key) for key in FIGURE_KEYS}
+    for key, table in tables.items():
+        if table and table["of"] not in public.subjects.get(table["is"], ()):
+            yield key, f"the figure '{table['is']} of {table['of']}'"
     internal = list_measurements().keys() - public.measurements
     for key, expression in _iter_expressions(msgspec.to_builtins(lesson), ""):
         names = re.findall(r"\w+", _DIE_OR_TEXT.sub(" ", expression))

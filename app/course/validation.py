@@ -12,10 +12,11 @@ from app.base.commands import list_ids
 from app.course.conditions import check_template, parse_condition
 from app.course.dice import PLACEHOLDERS, fill
 from app.course.goals import MEASURED_GOALS, Goal, read_defaults, read_parameter
-from app.course.lesson import MAX_LETTERS, FigureTable, Lesson, LessonClaim, Step, StepInput, Values, Wrong
+from app.course.lesson import MAX_LETTERS, FigureTable, Lesson, LessonClaim, Step, StepInput, Story, Values, Wrong
 from app.course.own_dice import list_names, roll_die, substitute
 from app.course.playgrounds.playground import PLAYGROUNDS
 from app.course.public import FIGURE_KEYS, iter_internal
+from app.course.story import find_term
 from app.course.subjects import get_fields, import_subject
 from app.course.wording import KEYBOARD, fill_controls
 from app.run.actions.language import parse_actions, parse_timed
@@ -68,6 +69,9 @@ def _check_lesson(reader: TomlReader, lesson: Lesson) -> None:
     with reader.at("seed"):
         lesson = _fill(lesson, lesson.seed, shown)
     _check_run(reader, lesson)
+    with reader.at("story"):
+        if lesson.story is not None:
+            _check_story(reader, lesson, lesson.story)
     for key in ("question", "review"):
         with reader.at(f"{key}.right"):
             question = getattr(lesson, key)
@@ -90,6 +94,16 @@ def _check_lesson(reader: TomlReader, lesson: Lesson) -> None:
     with reader.at("claim"):
         for index, claim in enumerate(lesson.claim):
             _check_claim(reader, lesson, claim, f"claim[{index}]")
+
+
+def _check_story(reader: TomlReader, lesson: Lesson, story: Story) -> None:
+    with reader.at("story.terms"):
+        for term in story.terms:
+            if not any(find_term(term, paragraph) for paragraph in story.says):
+                raise InvalidLesson(f"the story doesn't use the term “{term}”")
+    with reader.at("story.figure"):
+        if story.figure:
+            _check_figure(reader, lesson.step[0], story.figure, "story.figure")
 
 
 def _check_run(reader: TomlReader, lesson: Lesson) -> None:
@@ -216,7 +230,9 @@ def _check_figures(reader: TomlReader, step: Step, key: str) -> None:
 
 def _check_figure(reader: TomlReader, step: Step, table: FigureTable, key: str) -> set[str]:
     """Check the table of a figure, and return the inputs that it fills."""
-    keys = set(reader.convert(get_fields(table), import_subject(table), key).iter_inputs())
+    subject = reader.convert(get_fields(table), import_subject(table), key)
+    subject.check_keys()
+    keys = set(subject.iter_inputs())
     known = [field.key for field in step.input]
     if unknown := sorted(keys.difference(known)):
         raise InvalidInput("input", unknown[0], ", ".join(known) or "none in this step")

@@ -95,6 +95,9 @@ class BaseSubject(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
         """Return the figure, without changing the run. Raises ChainroomError if the lesson doesn't fit it."""
         raise NotImplementedError
 
+    def check_keys(self) -> None:
+        """Find the mistakes that need no run. Raises InvalidInput."""
+
     def iter_inputs(self) -> Iterator[str]:
         """Yield the keys of the inputs that its controls fill."""
         yield from ()

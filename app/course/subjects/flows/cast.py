@@ -6,7 +6,7 @@ from typing import Annotated, Final
 
 from msgspec import Meta, Struct, field
 
-from app.course.conditions import evaluate, fill_template
+from app.course.conditions import check_template, evaluate, fill_template, parse_condition
 from app.course.subjects.picking import list_picked, toggle_with_room
 from app.course.subjects.planning import build_ruler
 from app.course.subjects.subject import BaseSubject, Moment
@@ -88,6 +88,16 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
 
     def iter_inputs(self) -> Iterator[str]:
         yield from filter(None, (self.pick, self.drag))
+
+    def check_keys(self) -> None:
+        self.draw(None)
+        pieces = (*self.cast, *self.arrows)
+        changes = [change for piece in pieces for change in piece.then]
+        for part in (*pieces, *changes):
+            parse_condition(part.when or "True")
+            check_template(part.note or "")
+        for text in (self.says, self.outcome, *(arrow.label for arrow in self.arrows)):
+            check_template(text)
 
     def build(self, moment: Moment) -> FlowsFigure:
         controls: list[Control] = [*self._iter_picks(moment)]
