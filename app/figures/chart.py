@@ -5,6 +5,8 @@ Places are shares of the plot, from 0 at its left or lower edge to 1, so painter
 
 import msgspec
 
+from app.figures.area import Area
+from app.figures.limit import Limit
 from app.figures.model import Figure, Part
 from app.figures.ruler import Ruler
 
@@ -83,3 +85,6 @@ class ChartFigure(Figure, frozen=True, kw_only=True, tag="chart"):
     ruler: Ruler | None = None
     has_stops: bool = True
     """Whether the samples are places where the point can stop, rather than a trace."""
+    area: Area | None = None
+    limit: Limit | None = None
+    """With either of these, the chart has no zone, count, guides or ruler."""

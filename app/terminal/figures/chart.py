@@ -2,12 +2,13 @@
 
 import math
 from itertools import pairwise
-from typing import Final, NamedTuple
+from typing import Final
 
 from app.base.text import cut
 from app.figures.chart import ChartFigure, Count, Guide, Zone
 from app.figures.model import Drag
-from app.terminal.figures import ruler
+from app.terminal.figures import area, limit, ruler
+from app.terminal.figures.plot import INSIDE, NEUTRAL, OUTSIDE, UNMARKED, Plot, draw_axes, put_dots
 from app.terminal.figures.sheet import STATE_PENS, Sheet
 from app.terminal.widgets.braille import BrailleCanvas
 
@@ -18,31 +19,8 @@ COUNT_COLUMNS: Final = 25
 """With eight dots in a cell, five rows of these hold a thousand."""
 LEAST_PLOT_COLUMNS: Final = 30
 GAP: Final = 2
-DOT_PENS: Final = ("", "border", "accent", "bad", "good")
-"""By their rank in a braille cell."""
-UNMARKED, NEUTRAL, OUTSIDE, INSIDE = range(1, 5)
-
-
-class _Plot(NamedTuple):
-    """The cells inside the axes."""
-
-    left: int
-    top: int
-    width: int
-    height: int
-
-    @property
-    def bottom(self) -> int:
-        return self.top + self.height
-
-    def to_dot(self, x: float, y: float) -> tuple[int, int]:
-        return round(x * (2 * self.width - 1)), round((1 - y) * (4 * self.height - 1))
-
-    def to_column(self, x: float) -> int:
-        return self.left + self.to_dot(x, 0)[0] // 2
-
-    def to_row(self, y: float) -> int:
-        return self.top + self.to_dot(0, y)[1] // 4
+Words = tuple[int, int, str, str]
+"""A column, a row, a text and its pen."""
 
 
 def count_rows(figure: ChartFigure, width: int) -> int:  # noqa: ARG001  # all painters take these
@@ -55,7 +33,17 @@ def _count_ruler_rows(figure: ChartFigure) -> int:
 
 
 def paint(sheet: Sheet, figure: ChartFigure) -> None:
-    """Draw the axes, the zone, the curve and its point."""
+    """Draw whichever chart it is."""
+    if figure.area:
+        area.paint(sheet, figure, figure.area)
+    elif figure.limit:
+        limit.paint(sheet, figure, figure.limit)
+    else:
+        _paint_curve(sheet, figure)
+
+
+def _paint_curve(sheet: Sheet, figure: ChartFigure) -> None:
+    """Draw the axes and the lines, then the curve, and last the words, so that nothing runs through them."""
     ticks = [*figure.y_axis.ticks, *([figure.zone.edge] if figure.zone else [])]
     left = max((len(tick.label) for tick in ticks), default=0) + 2
     right = sheet.width - 1
@@ -64,94 +52,70 @@ def paint(sheet: Sheet, figure: ChartFigure) -> None:
         _draw_count(sheet, figure.count, count_left)
         right = count_left - GAP
     rows = sheet.height - _count_ruler_rows(figure)
-    plot = _Plot(left, TITLE_ROWS, max(2, right - left), max(1, rows - TITLE_ROWS - AXIS_ROWS))
+    plot = Plot(left, TITLE_ROWS, max(2, right - left), max(1, rows - TITLE_ROWS - AXIS_ROWS))
     if figure.ruler:
         ruler.paint_ruler(sheet, figure.ruler, rows)
-    _draw_axes(sheet, figure, plot)
-    if figure.zone:
-        _draw_zone(sheet, figure.zone, plot)
-    for guide in figure.guides:
-        _draw_guide(sheet, guide, plot)
-    _draw_curve(sheet, figure, plot)
-    _draw_point(sheet, figure, plot)
-    drag = figure.find_control(figure.point.id)
-    if isinstance(drag, Drag):
-        area = (plot.left, plot.top, plot.width, plot.height + 2)
-        sheet.mark_scale(area, drag.id, lambda x, _: round((x - plot.left) / (plot.width - 1) * drag.most))
-
-
-def _draw_axes(sheet: Sheet, figure: ChartFigure, plot: _Plot) -> None:
-    sheet.put(0, 0, cut(figure.y_axis.label, plot.left + plot.width), "muted")
-    for row in range(plot.top, plot.bottom):
-        sheet.put(plot.left - 1, row, "│", "border")
-    for tick in figure.y_axis.ticks:
-        sheet.put(0, plot.to_row(tick.position), tick.label.rjust(plot.left - 2), "muted")
-        sheet.put(plot.left - 1, plot.to_row(tick.position), "┤", "border")
-    sheet.put(plot.left - 1, plot.bottom, "└" + "─" * plot.width, "border")
-    free = 0
-    for tick in figure.x_axis.ticks:
-        column = plot.to_column(tick.position)
-        sheet.put(column, plot.bottom, "┬", "border")
-        start = min(column - len(tick.label) // 2, sheet.width - len(tick.label))
-        if start >= free:
-            free = sheet.put(start, plot.bottom + 1, tick.label, "muted") + 1
+    draw_axes(sheet, figure, plot)
     label = cut(figure.x_axis.label, plot.width)
     sheet.put(plot.left + (plot.width - len(label)) // 2, plot.bottom + 2, label, "muted")
+    words = [_draw_zone(sheet, figure.zone, plot)] if figure.zone else []
+    words += [_draw_guide(sheet, guide, plot) for guide in figure.guides]
+    _draw_curve(sheet, figure, plot)
+    words.append(_draw_point(sheet, figure, plot))
+    for word in words:
+        sheet.put(*word)
+    drag = figure.find_control(figure.point.id)
+    if isinstance(drag, Drag):
+        scale = (plot.left, plot.top, plot.width, plot.height + 2)
+        sheet.mark_scale(scale, drag.id, lambda x, _: round((x - plot.left) / (plot.width - 1) * drag.most))
 
 
-def _draw_zone(sheet: Sheet, zone: Zone, plot: _Plot) -> None:
+def _draw_zone(sheet: Sheet, zone: Zone, plot: Plot) -> Words:
     row = plot.to_row(zone.edge.position)
     sheet.put(0, row, zone.edge.label.rjust(plot.left - 2), "loud-good")
     sheet.put(plot.left - 1, row, "┤" + "╌" * plot.width, "good")
-    if zone.label:
-        inside = min(row + 1, plot.bottom - 1) if zone.is_below else max(row - 1, plot.top)
-        sheet.put(plot.left + 1, inside, cut(f"{'↓' if zone.is_below else '↑'} {zone.label}", plot.width - 1), "good")
+    inside = min(row + 1, plot.bottom - 1) if zone.is_below else max(row - 1, plot.top)
+    label = f"{'↓' if zone.is_below else '↑'} {zone.label}" if zone.label else ""
+    return plot.left + 1, inside, cut(label, plot.width - 1), "good"
 
 
-def _draw_guide(sheet: Sheet, guide: Guide, plot: _Plot) -> None:
+def _draw_guide(sheet: Sheet, guide: Guide, plot: Plot) -> Words:
     pen = "muted" if guide.state == "plain" else STATE_PENS[guide.state]
     if guide.is_vertical:
         column = plot.to_column(guide.position)
         for row in range(plot.top, plot.bottom):
             sheet.put(column, row, "╎", pen)
-        sheet.put(max(plot.left, column - len(guide.label) - 1), plot.top, guide.label, pen)
-        return
+        return max(plot.left, column - len(guide.label) - 1), plot.top, guide.label, pen
     row = plot.to_row(sheet.ease(guide.id, guide.position))
     sheet.put(plot.left, row, "╌" * plot.width, pen)
     label = cut(f" {guide.label} ", plot.width)
-    sheet.put(plot.left + (0 if guide.is_labelled_left else plot.width - len(label)), row, label, pen)
+    return plot.left + (0 if guide.is_labelled_left else plot.width - len(label)), row, label, pen
 
 
-def _draw_curve(sheet: Sheet, figure: ChartFigure, plot: _Plot) -> None:
+def _draw_curve(sheet: Sheet, figure: ChartFigure, plot: Plot) -> None:
     dots = BrailleCanvas(plot.width, plot.height)
     outside = OUTSIDE if figure.zone else NEUTRAL
     for start, end in pairwise(figure.curve):
         rank = INSIDE if start.is_in_zone and end.is_in_zone else outside
         dots.draw_line(*plot.to_dot(start.x, start.y), *plot.to_dot(end.x, end.y), rank)
-    _put_dots(sheet, dots, plot.left, plot.top)
+    put_dots(sheet, dots, plot.left, plot.top)
 
 
-def _put_dots(sheet: Sheet, dots: BrailleCanvas, left: int, top: int) -> None:
-    for column, row, character, rank in dots.iter_cells():
-        sheet.put(left + column, top + row, character, DOT_PENS[rank])
-
-
-def _draw_point(sheet: Sheet, figure: ChartFigure, plot: _Plot) -> None:
+def _draw_point(sheet: Sheet, figure: ChartFigure, plot: Plot) -> Words:
     point = figure.point
     column = plot.to_column(sheet.ease(f"{point.id}-x", point.x))
     row = plot.top if point.y is None else plot.to_row(sheet.ease(f"{point.id}-y", point.y))
     for below in range(row + 1, plot.bottom):
         sheet.put(column, below, "╎", "fill")
     sheet.put(column, row, "?" if point.y is None else "●", "yours")
-    if point.y is not None:
-        fits = column + 2 + len(point.reading) <= plot.left + plot.width
-        start = column + 2 if fits else column - 1 - len(point.reading)
-        sheet.put(start, max(plot.top, row - 1), point.reading, "yours")
     if figure.has_stops:
         sheet.put(plot.left, plot.bottom, "━" * (column - plot.left), "fill")
     label = f"◂ {point.label} ▸" if figure.find_control(point.id) else f" {point.label} "
     start = max(0, min(column - len(label) // 2, sheet.width - len(label)))
     sheet.put(start, plot.bottom, label, "solid-yours" if sheet.cursor == point.id else "yours")
+    reading = "" if point.y is None else point.reading
+    fits = column + 2 + len(reading) <= plot.right
+    return column + 2 if fits else column - 1 - len(reading), max(plot.top, row - 1), reading, "yours"
 
 
 def _draw_count(sheet: Sheet, count: Count, left: int) -> None:
@@ -164,7 +128,7 @@ def _draw_count(sheet: Sheet, count: Count, left: int) -> None:
     dots.set_dots(((index % across, index // across) for index in range(count.total)), UNMARKED)
     marked = [(index % across, index // across) for index in count.marked]
     dots.set_dots(marked, OUTSIDE)
-    _put_dots(sheet, dots, left + 2, 2)
+    put_dots(sheet, dots, left + 2, 2)
     cells = {(x // 2, y // 4) for x, y in marked}
     if len(cells) == len(marked):  # each has a cell of its own, so it can be larger than a dot
         for column, row in cells:

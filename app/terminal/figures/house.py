@@ -70,7 +70,9 @@ def _draw_windows(sheet: Sheet, house: House, area: tuple[int, int, int, int], c
         pen = "cursor" if sheet.cursor == drag.id else "yours"
         sheet.put(left + round(drag.value * per_share), top + floors, KNOB, pen, drag.id)
         scale = (left, top, walls, floors + 1)
-        sheet.mark_scale(scale, drag.id, lambda x, _: max(drag.least, min(drag.most, round((x - left - 1) / per_share))))
+        sheet.mark_scale(
+            scale, drag.id, lambda x, _: max(drag.least, min(drag.most, round((x - left - 1) / per_share)))
+        )
 
 
 def _format_name(sheet: Sheet, party: Party) -> str:

@@ -15,7 +15,7 @@ export function Balances({ columns, line }, table, hands) {
   const { title, power, minter, rows, total, tabs } = table;
   return h(
     "div",
-    { class: classes("balances-figure", table.is_planned && "planned") },
+    { class: classes("balances-figure", table.is_planned && "balances-planned") },
     tabs.length > 0 &&
       h(
         "div",

@@ -1,4 +1,6 @@
 // app/figures/chart.py
+import type { AreaModel } from "./area.js";
+import type { LimitModel } from "./limit.js";
 import type { Figure, Part } from "./model.js";
 import type { RulerModel } from "./ruler.js";
 
@@ -29,6 +31,8 @@ export interface ChartFigure extends Figure {
   guides: (Part & { position: number; is_vertical: boolean; is_labelled_left: boolean })[];
   ruler: RulerModel | null;
   has_stops: boolean;
+  area: AreaModel | null;
+  limit: LimitModel | null;
 }
 
 export function Chart(figure: ChartFigure, hands: import("./model.js").Hands): import("../dom.js").Child;

@@ -1,5 +1,7 @@
 // One curve, and a point to drag along it.
 import { classes, h } from "../dom.js";
+import { Area } from "./area.js";
+import { Limit } from "./limit.js";
 import { Knob, Slider, vars } from "./parts.js";
 import { Ruler } from "./ruler.js";
 
@@ -13,6 +15,8 @@ const LETTER = 0.03;
 
 /** @type {import("./model.js").Painter<ChartFigure>} */
 export function Chart(figure, hands) {
+  if (figure.area) return Area(figure, figure.area, hands);
+  if (figure.limit) return Limit(figure, figure.limit, hands);
   const { x_axis: xAxis, y_axis: yAxis, point, zone, count } = figure;
   const ticks = yAxis.ticks.filter((tick) => !zone || Math.abs(tick.position - zone.edge.position) > CROWDED);
   const isClear = ({ position, label }) =>
@@ -54,7 +58,7 @@ function Level(/** @type {Tick} */ { position, label }, name = "") {
 }
 
 function Zone(/** @type {NonNullable<ChartFigure["zone"]>} */ { label, edge, is_below: isBelow }) {
-  return h("div", { class: classes("chart-zone", !isBelow && "above"), style: vars({ y: edge.position }) }, label);
+  return h("div", { class: classes("chart-zone", !isBelow && "above"), style: vars({ y: edge.position }) }, label && h("span", null, label));
 }
 
 function Guide(/** @type {ChartFigure["guides"][0]} */ guide) {

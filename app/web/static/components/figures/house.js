@@ -21,7 +21,7 @@ export function House(house, hands) {
     );
   return h(
     "div",
-    { class: classes("house-figure", house.is_planned && "planned") },
+    { class: classes("house-figure", house.is_planned && "house-planned") },
     h(
       "div",
       { class: "house-chain" },
