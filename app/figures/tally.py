@@ -8,6 +8,8 @@ from typing import Final, Literal
 
 import msgspec
 
+from app.figures.balances import Table
+from app.figures.house import House
 from app.figures.margin import Margin
 from app.figures.model import Figure, Part, State
 
@@ -63,8 +65,11 @@ class TallyFigure(Figure, frozen=True, kw_only=True, tag="tally"):
     line: Line
     members: tuple[Member, ...] = ()
     gauges: tuple[Gauge, ...] = ()
+    table: Table | None = None
+    """Is drawn above the columns, instead of members and gauges."""
+    house: House | None = None
     margin: Margin | None = None
-    """Is drawn instead of all the rest."""
+    """Either is drawn instead of all the rest."""
 
 
 class Group(msgspec.Struct, frozen=True):

@@ -5,6 +5,7 @@ from typing import Final
 from app.base.text import cut, fit
 from app.figures.model import Drag, State
 from app.figures.tally import Column, Gauge, Member, Segment, TallyFigure
+from app.terminal.figures import balances, house
 from app.terminal.figures.margin import MARGIN_ROWS, paint_margin
 from app.terminal.figures.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
 
@@ -22,6 +23,10 @@ def count_rows(figure: TallyFigure, width: int) -> int:  # noqa: ARG001  # all p
     """Return the rows of a tally with thin bars."""
     if figure.margin:
         return MARGIN_ROWS
+    if figure.table:
+        return balances.count_rows(figure, figure.table)
+    if figure.house:
+        return house.ROWS
     return _count_control_rows(figure) + 1 + 2 * len(figure.columns)
 
 
@@ -33,6 +38,12 @@ def paint(sheet: Sheet, figure: TallyFigure) -> None:
     """Draw what the learner acts on, and below it the columns."""
     if figure.margin:
         paint_margin(sheet, figure.margin)
+        return
+    if figure.table:
+        balances.paint(sheet, figure, figure.table)
+        return
+    if figure.house:
+        house.paint(sheet, figure.house)
         return
     count = len(figure.columns)
     spare = max(0, sheet.height - count_rows(figure, sheet.width))

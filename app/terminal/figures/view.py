@@ -277,7 +277,7 @@ class FigureView(CanvasWidget):
         self._go(scale.id)
         if not is_digit:
             self._digits = (self._digits or str(abs(_get_number(scale, scale.value))))[:-1]
-        elif int(self._digits + event.key) > _get_number(scale, scale.most):  # it must be the first of another number
+        elif int(self._digits + event.key) > _find_highest(scale):  # it must be the first of another number
             self._digits = event.key
         else:
             self._digits += event.key
@@ -351,6 +351,10 @@ def _has_numbers(scale: Drag) -> bool:
 
 def _get_number(scale: Drag, value: int) -> int:
     return int(scale.stops[value]) if scale.stops else value
+
+
+def _find_highest(scale: Drag) -> int:
+    return max(_get_number(scale, scale.least), _get_number(scale, scale.most))
 
 
 def _find_value(scale: Drag, number: int) -> int:

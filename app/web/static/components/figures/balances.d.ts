@@ -20,4 +20,8 @@ export interface Table {
   tabs: Part[];
 }
 
-export function Balances(figure: TallyFigure, table: Table, hands: Hands): import("../dom.js").Child;
+export function Balances(
+  table: Table,
+  figure: Pick<TallyFigure, "columns" | "line">,
+  hands: Hands,
+): import("../dom.js").Child;

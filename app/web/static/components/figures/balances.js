@@ -7,11 +7,11 @@ import { Knob, Part, Slider, vars } from "./parts.js";
 /** @import {Column, TallyFigure} from "./tally.d.ts" */
 
 /**
- * @param {TallyFigure} figure
  * @param {Table} table
+ * @param {Pick<TallyFigure, "columns" | "line">} figure
  * @param {Hands} hands
  */
-export function Balances({ columns, line }, table, hands) {
+export function Balances(table, { columns, line }, hands) {
   const { title, power, minter, rows, total, tabs } = table;
   return h(
     "div",

@@ -28,6 +28,8 @@ export interface TallyFigure extends Figure {
   line: { position: number; label: string; note: string };
   members: Member[];
   gauges: Gauge[];
+  table: import("./balances.js").Table | null;
+  house: import("./house.js").HouseModel | null;
   margin: import("./margin.js").MarginModel | null;
 }
 

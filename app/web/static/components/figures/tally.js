@@ -1,5 +1,7 @@
 // Columns that are stacked against a line, with the members and gauges that fill them.
 import { classes, h } from "../dom.js";
+import { Balances } from "./balances.js";
+import { House } from "./house.js";
 import { Margin } from "./margin.js";
 import { Knob, Mark, Part, Slider, vars } from "./parts.js";
 
@@ -9,8 +11,10 @@ import { Knob, Mark, Part, Slider, vars } from "./parts.js";
 const NODE_NAME = /^n\d+$/;
 
 /** @type {import("./model.js").Painter<TallyFigure>} */
-export function Tally({ columns, line, members, gauges, margin }, hands) {
+export function Tally({ columns, line, members, gauges, margin, table, house }, hands) {
   if (margin) return Margin(margin, hands);
+  if (table) return Balances(table, { columns, line }, hands);
+  if (house) return House(house, hands);
   const areEqual = members.every((member) => member.amount === 1);
   return h(
     "div",
