@@ -1,13 +1,17 @@
-"""Pictures of a lesson in the terminal, cell by cell as a terminal draws them."""
+"""Pictures of a lesson in the terminal, cell by cell as a terminal draws them. Each flaw of the layout is printed."""
 
 import asyncio
+import sys
 from argparse import Namespace
 from functools import partial
 from html import escape
+from pathlib import Path
 from typing import Any, Final
 
 from rich.segment import Segment
 from textual.pilot import Pilot
+
+sys.path.insert(0, str(Path(__file__).parents[2]))  # the tests find the flaws
 
 from app.course.catalogue import adopt_lesson
 from app.course.exploring import find_route
@@ -21,6 +25,7 @@ from app.terminal.course.attempt import Attempt, get_attempt
 from app.terminal.course.whole_screen import LessonScreen
 from app.terminal.figures.view import FigureView
 from app.terminal.widgets.screenshot import build_png
+from tests.terminal_flaws import iter_flaws
 
 CELL_WIDTH: Final = 9
 CELL_HEIGHT: Final = 18
@@ -54,6 +59,8 @@ class Photographer:
         await self.pilot.pause()
         rows = [list(strip) for strip in self.app.screen._compositor.render_strips()]
         self.pictures[name] = build_png(draw_cells(rows, *self.app.size))
+        for flaw in iter_flaws(self.screen) if self.app.is_in_lesson else ():
+            print(f"{name}: {flaw}")
 
     async def play(self) -> None:
         """Go from the story to the summary."""

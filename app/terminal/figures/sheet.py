@@ -10,7 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from app.base.text import clean
+from app.base.text import clean, cut
 from app.figures.model import Figure, State
 from app.terminal.widgets.canvas import Canvas
 
@@ -96,7 +96,7 @@ class Sheet:
             self.put(x, row, f"{down}{' ' * inner}{down}", pen, part_id)
         self.put(x, y + height - 1, f"{bottom_left}{across * inner}{bottom_right}", pen, part_id)
         if title:
-            self.put(x + 2, y, f" {title[: max(0, width - 6)]} ", "strong" if state == "plain" else pen, part_id)
+            self.put(x + 2, y, f" {cut(title, max(0, width - 6))} ", "strong" if state == "plain" else pen, part_id)
         if title and is_cursor:  # ASCII has no heavy lines
             self.put(x + 2, y, "▸", pen, part_id)
 
