@@ -1,4 +1,7 @@
-"""The figure ``hash``: an input, the 256 bits of its hash, and a scale on which each try leaves a dot."""
+"""The figure ``hash``: an input, the 256 bits of its hash, and a scale on which each try leaves a dot.
+
+From afar, it shows what many tries add up to: boxes that fill, a lottery for blocks, or the work in some branches.
+"""
 
 from collections.abc import Sequence
 from typing import Final
@@ -7,9 +10,12 @@ import msgspec
 
 from app.base.formatting import count_zeros
 from app.figures.model import Figure, Part, State
+from app.figures.ruler import Ruler
 
 HASH_BITS: Final = 256
 DIGIT_BITS: Final = 4
+BOX_DIGITS: Final = 2
+BOXES: Final = 256
 FLIPPED: Final = "f"
 MET: Final = "m"
 MISSED: Final = "x"
@@ -71,12 +77,76 @@ class Scale(msgspec.Struct, frozen=True, kw_only=True):
     target: Target | None = None
 
 
-class HashFigure(Figure, frozen=True, kw_only=True, tag="hash"):
-    """One hash, or two side by side."""
+class Hashed(Part, frozen=True):
+    """A text and the beginning of its hash. Its label says whose it is."""
 
-    digests: tuple[Digest, ...]
+    text: str
+    digits: str
+
+
+class Boxes(msgspec.Struct, frozen=True, kw_only=True):
+    """A box for each way in which a hash can begin, from 00 to ff."""
+
+    texts: tuple[Hashed, ...]
+    filled: tuple[int, ...]
+    """The boxes that earlier tries have landed in."""
+    latest: int
+    wanted: int | None
+    """The box that has to be hit, if only one will do."""
+    is_match: bool
+    label: str
+    reading: str
+
+
+class Miner(Part, frozen=True):
+    """A name under which some machines mine."""
+
+    machines: int
+    note: str
+
+
+class Lottery(msgspec.Struct, frozen=True, kw_only=True):
+    """Miners, and who wins each of the next blocks."""
+
+    miners: tuple[Miner, ...]
+    blocks: tuple[State, ...]
+    """``yours``, ``plain`` for a rival's, or ``pending`` for one that is only expected."""
+    label: str
+    reading: str
+    rulers: tuple[Ruler, ...]
+
+
+class Link(Part, frozen=True):
+    """A header in a branch."""
+
+    size: float
+    """Its share of the figure's width."""
+
+
+class Branch(Part, frozen=True):
+    """Headers that follow each other."""
+
+    links: tuple[Link, ...]
+    note: str
+
+
+class Offers(msgspec.Struct, frozen=True, kw_only=True):
+    """Branches that begin at the same block, and compete for a node."""
+
+    label: str
+    branches: tuple[Branch, ...]
+    ruler: Ruler | None
+
+
+class HashFigure(Figure, frozen=True, kw_only=True, tag="hash"):
+    """One hash, or two side by side. Without any, it has boxes, a lottery or offers."""
+
+    digests: tuple[Digest, ...] = ()
     input: Input | None = None
     scale: Scale | None = None
+    boxes: Boxes | None = None
+    lottery: Lottery | None = None
+    offers: Offers | None = None
 
 
 def format_bits(digest: bytes) -> str:

@@ -21,6 +21,7 @@ from app.figures.hash import (
     Target,
 )
 from app.figures.model import Drag, Type
+from app.terminal.figures import hash_boxes, hash_lottery, hash_offers
 from app.terminal.figures.sheet import MARKS, STATE_PENS, Sheet
 
 
@@ -61,6 +62,12 @@ BITS: Final = {
 
 def count_rows(figure: HashFigure, width: int) -> int:
     """Return the rows of the flattest arrangement that fits."""
+    if figure.boxes:
+        return hash_boxes.ROWS
+    if figure.lottery:
+        return hash_lottery.count_rows(figure.lottery)
+    if figure.offers:
+        return hash_offers.count_rows(figure.offers)
     heights = [grid.height for grid in GRIDS if _measure_width(figure, grid) <= width]
     return min(heights, default=GRIDS[-1].height) + _count_other_rows(figure)
 
@@ -74,7 +81,19 @@ def _measure_width(figure: HashFigure, grid: Grid) -> int:
 
 
 def paint(sheet: Sheet, figure: HashFigure) -> None:
-    """Draw the figure. Spare rows go to the piles of dots, then between the parts."""
+    """Draw the figure."""
+    if figure.boxes:
+        hash_boxes.paint_boxes(sheet, figure.boxes)
+    elif figure.lottery:
+        hash_lottery.paint_lottery(sheet, figure.lottery)
+    elif figure.offers:
+        hash_offers.paint_offers(sheet, figure.offers)
+    else:
+        _paint_digests(sheet, figure)
+
+
+def _paint_digests(sheet: Sheet, figure: HashFigure) -> None:
+    """Draw hashes close up. Spare rows go to the piles of dots, then between the parts."""
     room = sheet.height - _count_other_rows(figure)
     fitting = (grid for grid in GRIDS if grid.height <= room and _measure_width(figure, grid) <= sheet.width)
     grid = next(fitting, Grid(32, 1))

@@ -45,6 +45,8 @@ class Subject(BaseSubject, frozen=True):
     """The input with some of the choices `amount`, `recipient` and `remove`. Without it, the amount is lowered."""
     mined: str = ""
     """The input that counts the blocks that were mined again. Without it, none can be."""
+    budget: Annotated[int, Meta(ge=0)] = 0
+    """Instead of those two inputs: the payment is removed, and up to so many blocks are mined again."""
 
     def iter_inputs(self) -> Iterator[str]:
         yield from (key for key in (self.block, self.edit, self.mined) if key and isinstance(key, str))
@@ -54,9 +56,17 @@ class Subject(BaseSubject, frozen=True):
         height = self._read_height(moment, branch)
         edit = self._read_edit(moment) if height else ""
         mined = max(0, moment.read_number(self.mined)) if edit else 0
-        key = ("wagons", height, edit, mined)
-        wagons, caption = moment.remember(key, lambda: _tamper(moment, branch, height, edit, mined))
-        if not moment.shows_outcome:
+        done = (edit, mined)
+        if self.budget and height:
+            done = ("remove", self.budget) if moment.shows_outcome else ("", 0)
+        wagons, caption = moment.remember(("wagons", height, done), lambda: _tamper(moment, branch, height, *done))
+        if self.budget and not moment.shows_outcome:
+            chosen = identify_wagon(height)
+            wagons = tuple(
+                replace(wagon, state="yours", verdict="to erase") if wagon.id == chosen else wagon for wagon in wagons
+            )
+            caption = Caption(f"Your copy is still untouched. You can mine {plural(self.budget, 'block')} again.")
+        elif not moment.shows_outcome:
             wagons = tuple(replace(wagon, state="plain", verdict="not checked yet") for wagon in wagons)
             caption = Caption("The other nodes have not checked your copy yet.")
         worked_on, tools = self._list_tools(moment, branch, height, edit, mined)

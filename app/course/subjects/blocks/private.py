@@ -44,7 +44,7 @@ class Subject(BaseSubject, frozen=True):
     refuses: str = ""
     """A node that keeps its key to itself, even if it is picked."""
     anchors: bool = False
-    """Whether to show the anchors of a hybrid network. They are compared after the commit."""
+    """Whether to show the anchors of a hybrid network. They are compared after the commit, or in play at once."""
     names: dict[str, str] = {}
     """What to call some people in the payments, such as `{ Omar = "Mill" }`."""
 
@@ -65,8 +65,9 @@ class Subject(BaseSubject, frozen=True):
         caption = self._describe(moment, copy, len(signers))
         if self.anchors:
             anchors = rewriting.list_anchors(moment.world, moment.probe.begin_us)
-            wagons = add_anchors(wagons, copy, anchors, is_compared=moment.phase != "trying")
-            if copy and moment.phase != "trying":
+            is_compared = moment.phase != "trying" or moment.step.practice
+            wagons = add_anchors(wagons, copy, anchors, is_compared=is_compared)
+            if copy and is_compared:
                 caption = _describe_anchors(rewriting.find_exposing_anchor(copy, anchors))
         if not moment.shows_outcome:
             wagons = [replace(wagon, state="plain", verdict="not checked", change="") for wagon in wagons]
@@ -113,8 +114,7 @@ class Subject(BaseSubject, frozen=True):
         if self.signed and signed == moment.read_number(self.signed):
             return Caption(f"The payment is erased. Now block {height} needs a new signature.", (f"unsigned={height}",))
         turn = copy.records[0].state.snapshot.signer_limit
-        limit = f"each may sign only 1 of {turn} in a row"
-        return Caption(f"With {plural(keys, 'key')}, you are stuck at block {height}: {limit}.")
+        return Caption(f"With {plural(keys, 'key')}, you are stuck at block {height}. It takes {turn} to keep signing.")
 
     def _add_controls(
         self, moment: Moment, figure: BlocksFigure, branch: list[BlockRecord], copy: StoredCopy | None

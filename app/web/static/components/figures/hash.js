@@ -1,5 +1,8 @@
 // The figure hash: an input, the 256 bits of its hash, and a scale on which each try leaves a dot.
 import { classes, h } from "../dom.js";
+import { Boxes } from "./hash-boxes.js";
+import { Lottery } from "./hash-lottery.js";
+import { Offers } from "./hash-offers.js";
 import { Knob, Mark, Part, Slider, TextField, Verbatim, vars } from "./parts.js";
 
 /** @import {Hands} from "./model.js" */
@@ -24,7 +27,10 @@ const PILES = 48;
 const MAX_PILE = 6;
 
 /** @type {import("./model.js").Painter<HashFigure>} */
-export function Hash({ input, digests, scale }, hands) {
+export function Hash({ input, digests, scale, boxes, lottery, offers }, hands) {
+  if (boxes) return Boxes(boxes);
+  if (lottery) return Lottery(hands, lottery);
+  if (offers) return Offers(hands, offers);
   return h(
     "div",
     { class: classes("hash-figure", digests.length === 1 && "hash-single") },
