@@ -198,8 +198,10 @@ class Typist(Player):
         await reach(slider)
         change = value - int(await slider.input_value())
         back, forth = ("Up", "Down") if await slider.get_attribute("aria-orientation") else ("Left", "Right")
-        for _ in range(abs(change)):
-            await self.page.keyboard.press(f"Arrow{forth if change > 0 else back}")
+        arrows = [forth if change > 0 else back] * abs(change)
+        there_and_back = [back, forth] if str(value) == await slider.get_attribute("max") else [forth, back]
+        for arrow in arrows or there_and_back:
+            await self.page.keyboard.press(f"Arrow{arrow}")
 
     async def type(self, field: Locator, text: str) -> None:
         await reach(field)

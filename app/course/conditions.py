@@ -68,6 +68,11 @@ def fill_template(text: str, probe: Probe) -> str:
     return _FIELD.sub(lambda field: format_value(evaluate(field[1], probe)), text)
 
 
+def blank_fields(text: str) -> str:
+    """Return a sentence about as long as it will be with the values of its fields."""
+    return _FIELD.sub("000", text)
+
+
 def fill_constants(text: str) -> str:
     """Return a text with the values of fields that need no run, as in ``{= 100 - 7}``. Raises InvalidInput."""
     for field in _FIELD.findall(text):

@@ -59,6 +59,10 @@ class LessonRun:
         """Those of the current step that were read."""
         self.entries: Values = {}
         """What the learner has entered. It stays after going back."""
+        self.is_touched = False
+        """Whether the figures have been used in this attempt at the step. Until then, their button isn't ready."""
+        self.is_reminded = False
+        """Whether that button has been pressed too early."""
         self.given: Values = {}
         """The entries as they were last set for the learner, by a button or a solution."""
         self.revision = 0
@@ -150,11 +154,24 @@ class LessonRun:
             self.seen = len(self.progress.reached)
             self._set_entries({})
             self.memo = {}
+            self.await_gesture()
+
+    def await_gesture(self) -> None:
+        """Let the next commit on the figures wait for a new gesture, so that a second press can't repeat a mistake."""
+        self.is_touched = False
+        self.is_reminded = False
+
+    def note_gesture(self) -> None:
+        """Let the button of the figures commit."""
+        self.is_touched = True
+        self.is_reminded = False
 
     def enter(self, values: Mapping[str, str]) -> None:
         """Take what the learner has chosen or typed. Nothing is judged yet."""
         self.go_on()
         self.entries |= values
+        if values:
+            self.note_gesture()
 
     def press(self, button: str) -> None:
         """Press a button of the step's playground."""
@@ -208,6 +225,7 @@ class LessonRun:
         self._note_answer(entries)
         if not progress.answer(self.world, at_us, entries):
             progress.objection = progress.explain_answer(self.world, at_us, entries)
+            self.await_gesture()
             self._judge_first(progress.number, "wrong", progress.objection)
             raise CommandRefused("lesson/answer", progress.objection)
         self._end_attempt(before)
@@ -255,6 +273,7 @@ class LessonRun:
         if self.progress.attempt is not None:  # it may have been begun before a restart
             self.entries = self.progress.attempt.fields | self.entries
         self.memo = {}
+        self.await_gesture()
         left.is_playing = False
         left.seek(self.progress.since_us)
         self.session = left.branch()
@@ -275,6 +294,7 @@ class LessonRun:
         self.progress.restart_step()
         self.hints = []
         self.memo = {}
+        self.await_gesture()
         self.go_on()
 
     # Help -------------------------------------------------------------------------------------------------------------

@@ -8,7 +8,7 @@ from itertools import count, takewhile
 from typing import Final, NamedTuple
 
 from app.course.driver import LessonRun
-from app.course.gestures import build_moment, commits, is_complete, list_figures
+from app.course.gestures import build_moment, commits, list_figures, needs_gesture
 from app.course.lesson import Step, StepInput, Values
 from app.figures.model import COMMIT, Control, Drag, Entries, Figure, Type
 from chain.errors import ChainroomError
@@ -68,12 +68,12 @@ def _search(run: LessonRun, target: Values, *, may_type: bool) -> list[Gesture]:
     while frontier and len(seen) < MAX_SEARCHED:
         *_, entries, route = heapq.heappop(frontier)
         figures = list_figures(run, entries)
+        if _has_button(figures) and _get_inputs(step, entries) == target and (route or not needs_gesture(run)):
+            return [*route, Gesture(COMMIT)]
         signature = _sign(step, entries, figures)
         if signature in seen:
             continue
         seen.add(signature)
-        if _has_button(figures) and _get_inputs(step, entries) == target:
-            return [*route, Gesture(COMMIT)]
         for control, value, changed in _iter_moves(figures, entries, target):
             longer = [*route, Gesture(control.id, value)]
             if commits(control):
@@ -120,7 +120,7 @@ def explore(run: LessonRun) -> Exploration:
             elif (move := (control.id, *_get_inputs(step, changed).items(), *signature[1])) not in queued:
                 queued.add(move)
                 frontier.append(changed)
-        for inputs in (_get_inputs(step, entered) for entered in committed if is_complete(step, entered)):
+        for inputs in (_get_inputs(step, entered) for entered in committed if step.is_complete(entered)):
             if inputs not in commitments:
                 commitments.append(inputs)
     return Exploration(commitments, is_whole=not frontier)
@@ -132,7 +132,7 @@ def _has_button(figures: list[Figure]) -> bool:
 
 def _get_inputs(step: Step, entries: Entries) -> Values:
     inputs = {field.key: entries.get(field.key, "") for field in step.input}
-    return step.parse_entries(inputs) if is_complete(step, inputs) else inputs
+    return step.parse_entries(inputs) if step.is_complete(inputs) else inputs
 
 
 def _sign(step: Step, entries: Entries, figures: list[Figure]) -> Signature:

@@ -111,21 +111,44 @@ def touch(run: LessonRun, control_id: str, value: str = "") -> None:
 def use(run: LessonRun, control: Control, value: str = "") -> None:
     """Use a control of the present figures. Raises the errors of ``touch``."""
     run.entries |= control.apply(value)
+    run.note_gesture()
     if not run.is_missed:
         run.progress.objection = ""
     if commits(control):
         commit(run)
 
 
+def needs_gesture(run: LessonRun) -> bool:
+    """Return whether the current step has inputs on its figures, which the learner has yet to touch."""
+    step = run.progress.step
+    return bool(step.figure and step.input) and not run.is_touched
+
+
+def press(run: LessonRun) -> None:
+    """Press the step's button as the learner does: too early, it only asks for a gesture."""
+    if needs_gesture(run) or not run.progress.step.is_complete(run.list_entries()):
+        run.is_reminded = True
+    else:
+        commit(run)
+
+
+def find_leading(figures: Sequence[Figure], step: Step) -> Control | None:
+    """Return the control to begin with: where a figure leads, or else one that fills an input."""
+    controls = [control for figure in figures for control in figure.controls]
+    keys = {field.key for field in step.input}
+    focused = {figure.focus for figure in figures}
+
+    def rank(control: Control) -> tuple[bool, ...]:
+        is_part = not (isinstance(control, Pick) and (control.is_in_bar or control.commits))
+        return control.id in focused, is_part, bool(control.keys & keys), not isinstance(control, Pick)
+
+    return max(controls, key=rank, default=None)
+
+
 def commit(run: LessonRun) -> None:
-    """Press the step's button. A wrong answer is no error here: the figure shows it, with the objection."""
+    """Commit the entries. A wrong answer is no error here: the figure shows it, with the objection."""
     try:
         run.commit()
     except CommandRefused:
         if not run.progress.objection:
             raise
-
-
-def is_complete(step: Step, entries: Entries) -> bool:
-    """Return whether some entries fill all inputs of a step."""
-    return step.is_complete(entries)

@@ -1,22 +1,24 @@
 """What a lesson shows at a moment. Front ends only lay it out."""
 
 from dataclasses import dataclass, field
-from typing import Literal
+from typing import Final, Literal
 
 from msgspec.structs import replace
 
+from app.course.conditions import blank_fields
 from app.course.driver import LessonRun, Stage
 from app.course.forms import StepFormModel, build_form, is_offered
-from app.course.gestures import list_figures, list_story_figures
+from app.course.gestures import find_leading, list_figures, list_story_figures, needs_gesture
 from app.course.hints import count_hints
 from app.course.lesson import Question, Step, Values
 from app.course.marks import compute_independence, find_choice, find_first
 from app.course.playgrounds.figures import build_output
 from app.course.playgrounds.playground import RULES, get_playground
 from app.course.points import compute_score, describe_price, describe_rule
+from app.course.runs import get_student
 from app.course.story import StoryView, describe_story
 from app.course.wording import Reader
-from app.figures.model import Figure
+from app.figures.model import Control, Drag, Figure, Pick, Type
 from app.run.address_holders import get_person_name
 from app.run.lesson_marks import Kind
 from chain.simulation.double_spend_attack import get_people
@@ -24,6 +26,12 @@ from chain.simulation.double_spend_attack import get_people
 Lead = Literal["commit", "go_back", "wait", "by_hand", "program", "teacher", "go_on", "leave", "solution"]
 """What leads on in a step. ``by_hand``: the keys that its task names. ``program``: a page can't offer it.
 ``leave``: the one try at a task of an exam has failed. ``solution``: that at a step of a longer exam has."""
+REMINDERS: Final[dict[type[Control], str]] = {
+    Drag: "Move the handle first. You may put it back where it was.",
+    Pick: "Make your choice on the figure first.",
+    Type: "Type something on the figure first.",
+}
+"""What a figure says when its button is pressed too early."""
 
 
 @dataclass
@@ -83,7 +91,7 @@ class ButtonView:
 
     label: str
     is_ready: bool
-    """Whether all inputs have an entry."""
+    """Whether all inputs have an entry, and the figure has been touched."""
 
 
 @dataclass
@@ -102,7 +110,14 @@ class StepView:
     hints: list[str] = field(default_factory=list)
     """Those that were read."""
     has_more_hints: bool = False
-    is_practice: bool = False
+    occasion: str = ""
+    """What sort of step it is, for its head: “Try it”, “Predict”."""
+    is_play: bool = False
+    """Whether a setback is only something that the learner has found out, and no failure."""
+    needs_gesture: bool = False
+    """Whether the button waits for the figures to be touched. They then lead to a control."""
+    outcome_letters: int = 0
+    """About how long its longest outcome is, so that room can be kept for it."""
     price: str = ""
     """What it costs to be shown the solution."""
     can_go_back: bool = False
@@ -118,12 +133,17 @@ class SummaryView:
     """The end of a lesson."""
 
     mark: str
-    """The points, if the lesson has them, and how much help was used."""
+    """The points, and how much help was used; empty unless the run is marked."""
     losses: str
     """Where points were lost."""
     guess: ResultView | None
     review: ResultView | None
     background: tuple[str, ...]
+
+    @property
+    def verdict(self) -> str:
+        """That the lesson is complete, with the mark."""
+        return f"Complete: {self.mark}" if self.mark else "The lesson is complete."
 
 
 @dataclass
@@ -149,6 +169,7 @@ class LessonView:
     story: StoryView | None = None
     """At every stage, so that it can be read again."""
     question: QuestionView | None = None
+    """The story has the one that follows it."""
     step: StepView | None = None
     summary: SummaryView | None = None
 
@@ -176,9 +197,7 @@ def describe(run: LessonRun) -> LessonView:
         view.step = describe_step(run, run.seen)
     elif view.stage == "summary":
         view.summary = describe_summary(run)
-    elif view.stage in ("guess", "review"):
-        question = lesson.review if view.stage == "review" else lesson.question
-        assert question is not None
+    elif view.stage != "rule" and (question := lesson.review if view.stage == "review" else lesson.question):
         view.question = QuestionView(question.ask, question.answers)
     return view
 
@@ -188,32 +207,49 @@ def find_rule(run: LessonRun) -> str:
     return describe_rule(run.lesson) if run.progress.has_points else ""
 
 
+def is_marked(run: LessonRun) -> bool:
+    """Return whether a run earns a mark: by points, or as homework from before there were any."""
+    progress = run.progress
+    return progress.has_points or (not progress.records_answers and bool(get_student(run.session.simulation)))
+
+
+def find_price(run: LessonRun) -> str:
+    """Return what follows from being shown the solution of the current step."""
+    if is_marked(run):
+        return describe_price(run.progress, run.marks)
+    if get_student(run.session.simulation):
+        return "Your teacher will see that it was shown."
+    return "You will learn more if you try it yourself first."
+
+
 def describe_step(run: LessonRun, index: int) -> StepView:
     """Return the current step, or one that is complete."""
     progress = run.progress
     step = run.lesson.step[index]
-    if index < len(progress.reached):
-        mark = progress.reached[index]
-        playground = _describe_playground(run, step, mark.fields, mark.fields)
-        figures = list_figures(run) if _has_figures(run, index) else []
-        return StepView(step.text, step.task, happened=mark.text, playground=playground, figures=figures)
     view = StepView(
         text=step.text,
         task=step.task,
-        lead=_find_lead(run),
-        setback=progress.setback,
-        objection=progress.objection,
-        hints=list(run.hints),
-        has_more_hints=len(run.hints) < count_hints(progress),
-        is_practice=step.practice and progress.has_points,
-        price=describe_price(progress, run.marks),
-        can_go_back=progress.attempt is not None and bool(step.do or step.show) and not run.lesson.is_exam,
+        occasion=_name_occasion(run, step),
+        is_play=step.practice and not progress.has_points,
+        outcome_letters=_count_outcome_letters(step),
     )
+    if index < len(progress.reached):
+        mark = progress.reached[index]
+        view.happened = mark.text
+        view.playground = _describe_playground(run, step, mark.fields, mark.fields)
+        view.figures = list_figures(run) if _has_figures(run, index) else []
+        return view
+    view.lead = _find_lead(run)
+    view.setback = progress.setback
+    view.objection = progress.objection
+    view.hints = list(run.hints)
+    view.has_more_hints = len(run.hints) < count_hints(progress)
+    view.price = find_price(run)
+    view.can_go_back = progress.attempt is not None and bool(step.do or step.show) and not run.lesson.is_exam
     if _has_figures(run, index):
         view.figures = list_figures(run)
-        if view.lead == "commit" and all(figure.has_button for figure in view.figures):
-            entries = run.list_entries()
-            view.button = ButtonView(step.fill_button(entries), step.is_complete(entries))
+        if view.lead == "commit":
+            _offer_commit(run, view)
     elif progress.playground is not None:
         given = progress.build_boxes(run.world, run.session.now_us) | run.given
         view.playground = _describe_playground(run, step, given, run.list_entries())
@@ -221,6 +257,35 @@ def describe_step(run: LessonRun, index: int) -> StepView:
         recipients = _list_recipients(run) if progress.reader.is_on_page else None
         view.form = build_form(progress.fill_step(run.world), recipients)
     return view
+
+
+def _name_occasion(run: LessonRun, step: Step) -> str:
+    if run.progress.has_points:
+        return "Practice" if step.practice else ""
+    if step.practice:
+        return "Try it"
+    return "Predict" if step.predict or (step.figure and run.lesson.kind == "challenge") else ""
+
+
+def _count_outcome_letters(step: Step) -> int:
+    outcomes = [str(step.goal.get("says", "")), *(setback.says for setback in step.setback)]
+    return max(len(blank_fields(outcome)) for outcome in outcomes)
+
+
+def _offer_commit(run: LessonRun, view: StepView) -> None:
+    """Add the button, and lead to the control that it waits for."""
+    step = run.progress.step
+    entries = run.list_entries()
+    view.needs_gesture = needs_gesture(run)
+    if all(figure.has_button for figure in view.figures):
+        view.button = ButtonView(step.fill_button(entries), step.is_complete(entries) and not view.needs_gesture)
+    leading = find_leading(view.figures, step)
+    if leading is None:
+        return
+    if view.needs_gesture:
+        view.figures = [replace(figure, focus=leading.id) for figure in view.figures]
+    if run.is_reminded:
+        view.figures[0] = replace(view.figures[0], sentence=REMINDERS[type(leading)])
 
 
 def _has_figures(run: LessonRun, index: int) -> bool:
@@ -288,6 +353,6 @@ def describe_summary(run: LessonRun) -> SummaryView:
     review = reveal(lesson.review, "review") if lesson.review else None
     independence = compute_independence(run.marks)
     if not run.progress.has_points:
-        return SummaryView(independence, "", guess, review, lesson.background)
+        return SummaryView(independence if is_marked(run) else "", "", guess, review, lesson.background)
     score = compute_score(run.progress, run.marks)
     return SummaryView(f"{score.describe()}, {independence}", score.describe_losses(), guess, review, lesson.background)

@@ -191,7 +191,7 @@ class WebLesson(PageRun):
     def on_commit(self, values: Values) -> None:
         """Press the button below the figures. Raises ChainroomError."""
         if not self.progress.setback:
-            gestures.commit(self.run)
+            gestures.press(self.run)
 
     def on_drag_story(self, values: Values) -> None:
         """Drag through the figures of the run's story."""

@@ -1,7 +1,7 @@
 """A learner at a terminal of 80×24, who reads the screen, follows printed instructions, and takes time for each key."""
 
 import re
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from typing import Any
 
@@ -176,6 +176,8 @@ class Learner:
 
     async def drag(self, value: int) -> None:
         less, more = ("up", "down") if self.figure.control.is_vertical else ("left", "right")
+        if self.figure.control.value == value:
+            await self.pilot.press(less if value > self.figure.control.least else more)
         for _ in range(MAX_ARROWS):
             scale = self.figure.control
             if not isinstance(scale, Drag) or scale.value == value:
@@ -193,14 +195,23 @@ class Learner:
         elif isinstance(control, Drag):
             await self.drag(int(gesture.value))
         else:
-            await self.pilot.press(*["backspace"] * len(control.value), *gesture.value)
+            await self.pilot.press(*["backspace"] * max(1, len(control.value)), *gesture.value)
 
-    async def commit(self, values: Values) -> None:
+    async def read_on(self) -> None:
+        """Turn the pages of a long text."""
+        while self.figure.button.label == "Read on":
+            await self.press("enter")
+
+    async def commit(self, values: Values, when_ready: Callable[[], Awaitable[None]] | None = None) -> None:
         """Enter values on the figure, commit them, and wait for the outcome."""
         progress = self.attempt.progress
         solved = len(progress.reached)
-        for gesture in find_route(self.attempt, values):
+        *entering, committing = find_route(self.attempt, values)
+        for gesture in entering:
             await self.perform(gesture)
+        if when_ready is not None:
+            await when_ready()
+        await self.perform(committing)
         if not progress.objection:
             await self.wait_for_outcome(solved)
 
@@ -225,6 +236,8 @@ async def begin_lesson(
         if learner.attempt.has_screen:
             app.show()
             await pilot.pause()
+            if lesson.story and guesses:
+                await learner.press("enter")
             if lesson.question and guesses:
                 assert lesson.idea in learner.read_screen()
                 await learner.press("enter")

@@ -14,9 +14,12 @@ from app.base.storage.saves import Saves
 from app.course.catalogue import Unit, iter_lessons, read_short_path, read_units
 from app.course.editions.answers import NUMBERS
 from app.course.forms import is_offered
-from app.course.lesson import Lesson, fill_lesson
-from app.course.points import describe_rule
+from app.course.lesson import Lesson, Story, fill_lesson
+from app.course.story import describe_story
+from app.course.subjects import read_subject
+from app.course.subjects.flows import cast
 from app.course.wording import Reader
+from app.figures.model import Figure
 from app.run.address_holders import get_person_name
 from app.run.sharing import write_line
 from app.run.starting import read_shipped_scenario
@@ -134,19 +137,27 @@ def describe_first_view(source: Lesson) -> dict[str, Any] | None:
     """Return what the page needs of a new run's ``LessonView``; None unless all runs begin with the same screen."""
     if source.question is None or not any(step.figure for step in source.step):  # the run's map would be beside it
         return None
-    if any("{" in text for text in (source.idea, source.question.ask, *source.question.answers)):  # dice
+    says = source.story.says if source.story else ()
+    if any("{" in text for text in (source.idea, *says, source.question.ask, *source.question.answers)):  # dice
         return None
     lesson = fill_lesson(source, source.seed, Reader.PAGE)
     assert lesson.question is not None
     return {
-        "stage": "guess",
+        "stage": "story" if source.story else "guess",
         "number": 1,
         "count": len(lesson.step),
         "idea": lesson.idea,
-        "rule": describe_rule(lesson),
+        "rule": "",
         "needs_program": not all(map(is_offered, lesson.step)),
+        "story": source.story and msgspec.to_builtins(describe_story(source.story, _draw_without_run(source.story))),
         "question": {"ask": lesson.question.ask, "answers": lesson.question.answers},
     }
+
+
+def _draw_without_run(story: Story) -> list[Figure]:
+    """Return a story's picture if it is the same in every run: a cast without dice or measurements."""
+    subject = read_subject(story.figure) if story.figure.get("of") == "cast" else None
+    return [subject.draw(None)] if isinstance(subject, cast.Subject) and "{" not in repr(subject) else []
 
 
 def list_units() -> list[dict[str, Any]]:

@@ -10,7 +10,6 @@ from typing import Final, Literal, NamedTuple
 
 from pydantic import BaseModel
 
-from app.course.gestures import is_complete
 from app.course.lesson import Step, Values
 from app.server.errors import Refusal
 
@@ -75,7 +74,7 @@ def read_answer(step: Step, entries: Values) -> Answer:
     """Return the answer among some entries. Raises InvalidInput."""
     parsed = step.parse_entries(entries)
     answer = tuple(parsed[field.key] for field in step.input)
-    if not (is_complete(step, entries) and all(entry.isprintable() for entry in answer)):
+    if not (step.is_complete(entries) and all(entry.isprintable() for entry in answer)):
         raise Refusal("", "This is not a whole answer yet.")
     return answer
 

@@ -12,7 +12,7 @@ from weakref import WeakKeyDictionary
 
 import msgspec
 
-from app.course.gestures import commits, find_control, is_complete, list_figures
+from app.course.gestures import commits, find_control, list_figures
 from app.course.view import ButtonView
 from app.figures.model import COMMIT, Entries, Figure
 from app.server.classroom.ballots import StepVote, read_answer
@@ -65,8 +65,9 @@ def describe_own_board(room: Classroom, node: int) -> BoardModel | None:
     entries, figures = _get_copy(room, decision, node)
     button = None
     if all(figure.has_button for figure in figures):
-        is_new = is_complete(step, entries) and read_answer(step, entries) != decision.vote.ballots.get(node)
-        button = ButtonView(f"Vote: {step.fill_button(entries)}", is_new)
+        is_new = step.is_complete(entries) and read_answer(step, entries) != decision.vote.ballots.get(node)
+        is_touched = node in _COPIES[room].by_node
+        button = ButtonView(f"Vote: {step.fill_button(entries)}", is_new and is_touched)
     return board.model_copy(update={"figures": msgspec.to_builtins(figures), "button": button})
 
 

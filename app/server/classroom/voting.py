@@ -6,7 +6,7 @@ from contextlib import contextmanager, suppress
 from typing import Final, NamedTuple
 
 from app.course.driver import LessonRun
-from app.course.gestures import is_complete, list_figures
+from app.course.gestures import list_figures
 from app.course.lesson import Step, Values
 from app.figures.model import Control, Drag
 from app.server.classroom.ballots import Answer, ClassChoice, StepVote, read_answer, to_entries
@@ -51,7 +51,7 @@ def find_decision(room: Classroom) -> Decision | None:
 def _fits(vote: StepVote, step: Step) -> bool:
     """Return whether a vote's answers are still possible: the lesson's file may have been edited during a break."""
     answers = [*vote.count(), *([vote.ruling.answer] if vote.ruling else [])]
-    return all(len(answer) == len(step.input) and is_complete(step, to_entries(step, answer)) for answer in answers)
+    return all(len(answer) == len(step.input) and step.is_complete(to_entries(step, answer)) for answer in answers)
 
 
 def get_decision(room: Classroom, number: int) -> Decision:

@@ -39,6 +39,8 @@ class Position(NamedTuple):
     entries: Values
     objection: str
     hints: list[str]
+    is_story_due: bool = False
+    is_touched: bool = False
 
 
 class Attempt(LessonRun):
@@ -103,7 +105,8 @@ class Attempt(LessonRun):
 
     def describe_position(self) -> Position:
         """Return what a second screen needs besides the run."""
-        return Position(self.seen, dict(self.entries), self.progress.objection, list(self.hints))
+        objection = self.progress.objection
+        return Position(self.seen, dict(self.entries), objection, list(self.hints), self.is_story_due, self.is_touched)
 
     def mirror(self, position: Position | None) -> None:
         """Show what the first screen shows, as far as this copy of the run has got. None is one of its views."""
@@ -112,7 +115,7 @@ class Attempt(LessonRun):
             return
         if position.seen != self.seen:
             self.memo = {}
-        self.seen, self.entries, self.progress.objection, self.hints = position
+        self.seen, self.entries, self.progress.objection, self.hints, self.is_story_due, self.is_touched = position
 
     def hurry(self) -> None:
         """Let the rest of an attempt pass faster."""

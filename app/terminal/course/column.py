@@ -145,15 +145,21 @@ def _build_step(app: Program, attempt: Attempt, index: int) -> list[Part]:
         task = f"Press {PLAYGROUND}. {task}"
     parts = [(text, PROSE), (task, "bold")]
     if view.setback:
-        parts = [(task, "bold"), (f"✗ {view.setback}", "$error")]
+        parts = [(task, "bold"), mark_setback(view)]
     if view.hints:
         hint = (f"Hint: {view.hints[-1]}", "$warning")
         parts = [parts[1], hint] if step.button else [*parts, hint]
-    if view.is_practice:
+    if step.practice and attempt.progress.has_points:
         parts.append(("Practice: no point", "$muted"))
     if session.is_live:
         parts += _build_offer(session, view, step)
     return [*parts, (f"{LESSON}  help · step {index + 1} of {len(lesson.step)}", OFFER)]
+
+
+def mark_setback(view: StepView) -> Part:
+    """Return why an attempt hasn't completed a step. In play, that is no failure."""
+    reason = view.setback or view.objection
+    return (f"→ {reason}", "$accent") if view.is_play else (f"✗ {reason}", "$error")
 
 
 def _build_button(label: str) -> Part:
@@ -233,9 +239,9 @@ def _build_ending(session: Session, attempt: Attempt, folder: Path) -> list[Part
         return [("One question is left.", "bold"), _build_button("Answer it")]
     summary = describe_summary(attempt)
     if attempt.lesson.step[0].button or summary.guess is None:
-        parts = [(f"Complete: {summary.mark}", "bold"), _build_button("Read the summary")]
+        parts = [(summary.verdict, "bold"), _build_button("Read the summary")]
     else:
-        parts = [(f"Complete: {summary.mark}", "bold")] if attempt.progress.has_points else []
+        parts = [(summary.verdict, "bold")] if attempt.progress.has_points else []
         parts += _build_reveal(summary.guess)
     parts += describe_hand_in(attempt, folder)
     return [*parts, (f"{LESSON}  next lesson", OFFER), (f"{OWN}  leave the lesson", OFFER)]

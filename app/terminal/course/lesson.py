@@ -12,10 +12,9 @@ from app.course.hints import count_hints, iter_entries
 from app.course.history import gather_attempt, read_attempts, read_history
 from app.course.lesson import Lesson, format_notes
 from app.course.marks import compute_independence
-from app.course.points import describe_price
 from app.course.runs import build_start, get_student, roll_seed
 from app.course.sets import EXAM_RULE, build_set, list_results
-from app.course.view import describe_step, describe_summary, find_rule
+from app.course.view import describe_step, describe_summary, find_price, find_rule
 from app.run.lesson_marks import REPLY
 from app.run.session import Answer
 from app.run.starting import LIVE, Source
@@ -232,7 +231,7 @@ def _read_hint(app: Program, attempt: Attempt) -> None:
 
 def _confirm_solution(app: Program, attempt: Attempt) -> None:
     choices = [Choice("keep", "Keep trying"), Choice("show", "Show the solution")]
-    dialog = ChoiceDialog("Show the solution?", choices, lead=describe_price(attempt.progress, attempt.marks))
+    dialog = ChoiceDialog("Show the solution?", choices, lead=find_price(attempt))
     number = attempt.progress.number
     app.push_screen(dialog, lambda key: _help(app, attempt, number, key) if key == "show" else None)
 
@@ -259,6 +258,7 @@ def _undo(app: Program, attempt: Attempt) -> None:
             attempt.go_back()
     elif attempt.has_screen and attempt.stage == "step" and (attempt.entries or not progress.reached):
         attempt.entries = {}
+        attempt.await_gesture()
         attempt.return_to_task()
     elif progress.reached and progress.reached[-1].fields:
         with driving(app, attempt):

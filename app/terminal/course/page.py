@@ -9,11 +9,11 @@ from msgspec.structs import replace
 from textual.content import Content
 
 from app.base.text import clean
-from app.course.gestures import commit, commits, list_story_figures, use
+from app.course.gestures import commits, list_story_figures, press, use
 from app.course.view import StepView, describe_step, describe_summary, find_rule
 from app.figures.model import COMMIT, Control, Figure, Pick
 from app.terminal.course.attempt import Attempt
-from app.terminal.course.column import describe_hand_in, link_terms
+from app.terminal.course.column import describe_hand_in, link_terms, mark_setback
 from app.terminal.course.lesson import choose_lesson, leave_task
 from app.terminal.course.questions import GUESS_NOTE, REVIEW_NOTE, build_story, build_summary
 from app.terminal.figures.answers import build_answers
@@ -29,8 +29,10 @@ class Page:
     position: str
     """Where in the lesson it is: “step 2 of 3”."""
     lead: Sequence[Content] = ()
-    """The lines above the figure."""
+    """The paragraphs above the figure."""
     figures: Sequence[Figure] = ()
+    room: Sequence[Sequence[Content]] = ()
+    """Others that may take their place. Room is kept for them, so that the figure doesn't jump."""
     picture: Sequence[Figure] | None = None
     """That of a story, above its text."""
     reading: Content | None = None
@@ -97,7 +99,7 @@ def _style_task(task: str) -> Content:
 
 def _build_summary(app: Program, attempt: Attempt) -> Page:
     summary = describe_summary(attempt)
-    lead = [Content.styled(f"✓ Complete: {summary.mark}", "bold $success")]
+    lead = [Content.styled(f"✓ {summary.verdict}", "bold $success")]
     lead += (Content.styled(*line) for line in describe_hand_in(attempt, app.saves.directory))
     reading = build_summary(summary)
     return Page("summary", lead, reading=reading, button=Button("Next lesson"), press=partial(choose_lesson, app))
@@ -114,16 +116,18 @@ def _build_verdict(app: Program, attempt: Attempt) -> Page:
 def _build_step(app: Program, attempt: Attempt) -> Page:
     step = describe_step(attempt, attempt.seen)
     position = f"step {attempt.seen + 1} of {len(attempt.lesson.step)}"
-    if attempt.lesson.step[attempt.seen].practice and attempt.progress.has_points:
-        position = f"practice · {position}"
+    if step.occasion:
+        position = f"{step.occasion} · {position}"
     is_task = attempt.lesson.is_task
     page = Page(
         "one try" if is_task else position, _build_lead(step), step.figures, is_step=True, use=partial(use, attempt)
     )
+    page.room = [_build_task(step), [Content(" ".join(["✓", *["words"] * (step.outcome_letters // 6)]))]]
     page.has_hints = attempt.stage == "step" and not attempt.lesson.is_exam
     if step.lead == "commit" and not step.objection:
-        page.button = Button(step.button.label, step.button.is_ready) if step.button else None
-        page.press = partial(commit, attempt)
+        if step.button:
+            page.button = Button(step.button.label, step.button.is_ready, needs_gesture=step.needs_gesture)
+        page.press = partial(press, attempt)
         return page
     if is_task and step.lead in ("go_on", "leave"):
         page.phase = "Go on"
@@ -140,10 +144,13 @@ def _build_lead(step: StepView) -> list[Content]:
     hints = [Content.assemble(("Hint: ", "bold $accent"), link_terms(hint)) for hint in step.hints[-1:]]
     if step.lead == "go_on":
         return [link_terms(f"✓ {step.happened}").stylize("bold $success")]
-    if failure := step.setback or step.objection:
-        return [link_terms(f"✗ {failure}").stylize("bold $error")]
-    if hints:
-        return [_style_task(step.task), *hints]
+    if step.setback or step.objection:
+        reason, style = mark_setback(step)
+        return [link_terms(reason).stylize(f"bold {style}")]
+    return [_style_task(step.task), *hints] if hints else _build_task(step)
+
+
+def _build_task(step: StepView) -> list[Content]:
     return [link_terms(step.text), _style_task(step.task)] if step.text else [_style_task(step.task)]
 
 

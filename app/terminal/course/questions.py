@@ -6,6 +6,7 @@ from typing import Final
 from textual import on
 from textual.containers import VerticalScroll
 from textual.content import Content
+from textual.widget import Widget
 from textual.widgets import OptionList, Static
 
 from app.base.text import clean_lines
@@ -19,7 +20,7 @@ from app.terminal.widgets.filtering_list import FilteringList
 from app.terminal.widgets.keys import bind
 
 GUESS_NOTE: Final = "You will see at the end whether your guess is right."
-REVIEW_NOTE: Final = "Your first answer counts."
+REVIEW_NOTE: Final = "You can answer only once."
 
 
 class OptionsForm(Form):
@@ -65,6 +66,16 @@ class ScrollingText(VerticalScroll):
 
     def __init__(self, text: Content) -> None:
         super().__init__(Static(text), classes="entry")
+
+
+def has_more(text: Widget) -> bool:
+    """Return whether a text goes on below its last visible row."""
+    return text.scroll_target_y < text.max_scroll_y
+
+
+def turn_page(text: Widget, direction: int = 1) -> None:
+    """Scroll a text by all but one of its visible rows."""
+    text.scroll_relative(y=direction * max(1, text.size.height - 1), animate=False, immediate=True)
 
 
 class GuessDialog(Dialog):
@@ -116,13 +127,16 @@ class SummaryDialog(Dialog):
     BINDINGS = [bind("enter", "go_on", "summary.next", "Next lesson")]
 
     def __init__(self, title: str, summary: SummaryView) -> None:
-        text = ScrollingText(build_summary(summary))
-        title = f"{title} · {summary.mark}"
+        text = self._text = ScrollingText(build_summary(summary))
+        title = f"{title} · {summary.mark or 'complete'}"
         super().__init__(Form(title, "", [text], "Next lesson", way_back="↑ ↓ scroll · esc back"))
 
     def action_go_on(self) -> None:
-        """Press the button while the text has the focus."""
-        self.form.submit()
+        """Press the button while the text has the focus, once all of it has been seen."""
+        if has_more(self._text):
+            turn_page(self._text)
+        else:
+            self.form.submit()
 
 
 def build_story(story: Story) -> Content:

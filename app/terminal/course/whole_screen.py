@@ -21,7 +21,8 @@ from app.run.session import Session
 from app.terminal.course.attempt import Attempt, driving, get_attempt
 from app.terminal.course.lesson import ONLY_WATCHING, ask_lesson
 from app.terminal.course.page import Page, build_page
-from app.terminal.figures.layout import paint_figures
+from app.terminal.course.questions import has_more, turn_page
+from app.terminal.figures.layout import Button, paint_figures
 from app.terminal.figures.view import FigureView
 from app.terminal.shell.presses import read_time_s
 from app.terminal.shell.program import Program
@@ -34,9 +35,13 @@ from chain.errors import ChainroomError
 HELP_KEY: Final = get_command("go.lesson").key
 TYPING_HELP_KEY: Final = "f2"
 """For help while letters go into a text."""
-CROWDED_ROWS: Final = (2, 3)
-"""In a short window, a text of so many rows follows the header without a gap, so that the figure keeps its height."""
+LEAD_ROWS: Final = 3
+"""The least height of the text above a figure."""
+LONG_LEAD_ROWS: Final = 4
+"""In a short window, a text of so many rows or more is set as one paragraph."""
 TALL: Final = 30
+WIDEST: Final = 140
+"""As in the screen's style sheet."""
 SCROLLED_ROWS: Final = 3
 
 
@@ -78,8 +83,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
     DEFAULT_CSS = """
     LessonScreen > #page { padding: 0 1; align-horizontal: center; }
     LessonScreen #page > * { max-width: 140; }
-    LessonScreen #lead { height: auto; min-height: 3; }
-    LessonScreen.-tall #lead { min-height: 4; }
+    LessonScreen #lead { height: auto; scrollbar-size-vertical: 1; }
     LessonScreen #reading { display: none; height: 1fr; scrollbar-size-vertical: 1; }
     LessonScreen #reading Static { max-width: 100; padding-right: 1; }
     LessonScreen.-reading #reading { display: block; }
@@ -94,8 +98,8 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         bind("escape", "back", "lesson.program", "Look at the network and the rest of the program"),
         bind(f"{HELP_KEY},{TYPING_HELP_KEY}", "help", "lesson.help", "Hints, Show me, undo, and other lessons"),
         bind(get_command("go.answer").key, "go_on", "lesson.button", "Press the lesson's button"),
-        bind("down,pagedown", "read(1)", "lesson.down", "Scroll the summary down"),
-        bind("up,pageup", "read(-1)", "lesson.up", "Scroll the summary up"),
+        bind("down,pagedown", "read(1)", "lesson.down", "Scroll a long text down"),
+        bind("up,pageup", "read(-1)", "lesson.up", "Scroll a long text up"),
     ]
 
     def __init__(self) -> None:
@@ -104,8 +108,11 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         self.figure_view = FigureView()
         self.picture = Picture()
         self.figure_view.can_focus = True
-        self._lead = Static(id="lead", markup=False)
+        self._lead = Static(markup=False)
         self._lead.auto_links = False  # a term keeps the colour of its sentence
+        self._above = VerticalScroll(self._lead, id="lead", can_focus=False)
+        self._reading = VerticalScroll(Static(markup=False), id="reading", can_focus=False)
+        self._stakes: object = None
         self.form = object()
         """Stands for what enter would do, so that the guard drops the second half of a double press."""
         self.shown_s = -inf
@@ -115,10 +122,9 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         """Yield the lesson between its header and the key line."""
         yield LessonHeader()
         with Vertical(id="page"):
-            yield self._lead
+            yield self._above
             yield self.picture
-            with VerticalScroll(id="reading", can_focus=False):
-                yield Static(markup=False)
+            yield self._reading
             yield self.figure_view
         yield KeyHints()
         yield Static(id="too-small", markup=False)
@@ -142,9 +148,6 @@ class LessonScreen(RunScreen, inherit_bindings=False):
             return
         before = self.page
         page = self.page = build_page(self.app, attempt)
-        if page.stakes != before.stakes:
-            self.form = object()
-            self.shown_s = read_time_s()
         if page.position != before.position:
             self.query_one(LessonHeader).show(attempt.lesson.title, page.position)
             self.figure_view.forget()
@@ -152,18 +155,37 @@ class LessonScreen(RunScreen, inherit_bindings=False):
             self.figure_view.reset_cursor()
         if (page.lead, page.reading) != (before.lead, before.reading):
             self._show_texts(page)
+        if (stakes := (page.stakes, self.is_unread)) != self._stakes:
+            self._stakes = stakes
+            self.form = object()
+            self.shown_s = read_time_s()
         self.picture.show(page.picture or ())
-        self.figure_view.show(page.figures, page.button)
+        self.figure_view.show(page.figures, Button("Read on") if self.is_unread else page.button)
         self.show_hints()
 
+    @property
+    def is_unread(self) -> bool:
+        """Whether a story or a summary goes on below the screen. The button then turns the page."""
+        return self.page.reading is not None and has_more(self._reading)
+
     def _show_texts(self, page: Page) -> None:
-        lead = Content("\n").join(page.lead)
+        """A short window has no empty row above a step's text, unless there is one to spare."""
         columns, rows = self.app.size
-        is_crowded = rows < TALL and lead.get_height({}, max(1, columns - 2)) in CROWDED_ROWS and page.is_step
-        self._lead.update(lead if is_crowded else Content("\n") + lead)
+        width = max(1, min(columns - 2, WIDEST))
+        is_crowded = rows < TALL and page.is_step
+        texts = [_join(paragraphs, width, is_crowded=is_crowded) for paragraphs in (page.lead, *page.room)]
+        height = max(text.get_height({}, width) for text in texts)
+        gap = int(not is_crowded or height < LEAD_ROWS - 1)
+        self._lead.update(Content("\n" * gap) + texts[0])
+        most = max(LEAD_ROWS, rows // 4 + 1)
+        self._above.styles.min_height = min(most, max(LEAD_ROWS + (rows >= TALL), height + gap))
+        self._above.styles.max_height = most if page.is_step else None
         self.set_class(page.reading is not None, "-reading")
         self.set_class(page.picture is not None, "-story")
-        self.query_one("#reading Static", Static).update(page.reading or "")
+        self._reading.query_one(Static).update(page.reading or "")
+        for text in (self._above, self._reading):
+            text.scroll_home(animate=False, immediate=True)
+        self.call_after_refresh(self.app.show)  # only then is it known whether they fit
 
     def on_resize(self, event: events.Resize) -> None:  # as in the base class
         """Fit the text to the new size. The base class handles the event, too."""
@@ -176,8 +198,11 @@ class LessonScreen(RunScreen, inherit_bindings=False):
             super().show_hints()
             return
         hints = self.figure_view.list_hints()
-        if self.page.reading is not None and self.page.picture is None:
+        if self.page.reading is not None and self._reading.max_scroll_y:
             hints.insert(0, Hint("lesson.down", "↑↓", "scroll", "down"))
+        elif self.page.is_step and self._above.max_scroll_y:
+            key, press = ("pgdn", "pagedown") if has_more(self._above) else ("pgup", "pageup")
+            hints.insert(0, Hint("lesson.down", key, "more text", press, is_pinned=True))
         key = TYPING_HELP_KEY if self.figure_view.has_class("typed") else HELP_KEY
         hints.append(Hint("lesson.help", key, "hint" if self.page.has_hints else "more", key, is_pinned=True))
         hints.append(Hint("lesson.program", "esc", "network", "escape", is_pinned=True))
@@ -207,7 +232,11 @@ class LessonScreen(RunScreen, inherit_bindings=False):
     @on(FigureView.Committed)
     def action_go_on(self) -> None:
         """Press the button."""
-        if self.page.button is not None and self.page.button.is_ready:
+        button = self.page.button
+        if self.is_unread:
+            turn_page(self._reading)
+            self.app.show()
+        elif button is not None and (button.is_ready or button.needs_gesture):
             self._drive(self.page.press)
 
     def action_back(self) -> None:
@@ -221,14 +250,23 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         self.app.start(ask_lesson, self.app)
 
     def action_read(self, direction: int) -> None:
-        """Scroll the summary."""
-        self.query_one("#reading").scroll_relative(y=SCROLLED_ROWS * direction, animate=False)
+        """Scroll the text that is too long."""
+        text = self._above if self.page.reading is None else self._reading
+        text.scroll_relative(y=SCROLLED_ROWS * direction, animate=False, immediate=True)
+        self.app.show()
 
     def on_key(self, event: events.Key) -> None:
         """Keep a digit that was meant for a figure from opening a view."""
         if event.key.isdigit():
             event.stop()
             event.prevent_default()
+
+
+def _join(paragraphs: Sequence[Content], width: int, *, is_crowded: bool) -> Content:
+    apart = Content("\n").join(paragraphs)
+    together = Content(" ").join(paragraphs)
+    saves_a_row = apart.get_height({}, width) > max(LONG_LEAD_ROWS - 1, together.get_height({}, width))
+    return together if is_crowded and saves_a_row else apart
 
 
 def arrange(app: Program, attempt: Attempt | None) -> None:

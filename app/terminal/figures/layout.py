@@ -31,6 +31,8 @@ class Button(NamedTuple):
     label: str
     is_ready: bool = True
     id: str = COMMIT
+    needs_gesture: bool = False
+    """Whether it isn't ready because the figure is untouched. Pressing it then says so."""
 
     @property
     def cells(self) -> int:

@@ -97,6 +97,8 @@ class FigureView(CanvasWidget):
         stops = self.list_stops()
         self.can_focus = self.can_focus or bool(stops)
         focus = next((figure.focus for figure in figures if figure.focus in stops), "")
+        if focus == COMMIT and isinstance(self.control, Drag | Type):  # enter presses the button from there, too
+            focus = ""
         if focus and (focus != self._focus or self.cursor not in stops):
             self.move_to(focus)
         elif self.cursor not in stops:
@@ -219,7 +221,7 @@ class FigureView(CanvasWidget):
             if self.control.is_on is False and self._focus == COMMIT:  # another choice leads to the button again
                 self._focus = ""
             self.post_message(self.Touched(self.cursor))
-        elif COMMIT in self.list_stops():
+        elif self.button and (self.button.is_ready or self.button.needs_gesture):
             self.post_message(self.Committed())
         elif committing := self._find_committing():
             self._go(committing.id)
@@ -301,8 +303,7 @@ class FigureView(CanvasWidget):
         control = self._held = self.control
         if isinstance(control, Drag):
             self.capture_mouse()
-            if spot.value is not None:
-                self.post_message(self.Touched(control.id, str(spot.value)))
+            self.post_message(self.Touched(control.id, str(control.value if spot.value is None else spot.value)))
         elif not isinstance(control, Type):
             self.action_enter()
         if isinstance(control, Pick) and control.repeats:

@@ -7,7 +7,7 @@ import pytest
 from msgspec.structs import replace
 
 from app.base.glyphs import to_ascii
-from app.course.gestures import build_moment, is_complete, list_figures, touch
+from app.course.gestures import build_moment, list_figures, touch
 from app.course.lesson import fill_lesson
 from app.course.solving import copy_run, iter_solution, play_entries
 from app.course.subjects import read_subject
@@ -152,9 +152,9 @@ def test_the_warning_follows_the_dragged_amount():
 
 def test_a_choice_without_an_action_still_has_to_be_picked():
     run = begin("look-alike", 2)
-    assert not is_complete(run.progress.step, build_moment(run).entries)
+    assert not run.progress.step.is_complete(build_moment(run).entries)
     touch(run, "reply watch")
-    assert is_complete(run.progress.step, build_moment(run).entries)
+    assert run.progress.step.is_complete(build_moment(run).entries)
 
 
 def test_warnings_come_with_frauds_and_with_honest_requests():

@@ -155,7 +155,7 @@ def test_a_later_visit_continues_with_the_mark(saves: Saves, help_used: str, mar
     later.act("review", {"answer": "1"})
     later.act("review", {"answer": "0"})  # the second of a double tap
     summary = later.describe()["summary"]
-    assert (summary["mark"], summary["guess"]["own"], summary["review"]["own"]) == (mark, 0, 1)
+    assert (summary["mark"], summary["guess"]["own"], summary["review"]["own"]) == ("", 0, 1)
     assert read_visits(saves).finished == {"sample": mark}
     assert [entry.name for entry in saves.get_entries()] == ["sample"]
 

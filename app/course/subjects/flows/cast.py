@@ -12,7 +12,7 @@ from app.course.subjects.planning import build_ruler
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.cast import Cast, Icon, Link, Member, find_seats
 from app.figures.flows import FlowsFigure
-from app.figures.model import Control, Pick, State
+from app.figures.model import COMMIT, Control, Pick, State
 from app.figures.ruler import Ruler
 from chain.errors import InvalidInput
 
@@ -126,11 +126,12 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
             wide_seats=find_seats(ids, joined, is_wide=True),
             ruler=ruler,
         )
+        is_decided = bool(chosen) and ruler is None and moment is not None and moment.get_input(self.pick).most == 1
         caption = self.outcome if self.outcome and reading.has_outcome else self.says
         return FlowsFigure(
             sentence=reading.fill(caption),
             controls=tuple(controls),
-            focus=controls[0].id if controls else "",
+            focus=COMMIT if is_decided else next((control.id for control in controls), ""),
             holders=(),
             cast=cast,
         )

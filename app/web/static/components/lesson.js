@@ -1,11 +1,11 @@
 // A step of a lesson: what has happened, one idea, one task, and the step's button with its form.
-import { h } from "./dom.js";
+import { classes, h } from "./dom.js";
 import { Form } from "./form.js";
 
 /** @import {Feedback, StepForm} from "./models.js" */
 
-/** @param {{happened?: string, text?: string, task?: string, setback?: string}} props */
-export function Step({ happened, text, task, setback }) {
+/** @param {{happened?: string, text?: string, task?: string, setback?: string, is_play?: boolean}} props */
+export function Step({ happened, text, task, setback, is_play: isPlay }) {
   return [
     h("p", { key: "text", class: "idea" }, text),
     h(
@@ -13,7 +13,7 @@ export function Step({ happened, text, task, setback }) {
       { id: "task", role: "status" },
       h("p", { class: "happened" }, happened),
       h("p", { class: "task" }, task),
-      h("p", { class: "setback" }, setback),
+      h("p", { class: classes("setback", isPlay && "in-play") }, setback),
     ),
   ];
 }

@@ -1,4 +1,5 @@
-// A lesson's first question, asked while Python still loads. The build has recorded it (tools/site/story.py).
+// A lesson's story and first question, shown while Python still loads. The build has recorded them
+// (tools/site/story.py).
 //
 // Each run shuffles the answers, so a guess waits as text. It is passed on only if the run asks the same question.
 import { act } from "./engine.js";
@@ -9,8 +10,10 @@ import { keepVisits, showNotice, store } from "./state.js";
 
 const NOT_RECORDED = "That guess isn't recorded: you have begun this lesson before, or its question has changed.";
 
+const isUnbegun = (view) => view.stage === "story" || view.stage === "guess";
+
 function isAsking(view, { ask, answers }) {
-  const question = view.stage === "guess" && view.question;
+  const question = isUnbegun(view) && view.question;
   if (question?.ask !== ask || question.answers.length !== answers.length) return false;
   return answers.every((answer) => question.answers.includes(answer));
 }
@@ -20,13 +23,20 @@ function isAsking(view, { ask, answers }) {
  * would change places under the visitor's finger.
  * @param {State} state
  */
-export function findEarlyView({ route, page, visits, hosted }) {
+export function findEarlyView({ route, page, visits, hosted, hasStarted }) {
   if (route.kind !== "lesson" || hosted || page.problem) return null;
   const fields = new URLSearchParams(route.target);
   const isOtherLesson = ["lesson", "file", `file-${route.name}`].some((key) => fields.has(key));
   const view = findListed(route.name)?.firstView;
   if (!view || isOtherLesson || !visits.stored || visits.stored.includes(route.name)) return null;
-  return !page.view || isAsking(page.view, view.question) ? view : null;
+  if (page.view && !isAsking(page.view, view.question)) return null;
+  return hasStarted ? { ...view, stage: "guess" } : view;
+}
+
+/** Leave the recorded story. Python needn't hear of it, since a guess leaves the story, too. */
+export function startEarly() {
+  remember({ hasStarted: true });
+  store.update({ hasStarted: true });
 }
 
 /** Keep a guess until Python can take it, also through a reload. */
@@ -57,7 +67,7 @@ export function passOnGuess({ earlyGuess, page: { view } }) {
 export function noteStoredLessons({ route, page, visits, program, hosted }) {
   const { stored } = visits;
   if (!stored || hosted) return;
-  const isBegun = route.kind === "lesson" && page.view && page.view.stage !== "guess";
+  const isBegun = route.kind === "lesson" && page.view && !isUnbegun(page.view);
   if (isBegun && !stored.includes(route.name)) keepVisits({ ...visits, stored: [...stored, route.name] });
   else if (route.kind === "program" && program.isShown) keepVisits({ ...visits, stored: null });
 }

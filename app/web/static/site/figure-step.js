@@ -10,25 +10,42 @@ import { Action, Continue, GoBack, Onward, SeeSolution } from "./lesson-frame.js
 
 /** Upright, a window lower than this has lost the rest to the keyboard. */
 const KEYBOARD_BELOW_PX = 480;
+/** Letters beyond which the words above a figure are set smaller. */
+const LONG_TEXT = 170;
+/** Stands in for an outcome that isn't known yet, so that the figure doesn't jump when it comes. */
+const FILLER = "as it is written ";
 const LEADING = { class: "main leading" };
 
 /** @returns {any} */
 const findControl = (id) => document.querySelector(`#lesson [data-control="${CSS.escape(id)}"]`);
 const getFocus = ({ page }) => page.view?.step?.figures.find((figure) => figure.focus)?.focus ?? "";
+const opensKeyboard = (element) => element.matches(".text-field") && matchMedia("(pointer: coarse)").matches;
 export const isOnFigures = (view) => view?.step?.figures.length > 0;
 
 /** The outcome takes the task's place, once the figure has moved. */
 function Words(step, message) {
   const failure = step.setback || step.objection || (message?.near === FIGURE && message.text);
+  const isLong = Math.max(step.text.length + step.task.length, step.outcome_letters) > LONG_TEXT;
+  const room = FILLER.repeat(step.outcome_letters / FILLER.length);
   return h(
     "div",
-    { id: "task", class: classes((step.happened || failure) && "is-over") },
+    {
+      id: "task",
+      key: step.task,
+      class: classes((step.happened || failure) && "is-over", isLong && "is-long"),
+      "data-room": room,
+    },
     h("p", { class: "asked" }, Sentence(step.text), step.text && " ", h("b", null, Sentence(step.task))),
     h(
       "div",
       { class: "outcome", role: "status" },
       step.happened && h("p", { key: "happened", class: "happened" }, Sentence(`✓ ${step.happened}`)),
-      failure && h("p", { key: "setback", class: "setback" }, Sentence(`✗ ${failure}`)),
+      failure &&
+        h(
+          "p",
+          { key: "setback", class: classes("setback", step.is_play && "in-play") },
+          Sentence(`${step.is_play ? "→" : "✗"} ${failure}`),
+        ),
     ),
   );
 }
@@ -61,7 +78,7 @@ export function FigureStep(state, view) {
     { key: "figures", class: "figure-step", onkeydown },
     Words(step, state.message),
     Figures({ figures, onTouch: touch, isBusy: view.is_playing }),
-    FigureBar({ figures, onTouch: touch, button: step.button, onCommit }, Lead(view)),
+    FigureBar({ figures, onTouch: touch, button: step.button, onCommit, onTooEarly: onCommit }, Lead(view)),
   );
 }
 
@@ -72,12 +89,14 @@ export function FigureStep(state, view) {
  * @param {any} focused the element that had the focus before the page was drawn
  */
 export function keepFocus(state, before, focused) {
+  const isAnew = state.page.view.step.needs_gesture && !before.page.view?.step?.needs_gesture;
+  const leading = findControl(getFocus(state));
+  if (isAnew && leading && !opensKeyboard(leading)) return leading.focus({ preventScroll: true });
   if (!focused?.dataset.control && !focused?.matches(".leading, #clock, #retry, .nudge")) return;
   const same = focused.isConnected ? focused : findControl(focused.dataset.control ?? "");
   const focus = getFocus(state);
   const isLedOn = focus !== getFocus(before) && focused.matches("button:focus-visible:not([data-repeats])");
-  const onward = [findControl(focus), document.querySelector(".figure-bar .leading"), document.querySelector("h1")];
-  const opensKeyboard = (element) => element.matches(".text-field") && matchMedia("(pointer: coarse)").matches;
+  const onward = [leading, document.querySelector(".figure-bar .leading"), document.querySelector("h1")];
   const next = (isLedOn && onward[0]) || same || onward.find((element) => element && !opensKeyboard(element));
   if (next !== document.activeElement) next?.focus({ preventScroll: true });
 }

@@ -65,7 +65,7 @@ function StepHelp({ step, rule, is_exam: isExam }) {
         ),
       step.lead !== "program" && h("button", { id: "ask-to-show", type: "button", onclick }, "Show me"),
     ),
-    h("p", { class: "weak" }, rule || "Hints are free."),
+    h("p", { class: "weak" }, rule),
   ];
 }
 
@@ -134,7 +134,7 @@ function Help(route, title, view) {
 }
 
 export function LessonHeader(route, title, view) {
-  const isPractice = view?.step?.is_practice;
+  const occasion = view?.step?.occasion;
   const hasDots = view?.stage && !view.is_task;
   const ask = { id: "ask-for-help", type: "button", "aria-label": "Help", onclick: () => byId("help").showModal() };
   return h(
@@ -142,7 +142,7 @@ export function LessonHeader(route, title, view) {
     { class: "lesson-header" },
     h("a", { class: "back", href: `#${view?.list || "course"}`, "aria-label": view?.list ? "Your list" : "Course" }),
     h("div", null, h("h1", { tabindex: -1 }, title), Student(route)),
-    h("span", { class: "position" }, isPractice && h("span", { id: "practice" }, "Practice"), hasDots && Dots(view)),
+    h("span", { class: "position" }, occasion && h("span", { id: "occasion" }, occasion), hasDots && Dots(view)),
     h("button", ask, h("span", { "aria-hidden": true }, "?")),
     Help(route, title, view),
     view?.stage === "step" && Confirmation(view.step),

@@ -9,11 +9,12 @@ export function Paragraphs({ paragraphs }) {
   return paragraphs.map((pieces) => h("p", null, pieces.map(drawPiece)));
 }
 
-export function Story(story, start) {
+/** `standIn` takes the place of a picture that is missing. */
+export function Story(story, start, standIn = null) {
   return h(
     "div",
     { key: "story", class: "lesson-story" },
-    story.figures.length > 0 && Figures({ figures: story.figures }),
+    story.figures.length > 0 ? Figures({ figures: story.figures }) : h("div", { class: "stand-in" }, standIn),
     h("div", { id: "story-words" }, Paragraphs(story)),
     h("div", { class: "figure-bar" }, start),
   );

@@ -7,7 +7,7 @@ import { Legend } from "../components/map.js";
 import { Payments } from "../components/payment.js";
 import { Question } from "../components/question.js";
 import { findNextLesson } from "./course.js";
-import { findEarlyView, guessEarly } from "./early-question.js";
+import { findEarlyView, guessEarly, startEarly } from "./early-question.js";
 import { act } from "./engine.js";
 import { FigureStep, isOnFigures } from "./figure-step.js";
 import {
@@ -148,7 +148,11 @@ function Summary(view, student) {
   const { summary } = view;
   const [latest, ...earlier] = [summary.review, summary.guess].filter(Boolean);
   const words = [
-    h("p", { id: "mark", class: "happened" }, `✓ Complete. Your mark: ${summary.mark}.`),
+    h(
+      "p",
+      { id: "mark", class: "happened" },
+      summary.mark ? `✓ Complete. Your mark: ${summary.mark}.` : "✓ The lesson is complete.",
+    ),
     summary.losses && h("p", { id: "losses", class: "weak" }, summary.losses),
     view.list && h("div", { class: "row" }, Onward(view)),
     student &&
@@ -157,13 +161,13 @@ function Summary(view, student) {
         h("p", { class: "weak" }, "This downloads one file. Upload or send it to your teacher yourself."),
       ],
     latest && Result(latest, "latest"),
-    !student && !view.list && WayOn(view),
   ];
   const background = summary.background.length > 0 && h("h2", null, "In real systems");
   const reading = [
     earlier.map((question) => Result(question, "guessed")),
     background,
     summary.background.map((text) => h("p", null, text)),
+    !student && !view.list && WayOn(view),
   ];
   return { words, picture: h("div", { key: "reading", class: "picture reading" }, reading) };
 }
@@ -220,20 +224,33 @@ function Stage(state, route) {
   return h("div", { class: classes("stage", !picture && "is-bare") }, h("div", { class: "words" }, words), picture);
 }
 
+/**
+ * Until Python has loaded, the story is the recorded one, which may lack its picture.
+ * @param {State} state
+ */
+function Opening({ page, engine }, early) {
+  const props = { class: "main leading" };
+  if (!early) return Story(page.view.story, Action("start", "Start", props));
+  const start = h("button", { id: "start", type: "button", onclick: startEarly, ...props }, "Start");
+  return Story(page.view?.story ?? early.story, start, !page.view && Loading(engine));
+}
+
 /** @param {State} state */
 export function LessonPage(state, route) {
-  const { view } = state.page;
+  const { view, question } = state.page;
   const { problem } = state.unsaved;
-  const hasFigures = isOnFigures(view) && !state.page.question;
-  const story = view?.stage === "story" && !state.page.question && view.story;
-  const data = { "data-stage": view?.stage, "data-step": view?.number, "data-busy": state.busy.length > 0 };
+  const early = findEarlyView(state);
+  const shown = early ? { ...early, ...view, stage: early.stage } : view;
+  const isStory = shown?.stage === "story" && !question;
+  const hasFigures = isOnFigures(view) && !question;
+  const data = { "data-stage": view && shown.stage, "data-step": view?.number, "data-busy": state.busy.length > 0 };
   return h(
     "section",
-    { id: "lesson", class: (hasFigures || story) && "on-figures", ...data },
-    LessonHeader(route, getLessonTitle(route.name, view), view ?? findEarlyView(state)),
+    { id: "lesson", class: (hasFigures || isStory) && "on-figures", ...data },
+    LessonHeader(route, getLessonTitle(route.name, view), shown),
     problem && h("p", { class: "unsaved", role: "alert" }, `Not saved: ${problem}`),
-    story && Story(story, Action("start", "Start", { class: "main leading" })),
+    isStory && Opening(state, early),
     hasFigures && FigureStep(state, view),
-    !story && !hasFigures && Stage(state, route),
+    !isStory && !hasFigures && Stage(state, route),
   );
 }

@@ -72,7 +72,7 @@ function getTitle({ route, page, program }) {
 function getScreen(state) {
   const { route, page, isWaiting } = state;
   if (isWaiting) return "cover";
-  const view = page.view ?? findEarlyView(state);
+  const view = findEarlyView(state) ?? page.view;
   const stage = view?.stage === "reached" ? "step" : view?.stage;
   if (route.kind === "lesson") return `${route.target} ${stage} ${view?.number}`;
   if (route.kind === "set") return route.target;
@@ -143,6 +143,7 @@ function followAddress() {
     scene: route.kind === "front" ? route.scene : store.state.scene,
     guess: history.state.guess ?? store.state.guess,
     earlyGuess: history.state.earlyGuess ?? null,
+    hasStarted: Boolean(history.state.hasStarted),
   });
 }
 

@@ -72,6 +72,8 @@ export const store = createStore({
   guess: history.state?.guess ?? null,
   /** @type {{question: {ask: string, answers: string[]}, choice: number, isSent: boolean} | null} early-question.js */
   earlyGuess: history.state?.earlyGuess ?? null,
+  /** Whether the visitor has gone on from the recorded story; early-question.js */
+  hasStarted: Boolean(history.state?.hasStarted),
   /** @type {{phase: "idle" | "loading" | "ready" | "failed", progress: number, problem: string}} */
   engine: { phase: "idle", progress: 0, problem: "" },
   /** Whether Python has been computing for a while without a sign of life. */

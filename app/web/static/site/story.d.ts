@@ -1,13 +1,15 @@
 // The opening's scenes and the course's lessons, which tools/site/story.py computes for the build.
+import type { Figure } from "../components/figures/model.js";
 import type { Geography, Scene } from "../components/models.js";
 
 type FirstView = {
-  stage: "guess";
+  stage: "story" | "guess";
   number: number;
   count: number;
   idea: string;
   rule: string;
   needs_program: boolean;
+  story: { paragraphs: [words: string, isTerm: boolean][][]; figures: Figure[] } | null;
   question: { ask: string; answers: string[] };
 };
 type Listed = {

@@ -78,6 +78,7 @@ async def test_a_new_user_pays_by_hand_and_keeps_the_throwaway_account(
         await player.advance_until(lambda: "One question is left" in player.text)
 
 
+@pytest.mark.usefixtures("third_edition")
 async def test_the_wallet_screen_has_the_entry_that_a_thief_has_planted(still_app) -> None:
     async with begin_lesson(still_app, find_lesson("look-alike")) as learner:
         for step in learner.attempt.lesson.step[:3]:

@@ -1,11 +1,15 @@
 """Lessons can be finished at 80×24 by their hints or on their figures, with the guard against double presses on."""
 
+from functools import partial
+
 import pytest
 from learner import begin_lesson
 
 from app.course.catalogue import find_lesson, iter_lessons
 from app.course.lesson import Lesson
+from app.figures.model import Drag
 from tests.app.lesson_files import choose_sample, list_second_edition
+from tests.terminal_flaws import iter_flaws
 
 ON_FIGURES = [lesson for lesson in iter_lessons() if any(step.figure for step in lesson.step)]
 MAX_PRESSES = 4
@@ -21,54 +25,68 @@ async def test_a_learner_finishes_the_lesson_by_its_hints(lesson: Lesson, still_
         assert "One question is left" in learner.read_column()
         await learner.press("E")
         await learner.choose(review.right_answer)
-        assert "with hints" in learner.app.get_text()
+        assert " · complete" in learner.app.get_text()
         assert "You said" not in learner.app.get_text().partition(review.reveal[:20])[0]
         await learner.press("escape")
-        assert "Complete: with hints" in learner.read_column()
+        assert "The lesson is complete." in learner.read_column()
 
 
 @pytest.mark.parametrize("lesson", ON_FIGURES, ids=lambda lesson: lesson.name)
 async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still_app) -> None:
-    async with begin_lesson(still_app, lesson) as learner:
+    """On the way, no text is clipped or drawn over."""
+    flaws = []
+    async with begin_lesson(still_app, lesson, guesses=False) as learner:
         attempt = learner.attempt
         progress = attempt.progress
+
+        async def look(moment: str, *texts: str) -> None:
+            await learner.pilot.pause()
+            flaws.extend(f"{moment}: {flaw}" for flaw in iter_flaws(learner.app.screen))
+            assert " ".join(" ".join(texts).split()) in learner.read_screen(), moment
+
+        if attempt.lesson.story:
+            await look("story", *attempt.lesson.story.says)
+            await learner.press("enter")
+        await look("guess", attempt.lesson.idea, attempt.lesson.question.ask)
+        await learner.press("enter")
         mistake = next((wrong for wrong in attempt.lesson.wrong if wrong.values), None)
         for number, step in enumerate(attempt.lesson.step, 1):
-            assert (
-                f"step {number} of {len(lesson.step)} {step.text} {step.task}".replace("  ", " ")
-                in learner.read_screen()
-            )
+            await look(f"{number}-start", f"step {number} of {len(lesson.step)}", step.text, step.task)
             if mistake and mistake.step == number:
                 await learner.commit(mistake.values)
                 entered = dict(attempt.entries)
-                assert f"✗ {progress.setback or progress.objection}" in learner.read_screen()
+                await look(f"{number}-wrong", "→" if step.practice else "✗", progress.setback or progress.objection)
                 await learner.press("enter")
                 assert step.task in learner.read_screen()
                 assert attempt.entries.items() >= entered.items()
-            await learner.commit(step.solution)
+            await learner.commit(step.solution, when_ready=partial(look, f"{number}-ready"))
             assert len(progress.reached) == number, learner.app.get_text()
-            assert f"✓ {progress.reached[-1].text}" in learner.read_screen()
+            await look(f"{number}-done", "✓", progress.reached[-1].text)
             await learner.press("enter")
         review = attempt.lesson.review
-        assert review.ask in learner.read_screen()
+        await look("review", review.ask)
         await learner.go_to(str(review.right - 1))
         await learner.press("enter")
-        assert "✓ Complete" in learner.read_screen()
+        assert "✓ The lesson is complete." in learner.read_screen()
         assert "You said" not in learner.read_screen().partition(review.reveal[:20])[0]
+        await learner.read_on()
         await learner.press("enter")
         assert "Next: " in learner.read_screen()
         assert not [notice for notice in learner.app.notices if "too fast" in notice]
+    assert flaws == []
 
 
 @pytest.mark.parametrize("name", ["your-first-payment", "free-token", "forks"])
-async def test_enter_alone_leads_to_an_outcome_of_every_step(name, still_app) -> None:
+@pytest.mark.usefixtures("third_edition")
+async def test_enter_and_one_arrow_lead_to_an_outcome_of_every_step(name, still_app) -> None:
     async with begin_lesson(still_app, find_lesson(name)) as learner:
         attempt = learner.attempt
         progress = attempt.progress
         for number in range(1, len(attempt.lesson.step) + 1):
             for _ in range(MAX_PRESSES):
                 if progress.attempt is None:
-                    await learner.press("enter")
+                    is_on_scale = isinstance(learner.figure.control, Drag) and not attempt.is_touched
+                    await learner.press("right" if is_on_scale else "enter")
             assert progress.attempt is not None, learner.app.get_text()
             await learner.wait_for_outcome(number - 1)
             if progress.setback:

@@ -7,7 +7,7 @@ from learner import begin_lesson
 from quiet_pilot import USER_TIME, get_text, wait_until
 
 from app.course import editions
-from app.course.catalogue import COURSE, adopt_lesson, adopt_text, find_lesson
+from app.course.catalogue import adopt_lesson, adopt_text, find_lesson
 from app.course.exploring import find_route
 from app.course.homework.assignment import choose_seed
 from app.course.runs import build_start
@@ -17,10 +17,11 @@ from app.run.starting import LIVE, Source
 from app.terminal.audience import Audience
 from app.terminal.course.attempt import get_attempt
 from chain.errors import InvalidInput
+from tests.app.lesson_files import RELEASED
 
 
 @pytest.fixture
-def fees(still_app):
+def fees(third_edition, still_app):
     return find_lesson("fees")
 
 
@@ -47,6 +48,7 @@ async def test_stray_keys_change_nothing_and_the_program_is_one_key_away(fees, s
 async def test_a_double_press_skips_no_outcome_and_enter_hurries_the_clock(fees, still_app):
     async with begin_lesson(still_app, fees) as learner:
         attempt = learner.attempt
+        await learner.press("right")
         with USER_TIME.hurry():
             await learner.press("enter")
             speed = attempt.session.speed
@@ -184,7 +186,7 @@ async def test_a_figure_that_does_not_fit_its_step_is_reported(fees, still_app, 
 
 
 async def test_a_lessons_texts_reach_the_terminal_without_control_characters(still_app):
-    text = (COURSE / "look-alike.toml").read_text(encoding="utf-8")
+    text = (RELEASED / "lessons/look-alike.toml").read_text(encoding="utf-8")
     for words in ("Bike shop", "Your bike is", "Pay it the 40", "You paid the bike"):
         text = text.replace(words, f"\\u001b[2J{words}")
     async with begin_lesson(still_app, adopt_text("mine", text)) as learner:

@@ -105,10 +105,10 @@ function Nudge(hands, { id, label, value, least, most, is_vertical: isVertical }
 /**
  * The figures' own buttons, the one that commits, and − and + for a Drag. `children` stand in for the commit button.
  * @param {{figures: Figure[], onTouch: OnTouch, button?: {label: string, is_ready: boolean} | null,
- *   onCommit?: () => void}} props
+ *   onCommit?: () => void, onTooEarly?: () => void}} props
  * @param {Child[]} children
  */
-export function FigureBar({ figures, onTouch, button, onCommit }, ...children) {
+export function FigureBar({ figures, onTouch, button, onCommit, onTooEarly }, ...children) {
   const controls = figures.flatMap((figure) => figure.controls);
   const hands = createHands(controls, onTouch);
   const picks = controls.filter((control) => control.gesture === "pick").filter((pick) => pick.is_in_bar);
@@ -120,7 +120,7 @@ export function FigureBar({ figures, onTouch, button, onCommit }, ...children) {
     class: classes("leading", button.is_ready && "main"),
     "data-control": COMMIT,
     "aria-disabled": !button.is_ready || null,
-    onclick: () => button.is_ready && onCommit?.(),
+    onclick: () => (button.is_ready ? onCommit : onTooEarly)?.(),
   };
   return h(
     "div",
