@@ -340,7 +340,9 @@ class Conversion:
         if isinstance(info, types.StructType):
             return self._convert_struct(table, info, key)
         assert isinstance(info, types.UnionType)
-        members = {member.tag: member for member in info.types if isinstance(member, types.StructType)}
+        members = {member.tag: member for member in _list_members(info) if isinstance(member, types.StructType)}
+        if None in members:  # the union's only struct needs no tag
+            return self._convert_struct(table, members[None], key)
         tag_field = next(iter(members.values())).tag_field
         key = key.removesuffix(f".{tag_field}")  # files write the keys of an event's command beside `at`
         tag = table.get(tag_field or "", MISSING)

@@ -16,7 +16,7 @@ and types before checks.
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from functools import cached_property
 from types import TracebackType
@@ -54,9 +54,20 @@ class _TooManyMistakes(Exception):
 
 
 class TomlReader:
-    """Collects the mistakes of a text, and raises them as an ``error_type``. Without a name, it shows no lines."""
+    """Collects the mistakes of a text, and raises them as an ``error_type``. Without a name, it shows no lines.
 
-    def __init__(self, error_type: type[ChainroomError], text: str = "", file_name: str = "") -> None:
+    ``name_key`` says how messages write a key.
+    """
+
+    def __init__(
+        self,
+        error_type: type[ChainroomError],
+        text: str = "",
+        file_name: str = "",
+        *,
+        name_key: Callable[[str], str] = str,
+    ) -> None:
+        self._name_key = name_key
         self._error_type = error_type
         self._text = text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
         self._file_name = file_name
@@ -252,7 +263,8 @@ class TomlReader:
         return culprit
 
     def _format(self, line: int, mistake: Mistake) -> str:
-        text = f"{self._file_name}, line {line}: {mistake}" if self._file_name else str(mistake)
+        named = mistake._replace(key=self._name_key(mistake.key))
+        text = f"{self._file_name}, line {line}: {named}" if self._file_name else str(named)
         return " ".join(text.splitlines())
 
 

@@ -1,4 +1,4 @@
-"""The points of a lesson. Only the first answer to a step counts, because a setback tells what to do instead.
+"""The points of an exam, or of a lesson of 0.5.0. Only the first answer to a step counts, because a setback tells what to do instead.
 
 That a step is complete is proved by the run. What was answered first is only recorded in its marks.
 """
@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from app.base.formatting import plural
+from app.course.editions import MARKED_REVISIONS
 from app.course.lesson import Lesson, Step
 from app.course.marks import find_first_answer, grade_review, list_shown_steps
 from app.course.progress import Progress
@@ -80,12 +81,20 @@ def _score_step(progress: Progress, number: int, marks: Sequence[Mark]) -> Part:
 
 
 def compute_percent(progress: Progress, marks: Sequence[Mark]) -> float:
-    """Return the mark for a gradebook. Up to 0.4.0, it is the share of the steps that were done without being shown."""
+    """Return the share of the points, or else of the complete steps. Up to 0.4.0, shown steps don't count."""
     if progress.has_points:
         score = compute_score(progress, marks)
-        return 100 * score.points / len(score.parts)
-    earned = set(range(1, len(progress.reached) + 1)) - list_shown_steps(marks)
-    return 100 * len(earned) / len(progress.lesson.step)
+        return 100 * score.points / max(1, len(score.parts))
+    complete = set(range(1, len(progress.reached) + 1))
+    if progress.lesson.revision in MARKED_REVISIONS:
+        complete -= list_shown_steps(marks)
+    return 100 * len(complete) / len(progress.lesson.step)
+
+
+def list_points(lessons: Sequence[Lesson], revision: int) -> dict[str, int]:
+    """Return what can be earned in those lessons of a set that count towards its mark."""
+    marked = (lesson for lesson in lessons if lesson.is_exam or revision in MARKED_REVISIONS)
+    return {lesson.name: count_points(lesson) for lesson in marked}
 
 
 def describe_rule(lesson: Lesson) -> str:

@@ -20,7 +20,7 @@ from app.course.lesson import Lesson, Step, Values, adapt_lesson, fill_dice, nam
 from app.course.marks import find_first
 from app.course.playgrounds.playground import RULES, Playground, act, get_playground
 from app.course.probe import Probe, get_command_name
-from app.course.runs import compute_begin, get_revision
+from app.course.runs import compute_begin
 from app.course.wording import Reader
 from app.run.lesson_marks import REPLY, Mark
 from chain.errors import InvalidInput
@@ -56,7 +56,7 @@ class Progress:
         edition = get_edition(run.rules_version)
         self.records_answers = not reader.is_in_class and (lesson.is_exam or edition.has_points)
         """Whether the first answer to each step is kept for the teacher, who gives the answers in a class."""
-        self.has_points = self.records_answers and (lesson.is_exam or get_revision(run) in MARKED_REVISIONS)
+        self.has_points = self.records_answers and (lesson.is_exam or lesson.revision in MARKED_REVISIONS)
         """Whether those answers make a mark."""
         self.own_node: int | None = None
         """In a class's terminal, the learner's node. What classmates do doesn't complete personal steps."""

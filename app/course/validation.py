@@ -41,17 +41,22 @@ def parse_lesson(text: str, path: Path, *, is_trusted: bool = False, is_shipped:
 
     Of a trusted file, only the types are checked. A shipped one may use internal subjects and measurements.
     """
-    with TomlReader(InvalidLesson, text, path.name) as reader:
+    with TomlReader(InvalidLesson, text, path.name, name_key=_count_from_one) as reader:
         derived = {"name": path.stem, "fingerprint": "", "part": "", "exam": "", "revision": 1}
         lesson = reader.convert(reader.parse() | derived, Lesson)
         _convert_goals(reader, lesson)
         if not is_trusted:
             _check_lesson(reader, lesson)
     if not (is_trusted or is_shipped):
-        with TomlReader(InvalidLesson, text, path.name) as reader:
+        with TomlReader(InvalidLesson, text, path.name, name_key=_count_from_one) as reader:
             for key, internal in iter_internal(lesson):
                 reader.refuse(key, f"{internal} is internal to the course, and may change. Use one from the manual")
     return lesson
+
+
+def _count_from_one(key: str) -> str:
+    """Return ``step 2, goal.says`` for ``step[1].goal.says``, as lessons count everywhere else."""
+    return re.sub(r"\[(\d+)\]\.?", lambda index: f" {int(index[1]) + 1}, ", key).removesuffix(", ")
 
 
 def _convert_goals(reader: TomlReader, lesson: Lesson) -> None:
@@ -86,8 +91,8 @@ def _check_lesson(reader: TomlReader, lesson: Lesson) -> None:
             _check_step(reader, step, f"step[{index}]")
             _check_id(reader, lesson, index)
     with reader.at("step"):
-        if all(step.practice for step in lesson.step) and lesson.review is None:
-            raise InvalidLesson("all steps are practice, so the lesson needs a [review] for its point")
+        if lesson.is_exam and all(step.practice for step in lesson.step) and lesson.review is None:
+            raise InvalidLesson("all steps are practice, so the exam needs a [review] for its point")
     with reader.at("wrong"):
         for index, wrong in enumerate(lesson.wrong):
             _check_wrong(reader, lesson, wrong, f"wrong[{index}]")

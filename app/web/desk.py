@@ -287,7 +287,8 @@ def _describe_report(report: ClassReport, chosen: LessonSet | None, class_list: 
     titles = {lesson.name: _name_column(lesson) for lesson in report.lessons}
     if not chosen:
         titles = {grade.lesson: grade.title for grade in report.grades if grade.is_accepted}
-    sets = {total.lesson: "Mark" if chosen else total.title for total in report.totals}
+    heading = "Mark" if any(total.is_mark for total in report.totals) else "Completed"
+    sets = {total.lesson: heading if chosen else total.title for total in report.totals}
     columns = sets | titles
     cells = {(grade.student, grade.lesson): grade for grade in (*report.grades, *report.totals)}
     students = dict.fromkeys((*(class_list.students if class_list else ()), *(student for student, _ in cells)))
@@ -325,10 +326,15 @@ def _name_column(lesson: Lesson) -> str:
 def _describe_cell(student: str, lesson: str, cells: dict[tuple[str, str], HomeworkGrade]) -> dict[str, object]:
     grade = cells.get((student, lesson)) or cells.get((student, ""))
     if grade is None or grade.percent is None:
-        return {"result": grade.result if grade else "missing", "percent": None, "detail": ""}
+        return {"result": grade.result if grade else "missing", "percent": None, "label": "", "detail": ""}
+    percent = round(grade.percent)
     steps = f"{grade.steps} steps" if grade.file else grade.steps
-    detail = grade.help if grade.result == "done" and grade.help else steps
-    return {"result": grade.result, "percent": round(grade.percent), "detail": detail}
+    is_done = grade.result == "done" and bool(grade.help)
+    if grade.is_mark:
+        label, detail = f"{percent} %", grade.help if is_done else steps
+    else:
+        label, detail = ("completed", grade.help) if is_done else (steps, "")
+    return {"result": grade.result, "percent": percent, "label": label, "detail": detail}
 
 
 def _list_troubles(grades: Sequence[HomeworkGrade]) -> list[dict[str, str]]:

@@ -13,7 +13,7 @@ from app.base.storage.saves import Saves
 from app.course.history import SavedAttempt
 from app.course.homework.links import LESSON_KEY, read_set
 from app.course.homework.suspended import Entry, build_entry, read_entries, write_entries
-from app.course.points import count_points
+from app.course.points import list_points
 from app.course.sets import SetView, describe_set, revise_set
 from app.course.solving import solve_step
 from app.run.lesson_marks import read_mark
@@ -40,6 +40,7 @@ class HostedSet:
         entries, revision = read_entries(state)
         self.lesson_set = revise_set(lesson_set, revision)
         self._lessons = {lesson.name: lesson for lesson in self.lesson_set.lessons}
+        self._points = list_points(self.lesson_set.lessons, revision)
         self.entries = {name: entry for name, entry in entries.items() if name in self._lessons}
 
     def list_attempts(self) -> list[SavedAttempt]:
@@ -50,17 +51,21 @@ class HostedSet:
         return describe_set(self.lesson_set, self.list_attempts(), self._student)
 
     def suspend(self) -> Suspended:
-        """Return the text to resume from, and the share of all the set's points that have been earned."""
-        possible = {name: count_points(lesson) for name, lesson in self._lessons.items()}
-        earned = sum(min(entry.points, possible[name]) for name, entry in self.entries.items())
-        share = earned / max(1, sum(possible.values()))
+        """Return the text to resume from, and the set's score."""
         state = write_entries(self.entries, self.lesson_set.revision)
-        return Suspended(state, round(100 * share, 2), self._describe().next is None)
+        return Suspended(state, round(100 * self._compute_share(), 2), self._describe().next is None)
+
+    def _compute_share(self) -> float:
+        """Return the share of the points or, if there are none, how much of the lessons is complete."""
+        if possible := sum(self._points.values()):
+            return sum(min(entry.points, self._points.get(name, 0)) for name, entry in self.entries.items()) / possible
+        shares = (min(1, entry.done / len(self._lessons[name].step)) for name, entry in self.entries.items())
+        return sum(shares) / len(self._lessons)
 
     def describe_list(self) -> dict[str, Any]:
         """Return what the page of the set shows."""
         page: dict[str, Any] = msgspec.to_builtins(self._describe())
-        return page | {"suspended": self.suspend()}
+        return page | {"suspended": self.suspend(), "has_points": bool(self._points)}
 
 
 class HostedLesson(WebLesson):

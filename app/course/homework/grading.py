@@ -15,7 +15,7 @@ from app.base.storage.errors import MissingFile, StorageError
 from app.base.storage.saves import SaveDocument, read_save_file
 from app.base.text import clean
 from app.course.catalogue import find_last_revision, find_named_lesson
-from app.course.editions import get_edition
+from app.course.editions import MARKED_REVISIONS, get_edition
 from app.course.first_choices import FirstChoice, list_first_choices
 from app.course.homework.submissions import MAX_NAME_LETTERS, MAX_SAVE_BYTES, Submission
 from app.course.lesson import Lesson
@@ -77,6 +77,8 @@ class HomeworkGrade(NamedTuple):
     choices: tuple[FirstChoice, ...] = ()
     may_go_on: bool = False
     """Whether it is not judged only because that would have taken more work."""
+    is_mark: bool = True
+    """Otherwise ``percent`` only says how much is complete."""
 
     def describe_result(self) -> str:
         """Return the result with its reason."""
@@ -140,7 +142,7 @@ def _find_claimed_student(document: SaveDocument) -> str:
 
 
 def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[HomeworkGrade]:
-    """Re-execute a save, and count its points. Raises ChainroomError if it is not the student's run of a lesson."""
+    """Re-execute a save, and judge it. Raises ChainroomError if it is not the student's run of a lesson."""
     saved = read(document)
     lesson = _identify(saved, student)
     unjudged = HomeworkGrade(
@@ -175,6 +177,7 @@ def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[Homewo
         help=compute_independence(marks) if progress.reached and records_help else "",
         review=grade_review(progress.lesson, marks),
         percent=compute_percent(progress, marks),
+        is_mark=lesson.is_exam or lesson.revision in MARKED_REVISIONS,
         completed=len(progress.reached),
         choices=tuple(list_first_choices(progress, marks)),
     )

@@ -1,8 +1,8 @@
 """What a teacher gets for a class's hand-ins. The command line and the desk only lay it out.
 
-A set or an exam has one mark: the share of all its points. A lesson without an accepted save earns none of its own.
-If one of its saves is not judged, the set has no mark. Each student's set has the lessons and points of the revision
-of the course in which they began it.
+A set has one mark: the share of its exams' points or, without an exam, how much of its lessons is complete. If one of
+its saves is not judged, it has no mark. Each student's set has the lessons and points of the revision of the course in
+which they began it.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -15,7 +15,7 @@ from app.course.homework.class_results import compute_results
 from app.course.homework.grading import NOT_JUDGED, HomeworkGrade
 from app.course.homework.submissions import NO_SAVE, Submission
 from app.course.lesson import Lesson
-from app.course.points import count_points
+from app.course.points import list_points
 from app.course.sets import LessonSet, build_set, choose_begun, find_groups, list_revised
 from app.run.csv_export import build_csv, make_harmless
 
@@ -132,21 +132,27 @@ def _iter_totals(revised: Sequence[LessonSet], grades: Sequence[HomeworkGrade]) 
     lesson_set = revised[-1]
     title = write_title(lesson_set)
     for student, accepted in _group_by_student(grade for grade in grades if grade.is_accepted).items():
-        weights = {lesson.name: count_points(lesson) for lesson in _choose_own(revised, accepted).lessons}
-        possible = sum(weights.values())
-        own = [grade for grade in accepted if grade.lesson in weights]
-        if not own:
-            continue
+        begun = _choose_own(revised, accepted)
+        names = {lesson.name for lesson in begun.lessons}
+        own = [grade for grade in accepted if grade.lesson in names]
         total = HomeworkGrade(student, ",".join(lesson_set.names), steps="", result=NOT_JUDGED, file="", title=title)
         if unjudged := [grade.lesson for grade in own if grade.result == NOT_JUDGED]:
             yield total._replace(reason=f"it includes {', '.join(unjudged)}, which has to be judged first")
-            continue
-        points = sum(weights[grade.lesson] * (grade.percent or 0) / 100 for grade in own)
-        yield total._replace(
-            steps=f"{round(points, 1):g} of {possible} points",
-            result="done" if sum(grade.result == "done" for grade in own) == len(weights) else "not done",
-            percent=100 * points / possible,
-        )
+        elif own:
+            yield _add_up(total, own, begun)
+
+
+def _add_up(total: HomeworkGrade, own: Sequence[HomeworkGrade], lesson_set: LessonSet) -> HomeworkGrade:
+    count = len(lesson_set.lessons)
+    done = sum(grade.result == "done" for grade in own)
+    total = total._replace(result="done" if done == count else "not done")
+    weights = list_points(lesson_set.lessons, lesson_set.revision)
+    possible = sum(weights.values())
+    if not possible:
+        percent = sum(grade.percent or 0 for grade in own) / count
+        return total._replace(steps=f"{done} of {count} lessons", percent=percent, is_mark=False)
+    points = sum(weights.get(grade.lesson, 0) * (grade.percent or 0) / 100 for grade in own)
+    return total._replace(steps=f"{round(points, 1):g} of {possible} points", percent=100 * points / possible)
 
 
 def _note_editions(grades: Sequence[HomeworkGrade]) -> Iterator[str]:

@@ -84,7 +84,7 @@ def build_entry(progress: Progress, marks: Sequence[Mark]) -> Entry:
     lesson = progress.lesson
     return Entry(
         name=lesson.name,
-        points=compute_score(progress, marks).points,
+        points=compute_score(progress, marks).points if progress.has_points else 0,
         done=len(progress.reached),
         guess=_write_choice(find_first(marks, "guess")),
         review=_write_choice(find_first(marks, "review")),

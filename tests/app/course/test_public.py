@@ -42,12 +42,12 @@ def with_internal(monkeypatch: pytest.MonkeyPatch):
 @pytest.mark.parametrize(
     ("old", "new", "message"),
     [
-        ("seconds >", "before(height) >", "line 9: step[0].goal.holds: the measurement 'height' is internal"),
-        ("+ 1}", "+ height}", "line 9: step[0].goal.says: the measurement 'height' is internal"),
+        ("seconds >", "before(height) >", "line 9: step 1, goal.holds: the measurement 'height' is internal"),
+        ("+ 1}", "+ height}", "line 9: step 1, goal.says: the measurement 'height' is internal"),
         (
             'button = "Go"',
             'button = "Go"\nfigure = { is = "blocks", of = "chains" }',
-            "line 9: step[0].figure: the figure 'blocks of chains' is internal",
+            "line 9: step 1, figure: the figure 'blocks of chains' is internal",
         ),
     ],
 )

@@ -60,7 +60,7 @@ def test_refuses_a_repeated_or_malformed_id(tmp_path: Path, faulty: str, reason:
     text = (COURSE / "fees.toml").read_text(encoding="utf-8")
     line = text[: text.index('id = "cap"')].count("\n") + 1
     [message] = check(tmp_path / "mine.toml", text.replace('id = "cap"', f'id = "{faulty}"'))
-    assert f"mine.toml, line {line}: step[2].id: " in message
+    assert f"mine.toml, line {line}: step 3, id: " in message
     assert reason in message
 
 
@@ -68,13 +68,13 @@ def test_reports_all_mistakes_at_once_without_their_consequences(tmp_path: Path)
     changes = [
         ("seed = 3", 'scenario = "../nowhere"', "scenario: '../nowhere' is not allowed"),
         ("right = 2", "right = 4", "question.right: there is no answer 4"),
-        ('button = "Stop members"', 'buton = "Stop members"', "step[0].buton: there is no such key"),
-        ('key = "last"', 'key = "LAST"', "step[0].input[0].key: 'LAST' is not allowed; allowed: lower-case"),
-        ('"seconds >= 30"', '"secnds >= 30"', "step[0].setback[0].holds: "),
-        ('"Members can return."', "“Members can return.”", "step[2].text: this can't be read"),
-        ('["0s heal"]', '["0s explode"]', "step[2].show[0]: "),
-        ('{ is = "puzzle", holds = "number', '{ holds = "number', "step[3].goal: "),
-        ("step = 1", "step = 9", "wrong[0].step: "),
+        ('button = "Stop members"', 'buton = "Stop members"', "step 1, buton: there is no such key"),
+        ('key = "last"', 'key = "LAST"', "step 1, input 1, key: 'LAST' is not allowed; allowed: lower-case"),
+        ('"seconds >= 30"', '"secnds >= 30"', "step 1, setback 1, holds: "),
+        ('"Members can return."', "“Members can return.”", "step 3, text: this can't be read"),
+        ('["0s heal"]', '["0s explode"]', "step 3, show 1: "),
+        ('{ is = "puzzle", holds = "number', '{ holds = "number', "step 4, goal: "),
+        ("step = 1", "step = 9", "wrong 1, step: "),
     ]
     text = SAMPLE
     for right, faulty, _ in changes:
@@ -93,7 +93,9 @@ def test_a_wrong_value_of_any_key_is_one_mistake_in_its_line() -> None:
         text = "\n".join([*lines[:index], f"{key} = 2030-01-02", *lines[index + 1 :]])
         with pytest.raises(InvalidLesson) as caught:
             parse_lesson(text, Path("mine.toml"))
-        assert re.fullmatch(rf"mine.toml, line {index + 1}: \S*{key}: 2030-01-02 is not allowed; .*", str(caught.value))
+        assert re.fullmatch(
+            rf"mine.toml, line {index + 1}: [\w., ]*{key}: 2030-01-02 is not allowed; .*", str(caught.value)
+        )
 
 
 def test_accepts_the_obvious_forms() -> None:

@@ -9,12 +9,12 @@ export function Notes(title, notes, open = false) {
   return notes.length > 0 && h("details", { open }, h("summary", null, title), h("ul", { class: "notes" }, items));
 }
 
-function Cell({ result, percent, detail }, { isTotal }) {
+function Cell({ result, percent, label, detail }, { isTotal }) {
   if (percent === null) return h("td", { class: result.replace(" ", "-") }, result);
   return h(
     "td",
     { class: classes(isTotal && "total"), style: `--share: ${percent}%` },
-    h("b", null, `${percent} %`),
+    h("b", null, label),
     " ",
     h("small", null, detail),
   );
