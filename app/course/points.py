@@ -1,4 +1,4 @@
-"""The points of an exam, or of a lesson of 0.5.0. Only the first answer to a step counts, because a setback tells what to do instead.
+"""The points of an exam, or of a lesson of 0.5.0. Only first answers count, since a setback tells what to do instead.
 
 That a step is complete is proved by the run. What was answered first is only recorded in its marks.
 """

@@ -33,6 +33,15 @@ def test_a_lesson_has_a_decision_a_review_and_tested_claims(lesson: Lesson) -> N
         assert step.goal["is"] not in ("answer", "event"), "these depend on copying or on English wording"
 
 
+@pytest.mark.parametrize("lesson", LESSONS.values(), ids=LESSONS)
+def test_a_lesson_tells_a_story_and_lets_one_play_before_it_asks_for_a_prediction(lesson: Lesson) -> None:
+    assert 2 <= len(lesson.story.says) <= 3
+    assert lesson.kind == "lesson", "any other kind hides the previews of all steps"
+    assert lesson.step[0].practice
+    assert any(step.predict for step in lesson.step)
+    assert [step.id for step in lesson.step if step.practice and step.predict] == []
+
+
 def test_every_unit_has_objectives_and_reading_and_ends_with_an_exam() -> None:
     units = read_units()
     assert [unit.title for unit in units if not (unit.objectives and unit.reading)] == []
@@ -49,7 +58,9 @@ def test_position_does_not_give_answers_away() -> None:
 @pytest.mark.parametrize("term", TERMS)
 def test_the_fields_terms_are_used_and_explained(term: str) -> None:
     texts = [
-        f"{lesson.title} {lesson.idea} {step.text} {step.task}" for lesson in LESSONS.values() for step in lesson.step
+        " ".join((lesson.title, lesson.idea, *lesson.story.says, step.text, step.task))
+        for lesson in LESSONS.values()
+        for step in lesson.step
     ]
     assert term.lower() in " ".join(texts).lower()
     assert any(term.lower() in entry.term.lower() for entry in find_entries(term))
@@ -104,7 +115,7 @@ def test_a_lesson_is_played_on_figures_with_numbers_from_its_seed(lesson: Lesson
         ("private", "need-a-chain"),
         ("hybrid chains", "need-a-chain"),
         ("consortium", "need-a-chain"),
-        ("database", "proposals"),
+        ("database", "need-a-chain"),
         ("energy", "energy"),
         ("scalability", "block-size"),
         ("payment channel", "channel"),

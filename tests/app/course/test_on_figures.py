@@ -11,7 +11,9 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from app.course.catalogue import iter_lessons
+from app.course.catalogue import iter_lessons, read_short_path
+from app.course.glossary import find_terms
+from app.course.lesson import fill_lesson
 from app.course.solving import MAX_PLAYED, iter_surveys
 from app.figures.model import State
 from tests.app.figures.rewording import reword_figures
@@ -19,6 +21,7 @@ from tests.app.figures.rewording import reword_figures
 LESSONS = {lesson.name: lesson for lesson in iter_lessons() if any(step.figure for step in lesson.step)}
 GALLERY = Path(__file__).parents[3] / "docs/figures.md"
 LIMIT = MAX_PLAYED if os.environ.get("CHAINROOM_FULL") else 6
+SHORT_PATH = read_short_path().lessons
 OWN_CLAIM = "tagged('flipped') > tagged('flipped=0')"
 OWN_LESSON = """
 title = "Four"
@@ -70,6 +73,29 @@ def test_a_prediction_can_be_wrong(lesson):
     for step, survey in zip(lesson.step, list_surveys(lesson.name), strict=True):
         cannot_fail = survey.is_whole and all(outcome.is_right for outcome in survey.outcomes)
         assert step.practice or not cannot_fail, f"step {survey.step} has no wrong answer: set practice = true"
+
+
+def iter_words(lesson):
+    """Yield what a learner reads on the way through a lesson. The background is for those who want more."""
+    lesson = fill_lesson(lesson, lesson.seed)
+    yield from (lesson.title, lesson.idea, *lesson.story.says)
+    for question in (lesson.question, lesson.review):
+        yield from (question.ask, *question.answers, question.reveal)
+    for step, survey in zip(lesson.step, list_surveys(lesson.name), strict=True):
+        yield from (step.text, step.task, step.button, *step.hints)
+        for outcome in survey.outcomes:
+            yield from (outcome.says, *outcome.captions)
+
+
+def list_terms(texts):
+    return {term for text in texts for _, _, term in find_terms(text)}
+
+
+@pytest.mark.parametrize("name", SHORT_PATH)
+def test_the_short_path_uses_no_term_that_it_has_not_taught(name):
+    so_far = SHORT_PATH[: SHORT_PATH.index(name) + 1]
+    taught = list_terms(term for earlier in so_far if (story := LESSONS[earlier].story) for term in story.terms)
+    assert list_terms(iter_words(LESSONS[name])) - taught == set()
 
 
 def test_the_gallery_is_up_to_date():

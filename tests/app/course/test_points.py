@@ -19,6 +19,8 @@ from tests.app.course.test_driver import OUTAGE, REFUSED, RIGHT, begin, drive, f
 from tests.app.course.test_on_figures import OWN_LESSON
 from tests.app.web.test_web_lesson import wait
 
+pytestmark = pytest.mark.usefixtures("third_edition")
+
 SCORED = OUTAGE.replace("rules = 5", "rules = 6") + 'choices.ninth = { label = "Number nine" }\n'
 LATE = RIGHT | {"when": "late"}
 

@@ -16,6 +16,7 @@ from app.course.catalogue import find_lesson, find_lesson_of, read_lesson
 from app.course.homework.hand_in import build_set_hand_in
 from app.course.homework.links import read_set
 from app.course.homework.suspended import UnreadableProgress
+from app.course.marks import has_missed
 from app.course.runs import build_start
 from app.run.session import Session
 from app.run.starting import read_shipped_scenario
@@ -165,7 +166,7 @@ def test_finished_homework_keeps_its_mark_and_new_homework_has_the_new_step(cour
         ("Ana Ruiz", "fees"): "3 of 3",
         ("Ana Ruiz", "fees,coins"): "4 of 8 points",
         ("Ben", "fees"): "4 of 4",
-        ("Ben", "fees,coins"): "5 of 9 points",
+        ("Ben", "fees,coins"): "1 of 2 lessons",
     }
     assert "Ana Ruiz has done fees as an earlier release had it" in run_grade(files, "", "--force").output
 
@@ -284,7 +285,8 @@ def test_a_miss_does_not_pass_to_another_revision(course: Course, saves: Saves, 
     page = begin("merkle&student=Ana", saves)
     saves.write("imported", other.read("merkle Ana"))
     answer(page)
-    assert WebLesson("merkle&student=Ana", saves).describe()["progress"]["points"] == 1
+    assert WebLesson("merkle&student=Ana", saves).run.marks == page.run.marks
+    assert not has_missed(page.run.marks)
 
 
 def test_a_sitting_of_an_exam_ends_as_it_began_and_the_next_is_new(course: Course, saves: Saves) -> None:

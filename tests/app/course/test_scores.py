@@ -9,6 +9,8 @@ from app.course.solving import Stages
 from app.run.lesson_marks import Mark
 from tests.app.course.test_driver import OUTAGE
 
+pytestmark = pytest.mark.usefixtures("third_edition")
+
 SCORED = OUTAGE.replace("rules = 5", "rules = 6")
 """A step with many answers, one with two, and a last question."""
 PRACTICE = SCORED.replace("speed = 50", "practice = true")

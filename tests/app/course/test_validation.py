@@ -98,6 +98,12 @@ def test_a_wrong_value_of_any_key_is_one_mistake_in_its_line() -> None:
         )
 
 
+def test_a_mistake_in_a_step_is_not_blamed_on_a_die(tmp_path: Path) -> None:
+    text = SAMPLE.replace("[[step]]", "[dice]\njam = { min = 2, max = 5 }\n\n[[step]]", 1)
+    [message] = check(tmp_path / "mine.toml", text.replace('key = "last"', 'key = "last", choices = ["Ana"]', 1))
+    assert "step 1, input 1, choices: " in message
+
+
 def test_accepts_the_obvious_forms() -> None:
     text = SAMPLE.replace('last = "5"', "last = 5").replace("seed = 3", 'seed = "3"').replace('= "7"', "= 7")
     text = text.replace('["Count a majority."]', '"Count a majority."')

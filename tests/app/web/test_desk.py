@@ -13,6 +13,8 @@ from chain.replay import record
 from tests.app.course.homework.homework_files import pack, play_homework, run_grade, write_save
 from tests.web_lessons import LESSON
 
+pytestmark = pytest.mark.usefixtures("third_edition")
+
 CLASS = b"Name,Grade,Maximum grade\nAna,,20\nBen,,20\n"
 
 

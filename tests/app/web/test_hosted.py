@@ -17,6 +17,8 @@ from app.web.hosted import HostedLesson, HostedSet, Suspended
 from chain.errors import CommandRefused
 from tests.app.web.test_web_lesson import wait
 
+pytestmark = pytest.mark.usefixtures("third_edition")
+
 
 class Course:
     def __init__(self, folder: Path, names: str) -> None:

@@ -12,6 +12,8 @@ from app.course.homework.grading import grade
 from app.course.progress import Progress
 from tests.app.course.homework.homework_files import do_homework, pack, play_homework, read_results, run_grade
 
+pytestmark = pytest.mark.usefixtures("third_edition")
+
 
 @pytest.fixture(autouse=True)
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -7,6 +7,8 @@ import pytest
 from app.course.homework import submissions
 from tests.app.course.homework.homework_files import do_homework, pack, read_results, run_grade
 
+pytestmark = pytest.mark.usefixtures("third_edition")
+
 ANA = "Ana Ruiz"
 BEN = "Ben Okafor"
 CLASS = f"Name\n{ANA}\n{BEN}\n"

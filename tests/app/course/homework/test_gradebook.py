@@ -8,6 +8,8 @@ from click.testing import CliRunner
 from app.cli.root import cli
 from tests.app.course.homework.homework_files import do_homework, run_grade
 
+pytestmark = pytest.mark.usefixtures("third_edition")
+
 LISTS = {
     "Moodle's worksheet": (
         '\ufeffIdentifier,"Full name",Status,Grade,"Maximum Grade","Grade can be changed","Last modified (grade)"\n'

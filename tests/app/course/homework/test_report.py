@@ -8,6 +8,8 @@ import pytest
 from app.course.catalogue import find_lesson, list_exams
 from tests.app.course.homework.homework_files import pack, play_homework, run_grade
 
+pytestmark = pytest.mark.usefixtures("third_edition")
+
 CLASS = "Name\nAna\nBen\nCem\n"
 
 

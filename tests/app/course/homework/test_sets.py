@@ -22,6 +22,8 @@ from chain.errors import ChainroomError
 from tests.app.course.homework.homework_files import run_grade
 from tests.web_lessons import LESSON
 
+pytestmark = pytest.mark.usefixtures("third_edition")
+
 SITE = "https://example.org/"
 
 
@@ -196,7 +198,8 @@ def test_a_lesson_leads_back_to_its_set_whatever_its_file_is_called(saves: Saves
     assert find_set(chosen.lessons[0], "Ana") == chosen
 
 
-def test_homework_of_rules_versions_6_and_7_belongs_to_one_edition(saves: Saves, tmp_path: Path) -> None:
+def test_homework_of_rules_versions_6_and_7_belongs_to_one_edition(saves: Saves, tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr("app.course.runs.choose_rules", lambda lesson: 7)
     page = begin("forks&student=Ben", saves)
     finish(page)
     assert page.session.simulation.rules_version == 7

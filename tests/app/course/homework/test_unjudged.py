@@ -20,6 +20,8 @@ from chain.replay import record
 from chain.units import SECOND
 from tests.app.course.homework.homework_files import play_homework, run_grade, write_save
 
+pytestmark = pytest.mark.usefixtures("third_edition")
+
 LESSON = """
 title = "Start"
 idea = "Nodes start."
