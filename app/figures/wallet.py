@@ -5,10 +5,12 @@ from typing import Final
 import msgspec
 
 from app.base.models import Cell
+from app.figures.cheque import Cheque
+from app.figures.keyring import Keyring
 from app.figures.model import Figure, Part, Tagged
 
 AMOUNT: Final = "amount"
-"""The id of the Drag on the sheet."""
+"""The id of the Drag on the sheet, on a cheque, or below the rows."""
 
 
 class Asset(Part, frozen=True):
@@ -30,6 +32,14 @@ class Message(Part, frozen=True):
     """In full, in groups."""
 
 
+class Bar(Part, frozen=True):
+    """An amount as a length."""
+
+    share: float
+    """Of the whole track, from 0 to 1."""
+    amount: str
+
+
 class Row(Part, frozen=True):
     """An entry of the history, an approval, or an item. The label is ``Sent``, ``Received``, or what may be taken."""
 
@@ -41,6 +51,7 @@ class Row(Part, frozen=True):
     note: str = ""
     verb: str = ""
     """What picking it does; empty if it can't be picked."""
+    bars: tuple[Bar, ...] = ()
 
 
 class Entry(Row, frozen=True, kw_only=True):
@@ -79,16 +90,20 @@ class Review(msgspec.Struct, frozen=True):
     addresses: tuple[AddressLine, ...]
     """To stand one above the other, below the first warning."""
     title: str = "If you sign"
+    bars: tuple[Bar, ...] = ()
 
 
 class WalletFigure(Figure, frozen=True, kw_only=True, tag="wallet"):
-    """While there is a review, it covers the replies and the rows."""
+    """A review covers the replies and the rows. A cheque or a keyring takes the place of all else."""
 
-    title: str
-    assets: tuple[Asset, ...]
+    title: str = ""
+    """Of the card; empty if there is none."""
+    assets: tuple[Asset, ...] = ()
     message: Message | None = None
     replies: tuple[Part, ...] = ()
     heading: str = ""
     """Of the rows; empty if the wallet shows no list."""
     rows: tuple[Row, ...] = ()
     review: Review | None = None
+    cheque: Cheque | None = None
+    keyring: Keyring | None = None

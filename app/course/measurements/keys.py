@@ -44,6 +44,16 @@ def measure_signature_holds(probe: Probe, message: str, signature: str, sender: 
     return is_valid_bytes(public_key, DOMAIN, _encode(str(message)), made.signature)
 
 
+def write_payment(payer: str, payee: str, amount: int | str) -> str:
+    """Return the message that is signed on a cheque."""
+    return f"{payer} pays {payee} {amount}"
+
+
+def measure_cheque_holds(probe: Probe, payer: str, payee: str, amount: int, signature: str) -> bool:
+    """Return whether a cheque is valid, signed by a key, `Omar`, or with a copy, `Maya: Maya pays Omar 5`."""
+    return measure_signature_holds(probe, write_payment(payer, payee, amount), signature, payer)
+
+
 def measure_guessing_years(_: Probe, letters: int, guesses_per_s: int) -> float:
     """Return the years that it takes on average to guess so many random letters from a to z."""
     candidates: int = len(ascii_lowercase) ** min(int(letters), MAX_LETTERS)

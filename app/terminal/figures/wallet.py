@@ -8,9 +8,12 @@ from rich.cells import cell_len
 
 from app.base.formatting import format_count
 from app.base.text import cut, fit, wrap
-from app.figures.model import Drag, Part
+from app.figures.model import Part
 from app.figures.wallet import AMOUNT, AddressLine, Asset, Caution, Entry, Message, Review, Row, WalletFigure
+from app.terminal.figures.cheque import paint_cheque
+from app.terminal.figures.keyring import paint_keyring
 from app.terminal.figures.sheet import MARKS, Sheet
+from app.terminal.figures.wallet_bars import draw_bar, draw_scale, paint_charted_rows
 
 MAX_WIDTH: Final = 96
 PADDING: Final = 2
@@ -42,9 +45,21 @@ def count_rows(figure: WalletFigure, width: int) -> int:  # noqa: ARG001  # ever
 
 
 def paint(sheet: Sheet, figure: WalletFigure) -> None:
-    """Draw the parts one below the other. Large digits and space between the parts come only if all else fits."""
+    """Draw whichever form the wallet has."""
     width = min(sheet.width, MAX_WIDTH)
     x = (sheet.width - width) // 2
+    if figure.cheque:
+        paint_cheque(sheet, figure.cheque, x, width)
+    elif figure.keyring:
+        paint_keyring(sheet, figure.keyring, x)
+    elif any(row.bars for row in figure.rows):
+        paint_charted_rows(sheet, figure.rows, x, width)
+    else:
+        _paint_account(sheet, figure, x, width)
+
+
+def _paint_account(sheet: Sheet, figure: WalletFigure, x: int, width: int) -> None:
+    """Draw the parts one below the other. Large digits and space between the parts come only if all else fits."""
     inner = width - 2 * PADDING
     message = _write_message(figure.message, inner) if figure.message else []
     review = _write_review(figure, figure.review, inner) if figure.review else []
@@ -54,8 +69,11 @@ def paint(sheet: Sheet, figure: WalletFigure) -> None:
     spare = sheet.height - sum(heights)
     is_large = spare >= LARGE_CARD_ROWS and count_large(figure.assets, inner) == len(figure.assets)
     y = LARGE_CARD_ROWS if is_large else SMALL_CARD_ROWS
+    if spare < SMALL_CARD_ROWS and sheet.height > LARGE_CARD_ROWS:  # the message may be needed, so the card gives way
+        y = 0
     gaps = [int(spare - y > rank) for rank in range(3)]  # above the rows, the replies, and the message
-    _draw_card(sheet, figure, (x, 0, width, y))
+    if y:
+        _draw_card(sheet, figure, (x, 0, width, y))
     if sheet.height <= LARGE_CARD_ROWS:
         return
     if figure.message:
@@ -67,7 +85,7 @@ def paint(sheet: Sheet, figure: WalletFigure) -> None:
     lowered = sheet.ease("sheet", 0 if review else 1)
     if figure.review:
         top = max(0, sheet.height - len(review) - 2)  # next to its buttons
-        _draw_review(sheet, (x, top + round(lowered * (sheet.height - top)), width), figure.review.title, review)
+        _draw_review(sheet, (x, top + round(lowered * (sheet.height - top)), width), figure.review, review)
 
 
 def _put_line(sheet: Sheet, x: int, y: int, line: Line) -> None:
@@ -207,13 +225,14 @@ def _measure_entry(width: int) -> tuple[int, int]:
 
 
 def _write_review(figure: WalletFigure, review: Review, width: int) -> list[Line]:
-    """Return the lines of the sheet. The last one is left empty for a scale."""
+    """Return the lines of the sheet. The last ones are left empty for its bars and a scale."""
     lines: list[Line] = [[(text, "strong")] for effect in review.effects for text in wrap(effect, width)]
     if review.balance:
         lines.append([(review.balance, "muted")])
     lines += _write_warnings(review.warnings[:1], width)
     lines += (_write_address(address, is_first=index == 0) for index, address in enumerate(review.addresses))
     lines += _write_warnings(review.warnings[1:], width)
+    lines += ([] for _ in review.bars)
     return [*lines, []] if figure.find_control(AMOUNT) else lines
 
 
@@ -232,23 +251,9 @@ def _write_address(address: AddressLine, *, is_first: bool) -> Line:
     return line
 
 
-def _draw_review(sheet: Sheet, location: tuple[int, int, int], title: str, lines: list[Line]) -> None:
+def _draw_review(sheet: Sheet, location: tuple[int, int, int], review: Review, lines: list[Line]) -> None:
     x, _, width = location
-    bottom = _draw_box(sheet, location, Part("sheet", title, "yours"), lines)
-    drag = sheet.figure.find_control(AMOUNT)
-    if isinstance(drag, Drag):
-        _draw_scale(sheet, drag, (x + PADDING, bottom - 2, width - 2 * PADDING))
-
-
-def _draw_scale(sheet: Sheet, drag: Drag, location: tuple[int, int, int]) -> None:
-    x, y, width = location
-    left = sheet.put(x, y, f"{drag.label}  ", "text")
-    length = max(1, x + width - left - AMOUNT_CELLS - GAP)
-    span = max(1, drag.most - drag.least)
-    knob = round(sheet.ease(AMOUNT, (drag.value - drag.least) / span) * length)
-    sheet.put(left, y, "─" * (length + 1), "border")
-    sheet.put(left, y, "━" * knob + "●", "yours")
-    sheet.chip(left + length + 2, y, drag.text, "plain", AMOUNT)
-    sheet.mark_scale(
-        (left, y, length + 1, 1), AMOUNT, lambda column, _: drag.least + round((column - left) / length * span)
-    )
+    bottom = _draw_box(sheet, location, Part("sheet", review.title, "yours"), lines)
+    for row, bar in enumerate(review.bars, bottom - 2 - len(review.bars)):
+        draw_bar(sheet, bar, (x + PADDING, row, width - 2 * PADDING))
+    draw_scale(sheet, (x + PADDING, bottom - 2, width - 2 * PADDING))

@@ -4,15 +4,19 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from app.base.formatting import format_amount, group_address
+from app.course.measurements.scams import measure_tokens
 from app.course.subjects.subject import Moment
 from app.course.subjects.wallet._holdings import COINS, DECIMALS, Holdings
-from app.figures.wallet import AddressLine, Caution, Review
+from app.figures.wallet import AddressLine, Bar, Caution, Review
 from app.run.actions.accounts import LEARNER, read_lesson_account
 from app.run.actions.language import NODE, build_own_action
 from app.run.contracts.preview import build_preview
+from app.run.contracts.tokens import get_token
 from app.run.fee_estimates import compute_fees
 from app.run.lookalikes import split_difference
-from app.run.signing_warnings import IRREVERSIBLE, SigningWarning, find_party, is_approval
+from app.run.signing_warnings import SigningWarning, find_party, is_approval
+from chain.contracts.library import load_artifact
+from chain.errors import InvalidInput
 from chain.ledger.actions import Action, Call, Transfer
 from chain.ledger.fees import compute_intrinsic_gas
 from chain.units import Address
@@ -27,7 +31,9 @@ def get_action(moment: Moment, text: str) -> Action:
     return moment.remember(("action", text), lambda: build_own_action(moment.world, text))
 
 
-def build_review(holdings: Holdings, actions: Sequence[Action], known: Mapping[str, Address]) -> Review:
+def build_review(
+    holdings: Holdings, actions: Sequence[Action], known: Mapping[str, Address], *, warns: bool = True
+) -> Review:
     """Return the sheet for some actions. ``known`` has addresses to compare, by where the learner has them from."""
     world = holdings.probe.world
     at_us = holdings.probe.at_us
@@ -44,7 +50,7 @@ def build_review(holdings: Holdings, actions: Sequence[Action], known: Mapping[s
             world, NODE, at_us, transaction, sender=holdings.address, holders=holdings.holders, coin_unit=COINS
         )
         effects += preview.effects
-        warnings += preview.warnings
+        warnings += preview.warnings if warns else ()
         if is_payment and action.recipient != holdings.address:
             cost += action.amount + fee.fee
     return Review(
@@ -55,12 +61,25 @@ def build_review(holdings: Holdings, actions: Sequence[Action], known: Mapping[s
     )
 
 
+def build_risk(moment: Moment, symbol: str, approval: Action) -> Bar:
+    """Return how much of the learner's balance in a token an approval would put within its spender's reach."""
+    assert isinstance(approval, Call)
+    token = get_token(moment.world, approval.contract, moment.probe.at_us)
+    if token is None or token.symbol != symbol:
+        raise InvalidInput("at_risk", symbol, "the symbol of the token that the step approves")
+    held = moment.remember(("held", symbol), lambda: measure_tokens(moment.start, symbol))
+    _, allowed = load_artifact("token").abi.get_function("approve").decode_call(approval.data)
+    reached = min(held, allowed / 10**token.decimal_count)
+    return Bar("at-risk", f"Your {symbol} at risk", "broken", reached / held if held else 0, f"{reached:g} of {held:g}")
+
+
 def describe_signing(action: Action) -> str:
     """Return the caption below a sheet."""
     if is_approval(action):
         return "An approval moves no tokens. It sets how many somebody else may take."
-    is_call = isinstance(action, Call) and find_party(action) == action.contract
-    return "Your wallet has tried this call on a copy of the chain." if is_call else IRREVERSIBLE
+    if isinstance(action, Call) and find_party(action) == action.contract:
+        return "Your wallet has tried this out on a copy of the ledger."
+    return "Once a payment is in the ledger, you can't take it back."
 
 
 def _build_caution(warning: SigningWarning) -> Caution:

@@ -12,7 +12,7 @@ from app.base.formatting import group_address
 from app.course.lesson import StepInput
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.wallet._holdings import Holdings, Listed, find_named, get_holdings
-from app.course.subjects.wallet._review import REJECT, SIGN, build_review, describe_signing, get_action
+from app.course.subjects.wallet._review import REJECT, SIGN, build_review, build_risk, describe_signing, get_action
 from app.figures.model import COMMIT, Control, Drag, Entries, Part, Pick
 from app.figures.wallet import AMOUNT, Message, Row, WalletFigure
 from app.run.actions.accounts import LEARNER
@@ -75,6 +75,10 @@ class Subject(BaseSubject, frozen=True):
     """The message that follows once the learner has rejected a sheet. Only then are its `replies` offered."""
     contacts: Annotated[dict[Name, str], Meta(max_length=8)] = {}
     """The address book, as in `{ "Trading bot" = "1-of-bot" }`."""
+    warns: bool = True
+    """Whether the sheet has its warnings. Without them, the learner has to compare addresses alone."""
+    at_risk: str = ""
+    """A token's symbol. A bar on the sheet shows how much of it the dragged approval puts within reach."""
 
     def iter_inputs(self) -> Iterator[str]:
         yield from filter(None, (self.input, self.amount))
@@ -192,9 +196,12 @@ class Subject(BaseSubject, frozen=True):
         self, moment: Moment, figure: WalletFigure, holdings: Holdings, chosen: Option, letter: Letter | None
     ) -> WalletFigure:
         known = {"message": find_named(moment, letter.address)} if letter and letter.address else {}
-        review = moment.remember(("review", chosen.actions), partial(build_review, holdings, chosen.actions, known))
+        build = partial(build_review, holdings, chosen.actions, known, warns=self.warns)
+        review = moment.remember(("review", chosen.actions), build)
+        if self.at_risk and is_approval(chosen.actions[0]):
+            review = replace(review, bars=(build_risk(moment, self.at_risk, chosen.actions[0]),))
         amount = self._read_amount(moment)
-        drags = [_build_drag(moment.get_input(key), entry) for key, entry in amount.items()]
+        drags = [build_drag(moment.get_input(key), entry) for key, entry in amount.items()]
         reject = Pick(
             id=REJECT, label="Reject", sets=dict.fromkeys(chosen.sets, "") | {REJECTED: "yes"}, is_in_bar=True
         )
@@ -215,7 +222,8 @@ def build_message(moment: Moment, holdings: Holdings, letter: Letter) -> Message
     return Message("message", letter.sender, "plain", moment.fill(letter.text), address)
 
 
-def _build_drag(field: StepInput, entry: str) -> Drag:
+def build_drag(field: StepInput, entry: str) -> Drag:
+    """Return the scale of an input: a number, or choices in rising order."""
     drag = partial(Drag, id=AMOUNT, label=field.label, key=field.key, text=field.get_label(entry))
     if not field.choices:
         return drag(value=int(entry), least=field.min, most=field.max)

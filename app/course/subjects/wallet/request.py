@@ -50,7 +50,7 @@ class Subject(BaseSubject, frozen=True):
             return replace(figure, sentence="Nothing was signed, so nothing has left the wallet.", review=rejected)
         return replace(
             figure,
-            sentence="Your wallet knows what the request does, but not what you want.",
+            sentence="Your wallet has tried the request out. It can't know what you want.",
             controls=(reject, self._build_answer(moment, SIGN, choice="Sign", label="Sign")),
             focus=REJECT,
             review=review,

@@ -1,5 +1,7 @@
 // app/figures/wallet.py
 import type { Child } from "../dom.js";
+import type { Paper } from "./cheque.js";
+import type { Ring } from "./keyring.js";
 import type { Figure, Hands, Part } from "./model.js";
 
 export interface Asset extends Part {
@@ -13,12 +15,18 @@ export interface Message extends Part {
   address: string;
 }
 
+export interface Bar extends Part {
+  share: number;
+  amount: string;
+}
+
 export interface Row extends Part {
   party: string;
   is_named: boolean;
   what: string;
   note: string;
   verb: string;
+  bars: Bar[];
 }
 
 export interface AddressLine {
@@ -34,6 +42,7 @@ export interface Review {
   balance: string;
   warnings: { text: string; is_serious: boolean }[];
   addresses: AddressLine[];
+  bars: Bar[];
 }
 
 export interface WalletFigure extends Figure {
@@ -44,6 +53,8 @@ export interface WalletFigure extends Figure {
   heading: string;
   rows: Row[];
   review: Review | null;
+  cheque: Paper | null;
+  keyring: Ring | null;
 }
 
 export function Wallet(figure: WalletFigure, hands: Hands): Child;

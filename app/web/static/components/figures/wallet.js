@@ -1,11 +1,12 @@
 // A wallet: its card, a message, and below them the replies and rows, or the sheet on which one signs.
 import { classes, h } from "../dom.js";
-import { Knob, locate, Mark, Part, Sentence, Slider, Verbatim, vars } from "./parts.js";
+import { Cheque } from "./cheque.js";
+import { Keyring } from "./keyring.js";
+import { Mark, Part, Sentence, Verbatim, vars } from "./parts.js";
+import { Bars, Scale } from "./wallet_bars.js";
 
 /** @import {Hands} from "./model.js" */
 /** @import {AddressLine, Asset, Message, Review, Row, WalletFigure} from "./wallet.d.ts" */
-
-const AMOUNT = "amount";
 
 /** Digits on wheels, which turn when the number changes. They are keyed by their place. */
 function Counter(/** @type {string} */ number) {
@@ -60,6 +61,7 @@ function Entry(row, hands) {
     h("b", { class: "wallet-what" }, row.what),
     h("span", { class: "wallet-note" }, Mark(row.state), [row.label, row.note].filter(Boolean).join(" · ")),
     row.verb && h("span", { class: "wallet-verb" }, row.verb),
+    Bars(row.bars),
   );
 }
 
@@ -74,6 +76,7 @@ function List({ heading, rows }, hands) {
     h("div", { class: "wallet-heading" }, heading),
     rows.map((row) => Entry(row, hands)),
     rows.length === 0 && h("div", { class: "wallet-empty" }, "Nothing so far"),
+    Scale(hands),
   );
 }
 
@@ -86,22 +89,11 @@ function Caution({ text, is_serious: isSerious }) {
   return h("div", { class: classes("wallet-warning", isSerious && "wallet-serious") }, Sentence(text));
 }
 
-function Scale(/** @type {Hands} */ hands) {
-  const drag = hands.find(AMOUNT);
-  if (!drag) return null;
-  return h(
-    "div",
-    { key: AMOUNT, class: "wallet-amount", style: vars({ at: locate(drag) }) },
-    h("div", { class: "wallet-limit" }, h("span", null, drag.label), h("b", null, drag.text)),
-    h("div", { class: "wallet-scale" }, Knob(), Slider(hands, AMOUNT)),
-  );
-}
-
 /**
  * @param {Review} review
  * @param {Hands} hands
  */
-function Sheet({ title, effects, balance, warnings, addresses }, hands) {
+function Sheet({ title, effects, balance, warnings, addresses, bars }, hands) {
   return h(
     "div",
     { key: "sheet", class: "wallet-sheet", role: "status" },
@@ -114,13 +106,17 @@ function Sheet({ title, effects, balance, warnings, addresses }, hands) {
     warnings.slice(0, 1).map(Caution),
     addresses.length > 0 && h("div", { key: "addresses", class: "wallet-addresses" }, addresses.map(Address)),
     warnings.slice(1).map(Caution),
+    Bars(bars),
     Scale(hands),
   );
 }
 
 /** @type {import("./model.js").Painter<WalletFigure>} */
 export function Wallet(figure, hands) {
-  const { message, replies, review } = figure;
+  const { message, replies, review, cheque, keyring } = figure;
+  if (cheque) return Cheque(cheque, hands);
+  if (keyring) return Keyring(keyring, hands);
+  if (!figure.title) return h("div", { class: "wallet-figure wallet-charted" }, List(figure, hands));
   const buttons = replies.map((reply) => Part(hands, reply, { class: "wallet-reply" }, reply.label));
   return h(
     "div",
