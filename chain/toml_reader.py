@@ -127,8 +127,9 @@ class TomlReader:
         self.add(Mistake(key, reason))
 
     def is_valid(self, *keys: str) -> bool:
-        """Return whether no check has failed at these keys so far."""
-        return not any(mistake.key in keys for _, mistake in self._mistakes)
+        """Return whether no check has failed at these keys, or within their tables, so far."""
+        tables = tuple(f"{key}." for key in keys)
+        return not any(f"{mistake.key}.".startswith(tables) for _, mistake in self._mistakes)
 
     @contextmanager
     def at(self, key: str) -> Iterator[None]:
