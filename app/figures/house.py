@@ -1,7 +1,5 @@
 """A house in shares, as which a tally can be drawn: what the chain records inside a frame, and the rest outside."""
 
-from typing import Literal
-
 import msgspec
 
 from app.figures.model import Part
@@ -27,8 +25,8 @@ class House(msgspec.Struct, frozen=True, kw_only=True):
     register: Part
     entries: tuple[str, ...]
     """The register's lines. The last one is in force."""
-    rent_goes: Literal["", "inside", "outside"]
-    """Whether the tenant pays into the contract, or the next outsider; empty if that isn't shown."""
+    is_rented: bool
+    """Whether rent flows into the contract."""
     is_planned: bool = False
     """Whether the first holder's shares aren't bought yet."""
     drag: str = ""

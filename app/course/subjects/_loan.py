@@ -39,6 +39,11 @@ class Loan:
         self.lent: Token = reader.read_token(self._ask_market(probe.head, "token"))
         self.pledged: Token = reader.read_token(self._ask_market(probe.head, "collateral_token"))
 
+    @property
+    def threshold(self) -> float:
+        """The share of the collateral's value above which a debt can be liquidated."""
+        return self._threshold / WAD
+
     def read_position(self, head: BlockRecord) -> Position:
         """Return the borrower's position after a block."""
         return Position(*(self._ask_market(head, name, self.borrower) for name in ("collateral_of", "debt_of")))

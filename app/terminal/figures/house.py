@@ -35,7 +35,7 @@ def paint(sheet: Sheet, house: House) -> None:
     for index, holder in enumerate(house.holders):
         _draw_holder(sheet, holder, (1 + index * each, top + 5 + floors), each)
     _draw_outside(sheet, house, width + BORDER_COLUMNS, range(top, top + height))
-    if house.rent_goes == "inside":
+    if house.is_rented:
         start = left + walls - SLOPE + 1
         sheet.put(start, top + 2, "◀".ljust(width + BORDER_COLUMNS - start, "━"), "good")
         sheet.put(width + 2, top + 1, "rent", "good")

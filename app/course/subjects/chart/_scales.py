@@ -5,15 +5,26 @@ from bisect import bisect_right
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
+from msgspec.structs import replace
+
 from app.base.formatting import format_count
 from app.base.ticks import get_ticks
+from app.course.subjects.queue._controls import build_drag
+from app.course.subjects.subject import Moment
 from app.figures.chart import Tick
+from app.figures.model import Drag
 
 MAX_STOPS: Final = 100
 MAX_TICKS: Final = 6
 MAX_LABELLED_STOPS: Final = 16
 """Up to so many stops, each has its own label."""
 DOUBLINGS: Final = 60
+
+
+def build_falling_drag(moment: Moment, key: str, step: int) -> Drag:
+    """Return an upright control for a number, whose highest value is at the top. Raises InvalidInput."""
+    drag = build_drag(moment, key, step)
+    return replace(drag, value=drag.most - drag.value, stops=drag.stops[::-1], is_vertical=True)
 
 
 def list_even_stops(least: int, most: int) -> list[int]:

@@ -1,44 +1,19 @@
 """A token's table of balances, and each holder's share of the supply."""
 
 from collections.abc import Iterator
-from typing import Annotated, Final, NamedTuple
+from typing import Annotated
 
 from msgspec import Meta
 
-from app.course.probe import Probe
 from app.course.subjects.picking import list_picked
-from app.course.subjects.planning import iter_calls_of
 from app.course.subjects.subject import BaseSubject, Moment
+from app.course.subjects.tally._balances import MAX_HOLDERS, Balances, Book, format_holder
 from app.course.subjects.tally._controls import build_picks, build_slider, find_focus
 from app.figures.model import State
 from app.figures.tally import Column, Line, Member, Segment, TallyFigure
 from app.run.actions.accounts import LEARNER
-from app.run.actions.language import find_account, find_address
-from app.run.contracts.tokens import Token, TokenReader
 from chain.contracts.evm.message import Message
-from chain.contracts.evm.transaction import execute_message
 from chain.errors import InvalidInput
-
-MAX_HOLDERS: Final = 5
-OTHERS: Final = "others"
-
-
-class _Table(NamedTuple):
-    """What a token's contract answers, in its own units."""
-
-    token: Token
-    balances: dict[str, int]
-    supply: int
-    refusal: str = ""
-
-    def get_share(self, name: str) -> float:
-        return self.balances[name] / self.supply if self.supply else 0
-
-    def format_share(self, name: str) -> str:
-        return f"{round(100 * self.get_share(name), 1):g} %"
-
-    def format(self, amount: int) -> str:
-        return f"{self.token.format_whole(amount)} {self.token.unit}"
 
 
 class Subject(BaseSubject, frozen=True):
@@ -69,9 +44,9 @@ class Subject(BaseSubject, frozen=True):
 
     def build(self, moment: Moment) -> TallyFigure:
         self._check(moment)
-        before = self._read(moment, moment.start, ())
+        before = self._book.read(moment, moment.start)
         calls = self._list_previewed(moment)
-        after = self._read(moment, moment.probe, calls)
+        after = self._book.read(moment, moment.probe, calls)
         labels = moment.get_input(self.pick).labels if self.pick else {}
         sliders = [build_slider(moment, self.drag)] if self.drag else []
         controls = (*(build_picks(moment, self.pick, labels) if self.pick else ()), *(drag for _, drag in sliders))
@@ -98,45 +73,23 @@ class Subject(BaseSubject, frozen=True):
         is_chosen = not self.pick or list_picked(moment, self.pick)
         if not (self.preview and moment.is_open and moment.shows_outcome and is_chosen):
             return ()
-        address, abi = moment.remember(self.token, lambda: find_account(moment.world, self.token))
-        calls = iter_calls_of(moment, address, abi.get_function(self.preview))
-        gas = moment.world.setup.ledger.gas_limit
-        return tuple(Message(sender, address, gas, call.value, call.data) for sender, call in calls)
+        return self._book.list_calls(moment, self.preview)
 
-    def _read(self, moment: Moment, probe: Probe, calls: tuple[Message, ...]) -> _Table:
-        key = (self, probe.head.hash, *((call.sender, call.data) for call in calls))
-        return moment.remember(key, lambda: self._ask(probe, calls))
-
-    def _ask(self, probe: Probe, calls: tuple[Message, ...]) -> _Table:
-        """Return the table after some calls, which run on a copy of the state."""
-        world = probe.world
-        address, abi = find_account(world, self.token)
-        host, context = world.ledger.open_next(probe.head.hash, probe.head.block.header.time_us + 1)
-        results = [execute_message(host, context, call, write=True) for call in calls]
-        reader = TokenReader(host, context)
-        token = reader.read_token(address)
-        supply = reader.read_number(address, "totalSupply()")
-        if supply is None or not token.decimals.isdecimal():
-            raise InvalidInput("token", self.token, "a token that is deployed when the step begins")
-        balances = {
-            name: reader.read_number(address, "balanceOf(address)", find_address(world, name)) or 0
-            for name in self.holders
-        }
-        balances[OTHERS] = supply - sum(balances.values())
-        refusal = next((abi.explain_revert(result.output) for result in results if not result.success), "")
-        return _Table(token, balances, supply, refusal)
+    @property
+    def _book(self) -> Book:
+        return Book(self.token, self.holders)
 
     def _get_state(self, name: str) -> State:
         if name == self.rival:
             return "broken"
         return "yours" if name == LEARNER else "plain"
 
-    def _build_column(self, column_id: str, label: str, table: _Table) -> Column:
+    def _build_column(self, column_id: str, label: str, table: Balances) -> Column:
         first = self.rival or LEARNER
         segments = tuple(
             Segment(
                 id=f"{column_id}-{name}",
-                label=_get_label(name),
+                label=format_holder(name),
                 state=self._get_state(name),
                 size=table.get_share(name),
                 amount=table.token.format_whole(table.balances[name]),
@@ -146,7 +99,7 @@ class Subject(BaseSubject, frozen=True):
         )
         return Column(column_id, label, "plain", f"{table.token.format_whole(table.supply)} in all", segments)
 
-    def _build_member(self, moment: Moment, name: str, before: _Table, after: _Table) -> Member:
+    def _build_member(self, moment: Moment, name: str, before: Balances, after: Balances) -> Member:
         whole = 10**after.token.decimal_count
         change = round((after.balances[name] - before.balances[name]) / whole)
         note = f"{change:+}".replace("-", "−") if change else after.format_share(name)
@@ -157,9 +110,11 @@ class Subject(BaseSubject, frozen=True):
             if is_picked and after.refusal:
                 note = "refused"
         amount = round(after.balances[name] / whole)
-        return Member(f"{self.pick}-{name}", _get_label(name), state, amount=amount, unit=after.token.unit, note=note)
+        return Member(
+            f"{self.pick}-{name}", format_holder(name), state, amount=amount, unit=after.token.unit, note=note
+        )
 
-    def _describe(self, before: _Table, after: _Table, *, is_preview: bool) -> str:
+    def _describe(self, before: Balances, after: Balances, *, is_preview: bool) -> str:
         if after.refusal:
             return f"The contract would refuse: “{after.refusal}”."
         have = "would have" if is_preview else "have"
@@ -170,9 +125,7 @@ class Subject(BaseSubject, frozen=True):
         if own == before.balances[LEARNER] and after.supply > before.supply:
             sentence = f"You keep {after.format(own)}, but {have} {share} instead of {before.format_share(LEARNER)}."
         return (
-            f"{_get_label(self.rival)} {has} {after.format_share(self.rival)}. {sentence}" if self.rival else sentence
+            f"{format_holder(self.rival)} {has} {after.format_share(self.rival)}. {sentence}"
+            if self.rival
+            else sentence
         )
-
-
-def _get_label(name: str) -> str:
-    return name[0].upper() + name[1:].replace("_", " ")

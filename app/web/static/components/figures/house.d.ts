@@ -14,7 +14,7 @@ export interface HouseModel {
   outsiders: Party[];
   register: Part;
   entries: string[];
-  rent_goes: "" | "inside" | "outside";
+  is_rented: boolean;
   is_planned: boolean;
   drag: string;
 }

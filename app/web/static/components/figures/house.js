@@ -10,7 +10,7 @@ import { Knob, Mark, Part, Slider, vars } from "./parts.js";
  * @param {Hands} hands
  */
 export function House(house, hands) {
-  const { register, entries, rent_goes: rentGoes } = house;
+  const { register, entries } = house;
   const drawParty = (/** @type {Party} */ party) =>
     Part(
       hands,
@@ -29,7 +29,7 @@ export function House(house, hands) {
       h("div", { class: "house-roof" }, h("b", null, house.roof), h("span", null, house.roof_note)),
       Windows(house, hands),
       h("div", { class: "house-holders" }, house.holders.map(drawParty)),
-      rentGoes === "inside" && h("div", { class: "house-pipe" }, h("b", null, "rent")),
+      house.is_rented && h("div", { class: "house-pipe" }, h("b", null, "rent")),
     ),
     h(
       "div",
