@@ -57,29 +57,29 @@ class Subject(BaseSubject, frozen=True):
         entered = int(drag.text)
         first, last = int(drag.stops[0]), int(drag.stops[-1])
         scene = _Scene(pool, self.pays or entered, self.pays or last)
-        is_guess = bool(self.pays) and not moment.shows_outcome
         is_shown = moment.shows_outcome
-        left = entered if is_guess else scene.height - scene.bought
+        left = entered if self.pays else scene.height - scene.bought
         if self.pays:
             reach = (scene.locate_y(first), scene.locate_y(last))
         else:
             reach = (scene.locate_x(scene.width + first), scene.locate_x(scene.width + last))
+        wide = scene.width + scene.paid
         caption = self._describe(moment, scene, drag)
         before = f"{format_value(scene.width)} × {format_value(scene.height)}"
-        after = f"{format_value(scene.width + scene.paid)} × {format_value(left)}"
+        after = f"{format_value(wide)} × {format_value(left)}"
         return ChartFigure(
             sentence=caption.sentence,
             tags=caption.tags,
             controls=(drag,),
             focus=drag.id,
-            x_axis=Axis(f"{pool.paid.unit} in the pool", _list_ticks(scene.width, scene.width + scene.paid, scene.right)),
+            x_axis=Axis(f"{pool.paid.unit} in the pool", _list_ticks(scene.width, wide, scene.right)),
             y_axis=Axis(f"{pool.bought.unit} in the pool", _list_ticks(scene.height, left, HEIGHT * scene.height)),
             curve=scene.list_curve() if is_shown else (),
             point=Point(
                 drag.id,
                 drag.text,
                 "yours",
-                x=scene.locate_x(scene.width + scene.paid),
+                x=scene.locate_x(wide),
                 y=scene.locate_y(left),
                 reading="",
             ),
@@ -106,7 +106,7 @@ class Subject(BaseSubject, frozen=True):
             return Caption(f"{drag.label}: {drag.text}. The curve will show afterwards.")
         if self.pays:
             left = format_value(scene.height - scene.bought)
-            sentence = f"You expected {drag.text} {goods} to stay in the pool. Its rule keeps {left} there."
+            sentence = f"You expected {drag.text} {goods} to stay. The pool's corner stays on the curve, at {left}."
         elif self.market:
             price = format_value((scene.width + scene.paid) / (scene.height - scene.bought))
             profit = self.market * scene.bought - scene.paid

@@ -170,5 +170,5 @@ class _Week(NamedTuple):
         if count:
             repaid = format_tokens(loan.lent, first.debt - last.debt)
             seized = format_tokens(loan.pledged, first.collateral - last.collateral)
-            sentence = f"A stranger repaid {repaid} of your debt, and took {seized} of yours for that."
+            sentence = f"A stranger has repaid {repaid} of your debt, and taken {seized} for that."
         return Caption(sentence, (f"liquidations={count}",))

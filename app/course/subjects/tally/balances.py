@@ -101,6 +101,10 @@ class Subject(BaseSubject, frozen=True):
         )
 
 
+def _format_share(table: Balances, name: str) -> str:
+    return f"{100 * table.get_share(name):.0f} %"
+
+
 def _find_minter(probe: Probe, token: str) -> str:
     may_mint = read_view(probe, token, "may_mint")
     owner = read_view(probe, token, "owner")
@@ -153,7 +157,7 @@ class _Scene(NamedTuple):
             format_holder(name),
             self.get_state(name),
             amount=amount if before else f"+{amount}",
-            share=self.after.format_share(name) if self.is_shown else UNKNOWN,
+            share=_format_share(self.after, name) if self.is_shown else UNKNOWN,
             size=min(before, after) / longest,
             change=(after - before) / longest,
             tags=(f"share={round(100 * self.after.get_share(name))}",) if self.is_shown else (),
@@ -169,7 +173,7 @@ class _Scene(NamedTuple):
                 label=format_holder(name),
                 state=self.get_state(name),
                 size=table.get_share(name),
-                amount=table.format_share(name),
+                amount=_format_share(table, name),
             )
             for name in sorted(table.balances, key=lambda name: name != LEARNER)
             if table.balances[name]
@@ -179,8 +183,8 @@ class _Scene(NamedTuple):
     def describe(self) -> Caption:
         """Return what becomes of the learner's row and share."""
         own = self.after.format(self.after.balances[LEARNER])
-        was = self.before.format_share(LEARNER)
-        share = self.after.format_share(LEARNER)
+        was = _format_share(self.before, LEARNER)
+        share = _format_share(self.after, LEARNER)
         have = "would have" if self.is_planned else "have"
         if self.after.refusal:
             sentence = f"The contract would refuse: “{self.after.refusal}”."
