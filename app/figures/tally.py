@@ -1,5 +1,7 @@
 """A tally: votes, stake or hash rate, stacked against a line in one or two columns.
 
+Or piles side by side, one for each member: its log, its stake, or its servers.
+
 Sizes are shares of a column's full height, from 0 to 1.
 """
 
@@ -56,13 +58,33 @@ class Gauge(Part, frozen=True):
 
     share: float
     text: str
+    needed: float | None = None
+    """The share that it has to reach, if that is marked."""
+
+
+class Pile(Part, frozen=True):
+    """What one member has, from the foot up. The whole pile can be picked."""
+
+    segments: tuple[Segment, ...]
+    note: str
+
+
+class Piles(msgspec.Struct, frozen=True):
+    """Up to seven piles."""
+
+    title: str
+    members: tuple[Pile, ...]
+    are_racks: bool = False
+    """Whether the piles are buildings, and their segments servers."""
 
 
 class TallyFigure(Figure, frozen=True, kw_only=True, tag="tally"):
     """A member's segments have the same label in both columns."""
 
-    columns: tuple[Column, ...]
-    line: Line
+    columns: tuple[Column, ...] = ()
+    line: Line = Line(0, "")
+    piles: Piles | None = None
+    """Takes the place of the columns and the line."""
     members: tuple[Member, ...] = ()
     gauges: tuple[Gauge, ...] = ()
     table: Table | None = None

@@ -1,10 +1,10 @@
-"""A tally with its columns lying down, below its members and gauges."""
+"""A tally with its columns lying down, below its members and gauges. Piles lie down too, above them."""
 
 from typing import Final
 
 from app.base.text import cut, fit
 from app.figures.model import Drag, State
-from app.figures.tally import Column, Gauge, Member, Segment, TallyFigure
+from app.figures.tally import Column, Gauge, Member, Piles, Segment, TallyFigure
 from app.terminal.figures import balances, house
 from app.terminal.figures.margin import MARGIN_ROWS, paint_margin
 from app.terminal.figures.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
@@ -12,6 +12,7 @@ from app.terminal.figures.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
 MEMBER_ROWS: Final = 4
 MEMBER_COLUMNS: Final = 14
 NOTE_COLUMNS: Final = 19
+PILE_NOTE_COLUMNS: Final = 12
 GAUGE_TEXT_COLUMNS: Final = 17
 MAX_BAR_ROWS: Final = 4
 SIDE_PENS: Final = {"": ("solid-plain", "strong"), "first": ("chip-1", "head-1"), "second": ("chip-5", "head-5")}
@@ -27,6 +28,8 @@ def count_rows(figure: TallyFigure, width: int) -> int:  # noqa: ARG001  # all p
         return balances.count_rows(figure, figure.table)
     if figure.house:
         return house.ROWS
+    if figure.piles:
+        return _count_control_rows(figure) + 1 + len(figure.piles.members)
     return _count_control_rows(figure) + 1 + 2 * len(figure.columns)
 
 
@@ -44,6 +47,9 @@ def paint(sheet: Sheet, figure: TallyFigure) -> None:
         return
     if figure.house:
         house.paint(sheet, figure.house)
+        return
+    if figure.piles:
+        _paint_piles(sheet, figure, figure.piles)
         return
     count = len(figure.columns)
     spare = max(0, sheet.height - count_rows(figure, sheet.width))
@@ -67,8 +73,35 @@ def paint(sheet: Sheet, figure: TallyFigure) -> None:
     _draw_line(sheet, figure, width, range(line_top, min(row, sheet.height)))
 
 
+def _paint_piles(sheet: Sheet, figure: TallyFigure, piles: Piles) -> None:
+    spare = max(0, sheet.height - count_rows(figure, sheet.width))
+    pitch = 2 if spare >= len(piles.members) else 1
+    left = max(len(pile.label) for pile in piles.members) + 3
+    width = max(1, sheet.width - left - PILE_NOTE_COLUMNS)
+    pens = SOLID_PENS | {"pending": "muted", "faded": "muted"}
+    sheet.put(0, 0, cut(piles.title, sheet.width), "muted")
+    for index, pile in enumerate(piles.members):
+        row = 1 + index * pitch
+        sheet.chip(0, row, pile.label.ljust(left - 3), pile.state, pile.id)
+        sheet.put(left, row, "·" * width, "unfilled", pile.id)
+        reached = 0.0
+        for segment in pile.segments:
+            start = round(reached * width)
+            reached = min(1, reached + segment.size)
+            area = (left + start, row, round(reached * width) - start, 1)
+            _draw_segment(sheet, segment, area, pens[segment.state], pile.id)
+        sheet.put(left + width + 1, row, cut(pile.note, PILE_NOTE_COLUMNS - 1), STATE_PENS[pile.state], pile.id)
+    row = 1 + len(piles.members) * pitch + (pitch == 1 and spare > 0)
+    if figure.members:
+        _draw_members(sheet, figure.members, row)
+        row += MEMBER_ROWS
+    for index, gauge in enumerate(figure.gauges):
+        _draw_gauge(sheet, figure, gauge, row + index)
+
+
 def _draw_members(sheet: Sheet, members: tuple[Member, ...], top: int) -> None:
-    width = max(3, min(MEMBER_COLUMNS, sheet.width // len(members)))
+    widest = max(MEMBER_COLUMNS, *(len(member.label) + 2 for member in members))
+    width = max(3, min(widest, sheet.width // len(members)))
     are_equal = all(member.amount == 1 for member in members)
     for index, member in enumerate(members):
         left = index * width
@@ -100,6 +133,8 @@ def _draw_gauge(sheet: Sheet, figure: TallyFigure, gauge: Gauge, row: int) -> No
     filled = round(sheet.ease(gauge.id, gauge.share) * (width - 1))
     sheet.put(left, row, "─" * width, "border")
     sheet.put(left, row, "━" * filled, STATE_PENS[gauge.state])
+    if gauge.needed is not None:
+        sheet.put(left + round(gauge.needed * (width - 1)), row, "┃", "strong")
     drag = figure.find_control(gauge.id)
     if not isinstance(drag, Drag):
         sheet.put(left + width + 1, row, gauge.text, STATE_PENS[gauge.state])
@@ -131,7 +166,7 @@ def _get_note_pen(state: State) -> str:
     return "strong" if state == "plain" else STATE_PENS[state]
 
 
-def _draw_segment(sheet: Sheet, segment: Segment, area: tuple[int, int, int, int], pen: str) -> None:
+def _draw_segment(sheet: Sheet, segment: Segment, area: tuple[int, int, int, int], pen: str, part_id: str = "") -> None:
     """Draw a segment with an edge on its left, and those of its words that fit."""
     left, top, width, rows = area
     if width < 1:
@@ -144,7 +179,7 @@ def _draw_segment(sheet: Sheet, segment: Segment, area: tuple[int, int, int, int
         if segment.state in FILLINGS:
             text = f"{text} " if word else text
             text = text.ljust(width, FILLINGS[segment.state])
-        sheet.put(left, top + row, text.ljust(width)[:width], pen)
+        sheet.put(left, top + row, text.ljust(width)[:width], pen, part_id)
 
 
 def _draw_line(sheet: Sheet, figure: TallyFigure, width: int, rows: range) -> None:

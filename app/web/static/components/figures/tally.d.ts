@@ -21,11 +21,19 @@ export interface Member extends Part {
 export interface Gauge extends Part {
   share: number;
   text: string;
+  needed: number | null;
+}
+
+export interface Piles {
+  title: string;
+  members: (Part & { segments: Segment[]; note: string })[];
+  are_racks: boolean;
 }
 
 export interface TallyFigure extends Figure {
   columns: Column[];
   line: { position: number; label: string; note: string };
+  piles: Piles | null;
   members: Member[];
   gauges: Gauge[];
   table: import("./balances.js").Table | null;
