@@ -1,6 +1,7 @@
 """Proof of stake: votes that convict a validator, and the stake that slashing and the inactivity leak take."""
 
 import re
+from math import prod
 from typing import Final, NamedTuple
 
 from app.course.measurements.validators import get_beacon_state
@@ -12,6 +13,7 @@ from chain.units import COIN, Hash
 
 MAX_VOTES: Final = 5
 """On each branch."""
+MAX_EPOCHS: Final = 10_000
 _VOTE: Final = re.compile(r"(n[0-9]{2}):([0-9]{1,3})")
 _HASH_BYTES: Final = 32
 
@@ -80,7 +82,7 @@ def measure_slashed_seats(probe: Probe) -> int:
 
 def measure_stake_leaked(probe: Probe) -> float:
     """Return the coins that offline validators have lost during the step, with penalties that no block has yet."""
-    rules = _get_rules(probe)
+    rules = get_stake_rules(probe)
     before = get_beacon_state(probe, probe.since_us).registry.balances
     epoch = rules.get_epoch(rules.get_slot(probe.at_us))
     now = rules.get_state(get_beacon_state(probe, probe.at_us), epoch).registry.balances
@@ -91,13 +93,20 @@ def measure_stake_leaked(probe: Probe) -> float:
 
 def measure_offline_share(probe: Probe) -> float:
     """Return the share of the active stake whose nodes are offline, from 0 to 1."""
-    holdings = _get_rules(probe).get_holdings(get_beacon_state(probe, probe.at_us), probe.world.consensus.agents)
+    holdings = get_stake_rules(probe).get_holdings(get_beacon_state(probe, probe.at_us), probe.world.consensus.agents)
     links = probe.world.network.links
     stakes = zip(holdings.nodes, holdings.amounts, strict=True)
     return sum(stake for node, stake in stakes if not links.is_online(node, probe.at_us)) / sum(holdings.amounts)
 
 
-def _get_rules(probe: Probe) -> GasperRules:
+def measure_leak_leaves(probe: Probe, epochs: int) -> float:
+    """Return the share of an absent validator's stake that is left after so many epochs of the inactivity leak."""
+    quotient = get_stake_rules(probe).constants.inactivity_penalty_quotient
+    return prod(max(0, 1 - epoch / quotient) for epoch in range(1, min(int(epochs), MAX_EPOCHS) + 1))
+
+
+def get_stake_rules(probe: Probe) -> GasperRules:
+    """Return the run's rules, which must be those of proof of stake."""
     rules = probe.world.consensus.rules
     if not isinstance(rules, GasperRules):
         raise TypeError("it needs proof of stake")

@@ -93,17 +93,17 @@ class Subject(BaseSubject, frozen=True):
                 yield Pick(id=f"slot-{site}-{slot}", label=f"{name}, server {slot + 1}", sets=sets, is_on=is_on)
 
     def _draw_plan(self, counts: Sequence[int]) -> NetworkFigure:
-        placed = {slot: _build_server(slot, "server", "yours") for slot in _rank_slots(counts)}
+        placed = {slot: _build_server(slot, "server", "yours") for slot in rank_slots(counts)}
         sentence = f"{plural(sum(counts), 'server')}, and {max(counts)} at the largest site."
         sentence = sentence if placed else "The sites are empty. Each slot can take a server."
         return replace(_NO_BLOCKS, sentence=sentence, sites=self._build_sites(counts, placed, {}))
 
     def _draw_trial(self, moment: Moment, counts: Sequence[int]) -> NetworkFigure:
-        verdicts = (disaster for disaster in self.disasters if not _survives(moment, disaster))
+        verdicts = (disaster for disaster in self.disasters if not survives(moment, disaster))
         failed = next(verdicts, None)
         disaster = failed or self.disasters[0]
-        slots = _rank_slots(counts)
-        struck = min(len(slots), _count_struck(moment, disaster))
+        slots = rank_slots(counts)
+        struck = min(len(slots), count_struck(moment, disaster))
         figure = _NO_BLOCKS
         if struck < len(slots):
             figure = _draw_end(sites.read_design(moment.probe, disaster.fault, struck, disaster.seconds))
@@ -117,7 +117,7 @@ class Subject(BaseSubject, frozen=True):
                 placed[slot] = replace(_build_server(slot, "runs", "plain"), camp=figure.nodes[index].camp)
         largest = [*dict.fromkeys(site for site, _ in slots)][: disaster.sites]
         effects = dict.fromkeys(largest, _EFFECTS[disaster.fault])
-        sentence = _describe(disaster, struck, len(slots), has_failed=failed is not None)
+        sentence = describe_trial(disaster, struck, len(slots), has_failed=failed is not None)
         tags = (f"fault={disaster.fault}", "failed" if failed else "survived")
         return replace(figure, sentence=sentence, tags=tags, nodes=(), sites=self._build_sites(counts, placed, effects))
 
@@ -133,7 +133,7 @@ class Subject(BaseSubject, frozen=True):
         return tuple(built)
 
 
-def _rank_slots(counts: Sequence[int]) -> list[Slot]:
+def rank_slots(counts: Sequence[int]) -> list[Slot]:
     """Return the slots in the order of the trial's nodes, where the first ones are struck: largest sites first."""
     ranked = sorted(range(len(counts)), key=lambda site: -counts[site])
     return [(site, slot) for site in ranked for slot in range(counts[site])]
@@ -143,12 +143,14 @@ def _build_server(slot: Slot, label: str, state: State) -> Node:
     return Node(f"slot-{slot[0]}-{slot[1]}", label, state, turn=0, camp=None, is_small=False)
 
 
-def _count_struck(moment: Moment, disaster: Disaster) -> int:
+def count_struck(moment: Moment, disaster: Disaster) -> int:
+    """Return how many servers a disaster strikes."""
     return sites.measure_servers(moment.probe, disaster.sites) + disaster.more
 
 
-def _survives(moment: Moment, disaster: Disaster) -> bool:
-    struck = _count_struck(moment, disaster)
+def survives(moment: Moment, disaster: Disaster) -> bool:
+    """Return whether the design passes its trial."""
+    struck = count_struck(moment, disaster)
     if disaster.fault == "stop":
         return sites.measure_design_wait(moment.probe, struck, disaster.seconds) > 0
     return not sites.measure_design_splits(moment.probe, disaster.fault, struck, disaster.seconds)
@@ -163,7 +165,8 @@ def _draw_end(trial: DesignTrial) -> NetworkFigure:
     return replace(figure, links=(), messages=())
 
 
-def _describe(disaster: Disaster, struck: int, servers: int, *, has_failed: bool) -> str:
+def describe_trial(disaster: Disaster, struck: int, servers: int, *, has_failed: bool) -> str:
+    """Return what a trial has shown."""
     who = f"{struck} of {plural(servers, 'server')}"
     if disaster.fault == "stop":
         return f"With {who} down, {'no new block is final in time' if has_failed else 'new blocks become final'}."

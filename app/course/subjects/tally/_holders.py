@@ -71,9 +71,11 @@ def list_holders(roster: Roster, moment: Moment, seen_by: str = "") -> list[Hold
     states |= dict.fromkeys(_read_names(roster, moment, roster.hostile), "broken")
     states |= dict.fromkeys(picked, _PICKED_STATES[roster.picked_is])
     links = moment.world.network.links
+    absent = _read_names(roster, moment, roster.absent)
     holders = []
     for name, weight in weights.items():
-        is_running = bool(roster.named) or links.is_online(moment.probe.read_node(name), moment.probe.at_us)
+        is_online = bool(roster.named) or links.is_online(moment.probe.read_node(name), moment.probe.at_us)
+        is_running = is_online and name not in absent
         state = states.get(name, "plain" if is_running else "faded")
         label = labels.get(name, name)
         holders.append(Holder(name, label, weight, state, is_picked=name in picked, is_running=is_running))

@@ -70,6 +70,8 @@ class Roster(BaseSubject, frozen=True):
     """Members that are the learner's anyway."""
     hostile: str = ""
     """Members that are hostile anyway."""
+    absent: str = ""
+    """Members that are absent anyway."""
     budget: Annotated[float, Meta(ge=0)] = 0
     """The coins to spend on picks. Only the figure keeps to it, so let the goal check it too."""
     prices: dict[str, float] = {}

@@ -32,7 +32,8 @@ class _Plan(NamedTuple):
 
     def list_copied(self, raided: str) -> list[str]:
         """Return the thief's keys."""
-        return [*dict.fromkeys((PHONE, *self.keys.get(raided, ())))]
+        known = [key for key in self.list_left("") if key == PHONE]
+        return [*dict.fromkeys((*known, *self.keys.get(raided, ())))]
 
     def list_left(self, burnt: str) -> list[str]:
         """Return the owner's keys."""
@@ -40,7 +41,7 @@ class _Plan(NamedTuple):
 
 
 class Subject(BaseSubject, frozen=True):
-    """Keys in up to three locations, where a raid copies them and a fire destroys them. A thief has the phone's.
+    """Keys in up to three locations, where a raid copies them and a fire destroys them.
 
     The learner picks a disaster for a given plan. Or they place the keys, and then meet the worst raid and fire: that
     needs an input with the name of each location, and one called `threshold`, from 1.
@@ -51,8 +52,8 @@ class Subject(BaseSubject, frozen=True):
 
     locations: Annotated[tuple[str, ...], Meta(min_length=2, max_length=3)]
     """Their names, such as `office`."""
-    phone: str
-    """The location of the phone."""
+    phone: str = ""
+    """The location of a phone, whose key the thief has copied already."""
     spare: Annotated[int, Meta(ge=0, le=8)] = 0
     """How many further keys the learner places."""
     stored: dict[str, Count] = {}
@@ -70,10 +71,11 @@ class Subject(BaseSubject, frozen=True):
         members, controls = self._offer_disasters(moment, plan) if self.pick else self._offer_keys(moment, plan)
         unplaced = plan.total - len(plan.list_left(""))
         columns = [_build_column(plan, name, name.capitalize(), keys) for name, keys in plan.keys.items()]
-        sentence = f"A payment needs {plan.threshold} of the {plan.total} keys. The thief has a copy of the phone's."
+        theft = " The thief has a copy of the phone's key." if self.phone else ""
+        sentence = f"A payment needs {plan.threshold} of the {plan.total} keys.{theft}"
         disasters = self._find_disasters(moment, plan)
         if unplaced:
-            sentence = f"The thief has a copy of the phone's key. You have {plural(unplaced, 'key')} left to place."
+            sentence = f"You have {plural(unplaced, 'key')} left to place.{theft}"
         elif moment.shows_outcome and any(disasters):
             columns, sentence = _strike(moment, plan, *disasters)
         focus = COMMIT if list_picked(moment, self.pick) else members[0].id
@@ -97,11 +99,12 @@ class Subject(BaseSubject, frozen=True):
 
     def _read_plan(self, moment: Moment) -> _Plan:
         counts = self.stored or {location: moment.read_number(location) for location in self.locations}
-        if self.phone not in self.locations or set(counts) != set(self.locations):
+        if self.phone not in ("", *self.locations) or set(counts) != set(self.locations):
             raise InvalidInput("phone and stored", self.phone, f"only the locations {', '.join(self.locations)}")
         keys = {location: [f"{location}-{number}" for number in range(counts[location])] for location in self.locations}
-        keys[self.phone].insert(0, PHONE)
-        total = 1 + max(self.spare, sum(counts.values()))
+        if self.phone:
+            keys[self.phone].insert(0, PHONE)
+        total = bool(self.phone) + max(self.spare, sum(counts.values()))
         threshold = self.threshold or moment.read_number(THRESHOLD, 1)
         if not 1 <= threshold <= total:
             raise InvalidInput(THRESHOLD, threshold, f"1 to {total}")
@@ -127,7 +130,7 @@ class Subject(BaseSubject, frozen=True):
         return members, build_picks(moment, self.pick, labels)
 
     def _offer_keys(self, moment: Moment, plan: _Plan) -> tuple[list[Member], Sequence[Control]]:
-        placed = len(plan.list_left("")) - 1
+        placed = len(plan.list_left("")) - bool(self.phone)
         can_add = placed < self.spare
         members = []
         controls = []

@@ -114,15 +114,17 @@ class Subject(Roster, frozen=True):
         members = []
         labels = {}
         for holder in (holder for holder in list_holders(self, moment) if holder.name in field.choices):
-            cost = f"costs {prices[holder.name]:g}" if self.prices else ""
+            note = f"costs {prices[holder.name]:g}" if self.prices else ""
             state = holder.state
-            if self.budget and not holder.is_picked and prices[holder.name] > left:
+            if holder.name in self.absent.split():
+                note = "down"
+            elif self.budget and not holder.is_picked and prices[holder.name] > left:
                 state = "faded" if moment.is_open else state
             else:
-                labels[holder.name] = ", ".join(filter(None, (holder.label, _count(holder.weight, unit), cost)))
+                labels[holder.name] = ", ".join(filter(None, (holder.label, _count(holder.weight, unit), note)))
             if holder.is_picked and self.picked_is == "absent":
                 state = "yours"  # a faded card can't be picked
-            note = self.picked if holder.is_picked else cost
+            note = self.picked if holder.is_picked else note
             card_id = f"{self.pick}-{holder.name}"
             amount = round(holder.weight)
             members.append(Member(card_id, holder.label, state, amount=amount, unit=_inflect(unit, amount), note=note))
