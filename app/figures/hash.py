@@ -110,7 +110,7 @@ class Lottery(msgspec.Struct, frozen=True, kw_only=True):
 
     miners: tuple[Miner, ...]
     blocks: tuple[State, ...]
-    """``yours``, ``plain`` for a rival's, or ``pending`` for one that is only expected."""
+    """``yours``, ``pending`` for one that is only expected to be, or else ``plain``."""
     label: str
     reading: str
     rulers: tuple[Ruler, ...]

@@ -18,9 +18,9 @@ DESIGNS: Final = {"database": ("a",), "anchors": ("a", ANCHORS), "consortium": S
 TEMPTING: Final = 2
 """The height of the entry that the cheats want to erase."""
 _ABOUT: Final = {
-    "database": "{keeper} alone keeps it, on one server.",
-    "anchors": "{keeper} keeps it, and pays for anchors.",
-    "consortium": "All four sign it, each with a server.",
+    "database": "Only {keeper} has a key, and a server.",
+    "anchors": "Only {keeper} has a key, and pays for anchors.",
+    "consortium": "All four have a key and a server.",
     "public": "Anyone can read it; each entry costs a fee.",
 }
 _RESULTS: Final = {
@@ -61,9 +61,10 @@ class Subject(BaseSubject, frozen=True):
         attempt = None
         if is_picked and moment.shows_outcome:
             attempt = moment.remember(("attempt", design), lambda: proposals.find_worst_attempt(proposal, trial))
-        copy = attempt.copy if attempt else None
+        copy = attempt.copy if attempt and attempt.result in ("rewritten", "exposed") else None
         wagons = build_wagons(trial.world, trial.branch, copy, trial.signers if is_picked else {})
         wagons = add_anchors(wagons, copy, trial.anchors, is_compared=attempt is not None)
+        wagons = [_write(wagon, entry, attempt) for wagon, entry in zip(wagons, proposal.entries, strict=False)]
         picks = tuple(
             Pick(id=f"design-{choice}", label=label, sets={self.pick: choice}, is_on=choice == design)
             for choice, label in field.labels.items()
@@ -73,7 +74,7 @@ class Subject(BaseSubject, frozen=True):
             tags=(f"design={design}", f"result={attempt.result}") if attempt else (),
             controls=picks,
             focus=COMMIT if is_picked and moment.is_prediction else picks[0].id,
-            wagons=tuple(map(_write, wagons, proposal.entries)),
+            wagons=tuple(wagons),
             members=tuple(Part(pick.id, pick.label, "yours" if pick.is_on else "plain") for pick in picks),
             members_label=field.label,
         )
@@ -95,10 +96,12 @@ class Subject(BaseSubject, frozen=True):
         )
 
 
-def _write(wagon: Wagon, entry: Entry) -> Wagon:
+def _write(wagon: Wagon, entry: Entry, attempt: Attempt | None) -> Wagon:
     """Return a block with its entry, in place of the payment that stands for it."""
-    content = f"Erased: {entry.text}" if wagon.is_struck else entry.text
-    return replace(wagon, content=content, is_struck=False, tags=())
+    written = replace(wagon, content=entry.text, is_struck=False, tags=())
+    if wagon.is_struck:
+        return replace(written, content=f"Erased: {entry.text}", state="yours")
+    return replace(written, change="edit refused") if attempt and entry.tempts else written
 
 
 def _describe(proposal: Proposal, design: str, attempt: Attempt | None) -> str:

@@ -52,10 +52,10 @@ class Subject(BaseSubject, frozen=True):
         owners = [miner for miner in miners for _ in range(miner.machines)]
         count = _measure(moment, self.blocks, MAX_BLOCKS)
         guessed = moment.read_number(self.guess)
-        blocks: list[State] = ["pending"] * guessed
+        blocks: list[State] = ["pending" if block < guessed else "plain" for block in range(max(count, guessed))]
         label = "Each dashed block is one that you expect"
         reading = ""
-        sentence = f"You have {machines} of the {len(owners)} machines."
+        sentence = "No block has been mined yet."
         tags: tuple[str, ...] = ()
         if moment.shows_outcome:
             seed = moment.world.setup.seed

@@ -58,7 +58,8 @@ class Subject(BaseSubject, frozen=True):
             sizes = [1 / columns] * len(headers)
             tags: tuple[str, ...] = ()
             if moment.shows_outcome:
-                sizes = [header.work / max(room, works[best]) if header.is_met else MISSED_SIZE for header in headers]
+                sizes = [header.work / max(room, works[best]) for header in list_valid(headers)]
+                sizes += [MISSED_SIZE] * (len(headers) - len(sizes))
                 note = f"{note}, work {works[name]}"
                 tags = (f"work={works[name]}", *(("followed",) if name == best else ()))
             links = tuple(_iter_links(headers, sizes, state))
@@ -67,8 +68,8 @@ class Subject(BaseSubject, frozen=True):
         label = "A header's number is the zeros of its target."
         sentence = "All of these headers are properly linked. A cross marks a hash that misses its target."
         if moment.shows_outcome:
-            label = "A header's width is the work that it proves."
-            sentence = f"A node follows “{best}”, since no other branch has more work than its {works[best]}."
+            label = "Width is work. A header with 8 zeros counts as 1."
+            sentence = f"A node follows “{best}”. Its work adds up to {works[best]}, and no branch has more."
         return HashFigure(
             sentence=sentence,
             controls=tuple(controls),

@@ -39,7 +39,7 @@ class Subject(BaseSubject, frozen=True):
         ruler, drag = build_ruler(moment, self.guess)
         texts = [f"{self.text}{number}" for number in find_pair(self.text, self.digits)]
         beginning = hash_text(texts[0])
-        sentence = f"With {self.digits} digits, there are {format_count(16**self.digits)} boxes."
+        sentence = f"A hash can begin with {self.digits} digits in {format_count(16**self.digits)} different ways."
         tags: tuple[str, ...] = ()
         tries = []
         if moment.shows_outcome:

@@ -96,7 +96,8 @@ class Subject(BaseSubject, frozen=True):
         line = Line(self._savings / full, str(self._savings), "to beat")
         if attacker is None:
             empty = Column("attacker", "An attacker", "pending", "not counted yet", ())
-            return TallyFigure(sentence="Each honest member has a single key.", columns=(empty, honest), line=line)
+            sentence = "Each card shows an attacker's coins, and below them, over how many keys they are spread."
+            return TallyFigure(sentence=sentence, columns=(empty, honest), line=line)
         name, coins, keys = attacker
         shares = [len(range(index, coins, keys)) for index in range(keys)]
         segments = (

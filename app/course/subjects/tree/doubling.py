@@ -34,7 +34,10 @@ class Subject(BaseSubject, frozen=True):
         hashes = moment.remember(self, lambda: compute_levels([str(amount).encode() for amount in range(2**most)]))
         levels = [(Node(f"path-{height}", ROOT, "yours", value=shorten(hashes[height][0])),)]
         levels += [_build_pair(hashes[height - depth], height - depth, depth) for depth in range(1, SHOWN_LEVELS)]
-        proof = (Node(f"slot-{level}", str(level + 1), "plain", is_sibling=True) for level in range(height))
+        proof = (
+            Node(f"slot-{level}", "", "plain", value=shorten(hashes[level][1]), is_sibling=True)
+            for level in range(height)
+        )
         double = Pick(id=DOUBLE, label="Double the block", sets={self.count: str(height + 1)}, is_in_bar=True)
         payments = format_count(2**height)
         return TreeFigure(
@@ -45,18 +48,17 @@ class Subject(BaseSubject, frozen=True):
             has_button=height == most,
             levels=tuple(levels),
             climbs=True,
-            tray=Tray("Hashes in the proof", tuple(proof)),
+            tray=Tray("Proof", tuple(proof)),
         )
 
 
 def _build_pair(hashes: list[bytes], level: int, depth: int) -> tuple[Node, ...]:
-    """Return the hash on the path and its sibling, named by the payments below them."""
-    leaves = 2**level
+    """Return the hash on the path and its sibling, each with the number of payments below it."""
     width = 1 / 2**depth
     return tuple(
         Node(
             f"sibling-{level}" if side else f"path-{level}",
-            f"{side * leaves + 1}–{(side + 1) * leaves}",
+            str(2**level),
             "plain" if side else "yours",
             value=shorten(hashes[side]),
             is_sibling=bool(side),
