@@ -1,4 +1,4 @@
-"""A lesson's question before Python has loaded."""
+"""A lesson's story and question before Python has loaded."""
 
 import re
 from pathlib import Path
@@ -54,7 +54,7 @@ def find_student_with_another_order() -> str:
 
 async def expect_no_question(page: Page) -> None:
     await expect(page.get_by_role("progressbar")).to_be_visible()
-    assert await page.locator("#answers").count() == 0
+    assert await page.locator("#answers, #start").count() == 0
 
 
 async def test_an_early_guess_is_recorded_once_and_as_it_was_read(url: str, phone: Page) -> None:
@@ -62,6 +62,9 @@ async def test_an_early_guess_is_recorded_once_and_as_it_was_read(url: str, phon
     answers = page.locator("#answers button")
     await page.add_init_script(HOLD_PYTHON)
     await page.goto(f"{url}#lesson={NAME}&student={find_student_with_another_order()}")
+    await expect(page.locator("#story-words")).to_contain_text(find_lesson(NAME).story.says[0])
+    await expect(page.locator(".cast")).to_be_visible()
+    await page.tap("#start")
     guess = f"Your guess: {await answers.first.inner_text()}"
     await answers.first.tap()
     await expect(page.get_by_role("progressbar")).to_be_in_viewport()
@@ -99,9 +102,11 @@ async def test_answers_and_focus_stay_when_python_catches_up(url: str, desktop: 
     await expect_no_question(page)  # a teacher's file may ask anything
 
     await page.goto(f"{url}#lesson={NAME}&student=Ana")
+    await page.click("#start")
     await answers.last.click()  # not the next student's guess
     await page.goto(f"{url}#lesson={NAME}&student={find_student_with_another_order()}")
     await expect(page.locator("#student")).to_contain_text("Student")
+    await page.click("#start")
     await answers.first.focus()
     shown = await answers.all_inner_texts()
     await page.evaluate("startPython()")
@@ -118,6 +123,8 @@ def test_the_recorded_view_is_that_of_a_new_run(tmp_path: Path) -> None:
         view = WebLesson(f"{lesson.name}&student=Ana", Saves(tmp_path, None, print)).describe()
         for question in (recorded["question"], view["question"]):
             question["answers"] = sorted(question["answers"])
+        if not recorded["story"]["figures"]:  # it needs the run
+            view["story"]["figures"] = []
         assert recorded == {key: view[key] for key in recorded}
         assert "scene" not in view
 

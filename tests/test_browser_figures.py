@@ -9,10 +9,12 @@ from playwright.async_api import Locator, Page, expect
 
 from app.course.catalogue import COURSE, find_lesson, get_own
 from app.course.exploring import Gesture
+from app.course.marks import list_shown_steps
 from app.course.subjects.chart import formula
 from app.figures.model import Type
 from tests.web_bridge import Bridge
-from tests.web_lessons import FIGURE_LESSON, STORY_LESSON
+from tests.web_flaws import PHONE, TURNED_PHONE
+from tests.web_lessons import CAST_LESSON, FIGURE_LESSON, STORY_LESSON
 from tests.web_player import FIND_SPOT, OPENING_MS, SIDEWAYS, UPRIGHT, Player, Typist, stop_clock, wait_until_ready
 
 ON_FIGURES = [
@@ -22,6 +24,11 @@ ON_FIGURES = [
 ]
 HOLD = "() => { window.isHeld = new Promise((resolve) => (window.release = resolve)) }"
 ANSWER_ONE = f"() => {{ release(); ({HOLD})() }}"
+READ_STYLE = "(element, name) => getComputedStyle(element).getPropertyValue(name)"
+SCROLL_TO_END = """(task) => {
+  task.scrollTo(0, task.scrollHeight);
+  return task.querySelector("b").getBoundingClientRect().bottom <= task.getBoundingClientRect().bottom + 2;
+}"""
 FIELD_PAINTER = """import { TextField } from "./parts.js";
 export const Chart = (figure, hands) => TextField(hands, "text");"""
 TRANSLATE = """(keepsNodes) => {
@@ -74,7 +81,8 @@ async def test_a_finger_finishes_a_lesson_that_fits_the_phone(bridge: Bridge, na
         flaws += [f"{moment}: {flaw}" for flaw in await player.find_flaws()]
         assert not await page.locator("#map").count(), moment
     assert flaws == []
-    assert "shown" not in await page.inner_text("#mark")
+    assert await page.inner_text("#mark") == "✓ The lesson is complete."
+    assert not list_shown_steps(bridge.lesson.run.marks)
 
 
 async def test_a_keyboard_finishes_a_lesson(bridge: Bridge, page: Page) -> None:
@@ -83,6 +91,78 @@ async def test_a_keyboard_finishes_a_lesson(bridge: Bridge, page: Page) -> None:
         if moment == "wrong":
             await expect(page.get_by_role("button", name="Go back in time")).to_be_focused()
     await expect(page.locator("#continue")).to_be_focused()
+
+
+async def test_the_button_waits_for_a_gesture_also_after_going_back(bridge: Bridge, player: Player, page: Page) -> None:
+    slider = page.get_by_role("slider")
+    await slider.press("Enter")
+    await expect(page.locator(".figure-caption")).to_contain_text("Move the handle first.")
+    await player.perform(Gesture("node", "0"))  # where it already is
+    await player.tap(player.find("commit"))
+    await bridge.finish_attempt()
+    await player.tap(page.locator("#retry"))
+    await expect(slider).to_be_focused()
+    await expect(player.find("commit")).to_be_disabled()
+    await page.keyboard.press("ArrowRight")
+    await expect(page.get_by_role("button", name="Stop 2")).to_be_enabled()
+
+
+async def open_cast(bridge: Bridge, text: str = CAST_LESSON) -> Player:
+    get_own().mkdir(parents=True)
+    (get_own() / "sample.toml").write_text(text, encoding="utf-8")
+    await bridge.open("sample")
+    return Player(bridge.page, bridge)
+
+
+async def test_story_play_and_prediction_have_their_own_looks(bridge: Bridge) -> None:
+    page = bridge.page
+    player = await open_cast(bridge, CAST_LESSON.replace("They share the fee.", "They share the fee. " * 12))
+    places = {}
+    async for moment in player.play(find_lesson("sample")):
+        assert await player.find_flaws() == []
+        if moment == "story":
+            assert await page.locator("#story-words b").all_inner_texts() == ["rollup", "batch"]
+        elif moment in ("1-start", "1-done"):
+            places[moment] = await page.locator(".figure").bounding_box()
+        elif moment == "1-wrong":
+            assert await page.inner_text("#occasion") == "Try it"
+            await expect(page.locator(".setback")).to_have_text("→ Each still pays more.")
+            await expect(page.get_by_role("slider")).to_be_focused()
+        elif moment == "2-wrong":
+            assert await page.inner_text("#occasion") == "Predict"
+            await expect(page.locator(".setback")).to_have_text("✗ You only send it.")
+            await page.get_by_role("button", name="Help").tap()
+            await page.get_by_text("Read the story again").tap()
+            await expect(page.get_by_text("You pay through")).to_be_visible()
+            await page.get_by_role("button", name="Close").tap()
+    assert places["1-start"] == places["1-done"]
+
+
+async def test_the_longest_texts_scroll_beside_a_whole_figure(bridge: Bridge) -> None:
+    page = bridge.page
+    text = CAST_LESSON.replace("A batch costs 90 cents.", "A batch costs 90 cents. " * 16)
+    player = await open_cast(bridge, text.replace("Bring each", f"{'Think it over. ' * 24}Bring each"))
+    await player.tap(page.locator("#start"))
+    await page.locator("#answers button").first.tap()
+    for size in (PHONE, TURNED_PHONE):
+        await page.set_viewport_size(size)
+        for whole in ("h1", ".figure", ".figure-bar"):
+            await expect(page.locator(whole)).to_be_in_viewport(ratio=1)
+        assert (await page.locator(".figure").bounding_box())["height"] > 260
+        assert await page.locator("#task").evaluate(SCROLL_TO_END)
+
+
+async def test_forced_colours_hide_nothing(page: Page) -> None:
+    await page.emulate_media(reduced_motion="reduce")
+    figure = page.locator(".figure")
+    usual = await figure.screenshot()
+    await page.emulate_media(forced_colors="active")
+    assert await figure.screenshot() == usual
+    ground = await page.locator("html").evaluate(READ_STYLE, "background-color")
+    assert await page.locator(".dots .done").evaluate(READ_STYLE, "background-color") != ground
+    for outlined in await page.locator(".dots i, .figure-bar > button").all():
+        assert await outlined.evaluate(READ_STYLE, "border-top-width") != "0px"
+        assert await outlined.evaluate(READ_STYLE, "border-top-color") != ground
 
 
 async def test_enter_commits_from_a_slider_after_its_last_value(bridge: Bridge, player: Player, page: Page) -> None:
@@ -174,6 +254,8 @@ async def test_quick_taps_on_a_stepper_and_elsewhere_all_count(bridge: Bridge, p
 
 
 async def test_a_held_enter_and_a_busy_button_press_once(bridge: Bridge, player: Player, page: Page) -> None:
+    await player.tap(page.get_by_role("button", name="Node: more"))
+    bridge.actions.clear()
     await player.find("commit").focus()
     for _ in range(2):
         await page.keyboard.down("Enter")
@@ -210,7 +292,7 @@ async def test_help_has_hints_and_shows_the_step(bridge: Bridge, page: Page) -> 
     await page.get_by_text("What do these words mean?").tap()
     await expect(page.locator("#help details p").first).to_be_visible()
     await page.get_by_role("button", name="Show me").tap()
-    await expect(page.get_by_role("dialog")).to_contain_text("It costs this step's point.")
+    await expect(page.get_by_role("dialog")).to_contain_text("try it yourself first")
     await page.get_by_role("button", name="Keep trying").tap()
     await expect(page.locator("#lesson")).to_have_attribute("data-stage", "step")
     await page.get_by_role("button", name="Help").tap()
@@ -230,6 +312,7 @@ async def test_a_translated_page_neither_repeats_nor_goes_stale(player: Player, 
         assert await page.inner_text("#task") == "EACH NODE HAS A MEMPOOL. STOP THE SIXTH.", "it stays translated"
 
 
+@pytest.mark.usefixtures("third_edition")
 async def test_a_hash_in_a_sentence_is_not_translated(bridge: Bridge) -> None:
     await bridge.open("merkle")
     page = bridge.page

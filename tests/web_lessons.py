@@ -84,3 +84,62 @@ do = ["0s lag n01 1s"]
 goal = { is = "condition", holds = "contract_coins('naive_vault') < 20", says = "Robbed." }
 hints = ["Wait.", "Wait longer."]
 """
+CAST_LESSON = """
+title = "Sample"
+idea = "A story, some play and a prediction."
+settings = ["consensus.grind_hashes=16", "traffic.rate_per_s=0"]
+question = { ask = "Which?", answers = ["This", "That"], right = 1, reveal = "This one." }
+review = { ask = "And now?", answers = ["Here", "There"], right = 2, reveal = "There it is." }
+background = ["Real rollups post a batch every few minutes."]
+wrong = [{ name = "few", step = 1, values = { users = "2" } }, { name = "other", step = 2, values = { who = "You" } }]
+
+[story]
+says = ["You pay through a rollup.", "The rollup posts many payments as one batch."]
+terms = ["rollup", "batch"]
+
+[story.figure]
+is = "flows"
+of = "cast"
+cast = [{ name = "You", state = "yours" }, { name = "Operator", icon = "factory", note = "gathers them" }]
+arrows = [{ from = "You", to = "Operator", label = "5 coins", note = "signed" }]
+
+[[step]]
+text = "A batch costs 90 cents."
+task = "Bring each share down to 10 cents."
+practice = true
+button = "Share among {users}"
+input = [{ key = "users", label = "Users", min = 1, max = 12, start = "1" }]
+solution = { users = "9" }
+goal = { is = "puzzle", holds = "number('users') >= 9", says = "They share the fee." }
+setback = [{ holds = "True", says = "Each still pays more." }]
+
+[step.figure]
+is = "flows"
+of = "cast"
+drag = "users"
+says = "{users} would share the fee."
+cast = [
+  { name = "Users", icon = "people", then = [{ when = "number('users') >= 9", state = "holds", note = "content" }] },
+  { name = "Chain", icon = "chain" },
+]
+arrows = [{ from = "Users", to = "Chain", label = "{= round(90 / number('users'))} cents each" }]
+
+[[step]]
+text = "Somebody orders the payments."
+task = "Pick who can leave yours out."
+predict = true
+button = "It is {who}"
+input = [{ key = "who", label = "Who", choices = { You = "you", Operator = "operator" } }]
+solution = { who = "Operator" }
+goal = { is = "puzzle", holds = "field('who') == 'operator'", says = "The operator fills the batch." }
+setback = [{ holds = "True", says = "You only send it." }]
+
+[step.figure]
+is = "flows"
+of = "cast"
+pick = "who"
+says = "Your payment is on its way."
+outcome = "It has been left out."
+cast = [{ name = "You" }, { name = "Operator", icon = "factory", then = [{ state = "broken" }] }]
+arrows = [{ from = "Operator", to = "You", label = "refused", when = "True" }]
+"""

@@ -298,7 +298,7 @@ class WebLesson(PageRun):
             "scene": build_scene(world, now_us, payment),
             "is_hurried": world.consensus.rules.interval_us / self.session.speed < MIN_ANIMATED_US,
             "names": {node: f"n{node:02d}" for node in nodes},
-            "story": story,
+            "run_story": story,
             "caption": "" if story is not None and caption == story.headline else caption,
             "payments": payments[:2],
         }

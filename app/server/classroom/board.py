@@ -23,6 +23,7 @@ class BoardModel(BaseModel):
     task: str
     happened: str = Field(description="How the step was completed. The figures stay until the teacher goes on.")
     setback: str = Field(description="Why the attempt has failed, or the answer was wrong.")
+    is_play: bool = Field(default=False, description="Whether the step is play, in which a setback is no failure.")
     figures: list[dict[str, Any]] = Field(description="The figure with its controls, and perhaps a small second one.")
     button: ButtonView | None = Field(description="What commits the entries, unless one of the controls does.")
 
@@ -47,6 +48,7 @@ def describe_board(room: Classroom) -> BoardModel | None:
         task=view.task,
         happened=view.happened,
         setback=view.setback or view.objection,
+        is_play=view.is_play,
         figures=msgspec.to_builtins(view.figures),
         button=view.button,
     )

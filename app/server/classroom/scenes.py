@@ -1,10 +1,13 @@
 """Which scene the projector shows, and what only that scene needs."""
 
+from contextlib import suppress
 from typing import Any, Final, Literal
 
 import msgspec
 from pydantic import BaseModel, Field
 
+from app.course.gestures import list_story_figures
+from app.course.story import describe_story
 from app.run.attacks import describe_attack
 from app.run.attacks.purchase import Purchase, find_purchase
 from app.run.attacks.race import build_race_figure, measure_race
@@ -23,7 +26,8 @@ from app.server.classroom.podium import (
 )
 from app.server.classroom.room import Classroom
 from app.server.classroom.stage import SCENE_TITLES, get_part, get_stage, list_controls
-from app.server.classroom.steps import is_guess_in_background
+from app.server.classroom.steps import is_guess, is_guess_in_background
+from chain.errors import ChainroomError
 from chain.simulation.commands import DoubleSpend
 from chain.simulation.faults import find_faults
 from chain.simulation.world import World
@@ -71,6 +75,7 @@ class StageModel(BaseModel):
     podium: list[RankModel] = Field(default=[], description="The best first: by right answers, then by blocks.")
     standing: StandingModel | None = Field(default=None, description="With the podium: your own result.")
     ledger: list[LedgerBoxModel] = Field(default=[], description="With the chain: what waits, then the newest blocks.")
+    story: dict[str, Any] | None = Field(default=None, description="Beside a lesson's first question: its story.")
     controls: list[ControlName] = Field(default=[], description="What the plan lets students do now.")
 
 
@@ -121,6 +126,8 @@ def describe_stage(room: Classroom, node: int | None = None) -> StageModel:
     elif stage.scene == "heading" and (part := get_part(room)) is not None:
         stage.title = part.heading or ""
         stage.text = part.text or ""
+    elif stage.scene == "question" and node is None:
+        stage.story = _describe_story(room)
     elif stage.scene == "chain":
         stage.ledger = describe_ledger(world, now_us, node)
     elif stage.scene == "podium":
@@ -130,6 +137,22 @@ def describe_stage(room: Classroom, node: int | None = None) -> StageModel:
     if ended_us is not None and stage.scene in ("war-game", "podium"):
         stage.winner = describe_winner(world, ended_us)
     return stage
+
+
+def _describe_story(room: Classroom) -> dict[str, Any] | None:
+    """Return the story of a lesson whose steps haven't begun. Only a cast can be read at the size that it gets."""
+    progress = room.get_progress()
+    if progress is None or progress.reached or not (room.question and is_guess(room.question, progress.lesson)):
+        return None
+    story = progress.lesson.story
+    if story is None:
+        return None
+    figures = []
+    if story.figure.get("of") == "cast":
+        with suppress(ChainroomError):  # “lesson check” tells its author
+            figures = list_story_figures(progress.get_driver(room.host.session))
+    described: dict[str, Any] = msgspec.to_builtins(describe_story(story, figures))
+    return described
 
 
 def _name_scene(room: Classroom, scene: SceneName) -> str:

@@ -18,7 +18,7 @@ from app.web.web_lesson import WebLesson
 from chain.errors import ChainroomError
 from chain.units import SECOND
 from tests.app.lesson_files import choose_sample, list_second_edition
-from tests.web_lessons import FIGURE_LESSON, LESSON
+from tests.web_lessons import CAST_LESSON, FIGURE_LESSON, LESSON
 
 MAX_TICKS = 100_000
 
@@ -224,3 +224,22 @@ def test_a_lesson_on_figures_computes_no_scene_and_ignores_late_gestures(saves: 
     assert lesson.describe()["step"]["setback"] == "That was another one."
     lesson.act("retry", {})
     assert lesson.describe()["step"]["button"]["label"] == "Stop 2", "the choice is kept"
+    assert not lesson.describe()["step"]["button"]["is_ready"]
+
+
+def test_only_a_new_attempt_begins_with_the_story(saves: Saves) -> None:
+    (get_own() / "sample.toml").write_text(CAST_LESSON, encoding="utf-8")
+    lesson = WebLesson("sample", saves)
+    view = lesson.describe()
+    terms = [words for paragraph in view["story"]["paragraphs"] for words, is_term in paragraph if is_term]
+    assert (view["stage"], terms, len(view["story"]["figures"])) == ("story", ["rollup", "batch"], 1)
+    lesson.act("start", {})
+    assert lesson.stage == "guess"
+    lesson.act("guess", {"answer": "0"})
+    assert WebLesson("sample", saves).stage == "step"
+
+
+def test_a_story_without_a_picture_has_the_first_figure_without_controls(saves: Saves) -> None:
+    (get_own() / "sample.toml").write_text(f"story.says = ['Nodes stop.']{FIGURE_LESSON}", encoding="utf-8")
+    [figure] = WebLesson("sample", saves).describe()["story"]["figures"]
+    assert (figure["kind"], figure["controls"]) == ("chart", ())

@@ -2,6 +2,7 @@
 import { h } from "../components/dom.js";
 import { anticipate, enqueue } from "../components/figures/gestures.js";
 import { FigureBar, Figures } from "../components/figures/index.js";
+import { Setback } from "../components/lesson.js";
 import { loading, refresh, request, showMessage, TOP } from "./api.js";
 import { VoteTally, VoteTurnout } from "./scenes/vote.js";
 import { getRole, store } from "./state.js";
@@ -42,10 +43,10 @@ async function sendGestures({ path, gapMs }, { number }) {
 }
 
 /** The outcome takes the place of the task. */
-export function Words({ text, task, happened, setback }, props = {}) {
+export function Words({ text, task, happened, setback, is_play: isPlay }, props = {}) {
   const asked = h("p", { key: "asked" }, text, " ", h("b", null, task));
   const outcome = happened && h("p", { key: "happened", class: "happened" }, `✓ ${happened}`);
-  const failure = setback && h("p", { key: "setback", class: "setback" }, `✗ ${setback}`);
+  const failure = setback && Setback(setback, isPlay);
   return h("div", { id: "asked", role: "status", ...props }, outcome || failure || asked);
 }
 

@@ -1,5 +1,6 @@
 // A step of a lesson: what has happened, one idea, one task, and the step's button with its form.
 import { classes, h } from "./dom.js";
+import { Sentence } from "./figures/parts.js";
 import { Form } from "./form.js";
 
 /** @import {Feedback, StepForm} from "./models.js" */
@@ -16,6 +17,12 @@ export function Step({ happened, text, task, setback, is_play: isPlay }) {
       h("p", { class: classes("setback", isPlay && "in-play") }, setback),
     ),
   ];
+}
+
+/** Why an attempt hasn't completed a step on figures. In play, that is no failure. */
+export function Setback(/** @type {string} */ reason, /** @type {boolean} */ isPlay) {
+  const props = { key: "setback", class: classes("setback", isPlay && "in-play") };
+  return h("p", props, Sentence(`${isPlay ? "→" : "✗"} ${reason}`));
 }
 
 /** What the learner has to judge is set off above the field's name. */

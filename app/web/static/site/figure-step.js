@@ -3,6 +3,7 @@ import { classes, h } from "../components/dom.js";
 import { anticipate, COMMIT } from "../components/figures/gestures.js";
 import { FigureBar, Figures } from "../components/figures/index.js";
 import { Sentence } from "../components/figures/parts.js";
+import { Setback } from "../components/lesson.js";
 import { FIGURE, touch } from "./engine.js";
 import { Action, Continue, GoBack, Onward, SeeSolution } from "./lesson-frame.js";
 
@@ -40,12 +41,7 @@ function Words(step, message) {
       "div",
       { class: "outcome", role: "status" },
       step.happened && h("p", { key: "happened", class: "happened" }, Sentence(`✓ ${step.happened}`)),
-      failure &&
-        h(
-          "p",
-          { key: "setback", class: classes("setback", step.is_play && "in-play") },
-          Sentence(`${step.is_play ? "→" : "✗"} ${failure}`),
-        ),
+      failure && Setback(failure, step.is_play),
     ),
   );
 }

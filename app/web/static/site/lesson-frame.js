@@ -1,8 +1,8 @@
 // What all stages of a lesson have in common: the header, the help behind its “?”, and the buttons that lead on.
 import { byId, classes, h } from "../components/dom.js";
 import { Button } from "../components/form.js";
+import { Paragraphs } from "../components/story.js";
 import { act, call } from "./engine.js";
-import { Paragraphs } from "./lesson-story.js";
 import { LinkButton } from "./parts.js";
 import { getSet } from "./routes.js";
 import { ShareButton } from "./share.js";

@@ -1,13 +1,7 @@
 // The page that opens a lesson: a picture, a few sentences, and one button.
 import { h } from "../components/dom.js";
 import { Figures } from "../components/figures/index.js";
-import { Sentence } from "../components/figures/parts.js";
-
-/** The story's sentences, with its new terms in bold. */
-export function Paragraphs({ paragraphs }) {
-  const drawPiece = ([words, isTerm]) => (isTerm ? h("b", null, words) : Sentence(words));
-  return paragraphs.map((pieces) => h("p", null, pieces.map(drawPiece)));
-}
+import { Paragraphs } from "../components/story.js";
 
 /** `standIn` takes the place of a picture that is missing. */
 export function Story(story, start, standIn = null) {

@@ -54,7 +54,7 @@ function StoryFigure(figures, isBusy) {
 
 function Network({ page: { geography, view } }) {
   if (!view.scene) return null;
-  const { story, scene } = view;
+  const { run_story: story, scene } = view;
   const drawMap = () => [
     Picture(geography, scene, { names: view.names, nameSize: 3, hasMakers: true }),
     Legend(scene.legend, scene.chain),

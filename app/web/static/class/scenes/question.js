@@ -1,5 +1,7 @@
 // A question on the whole screen. Its bars appear only with the result, so that nobody follows the crowd.
 import { classes, h, plural } from "../../components/dom.js";
+import { Figures } from "../../components/figures/index.js";
+import { Paragraphs } from "../../components/story.js";
 import { describeTurnout } from "../sections.js";
 
 const LETTERS = "ABCD";
@@ -10,9 +12,10 @@ const sum = (counts) => counts.reduce((total, count) => total + count, 0);
 const toShare = (count, total) => `${(100 * count) / (total || 1)}%`;
 
 /** @param {import("../state.js").State} state */
-export function QuestionScene({ seen: { question, count } }) {
+export function QuestionScene({ seen: { question, count, stage } }) {
   const drawAnswer = (answer, index) => Answer(question, answer, index, "li");
   return [
+    stage.story && Story(stage.story),
     h(
       "div",
       { id: "question", key: question.number, class: "fit" },
@@ -22,6 +25,15 @@ export function QuestionScene({ seen: { question, count } }) {
     ),
     Turnout(question, count),
   ];
+}
+
+function Story(story) {
+  return h(
+    "div",
+    { id: "story" },
+    story.figures.length > 0 && Figures({ figures: story.figures }),
+    h("div", { id: "story-words", class: "fit" }, Paragraphs(story)),
+  );
 }
 
 /** Phones have the same letters and colours, on buttons. */
