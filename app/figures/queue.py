@@ -5,6 +5,8 @@ Sizes and positions are shares of the longest possible bar, from 0 to 1.
 
 import msgspec
 
+from app.figures.channel import Channel
+from app.figures.futures import Futures
 from app.figures.model import Figure, Part, State
 from app.figures.ruler import Ruler
 
@@ -48,11 +50,11 @@ class QueueFigure(Figure, frozen=True, kw_only=True, tag="queue"):
     """A row keeps its id when it overtakes another one, or leaves the box."""
 
     box: Part
-    room: int
+    room: int = 0
     """The rows that fit into the box."""
-    inside: tuple[Row, ...]
-    outside: tuple[Row, ...]
-    outside_label: str
+    inside: tuple[Row, ...] = ()
+    outside: tuple[Row, ...] = ()
+    outside_label: str = ""
     track: Track | None = None
     legend: str = ""
     """What a bar's length means, unless the box says it."""
@@ -61,3 +63,7 @@ class QueueFigure(Figure, frozen=True, kw_only=True, tag="queue"):
     slots: tuple[Slot, ...] = ()
     ruler: Ruler | None = None
     """For a second bar of the learner's."""
+    channel: Channel | None = None
+    """With one, the rows are vouchers between a deposit and the chain."""
+    futures: Futures | None = None
+    """They take the place of the rows."""

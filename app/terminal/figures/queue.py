@@ -7,6 +7,8 @@ from app.base.text import cut, fit
 from app.figures.model import Drag, State
 from app.figures.queue import Bid, QueueFigure, Row, Track
 from app.terminal.figures import ruler
+from app.terminal.figures.channel import count_channel_rows, paint_channel
+from app.terminal.figures.futures import count_future_rows, paint_futures
 from app.terminal.figures.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
 
 FRAME_ROWS: Final = 2
@@ -34,6 +36,10 @@ class _Bars(NamedTuple):
 
 def count_rows(figure: QueueFigure, width: int) -> int:  # noqa: ARG001  # all painters take these
     """Return the rows of a queue without gaps."""
+    if figure.channel:
+        return count_channel_rows(figure)
+    if figure.futures:
+        return count_future_rows(figure.futures)
     return bool(figure.slots) + FRAME_ROWS + figure.room + 1 + len(figure.outside) + ruler.ROWS * bool(figure.ruler)
 
 
@@ -68,6 +74,16 @@ def measure_left(figure: QueueFigure, width: int) -> int:
 
 
 def paint(sheet: Sheet, figure: QueueFigure) -> None:
+    """Draw the figure."""
+    if figure.channel:
+        paint_channel(sheet, figure, figure.channel)
+    elif figure.futures:
+        paint_futures(sheet, figure, figure.futures)
+    else:
+        _paint_rows(sheet, figure)
+
+
+def _paint_rows(sheet: Sheet, figure: QueueFigure) -> None:
     """Draw the rows where they are on their way to their ranks."""
     top, below, rows = arrange(figure, sheet.width, sheet.height)
     if figure.slots:

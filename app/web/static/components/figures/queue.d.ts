@@ -1,4 +1,6 @@
 // app/figures/queue.py
+import type { ChannelModel } from "./channel.js";
+import type { FuturesModel } from "./futures.js";
 import type { Figure, Part, State } from "./model.js";
 import type { RulerModel } from "./ruler.js";
 
@@ -21,6 +23,8 @@ export interface QueueFigure extends Figure {
   limit: number | null;
   slots: (Part & { note: string })[];
   ruler: RulerModel | null;
+  channel: ChannelModel | null;
+  futures: FuturesModel | null;
 }
 
 export function Queue(figure: QueueFigure, hands: import("./model.js").Hands): import("../dom.js").Child;

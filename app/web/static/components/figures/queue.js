@@ -1,5 +1,7 @@
 // Bars in a box and below it, which overtake each other.
 import { classes, h } from "../dom.js";
+import { Channel } from "./channel.js";
+import { Futures } from "./futures.js";
 import { Knob, Mark, Part, Slider, vars } from "./parts.js";
 import { Ruler } from "./ruler.js";
 
@@ -19,6 +21,8 @@ const CROWDS_NOTE = 0.7;
 
 /** @type {import("./model.js").Painter<QueueFigure>} */
 export function Queue(figure, hands) {
+  if (figure.channel) return Channel(figure, hands);
+  if (figure.futures) return Futures(figure, hands);
   const { box, room, inside, outside, track, limit, slots, ruler } = figure;
   const isOpen = Boolean(track && hands.find(track.control));
   const boxHeight = TITLE + room + FOOT;
