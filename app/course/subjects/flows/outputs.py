@@ -51,16 +51,18 @@ class Subject(BaseSubject, frozen=True):
         picked = list_picked(moment, self.pick)
         payment = self._build_payment(moment, [amounts[key] for key in picked])
         problem = self._find_problem(payment, picked)
-        holders = self._list_holders(payment, is_valid=not problem, is_shown=moment.shows_outcome)
-        caption = problem or self._describe_plan(payment)
-        cost = f"{payment.size} vB"
+        told = problem if moment.shows_outcome or not picked else None
+        holders = self._list_holders(payment, is_valid=not told, is_shown=moment.shows_outcome)
+        caption = told or self._describe_plan(payment)
+        cost = f"{payment.size} virtual bytes"
         rate_tags: Tags = ()
         if moment.shows_outcome and not problem:
             caption = self._describe(payment, [*amounts.values()])
-            cost += f", at {payment.rate:g} sat/vB"
+            cost += f", {payment.rate:g} sat each"
             rate_tags = (f"rate={payment.rate:g}",) if self.rate else ()
         inputs = [
-            _build_piece(f"input {key}", amounts[key], "broken" if key in self.spent else "yours") for key in picked
+            _build_piece(f"input {key}", amounts[key], "broken" if told and key in self.spent else "yours")
+            for key in picked
         ]
         controls = tuple(self._iter_controls(moment, amounts, picked, payment))
         onward = AMOUNT if self.change and payment.fee else COMMIT
@@ -74,7 +76,7 @@ class Subject(BaseSubject, frozen=True):
                 heading="Your coins, in satoshis" if self.rate else "Your outputs in the ledger",
                 unspent=tuple(self._iter_notes(moment, amounts, picked)),
                 inputs=tuple(inputs),
-                outputs=tuple(_build_piece(holder.id, amount, holder.state) for holder, amount in holders),
+                outputs=tuple(Piece(holder.id, holder.balance, holder.state, amount) for holder, amount in holders),
                 space=_list_space(payment) if self.rate else (),
                 cost=cost,
             ),

@@ -14,7 +14,9 @@ from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.model import COMMIT, Drag, Part, State
 from app.figures.queue import QueueFigure, Row
 from app.run.actions.accounts import LEARNER, read_lesson_account
+from chain.errors import InvalidTransaction
 from chain.ledger.transaction import SignedTransaction
+from chain.node.mempool import compute_mempool
 from chain.units import Address, NodeId
 
 MAX_ROWS: Final = 4
@@ -24,7 +26,7 @@ NEW: Final = "new"
 """The id of the row with the step's payment."""
 HEADROOM: Final = 1.25
 """How much longer the scale is than the largest amount, unless the learner drags one."""
-HINDRANCES: Final = {"ledger/nonce": "queued: gap", "ledger/balance": "not covered"}
+HINDRANCES: Final = {"ledger/nonce": "behind a gap", "ledger/balance": "not covered"}
 
 
 class Judged(NamedTuple):
@@ -40,9 +42,10 @@ class Judged(NamedTuple):
 class Subject(BaseSubject, frozen=True):
     """An account's newest payments in the ledger, and those that wait at n00. The step's `pay` or `replay` adds one.
 
-    What the nodes make of it is only shown once it is sent.
+    It shows what the nodes would make of that one; a prediction does so only once it is sent.
 
-    Tags: a payment that has to wait has `queued=` with the rule, such as `ledger/nonce` or `ledger/balance`.
+    Tags: a payment that has to wait has `queued=` with the rule, such as `ledger/nonce` or `ledger/balance`. One that
+    nodes turn away has `refused`.
     """
 
     account: str = LEARNER
@@ -59,11 +62,12 @@ class Subject(BaseSubject, frozen=True):
         ledger = moment.world.setup.ledger
         address = read_lesson_account(moment.world, self.account).address
         new = find_own(moment, address)
-        refusal = _find_refusal(moment)
-        is_accepted = not (moment.is_open or refusal)
+        is_preview = moment.is_open and moment.shows_outcome
+        refusal = _foresee_refusal(moment, new) if is_preview else _find_refusal(moment)
+        is_accepted = moment.shows_outcome and not refusal
         confirmed = _list_confirmed(moment, address)
-        waiting = _list_waiting(moment, address)
-        unaccepted = [Judged(new, "broken", "refused") if refusal else Judged(new, "yours", "not sent yet")]
+        waiting = _list_waiting(moment, address, [new] if is_preview and is_accepted else [])
+        unaccepted = [Judged(new, "broken", "✗ refused") if refusal else Judged(new, "yours", "not sent yet")]
         slots, picks = offer_slots(moment, self.nonce, "Nonce")
         drags = self._offer_amount(moment, new)
         largest = max(_get_amount(judged.signed) for judged in (*confirmed, *waiting, *unaccepted))
@@ -78,7 +82,7 @@ class Subject(BaseSubject, frozen=True):
                 size=_get_amount(signed) / longest,
                 amount=format_amount(_get_amount(signed), ledger, 2),
                 note=note,
-                tags=(f"queued={rule}",) if rule else (),
+                tags=(f"queued={rule}",) if rule else ("refused",) * (state == "broken"),
             )
 
         inside = [build_row(judged, is_new=is_accepted and judged.signed == new) for judged in confirmed]
@@ -88,7 +92,7 @@ class Subject(BaseSubject, frozen=True):
         is_copy = any(new == judged.signed for judged in confirmed)
         owner = "You" if self.account == LEARNER else self.account
         return QueueFigure(
-            sentence=f"Nodes refuse it: {refusal}." if refusal else _describe(moment, new, confirmed, waiting),
+            sentence=f"Nodes refuse it: {refusal}." if refusal else _describe(moment, new, waiting),
             controls=(*picks, *drags),
             focus=next((control.id for control in (*drags, *(picks if is_copy else ()))), COMMIT),
             box=Part("ledger", f"In the ledger: paid by {self.account}", "plain"),
@@ -120,39 +124,45 @@ def _find_refusal(moment: Moment) -> str:
     return explain_refusal(measure_broken_rule(probe) or "mempool/replacement")
 
 
+def _foresee_refusal(moment: Moment, new: SignedTransaction) -> str:
+    try:
+        moment.world.view(NodeId(0), moment.probe.at_us).check_admissible(new)
+    except InvalidTransaction as error:
+        return explain_refusal(error.rule)
+    return ""
+
+
 def _list_confirmed(moment: Moment, address: Address) -> list[Judged]:
     blocks = reversed([*moment.world.tree.iter_branch(moment.probe.head)])
     payments = (signed for record in blocks for signed in record.block.transactions if signed.sender == address)
     return [Judged(signed, "holds") for signed in payments][-MAX_ROWS:]
 
 
-def _list_waiting(moment: Moment, address: Address) -> list[Judged]:
-    view = moment.world.view(NodeId(0), moment.probe.at_us)
-    mempool = view.compute_mempool(view.get_head())
-    held = [Judged(signed, "plain", "pending") for signed in mempool.pending]
+def _list_waiting(moment: Moment, address: Address, planned: list[SignedTransaction]) -> list[Judged]:
+    at_us = moment.probe.at_us
+    view = moment.world.view(NodeId(0), at_us)
+    head = view.get_head()
+    arrived = [(time_us, record.signed) for time_us, record in view.get_held(head)]
+    arrived += [(at_us, signed) for signed in planned]
+    mempool = compute_mempool(arrived, moment.world.ledger, head.hash, at_us)
+    held = [Judged(signed, "plain", "ready") for signed in mempool.pending]
     held += [
         Judged(queued.signed, "pending", HINDRANCES.get(queued.rule, "queued"), queued.rule)
         for queued in mempool.queued
     ]
     own = (judged for judged in held if judged.signed.sender == address)
-    return sorted(own, key=lambda judged: judged.signed.transaction.nonce)[:MAX_ROWS]
+    return sorted(own, key=lambda judged: judged.signed.transaction.nonce)[: MAX_ROWS + len(planned)]
 
 
-def _describe(moment: Moment, new: SignedTransaction, confirmed: list[Judged], waiting: list[Judged]) -> str:
-    ledger = moment.world.setup.ledger
-    if not moment.is_open:
-        if not waiting:
-            return "The ledger has taken the payments in the order of their nonces."
-        first = waiting[0]
-        name = f"Nonce {first.signed.transaction.nonce}"
-        if first.rule == "ledger/nonce":
+def _describe(moment: Moment, new: SignedTransaction, waiting: list[Judged]) -> str:
+    if not moment.shows_outcome:
+        return f"The new payment has nonce {new.transaction.nonce}."
+    if not waiting:
+        return "The ledger has taken the payments in the order of their nonces."
+    for judged in waiting:
+        name = f"Nonce {judged.signed.transaction.nonce}"
+        if judged.rule == "ledger/nonce":
             return f"{name} has to wait until all earlier nonces are used."
-        if first.rule == "ledger/balance":
+        if judged.rule == "ledger/balance":
             return f"{name} has to wait: what is left doesn't cover its amount and fee."
-        return f"{name} waits for a block."
-    if any(new == judged.signed for judged in confirmed):
-        return "The copy is perfect: the same amount, the same nonce and the same signature."
-    if any(new.signature == judged.signed.signature for judged in confirmed):
-        return f"The copy now has nonce {new.transaction.nonce}, and still the old signature."
-    total = _get_amount(new) + sum(_get_amount(judged.signed) for judged in waiting)
-    return f"With this one, {format_amount(total, ledger, 2)} coins would be on their way."
+    return "No nonce is missing, and the coins cover every waiting payment."

@@ -49,6 +49,8 @@ class Subject(BaseSubject, frozen=True):
     """The key of an input for the nonce, with up to six values."""
     earlier_tip: str = ""
     """The input for the tip of the `pay` before the last, if the learner sends two. It gets a scale of its own."""
+    waiting: Annotated[int, Meta(ge=1, le=MAX_ROWS)] = MAX_ROWS
+    """The most rows below the block."""
 
     def iter_inputs(self) -> Iterator[str]:
         yield from filter(None, (self.tip, self.nonce, self.earlier_tip))
@@ -73,8 +75,8 @@ class Subject(BaseSubject, frozen=True):
         longest = max(int(drag.stops[-1]), *tips)
         room = ledger.gas_limit // TRANSFER_GAS
         title = f"Block {mined[0].height}: mined" if mined else f"The next block: room for {room}"
-        shown_inside = _keep_few(inside[::-1], auction.bid)[::-1]
-        shown_outside = _keep_few(outside, auction.bid)
+        shown_inside = _keep_few(inside[::-1], auction.bid, MAX_ROWS)[::-1]
+        shown_outside = _keep_few(outside, auction.bid, self.waiting)
         slots, picks = offer_slots(moment, self.nonce, "Nonce", partial(_explain_nonce, moment, auction))
         ruler, scales = self._offer_earlier_tip(moment)
         caption = outcome.describe()
@@ -122,9 +124,9 @@ class Subject(BaseSubject, frozen=True):
         if signed.sender != auction.bid.sender:
             return ""
         nonce = signed.transaction.nonce
-        if self.earlier_tip:
+        if self.earlier_tip or self.nonce:
             return f"Nonce {nonce}: {name_recipient(moment, signed)}"
-        return f"Your nonce {nonce}" if self.nonce or signed != auction.bid else "You"
+        return f"Your nonce {nonce}" if signed != auction.bid else "You"
 
 
 def _explain_nonce(moment: Moment, auction: Auction, entry: str) -> str:
@@ -212,6 +214,6 @@ class _Outcome(NamedTuple):
         return Caption(f"With a tip of {tip}, you are {rank}. You would {prospect}.", tags)
 
 
-def _keep_few(payments: Sequence[SignedTransaction], bid: SignedTransaction) -> list[SignedTransaction]:
+def _keep_few(payments: Sequence[SignedTransaction], bid: SignedTransaction, most: int) -> list[SignedTransaction]:
     """Return the learner's payments and the first of the others, in their order."""
-    return keep_few(payments, MAX_ROWS, lambda signed: (signed != bid, signed.sender != bid.sender))
+    return keep_few(payments, most, lambda signed: (signed != bid, signed.sender != bid.sender))
