@@ -68,7 +68,7 @@ def measure(run, expression):
 
 @pytest.mark.parametrize(
     ("nonce", "confirmed", "notes"),
-    [(0, 1, ["queued: gap", "refused"]), (1, 3, []), (4, 1, ["queued: gap", "queued: gap"])],
+    [(0, 1, ["behind a gap", "✗ refused"]), (1, 3, []), (4, 1, ["behind a gap", "behind a gap"])],
 )
 def test_an_account_shows_what_the_ledger_has_taken(nonce, confirmed, notes):
     run = play(ACCOUNT, nonce=nonce)

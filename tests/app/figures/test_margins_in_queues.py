@@ -1,11 +1,14 @@
 """The queues of channels and futures, and the lanes of stale blocks."""
 
+from pathlib import Path
+
 import pytest
 
 from app.course.gestures import touch
-from app.course.solving import play_entries
+from app.course.solving import iter_solution, play_entries
+from app.course.validation import parse_lesson
 from app.terminal.figures import blocks, queue
-from tests.app.figures.number_lessons import begin, draw, get_figure, read
+from tests.app.figures.number_lessons import HEAD, STEP, draw, get_figure, read
 from tests.app.figures.test_channels import RUN, VERDICT
 
 PAYING = f"""{VERDICT}
@@ -25,6 +28,13 @@ JAMS = 'is = "queue", of = "jams", blocks = 6, jams = "0 2 3"'
 RIVALS = 'is = "queue", of = "rivals", tips = "2 3 9"'
 RUSHES = 'is = "queue", of = "rushes", base_fee = 64, tip = 5, rushes = "0 1 2"'
 STALE = 'is = "blocks", of = "stale", stale = "0.3", is_guess = true, says = "So many."'
+
+
+def begin(step, run):
+    lesson = parse_lesson(f"{HEAD}{run}{STEP}{step}", Path("variation.toml"), is_shipped=True)
+    started = next(iter_solution(lesson))
+    started.guess(0)
+    return started
 
 
 def choose(figure, value, *, predict=False):

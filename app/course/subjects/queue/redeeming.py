@@ -17,7 +17,7 @@ LONGEST: Final = 0.97
 class Subject(Vouchers, frozen=True, kw_only=True):
     """Vouchers as bars below the deposit, each with the verdict on its signature. The learner picks one to hand in.
 
-    Tags: a voucher whose signature doesn't fit has `forged`. The part `closing` has the contract's verdict as its state.
+    Tags: a voucher whose signature doesn't fit has `forged`. The state of `closing` is the contract's verdict.
     """
 
     pick: str
