@@ -79,14 +79,14 @@ def _paint_heading(sheet: Sheet, lane: Lane, y: int) -> None:
 
 
 def _paint_branching(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: float) -> None:
-    if not lane.blocks or not lane.blocks[0].column:
-        return
-    end = int(lane.blocks[0].column * pitch)
-    x = max(0, end - int(pitch) // 2 - 1)
+    columns = {block.column for block in lane.blocks}
     pen = STATE_PENS[lane.state]
-    for row in range(y - 1, y + rows // 2):
-        sheet.put(x, row, "│", pen)
-    sheet.put(x, y + rows // 2, "╰".ljust(end - x, "─"), pen)
+    for start in (column for column in columns if column and column - 1 not in columns):
+        end = int(start * pitch)
+        x = max(0, end - int(pitch) // 2 - 1)
+        for row in range(y - 1, y + rows // 2):
+            sheet.put(x, row, "│", pen)
+        sheet.put(x, y + rows // 2, "╰".ljust(end - x, "─"), pen)
 
 
 def _paint_lane(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: float) -> None:

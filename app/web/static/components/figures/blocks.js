@@ -164,7 +164,8 @@ function drawBanner(hands, banner) {
  * @param {boolean} isBranch
  */
 function drawLane(hands, lane, isBranch) {
-  const start = lane.blocks[0]?.column;
+  const columns = new Set(lane.blocks.map((block) => block.column));
+  const starts = [...columns].filter((column) => isBranch && column > 0 && !columns.has(column - 1));
   const drawBlock = (/** @type {Block} */ block) =>
     Part(
       hands,
@@ -182,7 +183,7 @@ function drawLane(hands, lane, isBranch) {
     h(
       "div",
       { class: "blocks-track", "aria-hidden": !lane.blocks.some((block) => hands.find(block.id)) },
-      isBranch && start > 0 && h("i", { class: "blocks-elbow", style: vars({ column: start }) }),
+      starts.map((column) => h("i", { key: column, class: "blocks-elbow", style: vars({ column }) })),
       lane.blocks.map(drawBlock),
     ),
   );
