@@ -1,11 +1,13 @@
-"""The figure ``tree``: hashes that climb to a root, or keys that descend from a secret."""
+"""The figure ``tree``: hashes that climb to a root, keys that descend from a secret, or layers of things."""
 
 from collections.abc import Iterator, Sequence
 from typing import Final
 
 import msgspec
 
+from app.figures.layers import Layers
 from app.figures.model import Figure, Part, Pick, State
+from app.figures.ruler import Ruler
 
 ROOT: Final = "root"
 """The label of a Merkle tree's top."""
@@ -34,6 +36,8 @@ class Node(Part, frozen=True, kw_only=True):
     """``plain`` unless a value travels along that link, or is about to."""
     via: str = ""
     """What that link does."""
+    is_verbatim: bool = True
+    """False if its value is ordinary words, which a browser may translate."""
 
 
 class Tray(msgspec.Struct, frozen=True):
@@ -48,13 +52,16 @@ class Tray(msgspec.Struct, frozen=True):
 class TreeFigure(Figure, frozen=True, kw_only=True, tag="tree"):
     """Levels of nodes, from the top."""
 
-    levels: tuple[tuple[Node, ...], ...]
-    climbs: bool
+    levels: tuple[tuple[Node, ...], ...] = ()
+    climbs: bool = False
     """Whether values travel up, as hashes do. Otherwise, each level follows from the one above. It is a row of
     cards if it has several nodes, and a text field if its node has a ``Type``."""
     header: Node | None = None
     """What the root is compared with."""
     tray: Tray | None = None
+    ruler: Ruler | None = None
+    layers: Layers | None = None
+    """They take the place of all the rest."""
 
 
 def build_named_levels(names: Sequence[Sequence[str]], amounts: Sequence[int]) -> list[list[Node]]:

@@ -1,4 +1,4 @@
-"""The figure ``tree`` in a terminal. A path is marked ● and its siblings ◆, so that neither depends on colour."""
+"""The figure ``tree`` in a terminal. A path is marked ● and its siblings ■, so that neither depends on colour."""
 
 from collections.abc import Sequence
 from itertools import pairwise
@@ -9,6 +9,8 @@ from rich.cells import cell_len
 from app.base.text import clean, cut, fit
 from app.figures.model import Type
 from app.figures.tree import Node, Tray, TreeFigure
+from app.terminal.figures import ruler
+from app.terminal.figures.layers import count_layer_rows, paint_layers
 from app.terminal.figures.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
 
 BOX_ROWS: Final = 4
@@ -23,9 +25,9 @@ WORDS_IN_A_ROW: Final = 6
 WORD_CELLS: Final = 9
 
 
-def count_rows(figure: TreeFigure, width: int) -> int:  # noqa: ARG001  # as for every painter
+def count_rows(figure: TreeFigure, width: int) -> int:
     """Return the rows that it takes with the flattest nodes."""
-    return _count_rows(figure, 1)
+    return count_layer_rows(figure.layers, width) if figure.layers else _count_rows(figure, 1)
 
 
 def _count_rows(figure: TreeFigure, node_rows: int) -> int:
@@ -34,7 +36,8 @@ def _count_rows(figure: TreeFigure, node_rows: int) -> int:
     else:
         nodes = sum(_count_level_rows(level, node_rows) for level in figure.levels)
     has_notes = figure.climbs and any(node.note for node in figure.levels[-1])
-    return nodes + len(figure.levels) - 1 + has_notes + bool(figure.header) + bool(figure.tray)
+    extras = has_notes + bool(figure.header) + bool(figure.tray) + ruler.ROWS * bool(figure.ruler)
+    return nodes + len(figure.levels) - 1 + extras
 
 
 def _count_level_rows(level: Sequence[Node], node_rows: int) -> int:
@@ -45,6 +48,9 @@ def _count_level_rows(level: Sequence[Node], node_rows: int) -> int:
 
 def paint(sheet: Sheet, figure: TreeFigure) -> None:
     """Draw the figure with the tallest nodes that fit."""
+    if figure.layers:
+        paint_layers(sheet, figure.layers)
+        return
     sizes = (BOX_ROWS, 2) if figure.climbs else (CARD_ROWS,)
     has_labels = any(node.label for node in figure.levels[0])
     node_rows = next((rows for rows in sizes if has_labels and _count_rows(figure, rows) <= sheet.height), 1)
@@ -60,6 +66,8 @@ def paint(sheet: Sheet, figure: TreeFigure) -> None:
     y = draw(sheet, figure.levels, y, node_rows)
     if figure.tray:
         _draw_tray(sheet, figure.tray, y + gap)
+    if figure.ruler:
+        ruler.paint_ruler(sheet, figure.ruler, sheet.height - ruler.ROWS)
 
 
 def _get_pen(sheet: Sheet, node: Node) -> str:
@@ -71,7 +79,7 @@ def _get_pen(sheet: Sheet, node: Node) -> str:
 
 def _get_mark(node: Node) -> str:
     if node.is_sibling:
-        return "◆"
+        return "■"
     return "●" if node.state == "yours" else MARKS.get(node.state, "")
 
 
@@ -152,7 +160,9 @@ def _draw_hash(sheet: Sheet, node: Node, y: int, node_rows: int) -> None:
         for row, text in enumerate((label, node.value), y + 1):
             sheet.put(x + 1, row, fit(text, max(1, width - 2), "center"), pen, node.id)
         return
-    texts = (label, node.value) if node_rows == 2 else (f"{mark}{node.value or node.label}",)
+    both = f"{mark}{node.label} {node.value}".strip()
+    flat = both if node.label and cell_len(both) <= width else f"{mark}{node.value or node.label}"
+    texts = (label, node.value) if node_rows == 2 else (flat,)
     for row, text in enumerate(texts, y):
         sheet.put(x, row, fit(text, width, "center"), _get_pen(sheet, node), node.id)
         _draw_cursor(sheet, node, x, x + width - 1, row)

@@ -163,7 +163,8 @@ class _Scene:
 
     def build_node(self, batch: Batch, via: str) -> Node:
         state, note = self._judge(batch)
-        return Node(f"batch-{batch.number}", batch.label, state, value=self.describe_origin(batch), note=note, via=via)
+        origin = self.describe_origin(batch)
+        return Node(f"batch-{batch.number}", batch.label, state, value=origin, note=note, via=via, is_verbatim=False)
 
     def describe(self) -> str:
         """Return the sentence; empty while nothing is picked or recalled."""

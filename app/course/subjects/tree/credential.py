@@ -22,7 +22,7 @@ FORGERIES: Final = PRETENCE | {"age": str(ADULT_AGE + 1), "name": "Alex", "stree
 class Subject(BaseSubject, frozen=True):
     """A card from the action `certify`: four salted claims, whose hashes climb to the root that the chain holds.
 
-    The learner picks claims to uncover, or to alter. A verifier gets the uncovered ones, and the hashes marked ◆.
+    The learner picks claims to uncover, or to alter. A verifier gets the uncovered ones, and the hashes marked ■.
 
     Tags: `header` is `broken` if the claims lead to another root. Otherwise, the caption has the numbers of `claims=`
     and `hashes=` that the verifier gets, and the uncovered ones of `name=`, `age=`, `street=` and `over 18=`.
@@ -53,7 +53,7 @@ class Subject(BaseSubject, frozen=True):
         card = alter(card, {name: FORGERIES[name] for name in altered})
         levels = _build_levels(card, shown, altered)
         if self.picking == "alters":  # the holder sees all that can be altered
-            levels[0] = [replace(leaf, value=claim.value) for leaf, claim in zip(levels[0], card.claims, strict=True)]
+            levels[0] = [_uncover(leaf, claim.value) for leaf, claim in zip(levels[0], card.claims, strict=True)]
         verdict: State = "holds" if card.root == root else "broken"
         is_checked = bool(shown) and moment.shows_outcome
         verb = "Alter" if self.picking == "alters" else "Uncover"
@@ -88,6 +88,10 @@ def _identify(name: str) -> str:
     return f"claim-{name.replace(' ', '-')}"
 
 
+def _uncover(leaf: Node, value: str) -> Node:
+    return replace(leaf, value=value, is_verbatim=False)
+
+
 def _build_levels(card: Credential, shown: Sequence[str], altered: Sequence[str]) -> list[list[Node]]:
     """Return the tree, leaves first."""
     hashes = compute_levels(card.claims)
@@ -115,7 +119,7 @@ def _build_levels(card: Credential, shown: Sequence[str], altered: Sequence[str]
             return node
         claim = card.claims[index]
         leaf = replace(node, id=_identify(claim.name), label=claim.name, note="hidden")
-        return replace(leaf, value=claim.value, note="shown") if is_computed else leaf
+        return _uncover(replace(leaf, note="shown"), claim.value) if is_computed else leaf
 
     return [[build_node(level, index) for index in range(len(row))] for level, row in enumerate(hashes)]
 

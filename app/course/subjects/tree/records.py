@@ -116,6 +116,7 @@ def _build_node(moment: Moment, row: Row, card: Card, card_id: str) -> Node:
         value=_fill(moment, change.value or card.value),
         note=_fill(moment, change.note or card.note),
         via=row.via,
+        is_verbatim=False,
         tags=(f"change={number}",) if number else (),
     )
     return replace(node, state=change.state) if change.state else node

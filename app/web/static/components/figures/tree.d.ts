@@ -1,6 +1,8 @@
 // app/figures/tree.py
 import type { Child } from "../dom.js";
+import type { LayersModel } from "./layers.js";
 import type { Figure, Hands, Part, State } from "./model.js";
+import type { RulerModel } from "./ruler.js";
 
 export interface TreeNode extends Part {
   value: string;
@@ -12,6 +14,7 @@ export interface TreeNode extends Part {
   parent: string;
   link: State;
   via: string;
+  is_verbatim: boolean;
 }
 
 export interface Tray {
@@ -25,6 +28,8 @@ export interface TreeFigure extends Figure {
   climbs: boolean;
   header: TreeNode | null;
   tray: Tray | null;
+  ruler: RulerModel | null;
+  layers: LayersModel | null;
 }
 
 export function Tree(figure: TreeFigure, hands: Hands): Child;

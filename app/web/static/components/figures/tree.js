@@ -1,16 +1,25 @@
-// The figure tree: hashes that climb to a root, or keys that descend from a secret.
+// The figure tree: hashes that climb to a root, keys that descend from a secret, or layers of things.
 import { classes, h } from "../dom.js";
-import { Mark, Part, TextField, Verbatim, vars } from "./parts.js";
+import { Layers } from "./layers.js";
+import { Mark, Part, Sentence, TextField, Verbatim, vars } from "./parts.js";
+import { Ruler } from "./ruler.js";
 
 /** @import {Hands} from "./model.js" */
 /** @import {Tray, TreeFigure, TreeNode} from "./tree.d.ts" */
 
+/** The name of a node that lists its leaves, such as `AB`. */
+const LETTERS = /^[A-Z]+$/;
+
 const findMiddle = (/** @type {TreeNode} */ { start, end }) => (start + end) / 2;
 /** A new value is a new element, so that it is seen to arrive. */
-const drawValue = (value) => value && Verbatim(value, { key: value, class: "tree-value" });
+function drawValue(/** @type {TreeNode} */ { value, is_verbatim: isVerbatim }) {
+  const props = { key: value, class: "tree-value" };
+  return value && (isVerbatim ? Verbatim(value, props) : h("span", props, Sentence(value)));
+}
 
 /** @type {import("./model.js").Painter<TreeFigure>} */
-export function Tree({ levels, climbs, header, tray }, hands) {
+export function Tree({ levels, climbs, header, tray, ruler, layers }, hands) {
+  if (layers) return Layers(layers, hands);
   const drawLevel = (level, depth) => [
     depth > 0 && drawLinks(levels[depth - 1], level),
     h(
@@ -25,6 +34,7 @@ export function Tree({ levels, climbs, header, tray }, hands) {
     header && drawHeader(header),
     climbs ? levels.map(drawLevel) : levels.map((level, depth) => drawKeys(level, depth, hands)),
     tray && drawTray(tray, hands),
+    ruler && Ruler(hands, ruler),
   );
 }
 
@@ -59,7 +69,7 @@ function drawLinks(above, level) {
  * @param {Hands} hands
  */
 function drawHash(node, hands) {
-  const { label, state, value, note, parent, start, end } = node;
+  const { label, state, note, start, end } = node;
   const className = classes("tree-hash", node.is_sibling && "tree-sibling");
   return Part(
     hands,
@@ -68,8 +78,8 @@ function drawHash(node, hands) {
     h(
       "span",
       { class: "tree-box" },
-      h("b", { translate: parent ? "no" : null }, state !== "pending" && Mark(state), label),
-      drawValue(value),
+      h("b", { translate: LETTERS.test(label) ? "no" : null }, state !== "pending" && Mark(state), label),
+      drawValue(node),
     ),
     note && h("span", { class: "tree-note" }, note),
   );
@@ -89,7 +99,7 @@ function drawKeys(level, depth, hands) {
       node,
       { class: "tree-card" },
       h("b", null, Mark(node.state), node.label),
-      drawValue(node.value),
+      drawValue(node),
       node.note && h("span", { class: "tree-note" }, node.note),
     );
   return [
@@ -106,7 +116,7 @@ function drawKeys(level, depth, hands) {
  * @param {Hands} hands
  */
 function drawKey(node, style, hands) {
-  const { id, label, state, value, words, note } = node;
+  const { id, label, state, words, note } = node;
   const drawWord = (word) => Verbatim(word.label, { key: word.label, class: `tree-value state-${word.state}` });
   return Part(
     hands,
@@ -116,7 +126,7 @@ function drawKey(node, style, hands) {
     h("span", { class: "tree-note" }, Mark(state), note),
     words.length > 0
       ? h("span", { class: "tree-words" }, words.map(drawWord))
-      : TextField(hands, id) || drawValue(value),
+      : TextField(hands, id) || drawValue(node),
   );
 }
 
@@ -131,7 +141,7 @@ function drawTray({ label, nodes, is_verbatim: isVerbatim }, hands) {
       node,
       { class: classes("tree-chip", node.is_sibling && "tree-sibling"), translate: isVerbatim ? "no" : null },
       isVerbatim ? Verbatim(node.label) : node.label,
-      drawValue(node.value),
+      drawValue(node),
     );
   return h("div", { key: "tray", class: "tree-tray" }, label && h("span", null, label), nodes.map(drawChip));
 }

@@ -1,0 +1,114 @@
+// Layers of drawn things, with lines from each layer down to the next.
+import { classes, h } from "../dom.js";
+import { Knob, locate, Mark, Part, Sentence, Slider, vars } from "./parts.js";
+
+/** @import {Card, Layer, LayersModel, Link} from "./layers.d.ts" */
+/** @import {Hands} from "./model.js" */
+
+/** The outlines of shapes, and what is drawn inside them, in a square of 100 that is stretched over the card. */
+const OUTLINES = {
+  sack: ["M42 22L34 3H66L58 22H72Q97 22 97 50V72Q97 97 72 97H28Q3 97 3 72V50Q3 22 28 22Z", "M42 22H58"],
+  hall: ["M3 98V28L50 3L97 28V98Z", "M20 38H80V49H20ZM20 57H80V68H20ZM20 76H80V87H20Z"],
+};
+
+/**
+ * @param {LayersModel} layers
+ * @param {Hands} hands
+ */
+export function Layers({ rows, frame, heading, footing }, hands) {
+  const parts = rows.flatMap((layer, depth) => [depth > 0 && Gap(layer, depth), Row(layer, depth, hands)]);
+  if (frame) {
+    const framed = parts.splice(2 * frame.first + 1, 2 * (frame.last - frame.first) + 1);
+    const style = vars({ gaps: frame.last - frame.first });
+    const title = h("b", { key: "title", class: "layers-title" }, frame.label);
+    const box = h("div", { key: "frame", class: `layers-frame state-${frame.state}`, style }, title, framed);
+    parts.splice(2 * frame.first + 1, 0, box);
+  }
+  return h(
+    "div",
+    { class: "layers" },
+    heading && h("span", { key: "heading", class: "layers-legend" }, heading),
+    parts,
+    footing && h("span", { key: "footing", class: "layers-legend" }, footing),
+  );
+}
+
+function Gap(/** @type {Layer} */ { links }, /** @type {number} */ depth) {
+  const slanting = links.filter(({ top, bottom }) => top !== bottom);
+  const straight = links.filter(({ top, bottom }) => top === bottom);
+  const drawLine = ({ source, target, state, top, bottom }) =>
+    h("path", { key: `${source} ${target} ${state}`, class: `state-${state}`, d: `M${top} 0L${bottom} 1` });
+  const isLabelled = links.some(({ label, ending }) => label && ending !== "none");
+  return h(
+    "div",
+    {
+      key: `gap ${depth}`,
+      class: classes("layers-gap", isLabelled && "layers-labelled", slanting.length > 0 && "layers-slanting"),
+      style: vars({ depth }),
+    },
+    h("svg", { viewBox: "0 0 1 1", preserveAspectRatio: "none", "aria-hidden": true }, slanting.map(drawLine)),
+    straight.map(Straight),
+  );
+}
+
+/** A line that its label interrupts. */
+function Straight(/** @type {Link} */ { source, target, state, label, ending, top }) {
+  return h(
+    "div",
+    { key: `${source} ${target}`, class: `layers-link layers-${ending} state-${state}`, style: vars({ x: top }) },
+    h("i"),
+    label && [h("span", null, label), h("i")],
+  );
+}
+
+function Row(/** @type {Layer} */ { cards }, /** @type {number} */ depth, /** @type {Hands} */ hands) {
+  const style = vars({ margin: cards[0].start });
+  const drawCard = (card) => (card.shape === "bar" ? Bar(card, hands) : Thing(card, hands));
+  return h("div", { key: `row ${depth}`, class: "layers-row", style }, cards.map(drawCard));
+}
+
+function Thing(/** @type {Card} */ card, /** @type {Hands} */ hands) {
+  const { shape, state, label, value, note, badge, dots } = card;
+  const drawDot = (dot) => h("i", { class: `state-${dot}` });
+  return Part(
+    hands,
+    card,
+    { class: `layers-card layers-${shape}` },
+    shape in OUTLINES && Outline(OUTLINES[shape]),
+    badge && h("span", { key: "badge", class: "layers-badge" }, badge),
+    label && h("b", { key: "label" }, state !== "pending" && shape !== "sack" && Mark(state), label),
+    value && h("span", { key: "value", class: "layers-value" }, Sentence(value)),
+    dots.length > 0 && h("span", { key: "dots", class: "layers-dots" }, dots.map(drawDot)),
+    note && h("span", { key: "note", class: "layers-note" }, Sentence(note)),
+    Handle(card, hands),
+  );
+}
+
+function Outline(/** @type {string[]} */ paths) {
+  const props = { key: "outline", viewBox: "0 0 100 100", preserveAspectRatio: "none", "aria-hidden": true };
+  return h(
+    "svg",
+    props,
+    paths.map((d) => h("path", { d })),
+  );
+}
+
+function Handle(/** @type {Card} */ { id }, /** @type {Hands} */ hands) {
+  const drag = hands.find(id);
+  if (drag?.gesture !== "drag") return null;
+  const props = { key: "handle", class: "layers-handle", style: vars({ at: locate(drag) }) };
+  return h("div", props, Knob(), Slider(hands, id));
+}
+
+function Bar(/** @type {Card} */ card, /** @type {Hands} */ hands) {
+  const drawStretch = ({ id, label, state, share }) =>
+    h("span", { key: id, class: `layers-stretch state-${state}`, style: vars({ share }) }, label);
+  return Part(
+    hands,
+    card,
+    { class: "layers-bar" },
+    h("div", { class: "layers-gauge" }, card.stretches.map(drawStretch), Handle(card, hands)),
+    h("b", null, card.label),
+    card.note && h("span", { class: "layers-note" }, card.note),
+  );
+}
