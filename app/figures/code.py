@@ -28,6 +28,8 @@ class CodeLine(Part, frozen=True):
     note: str = ""
     """What it did."""
     is_movable: bool = False
+    is_prose: bool = False
+    """Whether it is told in plain words, which a browser may translate."""
 
 
 class Passage(Part, frozen=True):

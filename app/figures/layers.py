@@ -104,8 +104,8 @@ def connect(rows: Sequence[Sequence[Card]], links: Iterable[Link]) -> tuple[Laye
 
 
 def _place(link: Link, source: Card, target: Card) -> Link:
-    """Return a link from middle to middle; or straight down, if one card is as wide as the figure."""
+    """Return a link from middle to middle; or straight down, if one card spans the other."""
     narrow, wide = sorted((source, target), key=lambda card: card.end - card.start)
-    if (wide.start, wide.end) == (0, 1):
+    if wide.start <= narrow.start and narrow.end <= wide.end:
         return replace(link, top=narrow.middle, bottom=narrow.middle)
     return replace(link, top=source.middle, bottom=target.middle)

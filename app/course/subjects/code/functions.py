@@ -1,15 +1,16 @@
 """A contract's functions, of which the learner picks some to call, and what it has stored."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import partial
 from typing import Annotated, Final
 
 from msgspec import Meta
+from msgspec.structs import replace
 
 from app.base.formatting import format_amount, plural
 from app.course.subjects.code import _listing as listing
 from app.course.subjects.subject import BaseSubject, Moment
-from app.figures.code import CodeFigure, CodeLine, Passage, Tab
+from app.figures.code import CodeFigure, CodeLine, Passage, Tab, Token
 from app.figures.model import COMMIT, Caption, Pick, State
 from app.run.contracts.arranged import read_arrangement
 from app.run.contracts.contracts import Deployed
@@ -39,6 +40,10 @@ class Subject(BaseSubject, frozen=True):
     """The functions to show, with up to twelve lines in all."""
     calls: str = ""
     """An input that takes several choices. Those whose keys aren't functions become buttons."""
+    words: dict[str, str] = {}
+    """What lines mean, by their source. It stands beside a line until that has run."""
+    hides_source: bool = False
+    """Whether those words take the place of the source. Lines without any are left out."""
 
     def iter_inputs(self) -> Iterator[str]:
         yield from filter(None, [self.calls])
@@ -60,8 +65,9 @@ class Subject(BaseSubject, frozen=True):
             elif function in picked:
                 border = "yours"
             sign = str(picked.index(function) + 1) if function in picked else ""
-            passages.append(Passage(function, sign, border, len(lines), len(statements)))
-            lines += listing.iter_lines(function, statements, stop)
+            own = [*self._iter_explained(listing.iter_lines(function, statements, stop))]
+            passages.append(Passage(function, sign, border, len(lines), len(own)))
+            lines += own
         caption = _describe(moment, deployed, [labels[key] for key in picked], stops, fee)
         return CodeFigure(
             sentence=caption.sentence,
@@ -74,6 +80,15 @@ class Subject(BaseSubject, frozen=True):
             lines=tuple(lines),
             passages=tuple(passages),
         )
+
+    def _iter_explained(self, lines: Iterable[CodeLine]) -> Iterator[CodeLine]:
+        for line in lines:
+            words = self.words.get(line.label.strip(), "")
+            if not self.hides_source:
+                yield replace(line, note=line.note or words)
+            elif words:
+                label = f"{listing.INDENT}{words}" if line.label.startswith(listing.INDENT) else words
+                yield replace(line, label=label, tokens=(Token("text", label),), is_prose=True)
 
     def _read(self, moment: Moment, artifact: Artifact) -> tuple[Deployed | None, list[Stop], int]:
         """Return the contract, the learner's calls of it, and their fees."""
@@ -133,4 +148,4 @@ def _iter_facts(moment: Moment, artifact: Artifact, deployed: Deployed | None) -
             own_slot = int.from_bytes(compute_keccak(slot.to_bytes(WORD_BYTES) + learner.rjust(WORD_BYTES, b"\0")))
             amount = state.get_storage(deployed.address, own_slot)
             own = format_amount(amount, ledger, 2)
-            yield Tab(name, f"{name}[you]: {own}", "yours" if amount else "plain", tags=(f"amount={own}",))
+            yield Tab(name, f"your balance: {own}", "yours" if amount else "plain", tags=(f"amount={own}",))

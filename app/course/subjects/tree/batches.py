@@ -74,7 +74,9 @@ class Subject(BaseSubject, frozen=True):
         field = moment.get_input(self.pick)
         rows = [sorted(stage.batches, key=lambda batch: batch.label) for stage in self.stages]
         shown = {str(batch.number): batch for row in rows for batch in row}
-        records = moment.remember((self.contract, moment.probe.head.hash), lambda: self._read(moment.probe))
+        records = moment.remember(
+            (self.contract, moment.probe.head.hash), lambda: read_records(moment.probe, self.contract)
+        )
         if missing := [key for key, batch in shown.items() if batch.number not in records]:
             raise InvalidInput("number", missing[0], f"one of the contract's {len(records)} batches, from 0")
         if not field.choices or not {*field.choices} <= {*shown}:
@@ -102,11 +104,13 @@ class Subject(BaseSubject, frozen=True):
             climbs=False,
         )
 
-    def _read(self, probe: Probe) -> dict[int, BatchHistory]:
-        address, abi = find_account(probe.world, self.contract)
-        interactions = get_interactions(probe.world, address, probe.at_us)
-        logs = ((call.block.published_us, log) for call in interactions for log in call.receipt.logs)
-        return read_batches(abi, ((time_us, log) for time_us, log in logs if log.address == address))
+
+def read_records(probe: Probe, contract: str) -> dict[int, BatchHistory]:
+    """Return the batches of a supply chain, by their numbers."""
+    address, abi = find_account(probe.world, contract)
+    interactions = get_interactions(probe.world, address, probe.at_us)
+    logs = ((call.block.published_us, log) for call in interactions for log in call.receipt.logs)
+    return read_batches(abi, ((time_us, log) for time_us, log in logs if log.address == address))
 
 
 @dataclass(frozen=True)

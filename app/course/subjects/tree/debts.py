@@ -19,7 +19,8 @@ from chain.errors import InvalidInput
 class Subject(BaseSubject, frozen=True):
     """The sums of a Merkle sum tree, without its hashes. The learner picks customers to leave out.
 
-    Once that is committed, those who check their entries notice. `listed_debts` and `complaints` judge the same list.
+    Those who check their entries notice: in a practice step at once, and otherwise after the commit. `listed_debts`
+    and `complaints` judge the same list.
 
     Tags: the caption has `noticed` if a customer's check fails, and otherwise `covered` or `uncovered`.
     """
@@ -44,7 +45,8 @@ class Subject(BaseSubject, frozen=True):
             raise InvalidInput("pick and checking", self.checking, f"customers among {', '.join(owed)}")
         left_out = moment.entries.get(self.pick, "").split()
         listed = {name: 0 if name in left_out else amount for name, amount in owed.items()}
-        alarmed = [] if moment.phase == "trying" else sorted({*left_out} & {*self.checking.split()})
+        is_checked = moment.phase != "trying" or moment.step.practice
+        alarmed = sorted({*left_out} & {*self.checking.split()}) if is_checked else []
         total = sum(listed.values())
         levels = []
         for level, (names, row) in enumerate(zip(tree.names, tree.build_levels(), strict=True)):

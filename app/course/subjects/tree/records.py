@@ -1,7 +1,7 @@
 """What a chain records, beside what is so outside it."""
 
 from collections.abc import Iterator
-from typing import Annotated, Any, Final, Literal
+from typing import Annotated, Final, Literal
 
 import msgspec
 from msgspec import Meta, field
@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tree._cards import MAX_CARDS, chain_levels, find_chosen
+from app.course.subjects.tree._texts import Sentence, fill, measure
 from app.figures.model import COMMIT, Pick
 from app.figures.tree import Node, TreeFigure
 from chain.errors import InvalidInput
@@ -57,15 +58,6 @@ class Row(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """Whether its cards are sorted by their texts, so that dice which draw those shuffle them."""
 
 
-class Sentence(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """A sentence below the figure."""
-
-    text: str
-    """With measurements."""
-    when: str = ""
-    """A condition; without one, it always applies."""
-
-
 class Subject(BaseSubject, frozen=True):
     """Rows of cards that set a contract's records beside facts that no chain can see. The learner picks cards.
 
@@ -95,9 +87,9 @@ class Subject(BaseSubject, frozen=True):
             controls += picks
             if picks and not (focus or find_chosen(moment, row.pick)):
                 focus = picks[0].id
-        sentence = next((said for said in self.says if not said.when or _measure(moment, said.when)), self.says[-1])
+        sentence = next((said for said in self.says if not said.when or measure(moment, said.when)), self.says[-1])
         return TreeFigure(
-            sentence=_fill(moment, sentence.text),
+            sentence=fill(moment, sentence.text),
             controls=tuple(controls),
             focus=focus or COMMIT,
             levels=chain_levels(levels),
@@ -107,14 +99,14 @@ class Subject(BaseSubject, frozen=True):
 
 def _build_node(moment: Moment, row: Row, card: Card, card_id: str) -> Node:
     is_picked = bool(card.choice) and card.choice == find_chosen(moment, row.pick)
-    applying = ((number, change) for number, change in enumerate(card.changes, 1) if _measure(moment, change.when))
+    applying = ((number, change) for number, change in enumerate(card.changes, 1) if measure(moment, change.when))
     number, change = next(applying, (0, Change("")))
     node = Node(
         card_id,
         card.label,
         "yours" if is_picked else "plain",
-        value=_fill(moment, change.value or card.value),
-        note=_fill(moment, change.note or card.note),
+        value=fill(moment, change.value or card.value),
+        note=fill(moment, change.note or card.note),
         via=row.via,
         is_verbatim=False,
         tags=(f"change={number}",) if number else (),
@@ -130,17 +122,3 @@ def _build_pick(moment: Moment, row: Row, card: Card, card_id: str) -> Pick:
     return Pick(
         id=card_id, label=label, sets={row.pick: card.choice}, is_on=card.choice == find_chosen(moment, row.pick)
     )
-
-
-def _measure(moment: Moment, condition: str) -> Any:
-    return moment.remember(("when", condition, *_identify(moment)), lambda: moment.measure(condition))
-
-
-def _fill(moment: Moment, template: str) -> str:
-    return moment.remember(("text", template, *_identify(moment)), lambda: moment.fill(template))
-
-
-def _identify(moment: Moment) -> tuple[object, ...]:
-    """Return all that a measurement depends on."""
-    probe = moment.probe
-    return probe.at_us, len(probe.world.history.commands), *probe.fields.items()

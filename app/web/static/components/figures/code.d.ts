@@ -8,6 +8,7 @@ export interface CodeLine extends Part {
   tokens: Token[];
   note: string;
   is_movable: boolean;
+  is_prose: boolean;
 }
 
 export interface Passage extends Part {

@@ -131,7 +131,7 @@ function Lines(/** @type {CodeLine[]} */ lines, /** @type {Hands} */ hands) {
         class: classes(`code-line state-${line.state}`, line.is_movable && hands.find(MOVE) && "code-movable"),
         style: vars({ row: lines.indexOf(line) }),
       },
-      Source(line.tokens),
+      line.is_prose ? h("span", { class: "code-prose" }, line.label) : Source(line.tokens),
       line.note &&
         h(
           "span",

@@ -1,0 +1,144 @@
+"""Rows of drawn parties and things, with lines between them, as a lesson describes them."""
+
+from collections.abc import Iterator, Sequence
+from typing import Annotated, Final
+
+import msgspec
+from msgspec import Meta, field
+
+from app.course.subjects.picking import list_picked, toggle_with_room
+from app.course.subjects.subject import BaseSubject, Moment
+from app.course.subjects.tree._cards import MAX_CARDS
+from app.course.subjects.tree._texts import fill, measure
+from app.figures.layers import Card, Ending, Frame, Layers, Link, Shape, connect, spread
+from app.figures.model import COMMIT, Pick, State
+from app.figures.tree import TreeFigure
+from chain.errors import InvalidInput
+
+MAX_ROWS: Final = 4
+
+
+class Change(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """What a card, a line or the caption shows in some case. A prediction shows none before the commit."""
+
+    picked: str = ""
+    """The choices that must be picked."""
+    when: str = ""
+    """A condition that must hold."""
+    text: str = ""
+    """A card's note, a line's label, or the caption; with measurements."""
+    state: State | None = field(default=None, name="is")
+    """Another state."""
+    ending: Ending | None = None
+    """Another end for a line."""
+
+
+class Thing(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A card."""
+
+    id: str
+    """What lines and claims call it. If it is a choice of `pick`, it can be picked."""
+    label: Annotated[str, Meta(max_length=40)]
+    """Its title."""
+    note: str = ""
+    """A line below that."""
+    icon: str = ""
+    """As in a cast."""
+    shape: Shape = "box"
+    """`box`, `pill` or `sack`."""
+    dots: Annotated[int, Meta(ge=0, le=5)] = 0
+    """Coins to draw on it."""
+    state: State = field(default="plain", name="is")
+    """Its state at first."""
+    changes: tuple[Change, ...] = ()
+    """The first one that applies is shown."""
+
+
+class Line(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A line from a card to one in the next row. It is there only while one of its changes applies."""
+
+    source: str = field(name="from")
+    target: str = field(name="to")
+    changes: tuple[Change, ...]
+
+
+class Subject(BaseSubject, frozen=True):
+    """Rows of parties and things, of which the learner picks some. Lines show what the picked ones can reach.
+
+    Tags: a card has its `id`.
+    """
+
+    rows: Annotated[
+        tuple[Annotated[tuple[Thing, ...], Meta(min_length=1, max_length=MAX_CARDS)], ...],
+        Meta(min_length=2, max_length=MAX_ROWS),
+    ]
+    """Two to four, from the top."""
+    pick: str
+    """The input whose choices are the ids of cards."""
+    opening: str
+    """The caption, unless one of `says` applies."""
+    says: tuple[Change, ...] = ()
+    """Other captions."""
+    lines: tuple[Line, ...] = ()
+    """Each has `from`, `to` and `changes`."""
+    badge: Annotated[str, Meta(max_length=8)] = ""
+    """The word on a slip of paper that is put on picked cards."""
+    frame: Frame | None = None
+    """A border with a `label`, around the rows from `first` to `last`. They count from 0."""
+    heading: str = ""
+    """What the first row is."""
+    footing: str = ""
+    """What the last row is."""
+
+    def iter_inputs(self) -> Iterator[str]:
+        yield self.pick
+
+    def build(self, moment: Moment) -> TreeFigure:
+        asked = moment.get_input(self.pick)
+        ids = [thing.id for row in self.rows for thing in row]
+        if not asked.choices or not {*asked.choices} <= {*ids}:
+            raise InvalidInput("pick", self.pick, f"an input whose choices are among {', '.join(ids)}")
+        picked = list_picked(moment, self.pick)
+        picks = [
+            Pick(
+                id=choice,
+                label=f"{asked.label}: {label}",
+                sets={self.pick: " ".join(toggle_with_room(asked, picked, choice))},
+                is_on=choice in picked,
+            )
+            for choice, label in asked.labels.items()
+        ]
+        rows = [spread([self._build_card(moment, thing, picked) for thing in row]) for row in self.rows]
+        links = [
+            Link(line.source, line.target, change.state or "plain", fill(moment, change.text), change.ending or "arrow")
+            for line in self.lines
+            if (change := _find_change(moment, line.changes, picked))
+        ]
+        said = _find_change(moment, self.says, picked)
+        return TreeFigure(
+            sentence=fill(moment, said.text if said else self.opening),
+            controls=tuple(picks),
+            focus=COMMIT if len(picked) == asked.most else picks[0].id,
+            layers=Layers(rows=connect(rows, links), frame=self.frame, heading=self.heading, footing=self.footing),
+        )
+
+    def _build_card(self, moment: Moment, thing: Thing, picked: list[str]) -> Card:
+        change = _find_change(moment, thing.changes, picked) or Change()
+        state = change.state or ("yours" if thing.id in picked else thing.state)
+        return Card(
+            thing.id,
+            thing.label,
+            state,
+            shape=thing.shape,
+            icon=thing.icon,
+            note=fill(moment, change.text or thing.note),
+            badge=self.badge if thing.id in picked else "",
+            dots=(state,) * thing.dots,
+        )
+
+
+def _find_change(moment: Moment, changes: Sequence[Change], picked: list[str]) -> Change | None:
+    for change in changes if moment.shows_outcome else ():
+        if {*change.picked.split()} <= {*picked} and (not change.when or measure(moment, change.when)):
+            return change
+    return None
