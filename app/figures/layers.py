@@ -6,12 +6,13 @@ from typing import Literal
 from msgspec import Struct
 from msgspec.structs import replace
 
+from app.figures.cast import Icon
 from app.figures.model import Part, State
 from chain.errors import InvalidInput
 
 Shape = Literal["box", "pill", "sack", "hall", "bar"]
 Ending = Literal["line", "arrow", "blocked", "none"]
-"""How a link is drawn. With ``none``, only its label stands between the two cards."""
+"""How a link is drawn. With ``none``, only its label stands between the two cards, and a terminal leaves it out."""
 
 
 class Stretch(Part, frozen=True):
@@ -24,7 +25,7 @@ class Card(Part, frozen=True, kw_only=True):
     """A thing or a party. If a ``Drag`` has its id, it has a handle."""
 
     shape: Shape = "box"
-    icon: str = ""
+    icon: Icon | None = None
     value: str = ""
     note: str = ""
     badge: str = ""

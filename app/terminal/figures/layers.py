@@ -11,6 +11,7 @@ from rich.cells import cell_len
 from app.base.text import cut, fit, wrap
 from app.figures.layers import Card, Layer, Layers, Link
 from app.figures.model import Drag, State
+from app.terminal.figures import icons
 from app.terminal.figures.ruler import KNOB
 from app.terminal.figures.sheet import MARKS, SOLID_PENS, STATE_PENS, Sheet
 
@@ -18,13 +19,14 @@ WIDEST: Final = 100
 MARGIN: Final = 2
 """The room for the frame, on either side."""
 EDGE_ROWS: Final = 2
+WIDE_BOX: Final = 22
 PORT: Final = 2
 """How far from a card's middle a slanting link begins, so that it stays apart from one to the other side."""
 HALL: Final = ("▄███▄", "█▒▒▒█")
 CLOSED_HALL: Final = ("╭╌╌╌╮", "╎off╎")
 SACK_NECK: Final = "><"
 DOTS: Final[dict[State, str]] = {"pending": "◌", "faded": "○"}
-ENDS: Final = {"line": "│", "arrow": "▼", "blocked": "┴", "none": ""}
+ENDS: Final = {"line": "│", "arrow": "▼", "blocked": "┴"}
 LIT_ENDS: Final = ENDS | {"line": "┃", "blocked": "┻"}
 JOINTS: Final = {"ud": "│┃", "lr": "─━", "ur": "╰┗", "ul": "╯┛", "dr": "╭┏", "dl": "╮┓"} | {
     "udr": "├┣",
@@ -47,17 +49,24 @@ class Band:
     gap: int
     """The rows of the links above it."""
     is_boxed: bool = False
+    has_icons: bool = False
 
     def count_cells(self, card: Card) -> int:
         """Return the width of a card, without the cell that keeps it from the next."""
         return max(1, round(card.end * self.width) - round(card.start * self.width) - 1)
 
+    def find_words(self, card: Card) -> tuple[int, int]:
+        """Return how far its icon moves the words of a card: to the right in a wide box, and otherwise down."""
+        if not (self.has_icons and card.icon):
+            return 0, 0
+        return (icons.WIDTH + 1, 0) if self.count_cells(card) >= WIDE_BOX else (0, icons.HEIGHT)
+
     def list_lines(self, card: Card) -> list[str]:
         """Return the words of a card. A box with more than a name has that in its edge."""
-        room = max(1, self.count_cells(card) - 2)
+        room = max(1, self.count_cells(card) - 2 - self.find_words(card)[0])
         amount = " ".join(filter(None, (card.value, "".join(DOTS.get(dot, "●") for dot in card.dots))))
         details = [text for text in (amount, card.note) if text]
-        texts = details if self.is_boxed and details else [_name(card), *details]
+        texts = details if self.is_boxed and (details or self.has_icons) else [_name(card), *details]
         joined = " · ".join(texts)
         if cell_len(joined) <= room and len(self.layer.cards) == 1:
             return [joined]
@@ -68,7 +77,8 @@ class Band:
         cards = self.layer.cards
         if cards[0].shape == "hall":
             return len(HALL)
-        lines = max(len(self.list_lines(card)) for card in cards)
+        words = max(self.find_words(card)[1] + len(self.list_lines(card)) for card in cards)
+        lines = max(words, icons.HEIGHT * self.has_icons)
         has_scale = any(card.shape == "bar" or card.id in figure_drags for card in cards)
         return lines + has_scale + EDGE_ROWS * self.is_boxed
 
@@ -80,7 +90,7 @@ def _name(card: Card) -> str:
 
 def _list_bands(layers: Layers, width: int) -> list[Band]:
     inner = max(1, min(width, WIDEST) - 2 * MARGIN)
-    return [Band(layer, inner, int(bool(layer.links))) for layer in layers.rows]
+    return [Band(layer, inner, int(any(link.ending != "none" for link in layer.links))) for layer in layers.rows]
 
 
 def _count_rows(layers: Layers, bands: Sequence[Band], drags: set[str]) -> int:
@@ -94,14 +104,17 @@ def count_layer_rows(layers: Layers, width: int) -> int:
 
 
 def _lay_out(sheet: Sheet, layers: Layers, drags: set[str]) -> list[Band]:
-    """Spend the spare rows: on boxes, first for the layers with most to say, and then on longer links."""
+    """Spend the spare rows: on boxes, first for the layers with most to say, then on icons and on longer links."""
     bands = _list_bands(layers, sheet.width)
     boxable = (band for band in bands if band.layer.cards[0].shape in ("box", "sack"))
     for band in sorted(boxable, key=lambda band: -band.count_card_rows(drags)):
         band.is_boxed = True
         band.is_boxed = _count_rows(layers, bands, drags) <= sheet.height
+    for band in (band for band in bands if band.is_boxed and band.layer.cards[0].icon):
+        band.has_icons = True
+        band.has_icons = _count_rows(layers, bands, drags) <= sheet.height
     for band in sorted(bands, key=lambda band: not any(link.label for link in band.layer.links)) * 2:
-        band.gap += bool(band.layer.links) and _count_rows(layers, bands, drags) < sheet.height
+        band.gap += band.gap > 0 and _count_rows(layers, bands, drags) < sheet.height
     return bands
 
 
@@ -144,23 +157,26 @@ def _draw_card(sheet: Sheet, band: Band, card: Card, area: tuple[int, int, int, 
             sheet.put(x, row, fit(line, width, "center"), "strong")
         _draw_bar(sheet, card, (x, y, width))
     elif band.is_boxed:
-        _draw_box(sheet, card, lines, area)
+        _draw_box(sheet, band, card, area)
         _draw_handle(sheet, card, (x + 2, y + rows - 2, width - 4))
     else:
         _draw_chip(sheet, card, lines, area)
         _draw_handle(sheet, card, (x + 1, y + rows - 1, width - 2))
 
 
-def _draw_box(sheet: Sheet, card: Card, lines: list[str], area: tuple[int, int, int, int]) -> None:
+def _draw_box(sheet: Sheet, band: Band, card: Card, area: tuple[int, int, int, int]) -> None:
     x, y, width, rows = area
     pen = STATE_PENS[card.state]
     sheet.frame(area, card.state, part_id=card.id)
-    title = _name(card) if card.value or card.note else SACK_NECK * (card.shape == "sack")
+    title = _name(card) if card.value or card.note or band.has_icons else SACK_NECK * (card.shape == "sack")
     if title:
         title_pen = "strong" if card.state == "plain" else pen
         _put_centred(sheet, (x + width // 2, y), f" {cut(title, max(1, width - 4))} ", title_pen, card.id)
-    for row, line in enumerate(lines, y + 1):
-        sheet.put(x + 1, row, fit(line, max(1, width - 2), "center"), pen, card.id)
+    right, down = band.find_words(card)
+    if band.has_icons and card.icon:
+        icons.paint_icon(sheet, x + 2 if right else x + (width - icons.WIDTH) // 2, y + 1, card.icon, pen, card.id)
+    for row, line in enumerate(band.list_lines(card), y + 1 + down):
+        sheet.put(x + 1 + right, row, fit(line, max(1, width - 2 - right), "center"), pen, card.id)
     if card.id == sheet.cursor:  # ASCII has no heavy lines
         sheet.put(x, y + 1, "▸", "cursor", card.id)
     if card.badge:
@@ -219,7 +235,7 @@ def _get_pen(state: State) -> str:
 def _draw_links(sheet: Sheet, band: Band, left: int, y: int) -> None:
     """Draw the links to a layer. Where lines share a cell, a lit one is drawn alone, so that it can be followed."""
     cells = defaultdict[tuple[int, int], dict[State, str]](dict)
-    for link in band.layer.links:
+    for link in (link for link in band.layer.links if link.ending != "none"):
         top, bottom = (left + int(share * band.width - 0.5) for share in (link.top, link.bottom))
         if top == bottom and (link.label or link.ending != "line"):
             _draw_straight(sheet, link, (top, y), band.gap)
@@ -254,7 +270,7 @@ def _draw_straight(sheet: Sheet, link: Link, cell: tuple[int, int], rows: int) -
     """Draw a link that its label interrupts. In a single row, the label follows its end."""
     x, y = cell
     ends = LIT_ENDS if link.state in LIT else ENDS
-    line = "" if link.ending == "none" else ends["line"]
+    line = ends["line"]
     texts = [*[line] * (rows - 2), link.label or line, ends[link.ending]]
     if rows == 1:
         texts = [f"{ends[link.ending]} {link.label}".strip()]

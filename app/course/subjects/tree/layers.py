@@ -10,6 +10,7 @@ from app.course.subjects.picking import list_picked, toggle_with_room
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tree._cards import MAX_CARDS
 from app.course.subjects.tree._texts import fill, measure
+from app.figures.cast import Icon
 from app.figures.layers import Card, Ending, Frame, Layers, Link, Shape, connect, spread
 from app.figures.model import COMMIT, Pick, State
 from app.figures.tree import TreeFigure
@@ -42,7 +43,7 @@ class Thing(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """Its title."""
     note: str = ""
     """A line below that."""
-    icon: str = ""
+    icon: Icon | None = None
     """As in a cast."""
     shape: Shape = "box"
     """`box`, `pill` or `sack`."""

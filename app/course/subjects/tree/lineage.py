@@ -146,6 +146,8 @@ class _Scene:
             if self._contains(batch, source)
         ]
         links += [Link(f"batch-{batch}", f"test-{batch}") for batch in rows[-1]]
+        sprayed = self.subject.sprayed
+        links += [Link(f"sack-{sprayed}", f"batch-{sprayed}", "broken", "≠", "none")] * self.is_exposed
         columns = max(map(len, rows))
         return Layers(
             rows=connect([spread(row, columns) for row in cards], links),
@@ -165,6 +167,8 @@ class _Scene:
     def _build_record(self, batch: int) -> Card:
         state = self._get_state(batch)
         note = f"“{self.records[batch].product}”" if batch in self.subject.rows[0] else ""
+        if self.is_committed and batch in self.picked:
+            note = note or "your pick"
         is_marked = batch in self.picked and state != "broken"
         tags = ("reached",) if state == "broken" else ()
         return Card(f"batch-{batch}", self.labels[batch], "yours" if is_marked else state, note=note, tags=tags)

@@ -8,7 +8,7 @@ export interface Stretch extends Part {
 
 export interface Card extends Part {
   shape: "box" | "pill" | "sack" | "hall" | "bar";
-  icon: string;
+  icon: string | null;
   value: string;
   note: string;
   badge: string;

@@ -1,5 +1,6 @@
 // Layers of drawn things, with lines from each layer down to the next.
 import { classes, h } from "../dom.js";
+import { Icon } from "./icons.js";
 import { Knob, locate, Mark, Part, Sentence, Slider, vars } from "./parts.js";
 
 /** @import {Card, Layer, LayersModel, Link} from "./layers.d.ts" */
@@ -68,7 +69,7 @@ function Row(/** @type {Layer} */ { cards }, /** @type {number} */ depth, /** @t
 }
 
 function Thing(/** @type {Card} */ card, /** @type {Hands} */ hands) {
-  const { shape, state, label, value, note, badge, dots } = card;
+  const { shape, icon, state, label, value, note, badge, dots } = card;
   const drawDot = (dot) => h("i", { class: `state-${dot}` });
   return Part(
     hands,
@@ -76,6 +77,7 @@ function Thing(/** @type {Card} */ card, /** @type {Hands} */ hands) {
     { class: `layers-card layers-${shape}` },
     shape in OUTLINES && Outline(OUTLINES[shape]),
     badge && h("span", { key: "badge", class: "layers-badge" }, badge),
+    icon && Icon(icon, { key: "icon", class: "layers-icon" }),
     label && h("b", { key: "label" }, state !== "pending" && shape !== "sack" && Mark(state), label),
     value && h("span", { key: "value", class: "layers-value" }, Sentence(value)),
     dots.length > 0 && h("span", { key: "dots", class: "layers-dots" }, dots.map(drawDot)),
