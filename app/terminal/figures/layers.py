@@ -24,6 +24,7 @@ PORT: Final = 2
 """How far from a card's middle a slanting link begins, so that it stays apart from one to the other side."""
 HALL: Final = ("▄███▄", "█▒▒▒█")
 CLOSED_HALL: Final = ("╭╌╌╌╮", "╎off╎")
+SACK_CELLS: Final = 13
 SACK_NECK: Final = "><"
 DOTS: Final[dict[State, str]] = {"pending": "◌", "faded": "○"}
 ENDS: Final = {"line": "│", "arrow": "▼", "blocked": "┴"}
@@ -53,13 +54,14 @@ class Band:
 
     def count_cells(self, card: Card) -> int:
         """Return the width of a card, without the cell that keeps it from the next."""
-        return max(1, round(card.end * self.width) - round(card.start * self.width) - 1)
+        cells = max(1, round(card.end * self.width) - round(card.start * self.width) - 1)
+        return min(cells, SACK_CELLS) if card.shape == "sack" else cells
 
     def find_words(self, card: Card) -> tuple[int, int]:
         """Return how far its icon moves the words of a card: to the right in a wide box, and otherwise down."""
         if not (self.has_icons and card.icon):
             return 0, 0
-        return (icons.WIDTH + 1, 0) if self.count_cells(card) >= WIDE_BOX else (0, icons.HEIGHT)
+        return (icons.WIDTH + 2, 0) if self.count_cells(card) >= WIDE_BOX else (0, icons.HEIGHT)
 
     def list_lines(self, card: Card) -> list[str]:
         """Return the words of a card. A box with more than a name has that in its edge."""
@@ -84,7 +86,7 @@ class Band:
 
 
 def _name(card: Card) -> str:
-    mark = "◆" if card.state == "yours" and card.shape != "bar" else MARKS.get(card.state, "")
+    mark = "●" if card.state == "yours" and card.shape != "bar" else MARKS.get(card.state, "")
     return f"{mark} {card.label}".strip()
 
 
@@ -142,7 +144,8 @@ def paint_layers(sheet: Sheet, layers: Layers) -> None:
     for band, (gap_y, top, rows) in zip(bands, spans, strict=True):
         _draw_links(sheet, band, left, gap_y)
         for card in band.layer.cards:
-            _draw_card(sheet, band, card, (left + round(card.start * width), top, band.count_cells(card), rows))
+            cells = band.count_cells(card)
+            _draw_card(sheet, band, card, (left + round(card.middle * width - (cells + 1) / 2), top, cells, rows))
 
 
 def _draw_card(sheet: Sheet, band: Band, card: Card, area: tuple[int, int, int, int]) -> None:

@@ -50,7 +50,7 @@ class Subject(BaseSubject, frozen=True):
 
     def build(self, moment: Moment) -> CodeFigure:
         artifact = read_arrangement(self.contract).load()
-        state = (self, moment.probe.head.hash)
+        state = (self.contract, self.functions, moment.probe.head.hash)
         deployed, stops, fee = moment.remember(state, partial(self._read, moment, artifact))
         labels = moment.get_input(self.calls).labels if self.calls else {}
         picked = [key for key in moment.entries.get(self.calls, "").split() if key in labels]

@@ -34,6 +34,9 @@ class Change(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """Another end for a line."""
 
 
+UNKNOWN: Final = Change(text="?", state="pending")
+
+
 class Thing(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A card."""
 
@@ -56,7 +59,7 @@ class Thing(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Line(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """A line from a card to one in the next row. It is there only while one of its changes applies."""
+    """A line from a card to one in the next row. It has a question mark unless one of its changes applies."""
 
     source: str = field(name="from")
     target: str = field(name="to")
@@ -110,11 +113,7 @@ class Subject(BaseSubject, frozen=True):
             for choice, label in asked.labels.items()
         ]
         rows = [spread([self._build_card(moment, thing, picked) for thing in row]) for row in self.rows]
-        links = [
-            Link(line.source, line.target, change.state or "plain", fill(moment, change.text), change.ending or "arrow")
-            for line in self.lines
-            if (change := _find_change(moment, line.changes, picked))
-        ]
+        links = [_build_link(moment, line, picked) for line in self.lines]
         said = _find_change(moment, self.says, picked)
         return TreeFigure(
             sentence=fill(moment, said.text if said else self.opening),
@@ -136,6 +135,11 @@ class Subject(BaseSubject, frozen=True):
             badge=self.badge if thing.id in picked else "",
             dots=(state,) * thing.dots,
         )
+
+
+def _build_link(moment: Moment, line: Line, picked: list[str]) -> Link:
+    change = _find_change(moment, line.changes, picked) or UNKNOWN
+    return Link(line.source, line.target, change.state or "plain", fill(moment, change.text), change.ending or "arrow")
 
 
 def _find_change(moment: Moment, changes: Sequence[Change], picked: list[str]) -> Change | None:

@@ -47,7 +47,7 @@ class Subject(BaseSubject, frozen=True):
     tests: Tests
     """The goods that are `bad`, and those that are `clean`."""
     is_exposed: bool = False
-    """Whether that sack is open from the start."""
+    """Whether that sack is open from the start. Then the learner picks the batch whose record leaves it out."""
 
     def iter_inputs(self) -> Iterator[str]:
         yield self.pick
@@ -71,6 +71,7 @@ class Subject(BaseSubject, frozen=True):
             traced=picked[0] if picked and not asked.takes_several and moment.shows_outcome else None,
             is_exposed=self.is_exposed or is_revealed,
             is_committed=moment.phase != "trying",
+            is_solved=moment.phase == "done",
         )
         picks = [
             Pick(
@@ -103,6 +104,7 @@ class _Scene:
     """The picked batch whose lines are lit."""
     is_exposed: bool
     is_committed: bool
+    is_solved: bool
 
     def _contains(self, batch: int, source: int | None) -> bool:
         return source in get_lineage(self.records, batch)
@@ -167,6 +169,8 @@ class _Scene:
     def _build_record(self, batch: int) -> Card:
         state = self._get_state(batch)
         note = f"“{self.records[batch].product}”" if batch in self.subject.rows[0] else ""
+        if self.is_solved and self.subject.is_exposed and batch in self.picked:
+            return Card(f"batch-{batch}", self.labels[batch], "broken", note="a lie")
         if self.is_committed and batch in self.picked:
             note = note or "your pick"
         is_marked = batch in self.picked and state != "broken"

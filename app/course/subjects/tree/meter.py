@@ -31,6 +31,7 @@ class Dial(NamedTuple):
     """How a cause is shown."""
 
     label: str
+    name: str
     per_dot: int
     per_unit: int = 1
     digits: str = ".0f"
@@ -41,11 +42,11 @@ class Dial(NamedTuple):
 
 
 DIALS: Final[dict[Cause, Dial]] = {
-    "payments": Dial("Payments a minute", 100),
-    "fee": Dial("Fee for a payment", 5, MILLS, "g", " USD"),
-    "coins": Dial("New coins a minute", 1),
-    "price": Dial("Price of a coin", 10, CENTS, ".2f", " USD"),
-    "chips": Dial("Hashes for each kWh", 1, unit=" times"),
+    "payments": Dial("Payments a minute", "the number of payments", 100),
+    "fee": Dial("Fee for a payment", "the fee", 5, MILLS, "g", " USD"),
+    "coins": Dial("New coins a minute", "the number of new coins", 1),
+    "price": Dial("Price of a coin", "the price", 10, CENTS, ".2f", " USD"),
+    "chips": Dial("Hashes for each kWh", "the chips", 1, unit=" ×"),
 }
 
 
@@ -190,19 +191,22 @@ class Subject(BaseSubject, frozen=True):
         return Caption(f"So far, {plural(self.before.halls, 'hall')} ran. You expect {plural(running, 'hall')}.")
 
     def _describe(self, now: Market, touched: list[str]) -> Caption:
+        """Say what the handle that was used last has done, or else both causes."""
+        causes = [cause for cause in self.causes if self.after or cause in touched[-1:]]
+        without = replace(now, **{cause: getattr(self.before, cause) for cause in causes})
         hashes = round(100 * now.halls * now.chips / max(1, self.before.halls * self.before.chips))
-        change = now.halls - self.before.halls
-        if now == self.before:
-            sentence = f"The pay of a minute covers the bills of {plural(now.halls, 'hall')}."
+        change = now.halls - without.halls
+        if now == without:
+            sentence = f"The pay covers the bills of {plural(now.halls, 'hall')}."
         elif change:
             effect = "More pay has switched on" if change > 0 else "Less pay has switched off"
             sentence = f"{effect} {plural(abs(change), 'hall')}."
         else:
-            sentence = f"The pay still covers {plural(now.halls, 'hall')}, so the meter hasn't moved."
-        if now != self.before and "chips" in self.causes:
-            sentence += f" The miners make {hashes} % as many hashes as before."
-        elif len(touched) == 1 and not self.after:
+            sentence = f"Changing {DIALS[causes[0]].name} hasn't moved the meter."
+        if len(touched) == 1 and not self.after:
             sentence += " Now try the other handle."
+        elif now != self.before and "chips" in self.causes:
+            sentence += f" Hashes are at {hashes} % of their old level."
         return Caption(sentence, (f"hashes={hashes}",))
 
 

@@ -6,6 +6,7 @@ import { Knob, locate, Mark, Part, Sentence, Slider, vars } from "./parts.js";
 /** @import {Card, Layer, LayersModel, Link} from "./layers.d.ts" */
 /** @import {Hands} from "./model.js" */
 
+const FEW_ROWS = 2;
 /** The outlines of shapes, and what is drawn inside them, in a square of 100 that is stretched over the card. */
 const OUTLINES = {
   sack: ["M42 22L34 3H66L58 22H72Q97 22 97 50V72Q97 97 72 97H28Q3 97 3 72V50Q3 22 28 22Z", "M42 22H58"],
@@ -27,7 +28,7 @@ export function Layers({ rows, frame, heading, footing }, hands) {
   }
   return h(
     "div",
-    { class: "layers" },
+    { class: classes("layers", rows.length <= FEW_ROWS && "layers-roomy") },
     heading && h("span", { key: "heading", class: "layers-legend" }, heading),
     parts,
     footing && h("span", { key: "footing", class: "layers-legend" }, footing),
@@ -74,11 +75,12 @@ function Thing(/** @type {Card} */ card, /** @type {Hands} */ hands) {
   return Part(
     hands,
     card,
-    { class: `layers-card layers-${shape}` },
+    { class: `layers-card layers-${shape}`, style: vars({ width: card.end - card.start }) },
     shape in OUTLINES && Outline(OUTLINES[shape]),
     badge && h("span", { key: "badge", class: "layers-badge" }, badge),
     icon && Icon(icon, { key: "icon", class: "layers-icon" }),
-    label && h("b", { key: "label" }, state !== "pending" && shape !== "sack" && Mark(state), label),
+    shape === "box" && state !== "pending" && Mark(state),
+    label && h("b", { key: "label" }, label),
     value && h("span", { key: "value", class: "layers-value" }, Sentence(value)),
     dots.length > 0 && h("span", { key: "dots", class: "layers-dots" }, dots.map(drawDot)),
     note && h("span", { key: "note", class: "layers-note" }, Sentence(note)),
