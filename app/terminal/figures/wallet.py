@@ -230,7 +230,10 @@ def _write_review(figure: WalletFigure, review: Review, width: int) -> list[Line
     if review.balance:
         lines.append([(review.balance, "muted")])
     lines += _write_warnings(review.warnings[:1], width)
-    lines += (_write_address(address, is_first=index == 0) for index, address in enumerate(review.addresses))
+    label_cells = max([LABEL_CELLS, *(cell_len(address.label) + 1 for address in review.addresses)])
+    lines += (
+        _write_address(address, label_cells, is_first=index == 0) for index, address in enumerate(review.addresses)
+    )
     lines += _write_warnings(review.warnings[1:], width)
     lines += ([] for _ in review.bars)
     return [*lines, []] if figure.find_control(AMOUNT) else lines
@@ -244,8 +247,8 @@ def _write_warnings(warnings: tuple[Caution, ...], width: int) -> list[Line]:
     ]
 
 
-def _write_address(address: AddressLine, *, is_first: bool) -> Line:
-    line = [(f"  {address.label:<{LABEL_CELLS}}", "muted"), (address.start, "accent")]
+def _write_address(address: AddressLine, label_cells: int, *, is_first: bool) -> Line:
+    line = [(f"  {fit(address.label, label_cells)}", "muted"), (address.start, "accent")]
     if address.difference:
         line += [(f"[{address.difference}]", "bad" if is_first else "strong"), (address.end, "accent")]
     return line

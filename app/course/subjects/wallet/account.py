@@ -72,7 +72,8 @@ class Subject(BaseSubject, frozen=True):
     message: Letter | None = None
     """It has `from` and `text`. `address` is an account to spell out; `replies` are choices that no row gets."""
     insists: Letter | None = None
-    """The message that follows once the learner has rejected a sheet. Only then are its `replies` offered."""
+    """The message that follows once the learner has rejected a sheet. Only then are its `replies` offered, unless
+    the first message names them too."""
     contacts: Annotated[dict[Name, str], Meta(max_length=8)] = {}
     """The address book, as in `{ "Trading bot" = "1-of-bot" }`."""
     warns: bool = True
@@ -118,11 +119,12 @@ class Subject(BaseSubject, frozen=True):
         if not field.choices or field.takes_several:
             raise InvalidInput("input", self.input, "one with choices, of which one is picked")
         later = [*map(field.parse, self.insists.replies)] if self.insists else []
+        named = [*map(field.parse, letter.replies)] if letter else []
         is_later = bool(later) and letter is self.insists
         return [
             Option(key, label, {self.input: key}, self._list_actions(moment, {self.input: key}))
             for key, label in field.labels.items()
-            if (key in later) == is_later
+            if key in named or not (is_later or key in later)
         ]
 
     def _read_amount(self, moment: Moment) -> Entries:
@@ -195,7 +197,7 @@ class Subject(BaseSubject, frozen=True):
     def _raise_sheet(
         self, moment: Moment, figure: WalletFigure, holdings: Holdings, chosen: Option, letter: Letter | None
     ) -> WalletFigure:
-        known = {"message": find_named(moment, letter.address)} if letter and letter.address else {}
+        known = {letter.sender: find_named(moment, letter.address)} if letter and letter.address else {}
         build = partial(build_review, holdings, chosen.actions, known, warns=self.warns)
         review = moment.remember(("review", chosen.actions), build)
         if self.at_risk and is_approval(chosen.actions[0]):

@@ -62,7 +62,7 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
             lines=(
                 Line("payer", "From", "plain", payer),
                 Line("payee", "To", "plain", payee),
-                Line("coins", "Amount", "plain", f"{amount} coins"),
+                Line("coins", "Amount", "plain", "1 coin" if amount == "1" else f"{amount} coins"),
             ),
             bits=_list_bits(moment, message, signature, payer) if signature else "",
             signers=tuple(signers),

@@ -78,8 +78,8 @@ class Subject(BaseSubject, frozen=True):
         picks: list[Pick] = []
         for shop, stock in stocks.items():
             bars = (
-                Bar(f"{shop.token} held", "Tokens people hold", "plain", stock.outside / full, f"{stock.outside:g}"),
-                Bar(f"{shop.token} coins", "Coins in its shop", "holds", stock.coins / full, f"{stock.coins:g}"),
+                Bar(f"{shop.token} held", "Tokens held", "plain", stock.outside / full, f"{stock.outside:g}"),
+                Bar(f"{shop.token} coins", "Shop's coins", "holds", stock.coins / full, f"{stock.coins:g}"),
             )
             is_chosen = shop.choice == chosen
             note = f"Code: {stock.functions}"
@@ -88,7 +88,7 @@ class Subject(BaseSubject, frozen=True):
             label = ". ".join((shop.token, note, *(f"{bar.label}: {bar.amount}" for bar in bars)))
             picks.append(Pick(id=shop.token, label=label, sets={self.input: shop.choice}, is_on=is_chosen))
         return WalletFigure(
-            sentence="“Code” lists the functions that the founder has added to those of every token.",
+            sentence="“Code” lists a token's extra functions. “Tokens held” counts all outside its shop.",
             controls=tuple(picks),
             focus=COMMIT if chosen else picks[0].id,
             rows=tuple(rows),
@@ -105,8 +105,8 @@ class Subject(BaseSubject, frozen=True):
         full = moment.remember((shop, "full"), lambda: max(1, stock.own, bought, stock.coins))
         bars = (
             Bar("own", "Your tokens", "yours", (stock.own - sold) / full, f"{stock.own - sold:g}"),
-            Bar("bought", "The buyers' tokens", "plain", bought / full, f"{bought:g}"),
-            Bar("coins", "Coins in the shop", "holds" if left >= bought else "broken", left / full, f"{left:g}"),
+            Bar("bought", "Buyers' tokens", "plain", bought / full, f"{bought:g}"),
+            Bar("coins", "Shop's coins", "holds" if left >= bought else "broken", left / full, f"{left:g}"),
         )
         sentence = f"The buyers hold {bought:g} {shop.token}, and the shop has {left:g} coins left to pay for them."
         if asked > sold:
