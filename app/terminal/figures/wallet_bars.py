@@ -8,12 +8,12 @@ from app.figures.model import Drag
 from app.figures.wallet import AMOUNT, Bar, Row
 from app.terminal.figures.sheet import STATE_PENS, Sheet
 
-LABEL_CELLS: Final = 19
+LABEL_CELLS: Final = 18
 AMOUNT_CELLS: Final = 13
 GAP: Final = 3
 PADDING: Final = 2
 NAME_CELLS: Final = 11
-NOTE_CELLS: Final = 25
+NOTE_CELLS: Final = 28
 
 
 def draw_bar(sheet: Sheet, bar: Bar, location: tuple[int, int, int], part_id: str = "") -> None:

@@ -70,5 +70,5 @@ def _trace(nodes: list[Node], shared: int) -> list[Node]:
     return [
         *(replace(node, note="not revealed") for node in nodes[:shared]),
         replace(nodes[shared], state=state, note="sent"),
-        *(replace(node, state=state, note="can be computed") for node in nodes[shared + 1 :]),
+        *(replace(node, state=state, note="known") for node in nodes[shared + 1 :]),
     ]

@@ -12,13 +12,7 @@ const WORDS = 12;
  * @param {Hands} hands
  */
 function Account(purse, hands) {
-  return Part(
-    hands,
-    purse,
-    { class: "keyring-account" },
-    h("b", null, purse.label),
-    h("small", null, purse.coins),
-  );
+  return Part(hands, purse, { class: "keyring-account" }, h("b", null, purse.label), h("small", null, purse.coins));
 }
 
 function Secret(/** @type {Phrase} */ { label, state, marks }) {
@@ -45,7 +39,10 @@ export function Keyring({ thief, phrases }, hands) {
   const drawBranch = (/** @type {Phrase} */ phrase, /** @type {number} */ index) =>
     h(
       "div",
-      { key: phrase.id, class: classes("keyring-branch", `state-${phrase.state}`, index < lastKnown && "keyring-passed") },
+      {
+        key: phrase.id,
+        class: classes("keyring-branch", `state-${phrase.state}`, index < lastKnown && "keyring-passed"),
+      },
       Secret(phrase),
       h(
         "div",
