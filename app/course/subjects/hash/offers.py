@@ -21,8 +21,8 @@ MISSED_SIZE: Final = 0.11
 class Subject(BaseSubject, frozen=True):
     """Invented branches of linked headers, as `branch_work` reads them. With the outcome, width stands for work.
 
-    Tags: with the outcome, each branch has its `work=`, and the one that a node follows is `holds` and `followed`. Of
-    equal ones, that is the first.
+    Tags: the branches are `branch-0` and so on, and `forgery`. With the outcome, each has its `work=`, and the one that
+    a node follows is `holds` and `followed`. Of equal ones, that is the first.
     """
 
     branches: Annotated[dict[str, str], Meta(min_length=1, max_length=3)]
