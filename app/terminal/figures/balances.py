@@ -25,7 +25,7 @@ def paint(sheet: Sheet, figure: TallyFigure, table: Table) -> None:
     """Draw the tabs, the table and the shares, with gaps if there is room."""
     spare = sheet.height - count_rows(figure, table)
     gap = int(spare > len(table.rows) + len(figure.columns))
-    y = 0 if gap else max(0, spare // 2)
+    y = 0 if gap or table.tabs else max(0, spare // 2)
     x = 0
     for tab in table.tabs:
         label = f"● {tab.label}" if tab.state == "yours" else tab.label
@@ -61,8 +61,9 @@ def _draw_row(sheet: Sheet, table: Table, row: Balance, y: int) -> None:
     end = round((row.size + abs(row.change)) * width)
     added = "░" if table.is_planned else "▆"
     sheet.put(2, y, cut(row.label, NAME_COLUMNS - 3), pen)
-    sheet.put(NAME_COLUMNS, y, (added if row.change > 0 else "·") * end, pen)
-    sheet.put(NAME_COLUMNS, y, "▆" * solid, "muted" if row.state == "plain" else pen)
+    bar_pen = "muted" if row.state == "plain" else pen
+    sheet.put(NAME_COLUMNS, y, (added if row.change > 0 else "·") * end, bar_pen)
+    sheet.put(NAME_COLUMNS, y, "▆" * solid, bar_pen)
     _put_numbers(sheet, y, row.amount, row.share, pen)
     if table.handle and table.handle.row == row.id:
         _draw_handle(sheet, table.handle, (NAME_COLUMNS + end, y), width)

@@ -75,7 +75,8 @@ def _draw_zone(sheet: Sheet, zone: Zone, plot: Plot) -> Words:
     sheet.put(0, row, zone.edge.label.rjust(plot.left - 2), "loud-good")
     sheet.put(plot.left - 1, row, "┤" + "╌" * plot.width, "good")
     inside = min(row + 1, plot.bottom - 1) if zone.is_below else max(row - 1, plot.top)
-    label = f"{'↓' if zone.is_below else '↑'} {zone.label}" if zone.label else ""
+    arrow = "↓" if zone.is_below else "↑"
+    label = f"{arrow} {zone.label}" if zone.label else ""
     return plot.left + 1, inside, cut(label, plot.width - 1), "good"
 
 

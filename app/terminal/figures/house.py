@@ -45,11 +45,11 @@ def paint(sheet: Sheet, house: House) -> None:
 
 def _draw_roof(sheet: Sheet, house: House, corner: tuple[int, int], walls: int) -> None:
     x, y = corner
-    for row, (words, pen) in enumerate(((house.roof, "loud-good"), (house.roof_note, "muted"))):
+    for row, words in enumerate((house.roof, house.roof_note)):
         indent = (2 - row) * SLOPE
         inner = max(0, walls - 2 * indent)
         sheet.put(x + indent - SLOPE + 1, y + row, f"▁▃▅▇{' ' * inner}▇▅▃▁", "border")
-        sheet.put(x + indent, y + row, fit(words, inner, "center"), "solid-plain" if row else pen)
+        sheet.put(x + indent, y + row, fit(words, inner, "center"), "solid-plain")
     sheet.put(x, y + 2, f"┌{'─' * (walls - 2)}┐", "muted")
 
 
@@ -61,7 +61,7 @@ def _draw_windows(sheet: Sheet, house: House, area: tuple[int, int, int, int], c
     owners = [holder for holder in house.holders for _ in range(holder.shares)]
     for index, owner in enumerate(owners):
         is_planned = house.is_planned and owner is house.holders[0]
-        text = ("◆" if owner.state == "yours" else owner.label[:1]).center(cells - 1, "░" if is_planned else " ")
+        text = ("◆" if owner.state == "yours" else owner.label[:1]).center(cells - 1, "░" if is_planned else "▁")
         pen = "yours" if is_planned else SOLID_PENS[owner.state]
         sheet.put(left + 2 + index // floors * cells, top + index % floors, text, pen)
     drag = sheet.figure.find_control(house.drag)

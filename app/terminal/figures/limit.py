@@ -25,13 +25,12 @@ def paint(sheet: Sheet, figure: ChartFigure, limit: Limit) -> None:
     """Draw the line and its zone, and over them the curve or the cases."""
     point = figure.point
     level = point.y or 0
-    left = max(len(label) for label in (point.reading, *(tick.label for tick in figure.y_axis.ticks))) + 2
+    left = max(len(label) for label in (point.reading, *(tick.label for tick in figure.y_axis.ticks))) + 3
     side = SIDE_COLUMNS + GAP if limit.snapshots else 0
     plot = Plot(left + len(KNOB), 1, max(2, sheet.width - left - len(KNOB) - side - 1), max(1, sheet.height - 4))
     draw_axes(sheet, figure, plot)
     sheet.put(0, plot.bottom + 2, cut(point.label, plot.right), "yours")
-    zone = f"↓ {limit.zone}"
-    sheet.put(max(len(point.label) + GAP, sheet.width - len(zone)), plot.bottom + 2, zone, "bad")
+    sheet.put(max(len(point.label) + GAP, sheet.width - len(limit.zone)), plot.bottom + 2, limit.zone, "bad")
     for x, y in ((0, level), *limit.moves):
         column = plot.to_column(x)
         for row in range(plot.top, plot.bottom):

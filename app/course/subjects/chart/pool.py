@@ -55,7 +55,8 @@ class Subject(BaseSubject, frozen=True):
         pool = moment.remember(self, lambda: self._open(moment))
         drag = (build_falling_drag if self.pays else build_drag)(moment, self.drag, self.step)
         entered = int(drag.text)
-        first, last = int(drag.stops[0]), int(drag.stops[-1])
+        first = int(drag.stops[0])
+        last = int(drag.stops[-1])
         scene = _Scene(pool, self.pays or entered, self.pays or last)
         is_shown = moment.shows_outcome
         left = entered if self.pays else scene.height - scene.bought
@@ -111,7 +112,7 @@ class Subject(BaseSubject, frozen=True):
             price = format_value((scene.width + scene.paid) / (scene.height - scene.bought))
             profit = self.market * scene.bought - scene.paid
             result = f"{'gains' if profit >= 0 else 'loses'} you {abs(profit):.0f} {money}"
-            sentence = f"This swap takes the pool's price to {price} {money}. Selling at {self.market} {result}."
+            sentence = f"This swap takes the pool's price to {price} {money}. Selling elsewhere {result}."
         else:
             price = format_value(scene.width / scene.height)
             average = format_value(scene.paid / scene.bought)

@@ -92,7 +92,7 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
             point=Point(drag.id, label, "yours", x=0.2, y=scale.locate(line), reading=f"{line:.2f}"),
             has_stops=False,
             limit=Limit(
-                zone="Here, anyone may liquidate you.",
+                zone="Below the line: liquidation",
                 reach=(scale.locate(loan.compute_limit(first)), scale.locate(loan.compute_limit(last))),
                 moves=tuple(moves),
                 unknown_from=0 if len(days) == 1 else 1,

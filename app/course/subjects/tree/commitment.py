@@ -76,7 +76,7 @@ class Subject(BaseSubject, frozen=True):
         )
         is_shown = bool(picked) and moment.shows_outcome
         tricks = [
-            _build_trick("blind", "Commit to no answer", is_stopped="answer" in picked, is_shown=is_shown),
+            _build_trick("blind", "Commit blindly", is_stopped="answer" in picked, is_shown=is_shown),
             _build_trick("copy", "Copy your hash", is_stopped="address" in picked, is_shown=is_shown),
         ]
         picks = (

@@ -58,7 +58,11 @@ function Level(/** @type {Tick} */ { position, label }, name = "") {
 }
 
 function Zone(/** @type {NonNullable<ChartFigure["zone"]>} */ { label, edge, is_below: isBelow }) {
-  return h("div", { class: classes("chart-zone", !isBelow && "above"), style: vars({ y: edge.position }) }, label && h("span", null, label));
+  return h(
+    "div",
+    { class: classes("chart-zone", !isBelow && "above"), style: vars({ y: edge.position }) },
+    label && h("span", null, label),
+  );
 }
 
 function Guide(/** @type {ChartFigure["guides"][0]} */ guide) {

@@ -31,12 +31,7 @@ export function House(house, hands) {
       h("div", { class: "house-holders" }, house.holders.map(drawParty)),
       house.is_rented && h("div", { class: "house-pipe" }, h("b", null, "rent")),
     ),
-    h(
-      "div",
-      { class: "house-border" },
-      h("span", null, "Outside the chain"),
-      h("b", null, Mark("broken"), " no link"),
-    ),
+    h("div", { class: "house-border" }, h("span", null, "Outside the chain"), h("b", null, Mark("broken"), " no link")),
     h(
       "div",
       { class: "house-outside" },

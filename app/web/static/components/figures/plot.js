@@ -8,7 +8,13 @@ import { Knob, Slider, vars } from "./parts.js";
 export function Trace(/** @type {ChartFigure["curve"]} */ curve) {
   return h(
     "svg",
-    { key: "trace", class: "chart-curve plot-trace", viewBox: "0 0 1 1", preserveAspectRatio: "none", "aria-hidden": true },
+    {
+      key: "trace",
+      class: "chart-curve plot-trace",
+      viewBox: "0 0 1 1",
+      preserveAspectRatio: "none",
+      "aria-hidden": true,
+    },
     h("polyline", { points: curve.map(({ x, y }) => `${x},${1 - y}`).join(" ") }),
   );
 }
