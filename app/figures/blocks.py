@@ -5,8 +5,8 @@ from typing import Final
 from app.figures.model import Figure, Part
 from app.figures.ruler import Ruler
 
-PAYMENT: Final = "★"
-"""Marks the block with the payment that is being watched."""
+SMALL_SIZE: Final = 0.5
+"""Of a block that is drawn lower than others."""
 
 
 class Wagon(Part, frozen=True, kw_only=True):
@@ -40,6 +40,8 @@ class Block(Part, frozen=True):
     """One character that is always shown."""
     note: str = ""
     """Stands below it, if there is room."""
+    size: float = 1
+    """Its height, as a share of the lane's."""
 
 
 class Lane(Part, frozen=True):
@@ -48,6 +50,10 @@ class Lane(Part, frozen=True):
     blocks: tuple[Block, ...]
     note: str = ""
     is_secret: bool = False
+    is_apart: bool = False
+    """Whether it is only compared with the first one, and doesn't branch off."""
+    limit: float | None = None
+    """The size of the largest block that its miners accept, if others accept larger ones."""
 
 
 class Banner(Part, frozen=True):

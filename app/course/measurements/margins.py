@@ -24,6 +24,13 @@ def measure_most_sensible(probe: Probe) -> int:
     return int(survey.values[survey.sensible[-1]])
 
 
+def measure_chance_of_all(_: Probe, percent: float, times: int) -> float:
+    """Return the chance, from 0 to 1, that all of so many independent draws hit, if each does so many times in 100."""
+    if not (0 <= percent <= 100 and times >= 0):
+        raise ValueError("it takes 0 to 100 per cent, and 0 or more draws")
+    return float((percent / 100) ** times)
+
+
 def _survey(probe: Probe) -> Survey:
     if step := probe.step:
         for table in filter(None, (step.figure, step.beside, step.afterwards)):

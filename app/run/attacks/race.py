@@ -3,14 +3,15 @@
 from typing import Final, Literal, NamedTuple
 
 from app.base.formatting import plural
-from app.figures.blocks import PAYMENT, Banner, Block, BlocksFigure, Lane
+from app.base.glyphs import PAYMENT
+from app.figures.blocks import Banner, Block, BlocksFigure, Lane
 from app.figures.model import State
 from app.run.attacks.purchase import OPEN, ROBBED, Purchase, PurchasePhase
 from chain.simulation.facts import is_ancestor
 from chain.units import TimeUs
 
 RacePhase = Literal["waiting", "delivered", "robbed", "failed"]
-DELIVERY: Final = "◆"
+DELIVERY: Final = "▼"
 MIN_COLUMNS: Final = 8
 COLUMNS_AT_ONCE: Final = 4
 """The lanes gain room in steps, so that blocks don't shrink all the time."""

@@ -5,7 +5,7 @@ from typing import Final
 from app.base.glyphs import BLOCK, FINAL
 from app.base.text import clean
 from app.figures.blocks import Banner, Block, BlocksFigure, Lane
-from app.figures.model import State
+from app.figures.model import Pick, State
 from app.terminal.figures import ruler
 from app.terminal.figures.sheet import SOLID_PENS, STATE_PENS, Sheet
 from app.terminal.widgets.block_box import ROW, SMALL, Box, BoxSize, couple, draw_box, mark_title
@@ -43,9 +43,9 @@ def _paint_small(sheet: Sheet, figure: BlocksFigure, pitch: float, rows: int) ->
     rows = min(rows, MAX_BLOCK_ROWS)
     for number, lane in enumerate(figure.lanes):
         y = 1 + number * (rows + 1)
-        _paint_lane(sheet, lane, y, rows, pitch)
+        _paint_lane(sheet, lane, y + lane.is_apart, rows, pitch)
         if len(figure.lanes) > 1:
-            _paint_heading(sheet, lane, y + rows)
+            _paint_heading(sheet, lane, y if lane.is_apart else y + rows)
 
 
 def _paint_large(sheet: Sheet, figure: BlocksFigure, pitch: float, room: int) -> None:
@@ -59,11 +59,12 @@ def _paint_large(sheet: Sheet, figure: BlocksFigure, pitch: float, room: int) ->
         _paint_banner_line(sheet, figure.banner, 2, y + 1)
     y += BANNER_ROWS + air + 1
     for number, lane in enumerate(figure.lanes):
-        _paint_heading(sheet, lane, y + rows if number else y - 1)
-        if number:
+        is_branch = number > 0 and not lane.is_apart
+        _paint_heading(sheet, lane, y + rows if is_branch else y - 1)
+        if is_branch:
             _paint_branching(sheet, lane, y, rows, pitch)
         _paint_lane(sheet, lane, y, rows, pitch)
-        y += rows + (2 if number else 1)
+        y += rows + (2 if number or lane.is_apart else 1)
 
 
 def _paint_banner_line(sheet: Sheet, banner: Banner, margin: int, y: int) -> None:
@@ -74,27 +75,39 @@ def _paint_banner_line(sheet: Sheet, banner: Banner, margin: int, y: int) -> Non
 
 def _paint_heading(sheet: Sheet, lane: Lane, y: int) -> None:
     pen = "muted" if lane.state == "plain" else STATE_PENS[lane.state]
-    sheet.put(0, y, lane.label, pen)
+    if isinstance(pick := sheet.figure.find_control(lane.id), Pick):
+        sheet.chip(0, y, f"[{'x' if pick.is_on else ' '}] {lane.label}", "yours" if pick.is_on else "plain", lane.id)
+    else:
+        sheet.put(0, y, lane.label, pen)
     sheet.put(sheet.width - len(lane.note), y, lane.note, pen)
 
 
 def _paint_branching(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: float) -> None:
     columns = {block.column for block in lane.blocks}
     pen = STATE_PENS[lane.state]
-    for start in (column for column in columns if column and column - 1 not in columns):
-        end = int(start * pitch)
+    for first in (block for block in lane.blocks if block.column and block.column - 1 not in columns):
+        end = int(first.column * pitch)
         x = max(0, end - int(pitch) // 2 - 1)
-        for row in range(y - 1, y + rows // 2):
+        middle = y + rows - (_count_filled(rows, first.size) + 1) // 2
+        for row in range(y - 1, middle):
             sheet.put(x, row, "│", pen)
-        sheet.put(x, y + rows // 2, "╰".ljust(end - x, "─"), pen)
+        sheet.put(x, middle, "╰".ljust(end - x, "─"), pen)
 
 
 def _paint_lane(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: float) -> None:
-    if pitch >= BOX_PITCH:
+    if lane.limit is not None:
+        sheet.put(0, y + rows - _count_filled(rows, lane.limit) - 1, " limit".rjust(sheet.width, "╌"), "muted")
+    if pitch >= BOX_PITCH and lane.limit is None and all(block.size == 1 for block in lane.blocks):
         _paint_boxes(sheet, lane, y, rows, int(pitch))
         return
     for block in sorted(lane.blocks, key=lambda block: bool(block.mark)):  # where blocks share a cell, a mark wins
-        _paint_bar(sheet, block, (int(block.column * pitch), y, max(1, int(pitch) - 1), rows), lane, pitch)
+        filled = _count_filled(rows, block.size)
+        area = (int(block.column * pitch), y + rows - filled, max(1, int(pitch) - 1), filled)
+        _paint_bar(sheet, block, area, lane, pitch)
+
+
+def _count_filled(rows: int, size: float) -> int:
+    return max(1, int(rows * size))
 
 
 def _paint_boxes(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: int) -> None:

@@ -76,3 +76,7 @@ def test_a_prediction_shows_its_outcome_only_after_the_commit():
 def test_a_limit_that_no_margin_meets_is_refused():
     with pytest.raises(InvalidInput, match="lowest average loss"):
         get_figure(begin(SHOP.replace('"600"', '"5"')))
+
+
+def test_independent_chances_multiply():
+    assert evaluate("chance_of_all(50, 3)", None) == 1 / 8

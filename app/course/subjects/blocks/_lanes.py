@@ -3,10 +3,10 @@
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from app.base.glyphs import FINAL
+from app.base.glyphs import FINAL, PAYMENT
 from app.course.probe import Probe
 from app.course.subjects.blocks._branches import Branch, find_final_height, list_blocks
-from app.figures.blocks import PAYMENT, Block, Lane
+from app.figures.blocks import Block, Lane
 from app.figures.model import State
 from app.run.actions.language import find_address
 from app.views.network.branches import number_node
@@ -14,6 +14,7 @@ from chain.adversary.byzantine import Byzantine
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.actions import Transfer
+from chain.ledger.transaction import SignedTransaction
 
 ANYONE: Final = "anyone"
 
@@ -94,5 +95,9 @@ class Palette:
     def _is_paying(self, record: BlockRecord) -> bool:
         if self.marks_all:
             return bool(record.block.transactions)
-        actions = (signed.transaction.action for signed in record.block.transactions)
-        return any(isinstance(action, Transfer) and action.recipient == self.payee for action in actions)
+        return any(map(self.is_watched, record.block.transactions))
+
+    def is_watched(self, signed: SignedTransaction) -> bool:
+        """Return whether a transaction pays the account whose payments are marked."""
+        action = signed.transaction.action
+        return isinstance(action, Transfer) and action.recipient == self.payee

@@ -5,17 +5,20 @@ from collections.abc import Iterator, Sequence
 from typing import Annotated, Final
 
 from msgspec import Meta
+from msgspec.structs import replace
 
 from app.base.formatting import join_names, plural
+from app.base.glyphs import PAYMENT
 from app.course.subjects.blocks._branches import Branch, find_root, list_branches, list_lost
 from app.course.subjects.blocks._lanes import Palette
 from app.course.subjects.planning import build_ruler, find_entry, list_planned
 from app.course.subjects.subject import BaseSubject, Moment
-from app.figures.blocks import Banner, BlocksFigure
+from app.figures.blocks import Banner, BlocksFigure, Lane
 from app.figures.model import COMMIT
 from app.views.network.branches import number_node
 from chain.errors import InvalidInput
-from chain.simulation.commands import MineBlock
+from chain.ledger.transaction import decode_transaction
+from chain.simulation.commands import MineBlock, SubmitTransaction
 
 MAX_LANES: Final = 3
 MAX_LISTED: Final = 3
@@ -40,9 +43,9 @@ class Subject(BaseSubject, frozen=True):
     secret: str = ""
     """Nodes whose lane is drawn as secret while nobody else follows it. A selfish miner's always is."""
     pays: str = ""
-    """An account, or `anyone`. The blocks that pay it are marked ★."""
+    """An account, or `anyone`. The blocks that pay it are marked ◆."""
     marks: dict[Annotated[str, Meta(min_length=1, max_length=1)], str] = {}
-    """Characters for blocks of the first lane, each with an expression for its height: `{ "◆" = "number('at')" }`."""
+    """Characters for blocks of the first lane, each with an expression for its height: `{ "▼" = "number('at')" }`."""
     drag: str = ""
     """The input on the scale below the lanes."""
     unit: Annotated[str, Meta(max_length=20)] = ""
@@ -77,6 +80,8 @@ class Subject(BaseSubject, frozen=True):
         palette = Palette(probe, first, marks, yours=yours, hostile=hostile, secret=self.secret, pays=self.pays)
         labels = [_name_followers(branch, names, probe.world.node_count) for branch in shown]
         lanes = palette.build_lanes(shown, labels, planned)
+        if self.pays and any(planned):
+            lanes = [_mark_planned(moment, palette, *pair) for pair in zip(lanes, shown, strict=True)]
         lost = list_lost(probe, branches, max(first, root + 1))
         if lost and len(lanes) < MAX_LANES:
             lanes.append(palette.build_lost(lost))
@@ -127,6 +132,17 @@ def _count_planned(moment: Moment, branches: Sequence[Branch]) -> list[int]:
     commands = list_planned(moment) if is_known and is_foreseen else []
     found = Counter(command.node for _, command in commands if isinstance(command, MineBlock))
     return [sum(found[node] for node in branch.followers) for branch in branches]
+
+
+def _mark_planned(moment: Moment, palette: Palette, lane: Lane, branch: Branch) -> Lane:
+    """Mark a lane's first planned block, if the button would give its followers the watched payment."""
+    commands = (command for _, command in list_planned(moment) if isinstance(command, SubmitTransaction))
+    heard = (decode_transaction(command.transaction) for command in commands if command.node in branch.followers)
+    if not any(map(palette.is_watched, heard)):
+        return lane
+    first = next((block for block in lane.blocks if block.state == "pending"), None)
+    blocks = (replace(block, mark=PAYMENT) if block is first else block for block in lane.blocks)
+    return replace(lane, blocks=tuple(blocks))
 
 
 def _finds_blocks(action: str) -> bool:

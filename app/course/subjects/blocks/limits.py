@@ -12,7 +12,7 @@ from app.course.probe import Probe
 from app.course.subjects.blocks._branches import Branch, find_root, list_branches, list_lost
 from app.course.subjects.blocks._lanes import Palette
 from app.course.subjects.subject import BaseSubject, Moment
-from app.figures.blocks import Banner, Block, BlocksFigure, Lane
+from app.figures.blocks import SMALL_SIZE, Banner, Block, BlocksFigure, Lane
 from app.figures.model import Caption
 from app.views.network.branches import number_node
 
@@ -32,7 +32,7 @@ class Subject(BaseSubject, frozen=True):
     """
 
     percent: Annotated[int, Meta(ge=1, le=1000)] = 100
-    """The smaller limit, in per cent of the original one. Blocks above it are amber, and marked ▲."""
+    """The smaller limit, in per cent of the original one. Blocks above it are tall and amber, and marked ▲."""
 
     def build(self, moment: Moment) -> BlocksFigure:
         probe = moment.probe
@@ -44,6 +44,10 @@ class Subject(BaseSubject, frozen=True):
         palette = Palette(probe, first, {}, yours="", hostile="", secret="", pays="")
         labels = [_name(branch, strict) if len(branches) > 1 else "all nodes" for branch in branches]
         lanes = palette.build_lanes(branches, labels, [0] * len(branches))
+        lanes = [
+            replace(lane, limit=SMALL_SIZE) if strict.issuperset(branch.followers) else lane
+            for lane, branch in zip(lanes, branches, strict=True)
+        ]
         lost = list_lost(probe, branches, first)
         if lost and len(lanes) < MAX_LANES and not moment.is_open:
             lanes.append(palette.build_lost(lost))
@@ -63,7 +67,7 @@ class Subject(BaseSubject, frozen=True):
     def _mark(self, probe: Probe, block: Block) -> Block:
         index = block.id.removeprefix("block-")
         if not (index.isdecimal() and is_large(probe, probe.world.tree.records[int(index)], self.percent)):
-            return block
+            return replace(block, size=SMALL_SIZE)
         return replace(block, label="", mark=LARGE, state="faded" if block.state == "faded" else "yours")
 
     def _describe(self, probe: Probe, chains: int) -> Caption:

@@ -13,6 +13,7 @@ from app.run.attacks.race import Race, build_race_figure, measure_race
 from app.run.protocols.presentation import get_hash_rate
 from chain.errors import InvalidInput
 from chain.simulation.commands import DoubleSpend, SetHashRate
+from chain.theory.double_spend import compute_double_spend
 
 
 class Subject(BaseSubject, frozen=True):
@@ -61,7 +62,15 @@ class Subject(BaseSubject, frozen=True):
         if not moment.shows_outcome or not moment.is_open:
             return build_race_figure(race, is_yours=self.you_steal)
         expected = needed * own / others
-        who = "you" if self.you_steal else "the thief"
-        sentence = f"While the others mine {plural(needed, 'block')}, {who} can expect to mine {round(expected, 1):g}."
+        who = "You" if self.you_steal else "The thief"
+        sentence = f"{who} can expect to mine {round(expected, 1):g} to their {plural(needed, 'block')}."
+        sentence += f" {_describe_chance(compute_double_spend(own / (own + others), needed, 1))}"
         figure = build_race_figure(race, is_yours=self.you_steal, expected=round(expected))
         return replace(figure, sentence=sentence, tags=(f"honest={needed}", f"expected={round(expected, 1):g}"))
+
+
+def _describe_chance(chance: float) -> str:
+    if chance == 1:
+        return "The theft is sure to work."
+    wins = min(99, round(100 * chance))
+    return f"The theft works {plural(wins, 'time')} in 100." if wins else "The theft hardly ever works."

@@ -4,8 +4,9 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from itertools import takewhile
-from typing import Final
+from typing import Annotated, Final
 
+from msgspec import Meta
 from msgspec.structs import replace
 
 from app.base.formatting import join_names, plural
@@ -13,7 +14,7 @@ from app.course.conditions import fill_template
 from app.course.probe import Probe
 from app.course.runs import perform
 from app.course.subjects.picking import NodeInput
-from app.course.subjects.planning import build_ruler
+from app.course.subjects.planning import build_ruler, find_entry
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.model import COMMIT, Control, Pick
 from app.figures.network import Link, NetworkFigure, Node
@@ -22,6 +23,7 @@ from app.views.network.branches import MAX_NODES, Branches, number_node
 from chain.consensus.base import Finality
 from chain.consensus.raft_rules import RaftRules
 from chain.errors import ChainroomError, InvalidInput
+from chain.simulation.facts import get_online_heads
 from chain.simulation.fault_kinds import Collude, Lag
 from chain.units import MINUTE, SECOND, TimeUs
 
@@ -51,6 +53,8 @@ class Subject(BaseSubject, frozen=True):
     """What is done to them, such as `Crash` or `Cut off`."""
     cuts: bool = False
     """Whether to show beforehand how the picked nodes would be cut off from the others."""
+    foresee: Annotated[int, Meta(ge=0, le=300)] = 0
+    """If not 0, the figure shows beforehand how things would stand so many seconds after the commit."""
     drag: str = ""
     """The input on the scale below the nodes."""
     unit: str = ""
@@ -70,7 +74,8 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> NetworkFigure:
         if moment.world.node_count > MAX_NODES:
             raise InvalidInput("number of nodes", moment.world.node_count, f"up to {MAX_NODES} in this figure")
-        probe = _find_shown(moment)
+        present = _find_shown(moment)
+        probe = self._look_ahead(moment) or present
         branches = Branches(probe.world, probe.since_us, probe.at_us)
         field = NodeInput(moment, self.pick, probe.read_nodes(self.among)) if self.pick else None
         picked = field.picked if field else []
@@ -90,7 +95,8 @@ class Subject(BaseSubject, frozen=True):
             figure = replace(figure, links=tuple(named))
         if moment.is_open and picked:
             figure = self._foresee(figure, picked, len(branches.heads))
-        labels = {node: f"{self.verb} {_name(nodes[node])}" for node in branches.heads}
+        running = get_online_heads(present.world, present.at_us)
+        labels = {node: f"{self.verb} {_name(nodes[node])}" for node in running}
         picks = [*field.build_picks(labels)] if field else []
         controls: list[Control] = [*picks]
         focus = _find_focus(field, picks) or self.drag or COMMIT
@@ -99,6 +105,13 @@ class Subject(BaseSubject, frozen=True):
             controls.append(drag)
             figure = replace(figure, ruler=ruler)
         return replace(figure, controls=tuple(controls), focus=focus)
+
+    def _look_ahead(self, moment: Moment) -> Probe | None:
+        """Return what the entries would lead to, if they are complete and that is to be shown."""
+        is_complete = all(find_entry(moment, field) for field in moment.step.input)
+        if not (self.foresee and moment.is_open and moment.shows_outcome and is_complete):
+            return None
+        return _rehearse(moment, moment.step.build_actions(moment.entries), self.foresee * SECOND)
 
     def _list_notes(self, probe: Probe, roles: Sequence[tuple[int, str]]) -> dict[int, str]:
         """Return the words beside each node that has any."""
@@ -137,18 +150,23 @@ def _find_shown(moment: Moment) -> Probe:
     opening = [*takewhile(lambda action: not any(f"{{{field.key}}}" in action for field in step.input), step.do)]
     if not (moment.is_open and 0 < len(opening) < len(step.do) and parse_timed(opening[0])[1] == "heal"):
         return moment.probe
-    now_us = moment.simulation.now_us
     delay_us, _ = parse_timed(step.do[len(opening)])
     if delay_us > MINUTE:
         raise InvalidInput("do", "; ".join(step.do), "actions that use the inputs within a minute of healing")
+    return _rehearse(moment, opening, delay_us)
+
+
+def _rehearse(moment: Moment, actions: Sequence[str], span_us: int) -> Probe:
+    """Return a moment in a copy of the run, in which some actions are done."""
+    now_us = moment.simulation.now_us
 
     def rehearse() -> Probe:
         rehearsal = moment.simulation.copy()
         with suppress(ChainroomError):  # the attempt will say why
-            perform(rehearsal, opening, TimeUs(now_us + delay_us))
+            perform(rehearsal, actions, TimeUs(now_us + span_us))
         return moment.probe._replace(world=rehearsal.world, at_us=rehearsal.now_us)
 
-    return moment.remember(("healed", now_us), rehearse)._replace(fields=moment.probe.fields)
+    return moment.remember(("rehearsed", now_us, span_us, *actions), rehearse)._replace(fields=moment.probe.fields)
 
 
 def _find_focus(field: NodeInput | None, picks: Sequence[Pick]) -> str:

@@ -19,6 +19,7 @@ export interface Wagon extends Part {
 export interface Block extends Part {
   column: number;
   mark: string;
+  size: number;
   note: string;
 }
 
@@ -26,6 +27,8 @@ export interface Lane extends Part {
   blocks: Block[];
   note: string;
   is_secret: boolean;
+  is_apart: boolean;
+  limit: number | null;
 }
 
 export interface Banner extends Part {

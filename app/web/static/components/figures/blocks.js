@@ -143,7 +143,7 @@ function Lanes(hands, { banner, lanes, columns, ruler }) {
     h(
       "div",
       { class: "blocks-field" },
-      lanes.map((lane, index) => drawLane(hands, lane, index > 0)),
+      lanes.map((lane, index) => drawLane(hands, lane, index > 0 && !lane.is_apart)),
     ),
     ruler && Ruler(hands, ruler),
   );
@@ -165,12 +165,13 @@ function drawBanner(hands, banner) {
  */
 function drawLane(hands, lane, isBranch) {
   const columns = new Set(lane.blocks.map((block) => block.column));
-  const starts = [...columns].filter((column) => isBranch && column > 0 && !columns.has(column - 1));
+  const starts = lane.blocks.filter(({ column }) => isBranch && column > 0 && !columns.has(column - 1));
+  const place = (/** @type {Block} */ { column, size }) => vars({ column, size });
   const drawBlock = (/** @type {Block} */ block) =>
     Part(
       hands,
       block,
-      { class: classes("blocks-block", block.mark && "blocks-marked"), style: vars({ column: block.column }) },
+      { class: classes("blocks-block", block.mark && "blocks-marked"), style: place(block) },
       h("b", null, block.mark),
       h("span", null, block.label),
       h("small", null, block.note),
@@ -183,7 +184,8 @@ function drawLane(hands, lane, isBranch) {
     h(
       "div",
       { class: "blocks-track", "aria-hidden": !lane.blocks.some((block) => hands.find(block.id)) },
-      starts.map((column) => h("i", { key: column, class: "blocks-elbow", style: vars({ column }) })),
+      starts.map((block) => h("i", { key: block.column, class: "blocks-elbow", style: place(block) })),
+      lane.limit !== null && h("i", { class: "blocks-limit", style: vars({ size: lane.limit }) }),
       lane.blocks.map(drawBlock),
     ),
   );
