@@ -413,7 +413,7 @@ class ChainroomApp(WalletProgram):
         attempt = self.find_attempt()
         if attempt is not None and self.entry:
             attempt.is_screen_due = False
-        elif self.is_in_lesson or (attempt is not None and attempt.is_on_figures):
+        elif self.is_in_lesson or (attempt is not None and (attempt.is_on_figures or attempt.has_screen)):
             from app.terminal.course.whole_screen import arrange
 
             arrange(self, attempt)

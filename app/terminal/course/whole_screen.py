@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 from functools import partial
 from math import inf
-from typing import Final
+from typing import Final, cast
 
 from rich.cells import cell_len
 from textual import events, on
@@ -63,6 +63,13 @@ class LessonHeader(CanvasWidget):
         canvas.put(end, 0, position, "muted")
 
 
+class Words(Static):
+    """A text that may be too long. Only its size tells, and button and key line depend on that."""
+
+    def on_resize(self) -> None:
+        self.call_after_refresh(cast("Program", self.app).show)
+
+
 class Picture(CanvasWidget):
     """The figure of a story, which is only looked at."""
 
@@ -108,10 +115,10 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         self.figure_view = FigureView()
         self.picture = Picture()
         self.figure_view.can_focus = True
-        self._lead = Static(markup=False)
+        self._lead = Words(markup=False)
         self._lead.auto_links = False  # a term keeps the colour of its sentence
         self._above = VerticalScroll(self._lead, id="lead", can_focus=False)
-        self._reading = VerticalScroll(Static(markup=False), id="reading", can_focus=False)
+        self._reading = VerticalScroll(Words(markup=False), id="reading", can_focus=False)
         self._stakes: object = None
         self.form = object()
         """Stands for what enter would do, so that the guard drops the second half of a double press."""
@@ -185,7 +192,6 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         self._reading.query_one(Static).update(page.reading or "")
         for text in (self._above, self._reading):
             text.scroll_home(animate=False, immediate=True)
-        self.call_after_refresh(self.app.show)  # only then is it known whether they fit
 
     def on_resize(self, event: events.Resize) -> None:  # as in the base class
         """Fit the text to the new size. The base class handles the event, too."""

@@ -24,6 +24,7 @@ def stages():
 
 def test_in_play_each_gesture_shows_its_outcome(stages):
     run = stages.open(0)
+    run.guess(0)
     for value, label, state in (("2", "30 cents each", "plain"), ("8", "10 cents each", "holds")):
         touch(run, "users", value)
         [figure] = list_figures(run)

@@ -2,6 +2,7 @@
 
 from playwright.async_api import expect
 
+from app.base.storage.paths import get_home
 from app.course.catalogue import get_own
 from tests.app.server.stage_pages import PROJECTOR, connect, expect_legible, open_projector, press_next
 from tests.web_lessons import CAST_LESSON
@@ -10,7 +11,7 @@ from tests.web_lessons import CAST_LESSON
 async def test_the_wall_has_the_story_until_the_first_step(serve, open_page, desktop):
     get_own().mkdir(parents=True, exist_ok=True)
     (get_own() / "sample.toml").write_text(CAST_LESSON, encoding="utf-8")
-    served = serve("--class", "--seed", "5")
+    served = serve("--class", "--seed", "5", CHAINROOM_HOME=str(get_home()))
     teacher = desktop
     screen = await open_page(PROJECTOR)
     await teacher.goto(served.teacher)

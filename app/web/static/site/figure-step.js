@@ -14,7 +14,7 @@ const KEYBOARD_BELOW_PX = 480;
 /** Letters beyond which the words above a figure are set smaller. */
 const LONG_TEXT = 170;
 /** Stands in for an outcome that isn't known yet, so that the figure doesn't jump when it comes. */
-const FILLER = "as it is written ";
+const FILLER = "What has happened, and why. ";
 const LEADING = { class: "main leading" };
 
 /** @returns {any} */
@@ -27,7 +27,7 @@ export const isOnFigures = (view) => view?.step?.figures.length > 0;
 function Words(step, message) {
   const failure = step.setback || step.objection || (message?.near === FIGURE && message.text);
   const isLong = Math.max(step.text.length + step.task.length, step.outcome_letters) > LONG_TEXT;
-  const room = FILLER.repeat(step.outcome_letters / FILLER.length);
+  const room = "✓ ".padEnd(step.outcome_letters + 2, FILLER);
   return h(
     "div",
     {
