@@ -114,16 +114,16 @@ async def open_cast(bridge: Bridge, text: str = CAST_LESSON) -> Player:
     return Player(bridge.page, bridge)
 
 
-async def test_story_play_and_prediction_have_their_own_looks(bridge: Bridge) -> None:
+async def test_story_play_and_prediction_are_set_apart(bridge: Bridge) -> None:
     page = bridge.page
     player = await open_cast(bridge, CAST_LESSON.replace("They share the fee.", "They share the fee. " * 12))
-    places = {}
+    boxes = {}
     async for moment in player.play(find_lesson("sample")):
         assert await player.find_flaws() == []
         if moment == "story":
             assert await page.locator("#story-words b").all_inner_texts() == ["rollup", "batch"]
         elif moment in ("1-start", "1-done"):
-            places[moment] = await page.locator(".figure").bounding_box()
+            boxes[moment] = await page.locator(".figure").bounding_box()
         elif moment == "1-wrong":
             assert await page.inner_text("#occasion") == "Try it"
             await expect(page.locator(".setback")).to_have_text("→ Each still pays more.")
@@ -135,7 +135,7 @@ async def test_story_play_and_prediction_have_their_own_looks(bridge: Bridge) ->
             await page.get_by_text("Read the story again").tap()
             await expect(page.get_by_text("You pay through")).to_be_visible()
             await page.get_by_role("button", name="Close").tap()
-    assert places["1-start"] == places["1-done"]
+    assert boxes["1-start"] == boxes["1-done"]
 
 
 async def test_the_longest_texts_scroll_beside_a_whole_figure(bridge: Bridge) -> None:

@@ -50,7 +50,7 @@ class Cast(Struct, frozen=True, kw_only=True):
 
 
 class Seating(NamedTuple):
-    """Rows of places, and the pairs of places that an arrow can join."""
+    """Rows of seats, and the pairs of seats that an arrow can join."""
 
     rows: str
     pairs: str
@@ -80,7 +80,7 @@ def find_seats(ids: Sequence[str], joined: Collection[Pair], *, is_wide: bool) -
     seatings = [seating for seating in SEATINGS[len(ids)] if is_wide or not seating.is_wide]
     for order in permutations(ids):
         for seating in seatings:
-            neighbours = {frozenset(order[int(place)] for place in pair) for pair in seating.pairs.split()}
+            neighbours = {frozenset(order[int(seat)] for seat in pair) for pair in seating.pairs.split()}
             if neighbours.issuperset(joined):
-                return tuple(tuple(order[int(place)] for place in row) for row in seating.rows.split())
+                return tuple(tuple(order[int(seat)] for seat in row) for row in seating.rows.split())
     raise InvalidInput("arrows", "between all four parties", "such as leave at least one pair without an arrow")

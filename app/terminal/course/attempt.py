@@ -105,8 +105,14 @@ class Attempt(LessonRun):
 
     def describe_position(self) -> Position:
         """Return what a second screen needs besides the run."""
-        objection = self.progress.objection
-        return Position(self.seen, dict(self.entries), objection, list(self.hints), self.is_story_due, self.is_touched)
+        return Position(
+            seen=self.seen,
+            entries=dict(self.entries),
+            objection=self.progress.objection,
+            hints=list(self.hints),
+            is_story_due=self.is_story_due,
+            is_touched=self.is_touched,
+        )
 
     def mirror(self, position: Position | None) -> None:
         """Show what the first screen shows, as far as this copy of the run has got. None is one of its views."""

@@ -103,16 +103,20 @@ def _paint_member(sheet: Sheet, member: Member, area: Region, *, is_upright: boo
     beside_width = inner.width - icons.WIDTH - 3
     beside = _list_words(member, beside_width)
     if is_upright and icons.HEIGHT + len(below) <= inner.height:
-        icons.paint_icon(sheet, inner.x + (inner.width - icons.WIDTH) // 2, inner.y, member.icon, pen, member.id)
+        icons.paint_icon(
+            sheet, inner.x + (inner.width - icons.WIDTH) // 2, inner.y, member.icon, pen, part_id=member.id
+        )
         gap = int(icons.HEIGHT + len(below) < inner.height)
-        _put_centred(sheet, below, inner.x, inner.width, inner.y + icons.HEIGHT + gap, member.id)
+        _put_centred(sheet, below, inner.x, inner.width, inner.y + icons.HEIGHT + gap, part_id=member.id)
     elif beside_width >= LEAST_WORDS and max(icons.HEIGHT, len(beside)) <= inner.height:
         x = inner.x + (beside_width - max(cell_len(text) for text, _ in beside)) // 2 + 1
-        icons.paint_icon(sheet, x, inner.y + (inner.height - icons.HEIGHT) // 2, member.icon, pen, member.id)
+        icons.paint_icon(sheet, x, inner.y + (inner.height - icons.HEIGHT) // 2, member.icon, pen, part_id=member.id)
         for y, (text, words_pen) in enumerate(beside, inner.y + (inner.height - len(beside) + 1) // 2):
             sheet.put(x + icons.WIDTH + 2, y, text, words_pen, member.id)
     else:
-        _put_centred(sheet, below, inner.x, inner.width, inner.y + max(0, inner.height - len(below)) // 2, member.id)
+        _put_centred(
+            sheet, below, inner.x, inner.width, inner.y + max(0, inner.height - len(below)) // 2, part_id=member.id
+        )
 
 
 def _put_centred(sheet: Sheet, lines: Sequence[Line], x: int, width: int, y: int, part_id: str = "") -> None:

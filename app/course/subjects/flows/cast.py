@@ -91,11 +91,12 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
 
     def check_keys(self) -> None:
         self.draw(None)
-        pieces = (*self.cast, *self.arrows)
-        changes = [change for piece in pieces for change in piece.then]
-        for part in (*pieces, *changes):
-            parse_condition(part.when or "True")
-            check_template(part.note or "")
+        for piece in (*self.cast, *self.arrows):
+            parse_condition(piece.when or "True")
+            check_template(piece.note)
+            for change in piece.then:
+                parse_condition(change.when)
+                check_template(change.note or "")
         for text in (self.says, self.outcome, *(arrow.label for arrow in self.arrows)):
             check_template(text)
 

@@ -4,7 +4,7 @@ import { Figures } from "../components/figures/index.js";
 import { Paragraphs } from "../components/story.js";
 
 /** `standIn` takes the place of a picture that is missing. */
-export function Story(story, start, standIn = null) {
+export function Story(story, start, /** @type {import("../components/dom.js").Child} */ standIn = null) {
   return h(
     "div",
     { key: "story", class: "lesson-story" },

@@ -22,8 +22,9 @@ async def test_a_new_user_pays_with_enter_alone_and_finds_it_in_the_wallet(tmp_p
             await player.advance_until(lambda: text in player.text)
 
         await player.press("l")
-        await player.see("Yesterday you sent")
+        await player.see("These coins need no bank.")
         for text in (
+            "Yesterday you sent",
             "Welcome!",
             "to you is in block",
             "Great pizza",

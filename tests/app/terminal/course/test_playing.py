@@ -39,32 +39,32 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
         attempt = learner.attempt
         progress = attempt.progress
 
-        async def look(moment: str, *texts: str) -> None:
+        async def inspect(moment: str, *texts: str) -> None:
             await learner.pilot.pause()
             flaws.extend(f"{moment}: {flaw}" for flaw in iter_flaws(learner.app.screen))
             assert " ".join(" ".join(texts).split()) in learner.read_screen(), moment
 
         if attempt.lesson.story:
-            await look("story", *attempt.lesson.story.says)
+            await inspect("story", *attempt.lesson.story.says)
             await learner.press("enter")
-        await look("guess", attempt.lesson.idea, attempt.lesson.question.ask)
+        await inspect("guess", attempt.lesson.idea, attempt.lesson.question.ask)
         await learner.press("enter")
         mistake = next((wrong for wrong in attempt.lesson.wrong if wrong.values), None)
         for number, step in enumerate(attempt.lesson.step, 1):
-            await look(f"{number}-start", f"step {number} of {len(lesson.step)}", step.text, step.task)
+            await inspect(f"{number}-start", f"step {number} of {len(lesson.step)}", step.text, step.task)
             if mistake and mistake.step == number:
                 await learner.commit(mistake.values)
                 entered = dict(attempt.entries)
-                await look(f"{number}-wrong", "→" if step.practice else "✗", progress.setback or progress.objection)
+                await inspect(f"{number}-wrong", "→" if step.practice else "✗", progress.setback or progress.objection)
                 await learner.press("enter")
                 assert step.task in learner.read_screen()
                 assert attempt.entries.items() >= entered.items()
-            await learner.commit(step.solution, when_ready=partial(look, f"{number}-ready"))
+            await learner.commit(step.solution, when_ready=partial(inspect, f"{number}-ready"))
             assert len(progress.reached) == number, learner.app.get_text()
-            await look(f"{number}-done", "✓", progress.reached[-1].text)
+            await inspect(f"{number}-done", "✓", progress.reached[-1].text)
             await learner.press("enter")
         review = attempt.lesson.review
-        await look("review", review.ask)
+        await inspect("review", review.ask)
         await learner.go_to(str(review.right - 1))
         await learner.press("enter")
         assert "✓ The lesson is complete." in learner.read_screen()

@@ -7,12 +7,12 @@ import { Ruler } from "./ruler.js";
 /** @import {Child} from "../dom.js" */
 /** @import {CastModel, Link, Member} from "./cast.d.ts" */
 /** @import {Hands} from "./model.js" */
-/** @typedef {{row: number, column: number, span: number}} Place */
+/** @typedef {{row: number, column: number, span: number}} Cell */
 
-const place = (/** @type {Place} */ { row, column, span }) => `grid-area: ${row} / ${column} / auto / span ${span}`;
+const toStyle = (/** @type {Cell} */ { row, column, span }) => `grid-area: ${row} / ${column} / auto / span ${span}`;
 
-/** @returns {Place} */
-function findPlace(/** @type {string[][]} */ seats, /** @type {string} */ id) {
+/** @returns {Cell} */
+function findCell(/** @type {string[][]} */ seats, /** @type {string} */ id) {
   const row = seats.findIndex((ids) => ids.includes(id));
   const first = seats[row].indexOf(id);
   return { row: 2 * row + 1, column: 2 * first + 1, span: 2 * (seats[row].lastIndexOf(id) - first) + 1 };
@@ -27,8 +27,8 @@ export function Cast({ members, links, seats, ruler }, hands) {
   const gaps = new Map();
   const joinedColumns = new Set();
   for (const link of links) {
-    const { gap, heading } = findWay(findPlace(seats, link.source), findPlace(seats, link.target));
-    gaps.set(place(gap), [...(gaps.get(place(gap)) ?? []), Arrow(link, heading, members)]);
+    const { gap, heading } = findWay(findCell(seats, link.source), findCell(seats, link.target));
+    gaps.set(toStyle(gap), [...(gaps.get(toStyle(gap)) ?? []), Arrow(link, heading, members)]);
     joinedColumns.add(gap.column);
   }
   const sizeGap = (column) => (joinedColumns.has(column) ? "var(--way)" : "0.6rem");
@@ -45,7 +45,7 @@ export function Cast({ members, links, seats, ruler }, hands) {
           class: classes("cast-stage", seats.length > 1 ? "cast-rows" : "cast-row", `cast-of-${seats[0].length}`),
           style: `grid-template-columns: ${columns.join(" ")}`,
         },
-        members.map((member) => Party(hands, member, findPlace(seats, member.id))),
+        members.map((member) => Party(hands, member, findCell(seats, member.id))),
         [...gaps].map(([style, arrows]) => h("div", { key: style, class: "cast-gap", style }, arrows)),
       ),
     ),
@@ -54,7 +54,7 @@ export function Cast({ members, links, seats, ruler }, hands) {
 }
 
 /** Return the cell between two neighbours, and where an arrow in it points. */
-function findWay(/** @type {Place} */ source, /** @type {Place} */ target) {
+function findWay(/** @type {Cell} */ source, /** @type {Cell} */ target) {
   if (source.row === target.row) {
     const gap = { row: source.row, column: (source.column + target.column) / 2, span: 1 };
     return { gap, heading: source.column < target.column ? "right" : "left" };
@@ -66,13 +66,13 @@ function findWay(/** @type {Place} */ source, /** @type {Place} */ target) {
 /**
  * @param {Hands} hands
  * @param {Member} member
- * @param {Place} seat
+ * @param {Cell} seat
  */
 function Party(hands, member, seat) {
   const { label, icon, note, state, is_chosen: isChosen } = member;
   const props = {
     class: classes("cast-party", seat.span > 1 && "cast-broad", isChosen && "cast-chosen"),
-    style: place(seat),
+    style: toStyle(seat),
     "aria-label": hands.find(member.id) && [label, note].filter(Boolean).join(", "),
   };
   return Part(

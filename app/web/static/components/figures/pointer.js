@@ -22,7 +22,7 @@ function untilLifted({ pointerId }) {
 export function followPointer(start, { least, most, is_vertical: isVertical }, onMove) {
   if (start.button !== 0) return;
   const scale = start.currentTarget.getBoundingClientRect();
-  let last = null; // the first touch counts even where the handle already is
+  let last = Number.NaN; // the first touch counts even where the handle already is
   const move = ({ pointerId, clientX, clientY }) => {
     const share = isVertical ? (clientY - scale.top) / scale.height : (clientX - scale.left) / scale.width;
     const next = least + Math.round(Math.max(0, Math.min(1, share)) * (most - least));
