@@ -61,7 +61,7 @@ class Subject(BaseSubject, frozen=True):
             vote = votes[number]
             state: State = "holds" if verdict == "holds" else "yours"
             state, mark = (state, PICKED) if number in picked else ("plain", "")
-            blocks.append(Block(f"{self.pick}-{number}", vote.signer, state, column, mark, note=f"epoch {vote.epoch}"))
+            blocks.append(Block(f"{self.pick}-{number}", vote.signer, state, column, mark, note=f"ep. {vote.epoch}"))
         return Lane(f"branch-{branch}", f"Branch {BRANCHES[branch]}", "plain", tuple(blocks))
 
 

@@ -56,7 +56,7 @@ class Subject(BaseSubject, frozen=True):
         struck = min(total, count_struck(moment, disaster)) if moment.shows_outcome and chosen else 0
         quorum = _QUORUMS.get(moment.probe.fields.get(sites.DESIGN, ""))
         needed = quorum(total) if quorum and struck and disaster.fault == "stop" else 0
-        caption = _describe_plan(total, struck, needed)
+        caption = _describe_plan(total, struck, needed, has_room=min(counts) < self.room)
         if is_tried:
             sentence = describe_trial(disaster, struck, total, has_failed=failed is not None)
             caption = Caption(sentence, (f"fault={disaster.fault}", "failed" if failed else "survived"))
@@ -108,10 +108,10 @@ def _build_gauge(left: int, total: int, needed: int) -> Gauge:
     return Gauge("left", "Still running", state, left / total, f"{left}, needs {needed}", needed / total)
 
 
-def _describe_plan(total: int, struck: int, needed: int) -> Caption:
+def _describe_plan(total: int, struck: int, needed: int, *, has_room: bool) -> Caption:
     if not total:
-        return Caption("The sites are empty. Each pick of a site adds a server there.")
+        return Caption("The sites are empty. Pick one to add a server there.")
     if not struck:
-        return Caption(f"You have {plural(total, 'server')}. Each pick of a site with room adds one.")
+        return Caption(f"The network has {plural(total, 'server')}.{' Pick a site to add one.' if has_room else ''}")
     rule = f"This protocol needs {needed}." if needed else "This protocol has no quorum."
     return Caption(f"The disaster would leave {total - struck} of your {plural(total, 'server')}. {rule}")

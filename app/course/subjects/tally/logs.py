@@ -125,6 +125,4 @@ def _describe(moment: Moment, sides: Sequence[Sequence[int]], majority: int) -> 
         return Caption(f"{sum(map(len, sides))} of the {count} servers are running.")
     if largest >= majority:
         return Caption(f"{largest} servers can reach each other. That is a majority of the {count}.", ("goes-on",))
-    return Caption(
-        f"No {majority} of the {count} servers can reach each other, so no new block becomes final.", ("stops",)
-    )
+    return Caption(f"No group is a majority of the {count}, so no new block becomes final.", ("stops",))

@@ -57,7 +57,11 @@ class Subject(BaseSubject, frozen=True):
         labels = {name: f"{name}, {plural(votes[name], 'vote')}" for name in offered}
         controls = [*build_picks(moment, self.pick, labels)] if self.pick else []
         lying = sum(votes[name] for name in liars)
-        outcome = ("Neither block is final.", "Only one block is final.", "Both blocks are final: a split.")[finals]
+        outcome = (
+            "Neither block is final, so both groups wait.",
+            "Only one block is final.",
+            "Both blocks are final: a split.",
+        )[finals]
         sliders = [build_slider(moment, self.drag)] if self.drag else []
         silence = [_build_silence(total - lying, total, quorum)] if self.drag and moment.shows_outcome else []
         all_controls = (*controls, *(drag for _, drag in sliders))
@@ -90,6 +94,4 @@ def _iter_segments(
 def _build_silence(honest: int, total: int, quorum: int) -> Gauge:
     goes_on = honest >= quorum
     text = f"{honest}: {'enough' if goes_on else 'stuck'}"
-    return Gauge(
-        "silence", "Votes if liars are silent", "holds" if goes_on else "broken", honest / total, text, quorum / total
-    )
+    return Gauge("silence", "Honest votes", "holds" if goes_on else "broken", honest / total, text, quorum / total)
