@@ -69,7 +69,7 @@ def _draw_deposit(sheet: Sheet, channel: Channel, location: tuple[int, int, int]
 def _draw_voucher(sheet: Sheet, row: Row, location: tuple[int, int, int], deposit: int) -> None:
     x, y, length = location
     pen = STATE_PENS[row.state]
-    words = ", ".join(filter(None, (row.amount, row.label, row.note)))
+    words = "  ".join(filter(None, (row.amount, row.label, row.note)))
     sheet.put(x - WORDS_CELLS, y, words.ljust(WORDS_CELLS), pen, row.id)
     sheet.put(x, y, "·" * (deposit - 1) + "│", "border", row.id)
     cells = round(row.size * length)

@@ -43,7 +43,7 @@ class Subject(Vouchers, frozen=True, kw_only=True):
                 state="holds" if number == count else "faded",
                 size=DEPOSIT_LENGTH * number * self.price / deposit,
                 amount=f"no. {number}",
-                note="the newest" if number == count else "",
+                note="(the last)" if number == count else "",
             )
             for number in range(count, 0, -1)[:MAX_VOUCHERS]
         )
