@@ -112,7 +112,7 @@ def _lay_out(sheet: Sheet, layers: Layers, drags: set[str]) -> list[Band]:
     for band in sorted(boxable, key=lambda band: -band.count_card_rows(drags)):
         band.is_boxed = True
         band.is_boxed = _count_rows(layers, bands, drags) <= sheet.height
-    for band in (band for band in bands if band.is_boxed and band.layer.cards[0].icon):
+    for band in (band for band in reversed(bands) if band.is_boxed and band.layer.cards[0].icon):
         band.has_icons = True
         band.has_icons = _count_rows(layers, bands, drags) <= sheet.height
     for band in sorted(bands, key=lambda band: not any(link.label for link in band.layer.links)) * 2:

@@ -42,11 +42,12 @@ def test_each_check_stops_one_guest_and_shows_only_after_the_commit():
     guests = moment.step.figure["guests"]
     verdicts = {guest["name"]: measure_card_verdict(moment.probe, *guest.values(), "Ines") for guest in guests}
     assert list(verdicts.values()) == ["valid", "valid", "altered", "unknown issuer", "revoked"]
-    assert {node.state for level in get_figure(run).levels for node in level} == {"plain"}
+    assert {card.state for row in get_figure(run).layers.rows for card in row.cards} == {"plain"}
     touch(run, f"guest-{guests[0]['name']}")
     commit(run)
-    for guest, root, issuer in zip(*get_figure(run).levels, strict=True):
-        assert (root.state == issuer.state == "holds") == (verdicts[guest.label] == "valid")
+    _, entries, people = get_figure(run).layers.rows
+    for signature, entry, root, guest in zip(entries.links, entries.cards, people.links, people.cards, strict=True):
+        assert (signature.state == entry.state == root.state == "holds") == (verdicts[guest.label] == "valid")
 
 
 def test_somebody_without_a_card_is_refused():

@@ -68,8 +68,8 @@ class Column(NamedTuple):
         return "holds" if is_good else "broken"
 
     def build_signer(self, trusted_label: str) -> Card:
-        label = f"{trusted_label}: the key that you trust" if self.is_trusted else "Other key"
-        return Card(f"issuer-{self.guest.name}", label, self._judge(is_good=self.is_trusted), icon="key")
+        label, note = (trusted_label, "the key that you trust") if self.is_trusted else ("Stranger", "other key")
+        return Card(f"issuer-{self.guest.name}", label, self._judge(is_good=self.is_trusted), icon="key", note=note)
 
     def build_entry(self) -> Card:
         is_revoked = self.check.registration.is_revoked
@@ -78,9 +78,7 @@ class Column(NamedTuple):
 
     def link_guest(self) -> Link:
         is_same = self.check.root == self.check.registration.root
-        return Link(
-            self.entry_id, self.guest_id, self._judge(is_good=is_same), "same root" if is_same else "other root"
-        )
+        return Link(self.entry_id, self.guest_id, self._judge(is_good=is_same), "matches" if is_same else "differs")
 
     def build_guest(self, *, is_picked: bool) -> Card:
         note = f"really {self.guest.really}" if self.guest.really else ""
@@ -134,7 +132,7 @@ class Subject(BaseSubject, frozen=True):
             if len(toggle(field, picked, column.choice)) <= field.most
         ]
         passing = [column.guest.name for column in columns if column.check.verdict == VALID]
-        sentence = "Each guest shows “over 18: yes”. Follow the line from a guest up to the chain."
+        sentence = "Each guest shows “over 18: yes”. A line says whether their root matches the entry."
         if is_checked:
             sentence = f"Every check passes for {join_names(passing) if passing else 'nobody'}."
         return TreeFigure(

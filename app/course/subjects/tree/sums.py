@@ -61,22 +61,20 @@ class Subject(BaseSubject, frozen=True):
         )
 
     def _build_proof(self, moment: Moment, books: "_List") -> TreeFigure:
-        viewer = moment.entries.get(VIEWER, "")
+        viewer = moment.entries.get(VIEWER, books.customers[0])
         ruler, drag = build_ruler(moment, self.drag)
         text = _format(books.listed[self.fake])
         picks = [
             Pick(id=name, label=f"Show the proof of {name}", sets={VIEWER: name}, is_on=name == viewer)
             for name in books.customers
         ]
-        sentence = f"The list adds up to {_format(books.add_up(books.tree.root))}. Tap a customer to see their proof."
-        if viewer:
-            sums = join_names([f"{name} ({_format(books.add_up(name))})" for name in books.list_proof(viewer)])
-            sentence = f"{viewer}'s own entry is right. To reach the top, {viewer} is given only {sums}."
+        proof = books.list_proof(viewer)
+        sums = join_names([f"{name} ({_format(books.add_up(name))})" for name in proof])
         return TreeFigure(
-            sentence=sentence,
+            sentence=f"{viewer}'s own entry is right. To reach the top, {viewer} is shown only {sums}.",
             controls=(replace(drag, text=text), *picks),
             focus=drag.id,
-            levels=books.build_levels([viewer] if viewer else [], books.list_proof(viewer) if viewer else [], []),
+            levels=books.build_levels([viewer], proof, []),
             climbs=True,
             ruler=replace(ruler, text=text),
         )

@@ -1,6 +1,6 @@
 // A card with source and its notes on a pile of the calls that wait, or scripts with their stack; and their run.
 import { classes, h } from "../dom.js";
-import { Knob, locate, Mark, Part, Slider, TextField, Verbatim, vars } from "./parts.js";
+import { Knob, locate, Mark, Part, Sentence, Slider, TextField, Verbatim, vars } from "./parts.js";
 
 /** @import {CodeFigure, CodeLine, Script, Token} from "./code.d.ts" */
 /** @import {Hands} from "./model.js" */
@@ -50,7 +50,7 @@ function Card(/** @type {CodeFigure} */ { heading, call, lines, passages }, /** 
   return h(
     "div",
     { key: "card", class: "code-card" },
-    h("div", { class: "code-heading" }, Source(heading), h("span", { class: "code-call" }, call)),
+    h("div", { class: "code-heading" }, Source(heading), h("span", { class: "code-call" }, Sentence(call))),
     h(
       "div",
       { class: "code-lines" },
