@@ -90,7 +90,14 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
             x_axis=Axis("", periods),
             y_axis=Axis(self.label, ticks),
             curve=(),
-            point=Point(drag.id, label, "yours", x=0.5, y=scale.locate(line), reading=format_value(line)),
+            point=Point(
+                drag.id,
+                label,
+                "yours",
+                x=(PAST + FIRST_COMING) / 2 / SLOTS,
+                y=scale.locate(line),
+                reading=format_value(line),
+            ),
             limit=Limit(
                 zone=self.zone,
                 reach=(scale.locate(first), scale.locate(last)),

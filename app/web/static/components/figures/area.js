@@ -19,8 +19,8 @@ export function Area({ x_axis: xAxis, y_axis: yAxis, curve, point }, area, hands
     h(
       "div",
       { class: "plot" },
-      area.patches.map(drawPatch),
       Trace(curve),
+      area.patches.map(drawPatch),
       h("i", { key: "before", class: "plot-dot", style: vars({ x, y }) }),
       h("i", { key: "after", class: "plot-dot state-yours", style: vars({ x: point.x, y: point.y }) }),
       h(
