@@ -55,7 +55,7 @@ def _paint_curve(sheet: Sheet, figure: ChartFigure) -> None:
     plot = Plot(left, TITLE_ROWS, max(2, right - left), max(1, rows - TITLE_ROWS - AXIS_ROWS))
     if figure.ruler:
         ruler.paint_ruler(sheet, figure.ruler, rows)
-    draw_axes(sheet, figure, plot)
+    draw_axes(sheet, figure, plot, figure.zone.edge.position if figure.zone else None)
     label = cut(figure.x_axis.label, plot.width)
     sheet.put(plot.left + (plot.width - len(label)) // 2, plot.bottom + 2, label, "muted")
     words = [_draw_zone(sheet, figure.zone, plot)] if figure.zone else []

@@ -28,7 +28,7 @@ def paint(sheet: Sheet, figure: ChartFigure, limit: Limit) -> None:
     left = max(len(label) for label in (point.reading, *(tick.label for tick in figure.y_axis.ticks))) + 3
     side = SIDE_COLUMNS + GAP if limit.snapshots else 0
     plot = Plot(left + len(KNOB), 1, max(2, sheet.width - left - len(KNOB) - side - 1), max(1, sheet.height - 4))
-    draw_axes(sheet, figure, plot)
+    draw_axes(sheet, figure, plot, level)
     sheet.put(0, plot.bottom + 2, cut(point.label, plot.right), "yours")
     sheet.put(max(len(point.label) + GAP, sheet.width - len(limit.zone)), plot.bottom + 2, limit.zone, "bad")
     for x, y in ((0, level), *limit.moves):

@@ -42,12 +42,14 @@ class Plot(NamedTuple):
         return self.top + self.to_dot(0, y)[1] // 4
 
 
-def draw_axes(sheet: Sheet, figure: ChartFigure, plot: Plot) -> None:
-    """Draw both axes with their ticks, and the vertical one's label above."""
+def draw_axes(sheet: Sheet, figure: ChartFigure, plot: Plot, level: float | None = None) -> None:
+    """Draw both axes with their ticks. The row of a ``level`` is left free for its own value."""
     sheet.put(0, 0, cut(figure.y_axis.label, plot.right), "muted")
     for row in range(plot.top, plot.bottom):
         sheet.put(plot.left - 1, row, "│", "border")
     for tick in figure.y_axis.ticks:
+        if level is not None and plot.to_row(level) == plot.to_row(tick.position):
+            continue
         sheet.put(0, plot.to_row(tick.position), tick.label.rjust(plot.left - 2), "muted")
         sheet.put(plot.left - 1, plot.to_row(tick.position), "┤", "border")
     sheet.put(plot.left - 1, plot.bottom, "└" + "─" * plot.width, "border")
