@@ -9,9 +9,12 @@ from app.base.glyphs import to_ascii
 from app.course.catalogue import adopt_text
 from app.course.gestures import commit, list_figures, touch
 from app.course.solving import Stages
+from app.course.subjects import read_subject
 from app.course.validation import InvalidLesson
 from app.figures.cast import Icon, find_seats
 from app.terminal.figures import icons
+from app.terminal.figures.layout import paint_figure
+from app.terminal.widgets.canvas import Canvas
 from app.web.files import STATIC
 from chain.errors import InvalidInput
 from tests.web_lessons import CAST_LESSON
@@ -46,6 +49,17 @@ def test_a_prediction_shows_its_outcome_only_after_the_commit(stages):
     )
     assert (after.sentence, after.cast.members[1].state) == ("It has been left out.", "broken")
     assert [link.label for link in after.cast.links] == ["refused"]
+
+
+@pytest.mark.parametrize("size", [(1, 1), (9, 3), (40, 8), (200, 60)])
+def test_it_is_painted_at_any_size(stages, size):
+    cast = [{"name": name, "note": "a note"} for name in "abcd"]
+    arrows = [{"from": "a", "to": name, "label": "a label"} for name in "bcd"]
+    hub = read_subject({"is": "flows", "of": "cast", "cast": cast, "arrows": arrows}).draw(None)
+    for figure in (*list_figures(stages.open(0)), hub):
+        canvas = Canvas(*size)
+        paint_figure(canvas, figure)
+        assert [len(row) for row in canvas.rows] == [size[0]] * size[1]
 
 
 @pytest.mark.parametrize("ids", ["ab", "abc", "abcd"])

@@ -35,5 +35,5 @@ async def test_a_run_with_bookmarks_becomes_a_lesson_that_can_be_played(tmp_path
         for _ in draft.step:
             await learner.commit({})
             await learner.press("enter")
-        assert "solved alone" in learner.read_screen()
+        assert "The lesson is complete." in learner.read_screen()
         assert len(learner.attempt.session.simulation.log) == len(played.session.simulation.log)

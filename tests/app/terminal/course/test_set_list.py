@@ -44,6 +44,7 @@ async def arrive(learner: Learner, name: str) -> None:
     await learner.pilot.pause()
 
 
+@pytest.mark.usefixtures("third_edition")
 async def test_homework_of_two_lessons_is_continued_and_handed_in(still_app, monkeypatch) -> None:
     arguments = ("tampering", "merkle", "--student", "Ana")
     async with start(still_app, monkeypatch, *arguments) as learner:
@@ -56,6 +57,7 @@ async def test_homework_of_two_lessons_is_continued_and_handed_in(still_app, mon
             await learner.press("enter")
         await learner.press("enter")
         assert "from their list" in learner.read_screen()
+        await learner.read_on()
         await learner.press("enter")
         assert "1 of 2 done" in learner.read_screen()
         await learner.press("enter")
