@@ -72,7 +72,7 @@ class Subject(BaseSubject, frozen=True):
         worked_on, tools = self._list_tools(moment, branch, height, edit, mined)
         buttons = tuple(Part(tool.id, label, "yours") for label, tool in tools.items())
         worked_id = identify_wagon(worked_on)
-        wagons = tuple(replace(wagon, tools=buttons) if wagon.id == worked_id else wagon for wagon in wagons)
+        wagons = tuple(replace(wagon, tools=buttons, change="") if wagon.id == worked_id else wagon for wagon in wagons)
         # A block with buttons can't be a button itself.
         picks = (pick for pick in self._list_picks(moment, branch, height) if pick.id != worked_id)
         controls = (*tools.values(), *picks, *self._list_undo(moment, edit, mined))
