@@ -2,6 +2,8 @@
 
 from typing import Final
 
+from msgspec.structs import replace
+
 from app.base.text import cut, fit
 from app.figures.model import Drag, State
 from app.figures.tally import Column, Gauge, Member, Piles, Segment, TallyFigure
@@ -15,6 +17,7 @@ NOTE_COLUMNS: Final = 19
 PILE_NOTE_COLUMNS: Final = 12
 GAUGE_TEXT_COLUMNS: Final = 17
 MAX_BAR_ROWS: Final = 4
+SERVER: Final = "● server"
 SIDE_PENS: Final = {"": ("solid-plain", "strong"), "first": ("chip-1", "head-1"), "second": ("chip-5", "head-5")}
 """For the plain segments of a column, and for its title."""
 FILLINGS: Final = {"broken": "╱", "pending": "╌", "faded": "·"}
@@ -75,7 +78,8 @@ def paint(sheet: Sheet, figure: TallyFigure) -> None:
 
 def _paint_piles(sheet: Sheet, figure: TallyFigure, piles: Piles) -> None:
     spare = max(0, sheet.height - count_rows(figure, sheet.width))
-    pitch = 2 if spare >= len(piles.members) else 1
+    gaps = len(piles.members) - 1
+    pitch = 2 if spare >= gaps else 1
     left = max(len(pile.label) for pile in piles.members) + 3
     width = max(1, sheet.width - left - PILE_NOTE_COLUMNS)
     pens = SOLID_PENS | {"pending": "muted", "faded": "muted"}
@@ -89,9 +93,10 @@ def _paint_piles(sheet: Sheet, figure: TallyFigure, piles: Piles) -> None:
             start = round(reached * width)
             reached = min(1, reached + segment.size)
             area = (left + start, row, round(reached * width) - start, 1)
-            _draw_segment(sheet, segment, area, pens[segment.state], pile.id)
+            shown = replace(segment, label=segment.label or SERVER) if piles.are_racks else segment
+            _draw_segment(sheet, shown, area, pens[segment.state], pile.id)
         sheet.put(left + width + 1, row, cut(pile.note, PILE_NOTE_COLUMNS - 1), STATE_PENS[pile.state], pile.id)
-    row = 1 + len(piles.members) * pitch + (pitch == 1 and spare > 0)
+    row = 2 + gaps * pitch + (spare > gaps * (pitch - 1))
     if figure.members:
         _draw_members(sheet, figure.members, row)
         row += MEMBER_ROWS

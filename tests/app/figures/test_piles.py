@@ -4,7 +4,7 @@ import pytest
 
 from app.course.catalogue import iter_lessons
 from app.course.conditions import evaluate
-from app.course.gestures import build_moment, commit, touch
+from app.course.gestures import build_moment, commit
 from app.course.measurements.weights import draw_turns, read_weights
 from app.course.solving import Stages, play_entries
 from app.terminal.figures import tally
@@ -74,7 +74,7 @@ def test_a_predicted_penalty_shows_only_after_the_commit():
 def test_one_liar_splits_a_majority_vote():
     run = open_step("liars", 0)
     assert get_figure(run).tags == ("final=1",)
-    touch(run, "lying-n03")
+    run.enter({"lying": "n03"})
     assert get_figure(run).tags == ("final=2",)
 
 

@@ -82,7 +82,7 @@ class Subject(BaseSubject, frozen=True):
         gauges = []
         if not self.pick:
             gauge, drag = _build_threshold(moment, plan)
-            gauges.append(gauge)
+            gauges.append(replace(gauge, state="pending") if unplaced else gauge)
             if not unplaced:
                 controls = [*controls, drag]
                 focus = drag.id

@@ -104,7 +104,7 @@ def _iter_entries(probe: Probe, node: int, lowest: int) -> Iterator[Segment]:
         key = f"{node}-{entry}"
         state: State = "holds" if entry <= final else "pending"
         if entry == oldest > 1:
-            yield Segment(key, f"1–{entry}", state, 1 / ROWS, "")
+            yield Segment(key, f"1-{entry}", state, 1 / ROWS, "")
         else:
             yield Segment(key, str(entry), state, 1 / ROWS, FINAL if entry <= final else "")
 
