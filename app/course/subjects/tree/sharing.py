@@ -15,7 +15,10 @@ from chain.errors import InvalidInput
 
 
 class Subject(BaseSubject, frozen=True):
-    """The learner picks what to give away, and sees what the recipient can compute from it."""
+    """The learner picks what to give away, and sees what the recipient can compute from it.
+
+    Tags: `private-key` is `broken` if the recipient would know it.
+    """
 
     words: Annotated[str, Meta(max_length=130)]
     """The recovery phrase, such as `{first_words} {next_words} {last_word}`."""
