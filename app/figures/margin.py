@@ -17,6 +17,8 @@ class Crowd(Part, frozen=True, kw_only=True):
     outcome: str
     """“2 got a laptop”; empty while that is hidden."""
     loss: str
+    working: str = ""
+    """Stands before the loss, if there is room: “2 × 500 = ”."""
 
 
 class Band(Tagged, frozen=True, kw_only=True):

@@ -13,7 +13,7 @@ from app.terminal.figures.sheet import Sheet
 MARGIN_ROWS: Final = 12
 WORD_ROWS: Final = 6
 """Two of the crowds, the legend, the band, and two of the ruler."""
-MIN_CHART_ROWS: Final = 4
+MIN_CHART_ROWS: Final = 3
 MAX_CHART_ROWS: Final = 8
 GAP: Final = 3
 KNOB: Final = "◂●▸"
@@ -41,7 +41,7 @@ def paint_margin(sheet: Sheet, margin: Margin) -> None:
     pitch = 2 if is_roomy else 1
     dot_rows = ceil(count / ((width + pitch - 1) // pitch))
     chart_rows = max(1, min(MAX_CHART_ROWS, free - dot_rows))
-    gap = int(chart_rows > MIN_CHART_ROWS)
+    gap = int(chart_rows > MIN_CHART_ROWS + 1)
     top = max(0, (free - dot_rows - chart_rows) // 2)
     for index, (crowd, look) in enumerate(zip(margin.crowds, CROWD_LOOKS, strict=False)):
         _draw_crowd(sheet, crowd, look, (index * (width + GAP), top, width, dot_rows), pitch)
@@ -63,7 +63,9 @@ def _draw_crowd(sheet: Sheet, crowd: Crowd, look: Look, area: tuple[int, int, in
         glyph = look.by_size[round(size * (len(look.by_size) - 1))]
         drawn = (look.hit, look.hit_pen) if index in crowd.hits else (glyph, look.pen)
         sheet.put(left + column * pitch, top + 1 + row, *drawn)
-    _put_pair(sheet, (left, top + 1 + rows, width), crowd.outcome, "bad" if crowd.hits else "good", crowd.loss)
+    has_room = len(f"{crowd.outcome}  {crowd.working}{crowd.loss}") <= width
+    loss = crowd.working + crowd.loss if has_room else crowd.loss
+    _put_pair(sheet, (left, top + 1 + rows, width), crowd.outcome, "bad" if crowd.hits else "good", loss)
 
 
 def _put_pair(sheet: Sheet, place: tuple[int, int, int], text: str, pen: str, note: str) -> None:

@@ -61,11 +61,13 @@ def paint(sheet: Sheet, figure: NetworkFigure) -> None:
         return x0 + progress * (x1 - x0), y0 + progress * (y1 - y0)
 
     dots = BrailleCanvas(sheet.width, rows)
+    has_paths_to_follow = not figure.is_ring and len(figure.links) <= 2 * len(figure.nodes)
+    link_pen = "link-active" if has_paths_to_follow else "link"
     for link in (link for link in figure.links if link.is_open):
         camp = figure.nodes[link.source].camp
         is_shared = figure.is_ring and camp is not None and camp == figure.nodes[link.target].camp
         points = [follow(link.source, link.target, piece / ARC_PIECES) for piece in range(ARC_PIECES + 1)]
-        _draw_path(dots, points, f"series-{(camp or 0) + 1}" if is_shared else "link")
+        _draw_path(dots, points, f"series-{(camp or 0) + 1}" if is_shared else link_pen)
     _paint_dots(sheet, dots)
     cut = [link for link in figure.links if not link.is_open]
     for link in cut if figure.is_ring or len(cut) <= MAX_CROSSED_OUT else ():

@@ -237,11 +237,16 @@ class Subject(BaseSubject, frozen=True):
             return crowd, 0
         costs = {place: risks[rank].cost for place, (rank, luck) in enumerate(lots) if luck < risks[rank].chance}
         total = sum(costs.values())
-        loss = f"{self._format_loss(total)} lost"
-        if len(costs) > 1 and len({*costs.values()}) == 1:
-            loss = f"{len(costs)} × {_format(total / len(costs))} = {self._format_loss(total)}"
-        outcome = f"{len(costs)} {cases.hit}"
-        return replace(crowd, hits=tuple(costs), outcome=outcome, loss=loss, tags=(f"hits={len(costs)}",)), total
+        is_uniform = len(costs) > 1 and len({*costs.values()}) == 1
+        crowd = replace(
+            crowd,
+            hits=tuple(costs),
+            outcome=f"{len(costs)} {cases.hit}",
+            working=f"{len(costs)} × {_format(total / len(costs))} = " if is_uniform else "",
+            loss=self._format_loss(total) if is_uniform else f"{self._format_loss(total)} lost",
+            tags=(f"hits={len(costs)}",),
+        )
+        return crowd, total
 
     def _build_band(self, field: StepInput, survey: Survey) -> Band:
         first, last = survey.sensible[0], survey.sensible[-1]

@@ -8,6 +8,7 @@ export interface Crowd extends Part {
   hits: number[];
   outcome: string;
   loss: string;
+  working: string;
 }
 
 export interface MarginModel {

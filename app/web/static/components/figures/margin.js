@@ -33,7 +33,7 @@ export function Margin(/** @type {MarginModel} */ margin, /** @type {import("./m
   );
 }
 
-function Cases(/** @type {Crowd} */ { id, label, note, sizes, hits, outcome, loss }, index, shape) {
+function Cases(/** @type {Crowd} */ { id, label, note, sizes, hits, outcome, working, loss }, index, shape) {
   const columns = Math.ceil(Math.sqrt(sizes.length * shape));
   const rows = Math.ceil(sizes.length / columns);
   return h(
@@ -47,7 +47,7 @@ function Cases(/** @type {Crowd} */ { id, label, note, sizes, hits, outcome, los
       sizes.map((size, at) => h("i", { class: classes(hits.includes(at) && "hit"), style: vars({ size }) })),
     ),
     h("b", { class: "margin-outcome" }, outcome),
-    h("small", null, Sentence(loss)),
+    h("small", null, Sentence(working + loss)),
   );
 }
 
