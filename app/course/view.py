@@ -7,6 +7,7 @@ from msgspec.structs import replace
 
 from app.course.conditions import blank_fields
 from app.course.driver import LessonRun, Stage
+from app.course.editions import MARKED_REVISIONS
 from app.course.forms import StepFormModel, build_form, is_offered
 from app.course.gestures import find_leading, list_figures, list_story_figures, needs_gesture
 from app.course.hints import count_hints
@@ -209,8 +210,8 @@ def find_rule(run: LessonRun) -> str:
 
 def is_marked(run: LessonRun) -> bool:
     """Return whether a run earns a mark: by points, or as homework from before there were any."""
-    progress = run.progress
-    return progress.has_points or (not progress.records_answers and bool(get_student(run.session.simulation)))
+    is_earlier_homework = run.lesson.revision in MARKED_REVISIONS and bool(get_student(run.session.simulation))
+    return run.progress.has_points or is_earlier_homework
 
 
 def find_price(run: LessonRun) -> str:

@@ -172,16 +172,17 @@ def test_students_on_one_device_keep_their_own_homework(saves: Saves) -> None:
     assert read_visits(saves).resume == "", "the next visitor isn't led into someone's homework"
 
 
-def test_a_step_that_was_shown_earns_no_points(saves: Saves, tmp_path: Path) -> None:
+def test_a_step_that_was_shown_is_complete_and_the_teacher_sees_the_help(saves: Saves, tmp_path: Path) -> None:
     lesson = WebLesson("sample&student=Ana", saves)
     lesson.act("guess", {"answer": "0"})
     lesson.act("hint", {})
     solve_step(lesson)
+    assert lesson.describe()["step"]["price"] == "Your teacher will see that it was shown."
     lesson.act("show", {})
     name, content = build_hand_in(saves, lesson.session)
     (tmp_path / name).write_bytes(content)
     result = grade(tmp_path / "sample Ana.json")
-    assert (result.steps, result.help, round(result.percent)) == ("2 of 3", "shown", 33)
+    assert (result.steps, result.help, round(result.percent)) == ("2 of 3", "shown", 67)
 
 
 def test_a_link_cannot_name_a_file(saves: Saves) -> None:
