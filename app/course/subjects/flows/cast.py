@@ -205,4 +205,4 @@ class _Reading:
         state, note = self.read(arrow)
         source, target = map(_identify, (arrow.source, arrow.target))
         tags = (f"from={arrow.source}", f"to={arrow.target}")
-        return Link(f"arrow {index}", self.fill(arrow.label), state, source, target, note, tags=tags)
+        return Link(f"arrow {index}", self.fill(arrow.label), state, source, target, note=note, tags=tags)
