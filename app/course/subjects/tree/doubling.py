@@ -1,6 +1,6 @@
 """How a Merkle proof grows with its block."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Final
 
 from app.base.formatting import format_count, plural
@@ -32,7 +32,7 @@ class Subject(BaseSubject, frozen=True):
         height = max(SHOWN_LEVELS, min(most, moment.read_number(self.count)))
         # The tree of a smaller block is the left part of the largest one's.
         hashes = moment.remember(self, lambda: compute_levels([str(amount).encode() for amount in range(2**most)]))
-        levels = [(Node(f"path-{height}", ROOT, "yours", value=shorten(hashes[height][0])),)]
+        levels: list[tuple[Node, ...]] = [(Node(f"path-{height}", ROOT, "yours", value=shorten(hashes[height][0])),)]
         levels += [_build_pair(hashes[height - depth], height - depth, depth) for depth in range(1, SHOWN_LEVELS)]
         proof = (
             Node(f"slot-{level}", "", "plain", value=shorten(hashes[level][1]), is_sibling=True)
@@ -52,7 +52,7 @@ class Subject(BaseSubject, frozen=True):
         )
 
 
-def _build_pair(hashes: list[bytes], level: int, depth: int) -> tuple[Node, ...]:
+def _build_pair(hashes: Sequence[bytes], level: int, depth: int) -> tuple[Node, ...]:
     """Return the hash on the path and its sibling, each with the number of payments below it."""
     width = 1 / 2**depth
     return tuple(
