@@ -66,7 +66,7 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
             raise InvalidInput("y_range", f"{low} to {high}", "a lower and a higher value")
         scale = Scale(low, high, is_logarithmic=False)
         drag = build_falling_drag(moment, self.drag, self.step)
-        first, last, line = (self._find_line(moment, stop) for stop in (drag.stops[0], drag.stops[-1], drag.text))
+        first, last, line = (self._find_line(moment, drag.stops[index]) for index in (0, -1, drag.value))
         strokes = [
             Stroke(slot / SLOTS, 1, scale.locate(high - depth), "faded")
             for slot, depth in enumerate(self._shuffle(moment, PAST), 1)

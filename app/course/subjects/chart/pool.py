@@ -54,7 +54,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> ChartFigure:
         pool = moment.remember(self, lambda: self._open(moment))
         drag = (build_falling_drag if self.pays else build_drag)(moment, self.drag, self.step)
-        entered = int(drag.text)
+        entered = int(drag.stops[drag.value])
         first = int(drag.stops[0])
         last = int(drag.stops[-1])
         scene = _Scene(pool, self.pays or entered, self.pays or last)

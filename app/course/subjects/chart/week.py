@@ -66,7 +66,7 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
         )
         first, last, chosen = (
             start.position._replace(debt=int(debt) * 10**loan.lent.decimal_count)
-            for debt in (drag.stops[0], drag.stops[-1], drag.text)
+            for debt in (drag.stops[0], drag.stops[-1], drag.stops[drag.value])
         )
         days = [start._replace(position=chosen), *later[1 : len(DAYS)]]
         week = _Week(loan, days)
@@ -116,7 +116,7 @@ class _Week(NamedTuple):
     loan: Loan
     days: Sequence[_Day]
 
-    def count(self, day: _Day) -> float:
+    def count_collateral(self, day: _Day) -> float:
         """Return the collateral in whole tokens."""
         return float(day.position.collateral / 10**self.loan.pledged.decimal_count)
 
@@ -136,8 +136,8 @@ class _Week(NamedTuple):
         return self._build_snapshot(0, self.days[0]), next(crossings, unknown), sunday
 
     def _build_snapshot(self, index: int, day: _Day) -> Snapshot:
-        highest = self.days[0].price * self.count(self.days[0])
-        worth = day.price * self.count(day)
+        highest = self.days[0].price * self.count_collateral(self.days[0])
+        worth = day.price * self.count_collateral(day)
         debt = day.position.debt / 10**self.loan.lent.decimal_count
         state: State = "broken" if day.is_liquidated else "holds"
         return Snapshot(
@@ -154,8 +154,8 @@ class _Week(NamedTuple):
 
     def build_stock(self) -> Stock:
         """Return the collateral as things to count."""
-        total = self.count(self.days[0])
-        kept = self.count(self.days[-1])
+        total = self.count_collateral(self.days[0])
+        kept = self.count_collateral(self.days[-1])
         lost = f"{total - kept:.1f} gone" if kept < total else ""
         return Stock(round(total), kept, f"{round(kept, 1):g} {self.loan.pledged.unit} yours", lost)
 
