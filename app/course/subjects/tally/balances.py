@@ -29,7 +29,7 @@ class Subject(BaseSubject, frozen=True):
 
     The learner drags a row longer, or looks up several tokens. All numbers are the contract's own answers.
 
-    Tags: a row is `row-NAME`, and has its `share=` in per cent once that is shown. The caption has `minter=NAME`.
+    Tags: a row is named like `row-you`, with its `share=` in per cent if that is shown. The caption has `minter=NAME`.
     """
 
     holders: Annotated[tuple[str, ...], Meta(min_length=1, max_length=MAX_HOLDERS)]

@@ -22,7 +22,7 @@ export function Area({ x_axis: xAxis, y_axis: yAxis, curve, point }, area, hands
       Trace(curve),
       area.patches.map(drawPatch),
       h("i", { key: "before", class: "plot-dot", style: vars({ x, y }) }),
-      h("i", { key: "after", class: "plot-dot state-yours", style: vars({ x: point.x, y: point.y }) }),
+      h("i", { key: "after", class: "plot-dot state-yours", style: vars({ x: point.x, y: point.y ?? 0 }) }),
       h(
         "div",
         { key: "notes", class: "area-notes" },

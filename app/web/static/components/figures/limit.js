@@ -15,12 +15,14 @@ const CROWDED = 0.16;
  */
 export function Limit({ x_axis: xAxis, y_axis: yAxis, curve, point }, limit, hands) {
   const { snapshots, stock, unknown_from: unknownFrom } = limit;
-  const stretches = [[0, point.y], ...limit.moves];
+  const level = point.y ?? 0;
+  /** @type {[number, number][]} */
+  const stretches = [[0, level], ...limit.moves];
   const drawStretch = ([left, y], index) =>
     h("i", { class: "limit-zone", style: vars({ left, right: stretches[index + 1]?.[0] ?? 1, y }) });
   const drawDot = ({ x, y, is_in_zone: isInZone }) =>
     h("i", { class: classes("plot-dot", isInZone && "state-broken"), style: vars({ x, y }) });
-  const ticks = yAxis.ticks.filter(({ position }) => Math.abs(position - point.y) > CROWDED);
+  const ticks = yAxis.ticks.filter(({ position }) => Math.abs(position - level) > CROWDED);
   return h(
     "div",
     { class: "plot-figure limit-figure" },
@@ -35,10 +37,10 @@ export function Limit({ x_axis: xAxis, y_axis: yAxis, curve, point }, limit, han
       h(
         "div",
         { key: "cases" },
-        limit.strokes.map((stroke) => drawStroke(stroke, point.y)),
+        limit.strokes.map((stroke) => drawStroke(stroke, level)),
         curve.filter((sample) => sample.is_in_zone || sample === curve.at(-1)).map(drawDot),
       ),
-      h("b", { key: "value", class: "plot-y", style: vars({ at: point.y }) }, point.reading),
+      h("b", { key: "value", class: "plot-y", style: vars({ at: level }) }, point.reading),
       Handle(point, limit.reach, hands),
       Ticks("x", xAxis.ticks),
       Ticks("y", ticks),

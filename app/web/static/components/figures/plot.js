@@ -38,7 +38,7 @@ export function Handle({ id, x, y }, [first, last], hands) {
   const drag = hands.find(id);
   return (
     drag && [
-      Knob({ class: classes("plot-knob", drag.is_vertical && "vertical"), style: vars({ x, y }) }),
+      Knob({ class: classes("plot-knob", drag.is_vertical && "vertical"), style: vars({ x, y: y ?? 0 }) }),
       Slider(hands, id, { class: "plot-slider", style: vars({ first, last }) }),
     ]
   );
