@@ -93,18 +93,18 @@ def spread(cards: Sequence[Card], columns: int = 0) -> list[Card]:
 
 
 def connect(rows: Sequence[Sequence[Card]], links: Iterable[Link]) -> tuple[Layer, ...]:
-    """Return rows of spread cards as layers, each with its links in their places. Raises InvalidInput."""
+    """Return rows of spread cards as layers, each with its links in position. Raises InvalidInput."""
     cards = {card.id: card for row in rows for card in row}
     depths = {card.id: depth for depth, row in enumerate(rows) for card in row}
-    placed: list[list[Link]] = [[] for _ in rows]
+    incoming: list[list[Link]] = [[] for _ in rows]
     for link in links:
         if link.source not in depths or depths.get(link.target) != depths[link.source] + 1:
             raise InvalidInput("link", f"{link.source} to {link.target}", "one from a card to a card in the next row")
-        placed[depths[link.target]].append(_place(link, cards[link.source], cards[link.target]))
-    return tuple(Layer(tuple(row), tuple(own)) for row, own in zip(rows, placed, strict=True))
+        incoming[depths[link.target]].append(_position(link, cards[link.source], cards[link.target]))
+    return tuple(Layer(tuple(row), tuple(own)) for row, own in zip(rows, incoming, strict=True))
 
 
-def _place(link: Link, source: Card, target: Card) -> Link:
+def _position(link: Link, source: Card, target: Card) -> Link:
     """Return a link from middle to middle; or straight down, if one card spans the other."""
     narrow, wide = sorted((source, target), key=lambda card: card.end - card.start)
     if wide.start <= narrow.start and narrow.end <= wide.end:

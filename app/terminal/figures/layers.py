@@ -171,13 +171,15 @@ def _draw_box(sheet: Sheet, band: Band, card: Card, area: tuple[int, int, int, i
     x, y, width, rows = area
     pen = STATE_PENS[card.state]
     sheet.frame(area, card.state, part_id=card.id)
-    title = _name(card) if card.value or card.note or band.has_icons else SACK_NECK * (card.shape == "sack")
+    neck = SACK_NECK if card.shape == "sack" else ""
+    title = _name(card) if card.value or card.note or band.has_icons else neck
     if title:
         title_pen = "strong" if card.state == "plain" else pen
         _put_centred(sheet, (x + width // 2, y), f" {cut(title, max(1, width - 4))} ", title_pen, card.id)
     right, down = band.find_words(card)
     if band.has_icons and card.icon:
-        icons.paint_icon(sheet, x + 2 if right else x + (width - icons.WIDTH) // 2, y + 1, card.icon, pen, card.id)
+        left = x + 2 if right else x + (width - icons.WIDTH) // 2
+        icons.paint_icon(sheet, left, y + 1, card.icon, pen, part_id=card.id)
     for row, line in enumerate(band.list_lines(card), y + 1 + down):
         sheet.put(x + 1 + right, row, fit(line, max(1, width - 2 - right), "center"), pen, card.id)
     if card.id == sheet.cursor:  # ASCII has no heavy lines

@@ -148,8 +148,9 @@ class _Scene:
             if self._contains(batch, source)
         ]
         links += [Link(f"batch-{batch}", f"test-{batch}") for batch in rows[-1]]
-        sprayed = self.subject.sprayed
-        links += [Link(f"sack-{sprayed}", f"batch-{sprayed}", "broken", "≠", "none")] * self.is_exposed
+        if self.is_exposed:
+            sprayed = self.subject.sprayed
+            links.append(Link(f"sack-{sprayed}", f"batch-{sprayed}", "broken", "≠", "none"))
         columns = max(map(len, rows))
         return Layers(
             rows=connect([spread(row, columns) for row in cards], links),

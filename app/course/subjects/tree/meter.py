@@ -43,9 +43,9 @@ class Dial(NamedTuple):
 
 DIALS: Final[dict[Cause, Dial]] = {
     "payments": Dial("Payments a minute", "the number of payments", 100),
-    "fee": Dial("Fee for a payment", "the fee", 5, MILLS, "g", " USD"),
+    "fee": Dial("Fee for a payment", "the fee", 5, MILLS, digits="g", unit=" USD"),
     "coins": Dial("New coins a minute", "the number of new coins", 1),
-    "price": Dial("Price of a coin", "the price", 10, CENTS, ".2f", " USD"),
+    "price": Dial("Price of a coin", "the price", 10, CENTS, digits=".2f", unit=" USD"),
     "chips": Dial("Hashes for each kWh", "the chips", 1, unit=" ×"),
 }
 

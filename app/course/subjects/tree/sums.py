@@ -131,21 +131,22 @@ class _List:
     def build_levels(self, picked: list[str], marked: list[str], alarmed: list[str]) -> tuple[tuple[Node, ...], ...]:
         """Return the tree from the top. If a single proof is ``marked``, its path is lit."""
         has_path = bool(marked) and not alarmed
+        notes = dict.fromkeys(alarmed, "alarm") | {self.fake: "fake"}
 
         def build_node(node: Node) -> Node:
             name = node.id
             is_lit = name in picked or (has_path and picked[0] in name)
             state: State = "yours" if is_lit else "plain"
-            note = "fake" if name == self.fake else "alarm" * (name in alarmed)
+            tags = ("alarmed", "picked") if name in picked else ("alarmed",)
             return replace(
                 node,
                 label=node.label if node.parent else "debts",
                 state="broken" if name in marked and self.add_up(name) < 0 else state,
                 value=_format(self.add_up(name)),
-                note=note,
+                note=notes.get(name, ""),
                 is_sibling=name in marked and self.add_up(name) >= 0,
                 link="yours" if has_path and (is_lit or name in marked) else "plain",
-                tags=("alarmed", *["picked"] * (name in picked)) if name in alarmed else (),
+                tags=tags if name in alarmed else (),
             )
 
         return tuple(tuple(map(build_node, row)) for row in reversed(self.tree.build_levels()))
