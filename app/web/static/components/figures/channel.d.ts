@@ -19,6 +19,7 @@ export interface ChannelModel {
 }
 
 export function Channel(
+  channel: ChannelModel,
   figure: import("./queue.js").QueueFigure,
   hands: import("./model.js").Hands,
 ): import("../dom.js").Child;

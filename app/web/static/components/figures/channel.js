@@ -12,10 +12,13 @@ const FITS_VOUCHER = 0.5;
 const HANDED_IN = ["holds", "yours", "broken"];
 
 /**
+ * @param {ChannelModel} channel
  * @param {QueueFigure} figure
  * @param {Hands} hands
  */
-export function Channel({ channel, box, room, inside, limit }, hands) {
+export function Channel(channel, figure, hands) {
+  const { box, room, inside } = figure;
+  const limit = figure.limit ?? 1;
   const handed = inside.findIndex((row) => HANDED_IN.includes(row.state));
   const isTall = inside.every((row) => row.note) && inside.length === room;
   return h(

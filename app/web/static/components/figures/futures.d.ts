@@ -9,6 +9,7 @@ export interface FuturesModel {
 }
 
 export function Futures(
+  futures: FuturesModel,
   figure: import("./queue.js").QueueFigure,
   hands: import("./model.js").Hands,
 ): import("../dom.js").Child;

@@ -7,10 +7,11 @@ import { Ruler } from "./ruler.js";
 /** @import {Hands, State} from "./model.js" */
 
 /**
+ * @param {import("./futures.d.ts").FuturesModel} futures
  * @param {QueueFigure} figure
  * @param {Hands} hands
  */
-export function Futures({ futures, box, ruler }, hands) {
+export function Futures(futures, { box, ruler }, hands) {
   const { rows, key, deadline } = futures;
   const drawRow = ({ id, label, state, blocks }) =>
     h(

@@ -21,8 +21,8 @@ const CROWDS_NOTE = 0.7;
 
 /** @type {import("./model.js").Painter<QueueFigure>} */
 export function Queue(figure, hands) {
-  if (figure.channel) return Channel(figure, hands);
-  if (figure.futures) return Futures(figure, hands);
+  if (figure.channel) return Channel(figure.channel, figure, hands);
+  if (figure.futures) return Futures(figure.futures, figure, hands);
   const { box, room, inside, outside, track, limit, slots, ruler } = figure;
   const isOpen = Boolean(track && hands.find(track.control));
   const boxHeight = TITLE + room + FOOT;
