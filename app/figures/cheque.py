@@ -8,6 +8,7 @@ from app.figures.model import Part
 
 SIGNATURE_BITS: Final = 48
 """As many of a signature's bits are drawn."""
+Shape = Literal["private", "public", "copy"]
 
 
 class Line(Part, frozen=True):
@@ -19,7 +20,7 @@ class Line(Part, frozen=True):
 class Signer(Part, frozen=True):
     """Something to sign with."""
 
-    shape: Literal["private", "public", "copy"]
+    shape: Shape
     note: str = ""
 
 

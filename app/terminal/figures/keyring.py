@@ -12,6 +12,15 @@ LINK_CELLS: Final = 3
 PHRASE_CELLS: Final = 35
 PHRASE_ROWS: Final = 3
 NAME_CELLS: Final = 11
+JOINTS: Final = {
+    (True, True, True): "─",
+    (True, True, False): "┬",
+    (True, False, False): "╮",
+    (False, True, True): "╰",
+    (False, True, False): "├",
+    (False, False, False): "│",
+}
+"""By whether a row is the thief's, has a known phrase, and has the last of them."""
 
 
 def paint_keyring(sheet: Sheet, keyring: Keyring, x: int) -> None:
@@ -30,10 +39,7 @@ def _draw_thief(sheet: Sheet, thief: Purse, x: int, known: list[int]) -> None:
     sheet.put(x + 1, 1, thief.coins.center(THIEF_CELLS - 2), "strong")
     stem = x + THIEF_CELLS
     for y in range(1, max(known, default=0) + 1):
-        if y == 1:
-            joint = "─" if known == [y] else "┬" if y in known else "╮"
-        else:
-            joint = "╰" if y == known[-1] else "├" if y in known else "│"
+        joint = JOINTS[y == 1, y in known, y == known[-1]]
         sheet.put(stem, y, joint + ("─▸" if y in known else ""), "bad")
 
 

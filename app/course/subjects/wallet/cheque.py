@@ -7,7 +7,7 @@ from app.course.measurements.keys import find_private_key, make_signature, measu
 from app.course.subjects.planning import find_entry, list_entries
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.wallet.account import Name, build_drag
-from app.figures.cheque import SIGNATURE_BITS, Cheque, Line, Signer
+from app.figures.cheque import SIGNATURE_BITS, Cheque, Line, Shape, Signer
 from app.figures.model import COMMIT, Caption, Control, Pick, State
 from app.figures.wallet import WalletFigure
 from app.run.actions.accounts import PUBLIC
@@ -92,14 +92,19 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
 
     def _build_signer(self, moment: Moment, key: str, *, is_chosen: bool) -> Signer:
         field = moment.get_input(self.pick)
-        meaning = field.meanings[key]
         return Signer(
             f"signer-{key}",
             field.labels[key],
             "yours" if is_chosen else "plain",
-            "public" if meaning == PUBLIC else "copy" if ": " in meaning else "private",
+            _get_shape(field.meanings[key]),
             self.notes.get(key, ""),
         )
+
+
+def _get_shape(signature: str) -> Shape:
+    if signature == PUBLIC:
+        return "public"
+    return "copy" if ": " in signature else "private"
 
 
 def _list_bits(moment: Moment, message: str, signature: str, payer: str) -> str:
