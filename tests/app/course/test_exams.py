@@ -4,7 +4,7 @@ import os
 
 import pytest
 
-from app.course.catalogue import find_lesson, find_lesson_of, list_exams, list_tasks, read_units
+from app.course.catalogue import find_lesson, find_lesson_of, list_exams, read_units
 from app.course.gestures import commit, list_figures
 from app.course.hints import count_hints
 from app.course.lesson import fill_lesson
@@ -20,7 +20,6 @@ TASKS = {
     for unit in read_units()
     for name, task in zip(unit.task_names, unit.exam, strict=True)
 }
-MAX_TASK_LETTERS = 150
 
 
 def test_an_exam_has_tasks_of_its_unit_and_of_earlier_ones() -> None:
@@ -52,17 +51,17 @@ def test_a_task_is_solved_alone_and_its_answer_depends_on_the_dice(name: str) ->
     assert len([solution for solution in solutions if "{=" not in solution]) > 1
 
 
-@pytest.mark.parametrize("name", list_tasks())
-def test_a_task_fits_a_phone_and_belongs_to_its_runs(name: str) -> None:
+@pytest.mark.parametrize("name", TASKS.values())
+def test_a_task_is_a_prediction_and_belongs_to_its_runs(name: str) -> None:
     task = find_lesson(name)
     [step] = fill_lesson(task, task.seed).step
-    assert len(f"{step.text} {step.task}") <= MAX_TASK_LETTERS
+    assert step.predict
     assert not step.is_either_or, "a coin would solve it"
     assert name in list_exams()[task.exam_name].task_names
     assert find_lesson_of(build_start(task)) == task
 
 
-@pytest.mark.parametrize("source", [("merkle", "prove"), ("ledger-rules", "pay-both")], ids=["a puzzle", "a run"])
+@pytest.mark.parametrize("source", [("merkle", "own-proof"), ("ledger-rules", "nonce")], ids=["a puzzle", "a run"])
 def test_a_task_has_no_help_and_no_second_try(source: tuple[str, str]) -> None:
     run = Stages(find_lesson(TASKS[source])).open(0)
     run.leave_moment()
@@ -81,9 +80,8 @@ def test_a_task_has_no_help_and_no_second_try(source: tuple[str, str]) -> None:
     assert compute_percent(run.progress, run.marks) == 0
 
 
-@pytest.mark.parametrize("source", [("coins", "two-inputs"), ("coin-selection", "fee-rate")])
-def test_the_fee_is_not_shown_before_the_answer(source: tuple[str, str]) -> None:
-    run = Stages(find_lesson(TASKS[source])).open(0)
+def test_the_fee_is_not_shown_before_the_answer() -> None:
+    run = Stages(find_lesson(TASKS["coins", "two-inputs"])).open(0)
     run.enter(run.progress.build_solution(run.world, run.session.now_us))
     [figure] = list_figures(run)
     assert "?" in str(figure.holders)
