@@ -63,7 +63,8 @@ def build_page(app: Program, attempt: Attempt) -> Page:
     if stage == "story":
         return _build_story(attempt)
     if stage == "guess" and lesson.question is not None:
-        lead = [link_terms(lesson.idea), Content(), _style_task(lesson.question.ask)]
+        idea = [] if lesson.story else [link_terms(lesson.idea), Content()]  # it is often the answer
+        lead = [*idea, _style_task(lesson.question.ask)]
         answers = build_answers(lesson.question.answers, find_rule(attempt) or GUESS_NOTE)
         return Page("your guess", lead, [answers], use=lambda answer, _: attempt.guess(int(answer.id)))
     if stage == "rule":
@@ -100,6 +101,8 @@ def _style_task(task: str) -> Content:
 def _build_summary(app: Program, attempt: Attempt) -> Page:
     summary = describe_summary(attempt)
     lead = [Content.styled(f"✓ {summary.verdict}", "bold $success")]
+    if attempt.lesson.story:
+        lead.append(link_terms(attempt.lesson.idea))
     lead += (Content.styled(*line) for line in describe_hand_in(attempt, app.saves.directory))
     reading = build_summary(summary)
     return Page("summary", lead, reading=reading, button=Button("Next lesson"), press=partial(choose_lesson, app))

@@ -14,7 +14,9 @@ from app.cli.root import cli
 from app.course.catalogue import iter_lessons, read_short_path
 from app.course.glossary import find_terms
 from app.course.lesson import fill_lesson
+from app.course.public import FIGURE_KEYS
 from app.course.solving import MAX_PLAYED, iter_surveys
+from app.course.subjects import import_subject
 from app.figures.model import State
 from tests.app.figures.rewording import reword_figures
 
@@ -159,7 +161,8 @@ def test_claims_use_documented_tags_and_no_wording(lesson):
     conditions = [claim.holds for claim in lesson.claim]
     conditions += [setback.claim for step in lesson.step for setback in step.setback]
     assert [holds for holds in conditions if re.search(r"\b(figure_has|caption)\b", holds)] == []
-    documented = " ".join(re.findall(r"^Tags: .*", GALLERY.read_text(encoding="utf-8"), re.MULTILINE))
+    tables = [getattr(step, key) for step in lesson.step for key in FIGURE_KEYS]
+    documented = " ".join(import_subject(table).__doc__.partition("Tags:")[2] for table in tables if table)
     arguments = " ".join(re.findall(r"tagged\(((?:(?:joined\()?'[^']*'(?:, )?)+)", " ".join(conditions)))
     names = {re.sub(r"=.*|-\d.*", "", tag) for tag in re.findall(r"'([^']*)'", arguments)}
     assert {name for name in names - {*get_args(State)} if f"`{name}" not in documented} == set()

@@ -153,6 +153,7 @@ function Summary(view, student) {
       { id: "mark", class: "happened" },
       summary.mark ? `✓ Complete. Your mark: ${summary.mark}.` : "✓ The lesson is complete.",
     ),
+    view.story && h("p", null, view.idea),
     summary.losses && h("p", { id: "losses", class: "weak" }, summary.losses),
     view.list && h("div", { class: "row" }, Onward(view)),
     student &&
@@ -176,7 +177,7 @@ function Summary(view, student) {
 function Introduction(view, lead) {
   const warning = view.needs_program && "A part of this lesson needs the whole program, which is made for a keyboard.";
   return [
-    h("p", { class: "idea" }, view.idea),
+    !view.story && h("p", { class: "idea" }, view.idea), // it is often the answer
     view.rule && h("p", { id: "rule", class: "weak" }, view.rule),
     lead,
     h("p", { class: "weak" }, warning),
