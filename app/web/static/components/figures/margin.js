@@ -53,7 +53,7 @@ function Cases(/** @type {Crowd} */ { id, label, note, sizes, hits, outcome, wor
 
 function Chart(/** @type {MarginModel} */ { bars, band, ruler }) {
   const { stops, position } = ruler;
-  const place = band ? { first: band.first, last: band.last } : {};
+  const { first, last } = band ?? { first: 0, last: 0 };
   const drawBar = (heights, stop) =>
     h(
       "div",
@@ -62,7 +62,7 @@ function Chart(/** @type {MarginModel} */ { bars, band, ruler }) {
     );
   return h(
     "div",
-    { class: "margin-chart", style: vars({ stops, ...place }) },
+    { class: "margin-chart", style: vars({ stops, first, last }) },
     h("div", { class: "margin-band-words" }, band && h("b", null, Mark("holds"), " ", band.label)),
     h(
       "div",
