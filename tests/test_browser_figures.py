@@ -13,7 +13,7 @@ from app.course.marks import list_shown_steps
 from app.course.subjects.chart import formula
 from app.figures.model import Type
 from tests.web_bridge import Bridge
-from tests.web_flaws import PHONE, TURNED_PHONE
+from tests.web_flaws import PHONE, TURNED_PHONE, find_flaws_both_ways
 from tests.web_lessons import CAST_LESSON, FIGURE_LESSON, STORY_LESSON
 from tests.web_player import FIND_SPOT, OPENING_MS, SIDEWAYS, UPRIGHT, Player, Typist, stop_clock, wait_until_ready
 
@@ -78,7 +78,7 @@ async def test_a_finger_finishes_a_lesson_that_fits_the_phone(bridge: Bridge, na
     page.on("console", lambda message: message.type == "error" and flaws.append(message.text))
     await bridge.open(name)
     async for moment in player.play(find_lesson(name)):
-        flaws += [f"{moment}: {flaw}" for flaw in await player.find_flaws()]
+        flaws += [f"{moment}: {flaw}" for flaw in await find_flaws_both_ways(page)]
         assert not await page.locator("#map").count(), moment
     assert flaws == []
     assert await page.inner_text("#mark") == "✓ The lesson is complete."
