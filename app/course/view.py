@@ -19,7 +19,7 @@ from app.course.points import compute_score, describe_price, describe_rule
 from app.course.runs import get_student
 from app.course.story import StoryView, describe_story
 from app.course.wording import Reader
-from app.figures.model import Control, Drag, Figure, Pick, Type
+from app.figures.model import COMMIT, Control, Drag, Figure, Pick, Type
 from app.run.address_holders import get_person_name
 from app.run.lesson_marks import Kind
 from chain.simulation.double_spend_attack import get_people
@@ -285,8 +285,19 @@ def _offer_commit(run: LessonRun, view: StepView) -> None:
         return
     if view.needs_gesture:
         view.figures = [replace(figure, focus=leading.id) for figure in view.figures]
+    elif _invites_more_picks(view, step, entries):
+        view.figures = [replace(figure, focus="") if figure.focus == COMMIT else figure for figure in view.figures]
     if run.is_reminded:
         view.figures[0] = replace(view.figures[0], sentence=REMINDERS[type(leading)])
+
+
+def _invites_more_picks(view: StepView, step: Step, entries: Values) -> bool:
+    """Return whether the cursor should stay among the choices: to try another in play, or to add one."""
+    controls = (control for figure in view.figures for control in figure.controls)
+    if not any(isinstance(control, Pick) and control.is_on for control in controls):
+        return False
+    lists = (field for field in step.input if field.takes_several)
+    return view.is_play or any(len(entries.get(field.key, "").split()) < field.most for field in lists)
 
 
 def _has_figures(run: LessonRun, index: int) -> bool:

@@ -16,7 +16,7 @@ from app.base.commands import get_command
 from app.base.models import Bars, Invitation
 from app.base.text import clean, cut
 from app.course.gestures import find_control
-from app.figures.model import Figure
+from app.figures.model import COMMIT, Figure, Pick
 from app.run.session import Session
 from app.terminal.course.attempt import Attempt, driving, get_attempt
 from app.terminal.course.lesson import ONLY_WATCHING, ask_lesson
@@ -33,6 +33,7 @@ from app.terminal.widgets.keys import bind
 from chain.errors import ChainroomError
 
 HELP_KEY: Final = get_command("go.lesson").key
+BUTTON_KEY: Final = get_command("go.answer").key
 TYPING_HELP_KEY: Final = "f2"
 """For help while letters go into a text."""
 LEAD_ROWS: Final = 3
@@ -104,7 +105,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
     BINDINGS = [
         bind("escape", "back", "lesson.program", "Look at the network and the rest of the program"),
         bind(f"{HELP_KEY},{TYPING_HELP_KEY}", "help", "lesson.help", "Hints, Show me, undo, and other lessons"),
-        bind(get_command("go.answer").key, "go_on", "lesson.button", "Press the lesson's button"),
+        bind(BUTTON_KEY, "go_on", "lesson.button", "Press the lesson's button"),
         bind("down,pagedown", "read(1)", "lesson.down", "Scroll a long text down"),
         bind("up,pageup", "read(-1)", "lesson.up", "Scroll a long text up"),
     ]
@@ -209,6 +210,8 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         elif self.page.is_step and self._above.max_scroll_y:
             key, press = ("pgdn", "pagedown") if has_more(self._above) else ("pgup", "pageup")
             hints.insert(0, Hint("lesson.down", key, "more text", press, is_pinned=True))
+        if self.page.is_step and isinstance(self.figure_view.control, Pick) and COMMIT in self.figure_view.list_stops():
+            hints.append(Hint("lesson.button", BUTTON_KEY, "done", BUTTON_KEY))
         key = TYPING_HELP_KEY if self.figure_view.has_class("typed") else HELP_KEY
         hints.append(Hint("lesson.help", key, "hint" if self.page.has_hints else "more", key, is_pinned=True))
         hints.append(Hint("lesson.program", "esc", "network", "escape", is_pinned=True))
@@ -231,9 +234,15 @@ class LessonScreen(RunScreen, inherit_bindings=False):
 
     @on(FigureView.Touched)
     def on_touched(self, message: FigureView.Touched) -> None:
-        """Use a control, unless it has gone."""
-        if (control := find_control(self.page.figures, message.control_id)) is not None:
-            self._drive(partial(self.page.use, control, message.value))
+        """Use a control, unless it has gone. Picking what is picked already leads to the button."""
+        control = find_control(self.page.figures, message.control_id)
+        if control is None:
+            return
+        before = self.page
+        self._drive(partial(self.page.use, control, message.value))
+        is_repeated = isinstance(control, Pick) and control.is_on and self.page.figures == before.figures
+        if is_repeated and COMMIT in self.figure_view.list_stops():
+            self.figure_view.go_to(COMMIT)
 
     @on(FigureView.Committed)
     def action_go_on(self) -> None:

@@ -76,6 +76,8 @@ class FigureView(CanvasWidget):
         self._next_frame: Timer | None = None
         self._digits = ""
         """What has been typed of a number."""
+        self._typed_on = ""
+        """The id of its scale."""
         self._last_key = events.Key("", None)
         self._repeats = 0
         self._held: Control | None = None
@@ -110,6 +112,7 @@ class FigureView(CanvasWidget):
     def forget(self) -> None:
         """Let the next figure begin anew, without motion from this one."""
         self._motion = Motion()
+        self._digits = ""
         self.reset_cursor()
 
     def reset_cursor(self) -> None:
@@ -143,14 +146,22 @@ class FigureView(CanvasWidget):
     def _paint(self, canvas: Canvas, ease: Ease | None = None) -> None:
         rows = canvas.height
         if self.has_foot:
-            caption = next((figure.sentence for figure in self.figures), "")
+            caption = self._describe_rounding() + next((figure.sentence for figure in self.figures), "")
             pressed = self.cursor if isinstance(self.control, Pick) else COMMIT
             rows = paint_foot(canvas, caption, list_bar(self.figures), self.button, pressed)
         paint_figures(canvas, self.figures, rows, self.cursor, ease)
 
+    def _describe_rounding(self) -> str:
+        """Return a sentence if the scale doesn't have the number that was typed."""
+        scale = self.control
+        if not (self._digits and isinstance(scale, Drag) and _has_numbers(scale)):
+            return ""
+        nearest = _get_number(scale, _find_value(scale, int(self._digits)))
+        return "" if nearest == int(self._digits) else f"The nearest to {self._digits} here is {nearest}. "
+
     def map_spots(self) -> Canvas:
         """Return a drawing in which everything has arrived, and the cells of scales have their values."""
-        shown = (self.figures, self.button, self.cursor, self._drawn_size)
+        shown = (self.figures, self.button, self.cursor, self._digits, self._drawn_size)
         if shown != self._mapped:
             self._mapped = shown
             self._map = Canvas(*self._drawn_size)
@@ -191,7 +202,7 @@ class FigureView(CanvasWidget):
 
     def move_to(self, control_id: str) -> None:
         """Put the cursor on a control."""
-        if control_id != self.cursor:
+        if control_id != self._typed_on:
             self._digits = ""
         self.cursor = control_id
         self.set_class(isinstance(self.control, Type), "typed", update=False)
@@ -207,9 +218,10 @@ class FigureView(CanvasWidget):
     def action_tab(self, step: int) -> None:
         """Go to the next or the previous control."""
         if stops := self.list_stops():
-            self._go(stops[(stops.index(self.cursor) + step) % len(stops)])
+            self.go_to(stops[(stops.index(self.cursor) + step) % len(stops)])
 
-    def _go(self, control_id: str) -> None:
+    def go_to(self, control_id: str) -> None:
+        """Move the cursor as a key does."""
         self.move_to(control_id)
         self.redraw()
         self.post_message(events.DescendantFocus(self))  # the keys do something else now
@@ -224,7 +236,7 @@ class FigureView(CanvasWidget):
         elif self.button and (self.button.is_ready or self.button.needs_gesture):
             self.post_message(self.Committed())
         elif committing := self._find_committing():
-            self._go(committing.id)
+            self.go_to(committing.id)
         else:
             self.action_tab(1)
 
@@ -258,7 +270,7 @@ class FigureView(CanvasWidget):
     def _press_arrow(self, arrow: str, *, is_shifted: bool) -> None:
         control = self.control
         if not (isinstance(control, Drag) and control.is_vertical == (arrow in ("up", "down"))):
-            self._go(self.find_neighbour(self.cursor, arrow))
+            self.go_to(self.find_neighbour(self.cursor, arrow))
             return
         span = control.most - control.least
         step = 1
@@ -276,7 +288,8 @@ class FigureView(CanvasWidget):
         is_digit = event.key.isascii() and event.key.isdigit()
         if scale is None or not (is_digit or event.key == "backspace"):
             return False
-        self._go(scale.id)
+        self.go_to(scale.id)
+        self._typed_on = scale.id
         if not is_digit:
             self._digits = (self._digits or str(abs(_get_number(scale, scale.value))))[:-1]
         elif int(self._digits + event.key) > _find_highest(scale):  # it must be the first of another number
@@ -295,11 +308,12 @@ class FigureView(CanvasWidget):
         if spot is None or spot.control not in self.list_stops():
             return
         self._let_go()
+        self._digits = ""
         cells = self.canvas.entities.items()
         self._scale = {
             Offset(*cell): on.value for cell, on in cells if on.control == spot.control and on.value is not None
         }
-        self._go(spot.control)
+        self.go_to(spot.control)
         control = self._held = self.control
         if isinstance(control, Drag):
             self.capture_mouse()

@@ -133,3 +133,48 @@ def test_clipped_shortened_and_overwritten_words_are_found():
         "“beyond” is clipped",
         "“You 70” is drawn over, and reads “You│70”",
     ]
+
+
+CHOOSING = """
+title = "Choosing"
+idea = "An idea."
+
+[[step]]
+practice = true
+text = ""
+task = "Pick anybody."
+input = [{ key = "who", label = "Who", choices = { Ana = "Ana", Ines = "Ines" } }]
+button = "Take {who}"
+solution = { who = "Ana" }
+goal = { is = "puzzle", holds = "True", says = "Taken." }
+figure = { is = "flows", of = "cast", pick = "who", cast = [{ name = "Ana" }, { name = "Ines" }] }
+
+[[step]]
+text = ""
+task = "Choose 30."
+input = [{ key = "size", label = "Size", choices = { 10 = "10", 20 = "20", 30 = "30" } }]
+button = "Take {size}"
+solution = { size = "30" }
+goal = { is = "puzzle", holds = "number('size') == 30", says = "Thirty." }
+setback = [{ holds = "True", says = "Too few." }]
+figure = { is = "flows", of = "cast", drag = "size", cast = [{ name = "Ana" }, { name = "Ines" }] }
+"""
+
+
+async def test_in_play_the_cursor_stays_among_the_choices_until_one_is_picked_twice(still_app):
+    async with begin_lesson(still_app, adopt_text("sample", CHOOSING), guesses=False) as learner:
+        await learner.press("enter", "right", "enter")
+        assert (learner.attempt.entries["who"], learner.figure.cursor) == ("Ines", "party Ines")
+        assert "E done" in learner.read_screen()
+        await learner.press("enter")
+        assert "Take Ines ↵" in learner.read_screen()
+
+
+async def test_a_typed_number_that_the_scale_lacks_is_named_also_after_a_refusal(still_app):
+    async with begin_lesson(still_app, adopt_text("sample", CHOOSING), guesses=False) as learner:
+        await learner.press("enter", "E", "enter", "2", "0")
+        assert "nearest" not in learner.read_screen()
+        await learner.press("enter")
+        assert "Too few." in learner.read_screen()
+        await learner.press("2", "6")
+        assert "The nearest to 26 here is 30." in learner.read_screen()

@@ -12,6 +12,7 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
+from app.course.catalogue import find_lesson
 from app.views.lab import batches, workers
 from app.views.lab.batches import iter_results
 from app.views.lab.cluster import WorkInterrupted
@@ -79,7 +80,7 @@ def test_finishes_without_workers_that_fail(error: type[Exception], monkeypatch:
 @pytest.mark.parametrize(
     ("arguments", "tasks"),
     [
-        (["check", "keys", "--seeds", "3", "--outcomes"], 5),
+        (["check", "keys", "--seeds", "3", "--outcomes"], 2 + len(find_lesson("keys").step)),
         (["grade", *map(str, HOMEWORK.glob("forks *")), "--csv", "-"], 5),
     ],
     ids=["check", "grade"],
