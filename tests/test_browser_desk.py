@@ -13,7 +13,7 @@ from app.course.lesson import roll_lesson
 from tests.app.course.homework.homework_files import pack, play_homework
 from tests.test_browser import KEPT
 from tests.web_host import serve_folder
-from tests.web_player import Player
+from tests.web_player import Player, make_guess
 from tests.web_tab import Tab
 
 LESSONS = ("merkle", "tampering", "forks")
@@ -56,7 +56,7 @@ async def do_first_lesson(page: Page, link: str, student: str) -> bytes:
     await page.get_by_role("link", name="Start: ").tap()
     lesson = find_lesson(LESSONS[0])
     rolled = roll_lesson(lesson, choose_seed(lesson, student))
-    await page.locator("#answers button").first.tap()
+    await make_guess(page)
     player = Player(page, Tab(page))
     for number in range(1, len(lesson.step) + 1):
         await page.wait_for_selector(f"#lesson[data-stage=step][data-step='{number}']")

@@ -21,6 +21,7 @@ from app.web.scorm import build_package
 from tests.conftest import DESKTOP, OpenPage
 from tests.web_host import Host, serve_folder
 from tests.web_lessons import LESSON
+from tests.web_player import make_guess
 
 SLIDES = """<!doctype html><h1>Slides</h1>
 <script>
@@ -81,7 +82,7 @@ async def test_shared_code_leaves_the_slides_alone_until_a_click(host: Host, oth
     host.requested.clear()
 
     frame = await show_slides(desktop, other, code)
-    await expect(frame.get_by_role("heading")).to_have_text("Forks")
+    await expect(frame.get_by_role("heading")).to_have_text(find_lesson("forks").title)
     await desktop.keyboard.press("ArrowRight")
     assert await desktop.evaluate("[presses, messages]") == [1, [HEAD | {"type": "ready"}]]
     assert (desktop.workers, "worker.js" in host.requested) == ([], False)
@@ -89,15 +90,15 @@ async def test_shared_code_leaves_the_slides_alone_until_a_click(host: Host, oth
     # The speaker starts it, and goes back to the slides while it loads.
     await start(frame)
     await desktop.get_by_text("Slides").click()
-    await expect(frame.locator("#lesson")).to_have_attribute("data-stage", "guess")
+    await expect(frame.locator("#lesson")).to_have_attribute("data-stage", "story")
     await desktop.keyboard.press("ArrowRight")
     assert await desktop.evaluate("presses") == 2
-    await frame.locator("#answers button").first.click()
+    await make_guess(frame)
     await expect(frame.locator("#lesson")).to_have_attribute("data-stage", "step")
     await expect(frame.locator("h1")).to_be_focused()
 
 
-async def test_reports_points_from_a_sandbox_without_storage(host: Host, other: Host, desktop: Page) -> None:
+async def test_reports_progress_from_a_sandbox_without_storage(host: Host, other: Host, desktop: Page) -> None:
     (other.folder / "mine.toml").write_text(f"rules = 6\n{LESSON}", encoding="utf-8")
     link = write_homework_link(host.url, Assignment(adopt_lesson(str(other.folder / "mine.toml")), "Ana"))
     await deny_storage(desktop)
@@ -109,7 +110,8 @@ async def test_reports_points_from_a_sandbox_without_storage(host: Host, other: 
     await frame.locator("[name=node]").fill("2")
     await desktop.keyboard.press("Enter")
     await desktop.wait_for_function("messages.at(-1).steps_done === 1")
-    progress = {"lesson": "mine", "steps_done": 1, "steps": 3, "points": 1, "max_points": 4, "is_complete": False}
+    progress = {"lesson": "mine", "steps_done": 1, "steps": 3, "is_complete": False}
+    progress |= {"points": None, "max_points": None}
     assert await desktop.evaluate("messages.at(-1)") == HEAD | {"type": "progress"} | progress
 
 
@@ -222,33 +224,38 @@ async def test_a_package_resumes_on_another_device_with_its_miss(host: Host, oth
     platform = Platform(other, open_page)
     platform.upload(build_package(host.url, build_set(["forks"])).content, runtime)
     frame = await platform.launch()
-    await frame.locator("#answers button").first.click()
+    await make_guess(frame)
     await pick_miner(frame, forks, 1, forks.step[0].solution)
     await frame.locator("#continue").click()
     await platform.page.evaluate("isDown = true")
-    await pick_miner(frame, forks, 2, {"miner": forks.step[0].do[0].split()[-1]})
+    await pick_miner(frame, forks, 2, next(wrong.values for wrong in forks.wrong if wrong.step == 2))
     await expect(frame.locator("#task .setback")).to_be_visible()
     await expect(platform.player.get_by_role("alert")).to_contain_text("has not stored")
     await platform.page.evaluate("isDown = false")
     await expect(platform.player.get_by_role("alert")).to_be_hidden()
     await platform.leave()
-    assert (platform.kept["cmi.core.lesson_status"], platform.kept["cmi.core.score.raw"]) == ("incomplete", "33.33")
+    assert (platform.kept["cmi.core.lesson_status"], platform.kept["cmi.core.score.raw"]) == ("incomplete", "25")
 
     frame = await platform.launch(has_storage=False)
     await expect(frame.locator("#lesson")).to_have_attribute("data-step", "2")
     await expect(frame.locator(".unsaved, #inside, #student")).to_have_count(0)
     await pick_miner(frame, forks, 2, forks.step[1].solution)
     await frame.locator("#continue").click()
+    for number in (3, 4):
+        await expect(frame.locator("#lesson[data-stage=step]")).to_have_attribute("data-step", str(number))
+        for button in ("#ask-for-help", "#ask-to-show", "#confirm-show", "#continue"):
+            await frame.locator(button).click()
     await frame.get_by_role("button", name=forks.review.answers[forks.review.right - 1]).click()
     await frame.locator("#onward").click()
-    await expect(frame.locator("#score")).to_contain_text("67 of 100")
+    await expect(frame.locator("#score")).to_contain_text("Your progress: 100 %")
     await expect(frame.get_by_role("button", name="Hand in")).to_have_count(0)
 
     # Another set would replace this one's progress.
     await frame.locator("body").evaluate("location.hash = 'lesson=fees'")
     await platform.page.frames[-1].wait_for_function("location.hash.startsWith('#set=forks')")
     await platform.leave()
-    assert (platform.kept["cmi.core.lesson_status"], platform.kept["cmi.core.score.raw"]) == ("completed", "66.67")
+    assert (platform.kept["cmi.core.lesson_status"], platform.kept["cmi.core.score.raw"]) == ("completed", "100")
+    assert platform.kept["cmi.suspend_data"].split(".")[-3].startswith("w"), "the first answer to step 2"
 
 
 async def test_a_package_without_a_platform_says_that_nothing_is_graded(host: Host, other: Host, desktop: Page) -> None:

@@ -17,6 +17,8 @@ from tests.test_browser import see, wait_until_kept
 from tests.test_browser_storage import run_python
 from tests.web_host import serve_folder
 from tests.web_lessons import LESSON
+from tests.web_player import Player, make_guess
+from tests.web_tab import Tab
 
 WORKSHEET = "Identifier,Full name,Grade,Maximum Grade\nParticipant 1,Zoë Müller,{},10\nParticipant 2,Ben Okafor,{},10\n"
 
@@ -69,13 +71,13 @@ async def test_two_students_do_their_homework_on_one_phone(site: None, phone: Pa
         page = phone
         await page.goto(zoe)
         await expect(page.locator("#student")).to_have_text("Homework of Zoë Müller")
-        await page.locator("#answers button").first.tap()
+        await make_guess(page)
         await pick_miner(page, "Zoë Müller", step=1)
 
         # Ben begins at the beginning, and hands in from the program what he has done.
         await page.goto(ben)
-        await expect(page.locator("#lesson")).to_have_attribute("data-stage", "guess")
-        await page.locator("#answers button").first.tap()
+        await expect(page.locator("#lesson")).to_have_attribute("data-stage", "story")
+        await make_guess(page)
         await pick_miner(page, "Ben Okafor", step=1)
         await wait_until_kept(page, "Ben Okafor")
         await press(page, "Help")
@@ -93,12 +95,17 @@ async def test_two_students_do_their_homework_on_one_phone(site: None, phone: Pa
         await page.goto(zoe)
         await expect(page.locator("#lesson")).to_have_attribute("data-step", "2")
         await pick_miner(page, "Zoë Müller", step=2)
-        forks = find_lesson("forks")
-        review = roll_lesson(forks, choose_seed(forks, "Zoë Müller")).review
-        await page.get_by_role("button", name=review.right_answer).tap()
+        forks = roll_lesson(find_lesson("forks"), choose_seed(find_lesson("forks"), "Zoë Müller"))
+        player = Player(page, Tab(page))
+        for number in (3, 4):
+            await page.wait_for_selector(f"#lesson[data-stage=step][data-step='{number}']")
+            async for _ in player.play_step(forks, number, errs=False):
+                pass
+            await player.tap(page.locator("#continue"))
+        await page.get_by_role("button", name=forks.review.right_answer).tap()
         await expect(page.get_by_role("button", name="Hand in", exact=True)).to_be_in_viewport()
         assert (await hand_in(page, "Hand in")).name == "forks Zoë Müller.json"
-    assert grade() == WORKSHEET.format(10, 3.33)
+    assert grade() == WORKSHEET.format(10, 2.5)
 
 
 @pytest.mark.skipif(not os.environ.get("CHAINROOM_FULL"), reason="starts Python in another tab: set CHAINROOM_FULL=1")

@@ -18,7 +18,7 @@ from app.course.lesson import Lesson, Step
 from app.course.progress import PRESS
 from tests.test_browser import see
 from tests.web_host import Host, serve_folder
-from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist, reach, swipe
+from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist, make_guess, reach, swipe
 from tests.web_tab import Tab
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
@@ -147,6 +147,9 @@ class Learner:
     async def take_lesson(self, lesson: Lesson) -> None:
         page = self.page
         await expect(page).to_have_title(f"{lesson.title} · chainroom")
+        await expect(page.locator("#lesson")).to_have_attribute("data-stage", "story")
+        await self.check_access("story")
+        await self.press("Start")
         await expect(page.locator("#lesson")).to_have_attribute("data-stage", "guess")
         await self.check_access("guess")
         await self.press(await page.locator("#answers button").first.inner_text())
@@ -157,7 +160,7 @@ class Learner:
         if lesson.review:
             await expect(page.locator("#lesson")).to_have_attribute("data-stage", "review")
             await self.press(await page.locator("#answers button").first.inner_text())
-        await expect(page.locator("#mark")).to_contain_text("solved alone")
+        await expect(page.locator("#mark")).to_contain_text("The lesson is complete")
         await self.check_access("summary")
 
     async def begin_short_path(self) -> None:
@@ -231,7 +234,7 @@ async def test_a_finger_plays_the_opening_and_takes_the_short_path(host: Host, o
     host.is_down = True
     await page.goto("about:blank")
     await page.goto(f"{host.url}#lesson={read_short_path().lessons[0]}")
-    await expect(page.locator("#mark")).to_contain_text("solved alone")
+    await expect(page.locator("#mark")).to_contain_text("The lesson is complete")
 
 
 @pytest.mark.skipif(not IS_FULL, reason="takes as long as the finger again: set CHAINROOM_FULL=1")
@@ -285,7 +288,7 @@ async def test_recovers_from_a_failed_download_and_walks_all_ways(host: Host, de
     assert host.breaks["packages.pack"] < 99
     host.breaks.clear()
     await page.get_by_role("button", name="Try again").click()
-    await page.locator("#answers button").first.click()
+    await make_guess(page)
     await page.wait_for_selector("#lesson[data-stage=step]")
     await page.get_by_role("button", name="Help").click()
     await page.get_by_role("button", name="Hint").click()

@@ -10,6 +10,7 @@ from playwright.async_api import Page, expect
 
 from tests.test_browser import see
 from tests.test_browser_storage import run_python
+from tests.web_player import make_guess
 
 DIAGNOSE = """
 import json
@@ -37,7 +38,7 @@ if os.environ.get("CHAINROOM_FULL"):
 
 
 async def pay_the_thief(page: Page) -> None:
-    await page.locator("#answers button").first.tap()
+    await make_guess(page)
     await page.get_by_role("button", name="Received +0.001 coins").tap()
     await expect(page.locator(".wallet-sheet")).to_contain_text("differs in the brackets")
     await page.get_by_role("button", name="Sign", exact=True).tap()

@@ -11,7 +11,7 @@ from app.course.lesson import Lesson, roll_lesson
 from tests.conftest import PATIENCE_MS
 from tests.test_browser import wait_until_kept
 from tests.web_host import serve_folder
-from tests.web_player import Player
+from tests.web_player import Player, make_guess
 from tests.web_tab import Tab
 
 
@@ -59,7 +59,7 @@ async def test_a_tab_that_takes_over_reloads_its_lesson(site: None, phone: Page,
     with serve_folder(request.config.rootpath / "try") as host:
         link = f"{host.url}#lesson=merkle&student=Ana"
         await old.goto(link)
-        await old.locator("#answers button").first.tap()
+        await make_guess(old)
         await old.wait_for_selector("#lesson[data-stage=step]")
         await wait_until_kept(old, "Your guess")
         new = await old.context.new_page()

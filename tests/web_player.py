@@ -4,7 +4,7 @@ import time
 from collections.abc import AsyncIterator
 from typing import Protocol
 
-from playwright.async_api import Locator, Page
+from playwright.async_api import FrameLocator, Locator, Page
 
 from app.course.exploring import Gesture
 from app.course.lesson import Lesson, Values
@@ -46,6 +46,12 @@ class Engine(Protocol):
 async def wait_until_ready(page: Page) -> None:
     """Wait until the page takes a tap anywhere. A locator's ``tap`` and ``click`` wait by themselves."""
     await page.wait_for_selector("html[data-phase=ready]", state="attached")
+
+
+async def make_guess(page: Page | FrameLocator) -> None:
+    """Leave a lesson's story, and give the first answer."""
+    await page.locator("#start").click()
+    await page.locator("#answers button").first.click()
 
 
 async def stop_clock(page: Page) -> None:

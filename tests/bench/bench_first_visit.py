@@ -55,7 +55,9 @@ def measure_visit(playwright: Playwright, link: str) -> Visit:
         page.wait_for_timeout(1000)  # the browser's own start
         start_s = read_clock("html")
         page.goto(link, wait_until="commit")
-        question_s = read_clock("#answers button") - start_s
+        question_s = read_clock("#start, #answers button") - start_s
+        page.evaluate("document.querySelector('#start')?.click()")  # earlier releases have no story
+        page.evaluate(WAIT, "#answers button")
         page.evaluate("document.querySelector('#answers button').click()")
         engine_s = read_clock("html[data-engine=ready]") - start_s
         return Visit(question_s, engine_s, read_clock("#lesson[data-stage=step]") - start_s)

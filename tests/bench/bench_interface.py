@@ -236,6 +236,9 @@ def bench_figure(runs: int, home: str) -> None:
     ):
         network.wait_for(lambda seen: b"up to date" in seen)
         os.write(network.master, b" ")
+        lesson.wait_for(lambda seen: b"the story" in seen)
+        lesson.settle()
+        os.write(lesson.master, b"\r")
         lesson.wait_for(lambda seen: b"your guess" in seen)
         lesson.settle()
         os.write(lesson.master, b"\r")

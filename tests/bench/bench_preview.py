@@ -61,6 +61,7 @@ def main(lesson: str = "fees") -> None:
         page = playwright.chromium.launch(executable_path=chromium, args=QUIET).new_page(**UPRIGHT)
         page.set_default_timeout(300_000)
         page.goto(f"{url}#lesson={lesson}")
+        page.click("#start")
         page.locator("#answers button").first.click()
         page.get_by_role("slider").first.focus()
         page.wait_for_timeout(WARM_UP_MS)

@@ -86,6 +86,7 @@ def watch_lesson(browser: Browser, url: str, lesson: str) -> float:
         page = context.new_page()
         page.set_default_timeout(300_000)
         page.goto(f"{url}#lesson={lesson}")
+        page.click("#start")
         page.locator("#answers button").first.click()
         page.wait_for_timeout(WARM_UP_MS)
         while page.query_selector("#ask-to-show"):
