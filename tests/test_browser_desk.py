@@ -17,7 +17,6 @@ from tests.web_player import Player, make_guess
 from tests.web_tab import Tab
 
 LESSONS = ("merkle", "tampering", "forks")
-"""They have 4, 3 and 3 points."""
 WORKSHEET = (
     "Identifier;Full name;Grade;Maximum Grade\r\nParticipant 1;Zoë Müller;{};20,00\r\n"
     "Participant 2;Ben Okafor;{};20,00\r\nParticipant 3;Ana Ruiz;{};20,00\r\nParticipant 4;Kim Lee;;20,00\r\n"
@@ -103,7 +102,7 @@ async def test_from_a_gradebooks_export_to_its_import(site: None, desktop: Page,
         await expect(page.locator("#desk-marks")).to_contain_text("2 of 4 students marked")
         await expect(page.get_by_role("row", name="Ana Ruiz")).to_contain_text("unreadable")
         await expect(page.locator("#desk-choices")).to_contain_text(find_lesson("forks").question.misconception)
-        assert await download(page, "Download the marks") == WORKSHEET.format(8, 16, "").encode("cp1252")
+        assert await download(page, "Download the marks") == WORKSHEET.format("6,67", 20, "").encode("cp1252")
 
         await page.set_viewport_size({"width": 360, "height": 740})
         assert await page.evaluate("document.documentElement.scrollWidth") == 360

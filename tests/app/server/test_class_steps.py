@@ -45,7 +45,8 @@ async def test_offers_the_lessons_of_the_first_edition(room: Class) -> None:
     offered = [name for name, _, _ in (await room.do("GET", "/class/choices"))["lessons"]]
     assert offered == [lesson.name for lesson in OFFERED]
     earlier = map(read_lesson, FIRST_EDITION.glob("*.toml"))
-    assert {lesson.name for lesson in earlier if not lesson.needs_program} - set(offered) == {"soft-fork", "war-game"}
+    merged_or_removed = {"partition", "robbed-bank", "soft-fork", "war-game"}
+    assert {lesson.name for lesson in earlier if not lesson.needs_program} - set(offered) == merged_or_removed
 
 
 @pytest.mark.parametrize(

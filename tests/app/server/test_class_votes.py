@@ -100,6 +100,7 @@ async def test_scattered_numbers_give_their_middle_and_survive_a_restart(room):
     assert (late.status_code, (await read_vote(room))["voted"]) == (422, 0)
 
 
+@pytest.mark.usefixtures("third_edition")
 async def test_a_tie_is_decided_by_lot_by_hands_or_by_the_teacher(room):
     await begin(room, "keys")
     field = room.progress.step.input[0]
@@ -122,6 +123,7 @@ async def test_a_tie_is_decided_by_lot_by_hands_or_by_the_teacher(room):
     assert await room.press_next() == f"Play “{field.labels[third]}”"
 
 
+@pytest.mark.usefixtures("third_edition")
 async def test_only_the_first_vote_counts_as_a_right_answer(room):
     await begin(room, "keys")
     step = room.progress.step

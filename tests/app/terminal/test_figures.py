@@ -20,7 +20,8 @@ def test_a_newcomer_fails_goes_back_and_succeeds(tmp_path):
         def press_enter(expected):
             newcomer.confirm(lambda: terminal.press(ENTER), expected)
 
-        terminal.wait_for("your guess")
+        terminal.wait_for("the story")
+        press_enter("your guess")
         press_enter("step 1 of")
         terminal.press(str(tip - 1))
         press_enter("Go back in time")
