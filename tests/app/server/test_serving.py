@@ -103,7 +103,7 @@ def test_a_confirmed_payment_survives_a_kill(tmp_path: Path) -> None:
 
 
 def test_a_class_is_in_the_same_lesson_after_a_kill(serve) -> None:
-    for lesson in ("Forks", ""):
+    for lesson in ("Forks and partitions", ""):
         served = serve("--class")
         headers = {"Authorization": f"Bearer {served.teacher.partition('token=')[2]}"}
         with httpx2.Client(base_url=f"{served.url}/api/v1", headers=headers, timeout=PATIENCE_S) as teacher:
