@@ -16,10 +16,10 @@ class Patch(Part, frozen=True, kw_only=True):
 
 
 class Portion(Part, frozen=True):
-    """Some of what is bought. Its label is what that costs."""
+    """Some of what is bought. Its label is the price of one."""
 
     size: float
-    """Its share of the whole cost."""
+    """That price."""
     note: str
 
 

@@ -50,7 +50,8 @@ def test_the_rectangle_keeps_its_area_and_the_portions_add_up(pay):
     x, y = foreseen.area.first_corner
     assert foreseen.point.y / y == pytest.approx(measure("tokens('GOLD', 'pool_1')") / 100)
     assert 1 < foreseen.point.x * foreseen.point.y / (x * y) < 1.003
-    assert sum(portion.size for portion in foreseen.area.portions) == pytest.approx(1)
+    costs = [portion.size * float(portion.note.removesuffix("×")) for portion in foreseen.area.portions]
+    assert sum(costs) == pytest.approx(pay, rel=0.01)
     assert {0, foreseen.controls[0].most} <= list_values(draw(chart, foreseen))
 
 

@@ -91,7 +91,7 @@ class Subject(BaseSubject, frozen=True):
                 notes=(Part("before", f"Before: {before}", "plain"), Part("after", f"After: {after}", "yours")),
                 reach=reach,
                 is_planned=moment.is_open,
-                portions_label=f"{pool.paid.unit} for each {PORTION} {pool.bought.unit}" if is_shown else "",
+                portions_label=f"{pool.paid.unit} per {pool.bought.unit}, {PORTION} at a time" if is_shown else "",
                 portions=tuple(scene.iter_portions(self.market))[:MAX_PORTIONS] if is_shown else (),
             ),
         )
@@ -192,14 +192,15 @@ class _Scene(NamedTuple):
         )
 
     def iter_portions(self, market: int) -> Iterator[Portion]:
-        """Yield each ten that is bought, and then the rest."""
+        """Yield each ten that is bought, and then the rest, with the price of one."""
         spent = 0.0
         for index in range(math.ceil(self.bought / PORTION)):
             count = min(PORTION, self.bought - index * PORTION)
             units = round((index * PORTION + count) * self.bought_units)
             cost = compute_amount_in(units, *self.pool.reserves) / self.paid_units - spent
             spent += cost
+            price = cost / count
             state: State = "yours"
             if market:
-                state = "holds" if cost < market * count else "broken"
-            yield Portion(f"portion-{index}", f"{cost:.0f}", state, cost / self.paid, f"{round(count, 1):g}")
+                state = "holds" if price < market else "broken"
+            yield Portion(f"portion-{index}", f"{price:.1f}", state, price, f"{round(count, 1):g}×")
