@@ -77,6 +77,7 @@ class Subject(BaseSubject, frozen=True):
             inside=tuple(scene.build_row(trade, longest) for trade in trades),
             outside=(scene.build_verdict(trades, attack.profit, shows_result=shows_result),) if attack else (),
             outside_label="",
+            legend="prices are averages",
             limit=own.least_out / longest if own.least_out else None,
             ruler=next((ruler for ruler, _ in scales), None),
         )
@@ -157,7 +158,7 @@ class _Scene(NamedTuple):
             state=state,
             size=self.measure(trade) / longest,
             amount=str(int(bought)),
-            note=f"at {price} {self.pool.paid.unit}" if trade.is_success else "reverted",
+            note=f"at {price} {self.pool.paid.unit}" if trade.is_success else "too few: reverted",
         )
 
     def build_verdict(self, trades: list[_Trade], best: int, *, shows_result: bool) -> Row:
