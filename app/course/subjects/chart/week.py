@@ -144,7 +144,7 @@ class _Week(NamedTuple):
             DAYS[index],
             DAYS[index],
             state,
-            share=f"{100 * debt / worth:.0f} %",
+            share=f"debt {100 * debt / worth:.0f} %",
             worth=f"{worth:.0f}",
             debt=f"{debt:.0f}",
             worth_size=min(1, worth / highest),
@@ -166,7 +166,9 @@ class _Week(NamedTuple):
         last = self.days[-1].position
         count = sum(day.is_liquidated for day in self.days)
         line = loan.format_price(loan.compute_limit(first))
-        sentence = f"With this debt, you are safe while one {loan.pledged.unit} costs at least {line}."
+        debt = format_tokens(loan.lent, first.debt)
+        worth = f"{self.count_collateral(self.days[0]):g} × {line}"
+        sentence = f"You are safe down to a price of {line}, since {debt} is {100 * loan.threshold:g} % of {worth}."
         if count:
             repaid = format_tokens(loan.lent, first.debt - last.debt)
             seized = format_tokens(loan.pledged, first.collateral - last.collateral)

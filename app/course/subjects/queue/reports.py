@@ -54,14 +54,14 @@ class Subject(BaseSubject, frozen=True):
 
         def build_row(name: str) -> Row:
             lying: State = "pending" if moment.is_open else "broken"
-            bribe = "bribed" if name in picked else f"asks {self.bribes[name]} {loan.lent.unit}"
+            asks = f"asks {self.bribes[name]} {loan.lent.unit}" if len({*self.bribes.values()}) > 1 else ""
             return Row(
                 id=name,
                 label=f"{name} (median)" if name in middle else name,
                 state=lying if name in picked else "plain",
                 size=reports[name] / longest,
                 amount=f"{reports[name]:.2f}",
-                note=bribe,
+                note="bribed" if name in picked else asks,
             )
 
         verdict: State = "broken" if price < limit else "plain"
@@ -123,6 +123,10 @@ class Subject(BaseSubject, frozen=True):
         if not any(map(loan.is_liquidated_in, moment.probe.iter_new_blocks())):
             return f"{bribes} {self.borrower} can be liquidated at a price below {loan.format_price(limit)}."
         before, after = (loan.read_position(probe.head) for probe in (moment.start, moment.probe))
-        seized = format_tokens(loan.pledged, before.collateral - after.collateral)
+        units = before.collateral - after.collateral
+        seized = format_tokens(loan.pledged, units)
+        worth = units / 10**loan.pledged.decimal_count * (loan.read_price(moment.start.head) or 0)
         repaid = format_tokens(loan.lent, before.debt - after.debt)
-        return f"{bribes} {self.borrower} has lost {seized} for {repaid} of debt."
+        return (
+            f"{bribes} For {repaid} more, you took {seized} from {self.borrower}, worth {worth:.0f} {loan.lent.unit}."
+        )
