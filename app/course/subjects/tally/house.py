@@ -12,7 +12,7 @@ from app.course.subjects.picking import list_picked, toggle
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tally._balances import Book, format_holder
 from app.figures.house import House, Party
-from app.figures.model import Control, Drag, Part, Pick
+from app.figures.model import COMMIT, Control, Drag, Part, Pick
 from app.figures.tally import Line, TallyFigure
 from app.run.actions.accounts import LEARNER
 from chain.errors import InvalidInput
@@ -48,6 +48,8 @@ class Subject(BaseSubject, frozen=True):
     """The input for the number of shares that the learner buys."""
     pick: str = ""
     """An input whose choices have holders or the landlord as their keys."""
+    hides_owner: bool = False
+    """Whether a prediction shows the last entry of the register only after the commit."""
 
     def iter_inputs(self) -> Iterator[str]:
         yield from filter(None, (self.pick, self.drag))
@@ -69,7 +71,7 @@ class Subject(BaseSubject, frozen=True):
             holders=tuple(holders),
             outsiders=tuple(outsiders),
             register=Part("register", "Land register", "plain"),
-            entries=self.register,
+            entries=(*self.register[:-1], UNKNOWN) if self.hides_owner and not moment.shows_outcome else self.register,
             is_rented=bool(per_share) and moment.shows_outcome,
             is_planned=bool(calls),
             drag=self.drag,
@@ -79,7 +81,7 @@ class Subject(BaseSubject, frozen=True):
         return TallyFigure(
             sentence=moment.fill(self.says),
             controls=tuple(self._iter_controls(moment)),
-            focus=self.drag,
+            focus=COMMIT if moment.entries.get(self.pick) else self.drag,
             columns=(),
             line=Line(0, ""),
             house=house,
