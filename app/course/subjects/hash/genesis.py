@@ -9,7 +9,6 @@ from app.base.formatting import count_zeros, format_count, plural
 from app.course.measurements.headers import (
     HEADLINE,
     REAL_ZEROS,
-    encode_target,
     forge_block,
     mine_block,
     passes,
@@ -55,9 +54,7 @@ class Subject(BaseSubject, frozen=True):
             sentence=f"This target takes {format_count(16**zeros)} tries on average. {outcome}",
             controls=(drag,),
             focus=TARGET,
-            input=Input(
-                "input", "Header", "yours", f"target {encode_target(zeros)}, nonce ", str(block.block.header.nonce)
-            ),
+            input=Input("input", "Header", "yours", f"target: {words}, try no. ", str(block.block.header.nonce)),
             digests=(build_mined_digest("Best hash", block.id, zeros),),
             scale=Scale(
                 size=REAL_ZEROS + 1,

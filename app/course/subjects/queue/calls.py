@@ -26,7 +26,7 @@ HEADROOM: Final = 2.2
 SHOWN_DIGITS: Final = 4
 YOU: Final = "You"
 BOT: Final = "The bot"
-WATCHER: Final = Row(id="watcher", label="A bot", state="pending", size=0, amount="", note="reads every call here")
+WATCHER: Final = Row(id="watcher", label="A bot", state="pending", size=0, amount="", note="reads everything here")
 
 
 class _Argument(NamedTuple):
@@ -105,7 +105,7 @@ class Subject(BaseSubject, frozen=True):
             inside=build_rows(inside),
             outside=(*build_rows(outside), *watchers),
             outside_label="The mempool" if outside or watchers else "",
-            legend="length: tip per gas",
+            legend="longer bar: higher tip",
             track=build_track(drags[0], longest / ledger.price_step) if drags else None,
             slots=slots,
         )
@@ -168,15 +168,15 @@ class _Scene(NamedTuple):
     def describe(self, inside: list[_Call], waiting: list[_Call]) -> str:
         """Return the figure's sentence."""
         if self.moment.is_open:
-            function, argument = self.read(inside[-1])
-            return f"While your {function} call waits for its block, anyone can read {argument} in it."
+            _, argument = self.read(inside[-1])
+            return f"While your transaction waits for its block, anyone can read {argument} in it."
         if waiting:
             return f"{self.name(waiting[0])} would be first in the next block."
         own = [call for call in inside if self.name(call) == YOU]
         if not own:
             return "None of your calls is in a block yet."
         outcome = "succeeded" if own[-1].is_success else f"was reverted: “{own[-1].revert_reason}”"
-        return f"In block {own[-1].height}, your {self.read(own[-1])[0]} call {outcome}."
+        return f"In block {own[-1].height}, your “{self.read(own[-1])[0]}” {outcome}."
 
 
 def _list_mined(moment: Moment, address: Address, abi: Abi) -> list[_Call]:

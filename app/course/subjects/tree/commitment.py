@@ -76,8 +76,8 @@ class Subject(BaseSubject, frozen=True):
         )
         is_shown = bool(picked) and moment.shows_outcome
         tricks = [
-            _build_trick("blind", "Commit blindly", is_stopped="answer" in picked, is_shown=is_shown),
-            _build_trick("copy", "Copy your hash", is_stopped="address" in picked, is_shown=is_shown),
+            _build_trick("blind", "It commits with no answer", is_stopped="answer" in picked, is_shown=is_shown),
+            _build_trick("copy", "It copies your hash", is_stopped="address" in picked, is_shown=is_shown),
         ]
         picks = (
             Pick(id=name, label=label, sets={self.pick: " ".join(toggle(field, picked, name))}, is_on=name in picked)
