@@ -126,7 +126,7 @@ def _describe(moment: Moment, deployed: Deployed | None, picked: list[str], stop
         return Caption(sentence, (f"fee={gas}",))
     if picked:
         return Caption(f"{'To be sent' if moment.is_open else 'Sent'}: {'; then '.join(picked)}.")
-    return Caption("The code is on the chain, and anyone can call these functions.")
+    return Caption("The code is on the chain, and anyone can call it.")
 
 
 def _iter_facts(moment: Moment, artifact: Artifact, deployed: Deployed | None) -> Iterator[Tab]:
