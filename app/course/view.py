@@ -294,7 +294,8 @@ def _offer_commit(run: LessonRun, view: StepView) -> None:
 def _invites_more_picks(view: StepView, step: Step, entries: Values) -> bool:
     """Return whether the cursor should stay among the choices: to try another in play, or to add one."""
     controls = (control for figure in view.figures for control in figure.controls)
-    if not any(isinstance(control, Pick) and control.is_on for control in controls):
+    chosen = [control.is_on for control in controls if isinstance(control, Pick)]
+    if not any(chosen) or all(chosen):
         return False
     lists = (field for field in step.input if field.takes_several)
     return view.is_play or any(len(entries.get(field.key, "").split()) < field.most for field in lists)
