@@ -41,7 +41,7 @@ export function Flows(figure, hands) {
       "div",
       { class: classes("flows-stage", hasManyPiles && "flows-many"), style: vars({ ranks, lanes }) },
       h("div", { key: "arrows", "aria-hidden": true }, flows.map(drawFlow)),
-      holders.map((holder) => Card(hands, holder, findArea(holder.slot))),
+      holders.map((holder) => Card(hands, holder, findArea(holder.slot), hasManyPiles)),
     ),
     Scale(hands),
   );
@@ -67,10 +67,12 @@ function layOut(/** @type {FlowsFigure} */ { holders, flows }, ranks, lanes) {
  * @param {Hands} hands
  * @param {Holder} holder
  * @param {Area} area
+ * @param {boolean} hasManyPiles They are then too small for their amounts.
  */
-function Card(hands, holder, area) {
+function Card(hands, holder, area, hasManyPiles) {
   const { label, balance, unit, change, history, address, note, piles, is_chosen: isChosen } = holder;
-  const drawPile = ([amount, state], index) => h("span", { key: index, class: `flows-pile state-${state}` }, amount);
+  const drawPile = ([amount, state], index) =>
+    h("span", { key: index, class: `flows-pile state-${state}` }, !hasManyPiles && amount);
   const spoken = [label, balance && `${balance} ${unit}`, history, note].filter(Boolean).join(", ");
   return Part(
     hands,
