@@ -29,11 +29,6 @@ class Replay(NamedTuple):
     thief: str = ""
     """The name of a hostile contract."""
 
-    def find_failure(self) -> int:
-        """Return the latest stop at which a line fails of its own accord, or else the last one."""
-        failures = (index for index, stop in enumerate(self.stops) if stop.has_failed and not stop.is_return)
-        return max(failures, default=len(self.stops) - 1)
-
     def build_code(self, index: int, key: str) -> CodeFigure:
         """Return the source at a stop. Dragging through the run sets the entry ``key``, which counts from 1."""
         heading = self.statements[0].tokens
@@ -95,12 +90,12 @@ class Replay(NamedTuple):
         if stop.has_failed and any(end.is_return and end.has_failed and end.call in stop.waiting for end in self.stops):
             return f"{call} fails. That is about to undo the {paid} that {caller} has been paid."
         if stop.has_failed:
-            return f"{call} fails, and pays {caller} nothing. The contract holds {self._format(stop.balance)}."
+            return f"{call} fails, and pays {caller} nothing. {self._format(stop.balance)} coins are left."
         if stop.has_ended or not stop.payments:
             return f"{call} pays {caller} {paid}."
         books = "has already" if stop.has_written else "still hasn't"
         times = "once" if len(stop.payments) == 1 else plural(len(stop.payments), "time")
-        return f"The contract has paid {caller} {times}, and {books} updated its books."
+        return f"This function has paid {caller} {times}, and {books} updated the books."
 
     def build_flows(self, index: int, label: str) -> FlowsFigure:
         """Return the contract's coins at a stop, and what its caller has got."""
@@ -126,7 +121,8 @@ class Replay(NamedTuple):
     def _list_piles(self, amount: int, state: State) -> tuple[Pile, ...]:
         """Cut an amount into the largest piles that all stops can do with; into none if those would be too many."""
         size = gcd(*(amount for stop in self.stops for amount in (stop.balance, *stop.payments)))
-        if not size or max(stop.balance + sum(stop.payments) for stop in self.stops) > size * MAX_PILES:
+        is_paying = any(stop.payments for stop in self.stops)
+        if not (size and is_paying) or max(stop.balance + sum(stop.payments) for stop in self.stops) > size * MAX_PILES:
             return ()
         return (Pile(self._format(size), state),) * (amount // size)
 

@@ -33,13 +33,13 @@ class Draft(NamedTuple):
             return f"Pick a line to add or remove it, or drag the one with arrows. {plural(left, 'change')} left."
         return "No change is left. Take one back to make another."
 
-    def annotate(self, line: Line) -> Note:
-        """Return what has been done to a line."""
-        if not self.present.has(line):
-            return Note("removed" if self.given.has(line) else "not in the source", "faded")
-        if line not in self.list_changed():
-            return Note("")
-        return Note("moved" if line.rows else "added")
+    def annotate(self, line: Line, meaning: str) -> Note:
+        """Return what has been done to a line, and what it means."""
+        is_there = self.present.has(line)
+        change = "" if is_there else "not added"
+        if line in self.list_changed():
+            change = "moved" if line.rows else "added" if is_there else "removed"
+        return Note(": ".join(filter(None, (change, meaning))), "plain" if is_there else "faded")
 
     def build_passage(self, line: Line, row: int) -> Passage:
         """Return an optional line as something to pick."""

@@ -84,7 +84,7 @@ class Subject(BaseSubject, frozen=True):
         contract = self._find_contract(moment)
         state = (self, contract, moment.is_open, moment.probe.head.hash)
         replay = moment.remember(state, partial(self._read_replay, moment, contract))
-        number = moment.read_number(self._get_key(moment), 1 if moment.is_open else replay.find_failure() + 1)
+        number = moment.read_number(self._get_key(moment), 1 if moment.is_open else len(replay.stops))
         return replay, max(0, min(number, len(replay.stops)) - 1)
 
     def _get_key(self, moment: Moment) -> str:

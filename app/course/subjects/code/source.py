@@ -61,6 +61,8 @@ class Subject(BaseSubject, frozen=True):
     """A contract that the step calls once, and that runs each test as a call of itself."""
     tests: Annotated[tuple[Test, ...], Meta(min_length=1, max_length=5)]
     """In their order."""
+    words: dict[str, str] = {}
+    """What lines mean, by their source. It stands beside a line until the audit."""
 
     def iter_inputs(self) -> Iterator[str]:
         yield self.edits
@@ -71,7 +73,7 @@ class Subject(BaseSubject, frozen=True):
         given.edit(asked.choices)
         chosen = [word for word in moment.entries.get(self.edits, "").split() if word in asked.choices]
         draft = Draft(asked, given, given.edit(chosen))
-        state = (self, moment.probe.head.hash)
+        state = (self.contract, self.functions, self.auditor, self.tests, moment.probe.head.hash)
         results = [] if moment.is_open else moment.remember(state, partial(self._read_audit, moment, draft.present))
         return self._build_audit(moment, draft, results) if results else self._build_editor(moment, draft)
 
@@ -81,12 +83,16 @@ class Subject(BaseSubject, frozen=True):
         source = draft.present.list_lines()
         statements = listing.list_function([line.text for line in source], function)
         shown = [source[statement.number - 1] for statement in statements]
+        notes = (draft.annotate(line, self.words.get(line.text.strip(), "")) for line in shown)
         lines = (
-            replace(listing.build_line(function, statement, draft.annotate(line)), is_movable=bool(line.rows))
-            for statement, line in zip(statements, shown, strict=True)
+            replace(listing.build_line(function, statement, note), is_movable=bool(line.rows))
+            for statement, line, note in zip(statements, shown, notes, strict=True)
         )
         passages = (draft.build_passage(line, row) for row, line in enumerate(shown) if line.edit and not line.rows)
-        tabs = tuple(Tab(f"tab {name}", name, "plain", name == function) for name in self.functions)
+        tabs = tuple(
+            Tab(f"tab {name}", name if name == function else f"Show {name}", "plain", name == function)
+            for name in self.functions
+        )
         picks = (
             Pick(id=tab.id, label=f"Show {name}", sets={FUNCTION: name}, is_on=tab.is_shown)
             for name, tab in zip(self.functions, tabs, strict=True)
