@@ -5,7 +5,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from app.base.text import cut, fit
-from app.figures.model import Drag, State
+from app.figures.model import Drag, Pick, State
 from app.figures.tally import Column, Gauge, Member, Piles, Segment, TallyFigure
 from app.terminal.figures import balances, house
 from app.terminal.figures.margin import MARGIN_ROWS, paint_margin
@@ -128,6 +128,9 @@ def _draw_members(sheet: Sheet, members: tuple[Member, ...], top: int) -> None:
         )
         pen = "muted" if member.state in ("plain", "faded") else SOLID_PENS[member.state]
         sheet.put(left + 1, top + 2, fit(member.note, width - 2, "center"), pen, member.id)
+        pick = sheet.figure.find_control(member.id)
+        if isinstance(pick, Pick) and pick.is_on:
+            sheet.put(left + width // 2, top + MEMBER_ROWS - 1, "●", "yours", member.id)
 
 
 def _draw_gauge(sheet: Sheet, figure: TallyFigure, gauge: Gauge, row: int) -> None:

@@ -118,7 +118,8 @@ def _find_middle(sheet: Sheet, node: Node) -> int:
 def _draw_climbing(sheet: Sheet, levels: Sequence[Sequence[Node]], y: int, node_rows: int) -> int:
     """Return the row below the tree."""
     for above, level in zip(((), *levels), levels, strict=False):
-        for parent in above:
+        reached = {node.parent for node in level if node.link != "plain"}
+        for parent in sorted(above, key=lambda node: node.id in reached):  # a wrong pick's link crosses the others
             _draw_links(sheet, parent, [node for node in level if node.parent == parent.id], y - 1)
         for node in level:
             _draw_hash(sheet, node, y, node_rows)
@@ -132,21 +133,23 @@ def _draw_climbing(sheet: Sheet, levels: Sequence[Sequence[Node]], y: int, node_
 def _draw_links(sheet: Sheet, parent: Node, children: list[Node], y: int) -> None:
     """Draw the links to a node. Those along which a value travels grow from the child, on top of the others."""
     middle = _find_middle(sheet, parent)
-    for child in sorted(children, key=lambda node: node.link != "plain"):
-        column = _find_middle(sheet, child)
+    columns = {child.id: _find_middle(sheet, child) for child in children}
+    left = min([middle, *columns.values()])
+    right = max([middle, *columns.values()])
+    for child in sorted(children, key=lambda node: (node.link != "plain", -abs(columns[node.id] - middle))):
+        column = columns[child.id]
         is_lit = child.link in ("yours", "broken")
         pen = "accent" if child.is_sibling else STATE_PENS[child.link]
         line = "╌" if child.link == "pending" else "─"
         sheet.put(min(column, middle), y, line * abs(middle - column), "border")
         lit = round(sheet.ease(f"link {child.id}", is_lit) * abs(middle - column))
         sheet.put(column if column < middle else column - lit, y, "━" * lit, pen)
-        corner = "│" if column == middle else "╭╮"[column > middle]
+        corner = {left: "╭", right: "╮", middle: "│"}.get(column, "┬")
         sheet.put(column, y, corner, pen if is_lit else "border")
-    offsets = [_find_middle(sheet, child) - middle for child in children]
-    if any(offsets):
-        joint = "┴" if all(offsets) else "├┤"[sum(offsets) < 0]
+    if left < right:
+        joints = {left: "├", right: "┤"} if middle in columns.values() else {left: "╰", right: "╯"}
         is_reached = any(child.link == "yours" for child in children)
-        sheet.put(middle, y, joint, "yours" if is_reached else "border")
+        sheet.put(middle, y, joints.get(middle, "┴"), "yours" if is_reached else "border")
 
 
 def _draw_hash(sheet: Sheet, node: Node, y: int, node_rows: int) -> None:

@@ -126,7 +126,6 @@ def _paint_coupling(sheet: Sheet, wagon: Wagon, following: Sequence[Wagon], x: i
     if wagon.is_coupled:
         sheet.put(x, y, f"━{wagon.parent}" if x else f"┤{wagon.parent}", pen, wagon.id)
     else:
-        sheet.put(x - 1, y - 1, "✗", "bad")
         sheet.put(x, y, "━", "bad")
         sheet.put(x + 1, y, wagon.parent, SOLID_PENS["broken"], wagon.id)
     is_loose = any(not other.is_coupled for other in following)
@@ -134,7 +133,7 @@ def _paint_coupling(sheet: Sheet, wagon: Wagon, following: Sequence[Wagon], x: i
     left = x + pitch - 2 - len(wagon.hash)
     after = sheet.put(left, y, wagon.hash, SOLID_PENS["yours"] if is_loose else pen, wagon.id)
     if following:
-        sheet.put(after, y, "━━", "yours" if is_loose else pen)
+        sheet.put(after, y, *(("✗", "bad") if is_loose else ("━━", pen)))
 
 
 def _paint_tools(sheet: Sheet, wagon: Wagon, x: int, y: int) -> None:

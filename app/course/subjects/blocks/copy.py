@@ -13,6 +13,7 @@ from app.figures.blocks import BlocksFigure, Wagon
 from app.figures.model import COMMIT, Caption, Part, Pick
 from app.run.address_holders import Holders
 from app.views.explorer.wagons import (
+    abbreviate,
     build_copied_wagon,
     build_edited_copy,
     build_wagon,
@@ -23,6 +24,7 @@ from app.views.explorer.wagons import (
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
 from chain.ledger.actions import Transfer
+from chain.ledger.block import Block, compute_transactions_root
 
 MAX_WAGONS: Final = 7
 EDITS: Final = ("amount", "recipient", "remove")
@@ -171,7 +173,11 @@ def _tamper(
         return wagons, Caption(f"All links hold again, after mining {plural(len(copy.mined), 'block')}.")
     first = refused[0]
     rule = copy.get_opinion(first).rule
-    sentence = describe_break(copy, first)
-    if not copy.mined:
-        sentence += f" Nodes refuse {plural(len(refused), 'block')}."
+    sentence = describe_break(copy, first) if copy.mined else _describe_edit(copy.blocks[first])
     return wagons, Caption(sentence, (f"first-refused={height + first}", f"rule={rule}"))
+
+
+def _describe_edit(block: Block) -> str:
+    actual = abbreviate(compute_transactions_root(block.transactions))
+    stated = abbreviate(block.header.transactions_root)
+    return f"Block {block.header.height}'s payments now hash to {actual}, but its header still says {stated}."

@@ -53,8 +53,7 @@ class Subject(BaseSubject, frozen=True):
         count = _measure(moment, self.blocks, MAX_BLOCKS)
         guessed = moment.read_number(self.guess)
         blocks: list[State] = ["pending" if block < guessed else "plain" for block in range(max(count, guessed))]
-        label = "Each dashed block is one that you expect"
-        reading = ""
+        reading = f"you expect {guessed}" if self.guess else ""
         sentence = "No block has been mined yet."
         tags: tuple[str, ...] = ()
         if moment.shows_outcome:
@@ -65,7 +64,6 @@ class Subject(BaseSubject, frozen=True):
             blocks = [winner.state for winner in winners]
             won = blocks.count("yours")
             expected = round(count * machines / len(owners))
-            label = moment.fill(self.label)
             reading = f"◆ {won} yours"
             share = f"{machines} of {len(owners)} machines"
             sentence = f"With {share}, you can expect {expected} of {plural(count, 'block')}. Luck made it {won}."
@@ -80,7 +78,7 @@ class Subject(BaseSubject, frozen=True):
             lottery=Lottery(
                 miners=tuple(miners),
                 blocks=tuple(blocks),
-                label=label,
+                label=moment.fill(self.label),
                 reading=reading,
                 rulers=tuple(ruler for ruler, _ in sliders),
             ),

@@ -6,7 +6,7 @@ from typing import Annotated, Final, NamedTuple
 from msgspec import Meta
 from msgspec.structs import replace
 
-from app.base.formatting import plural
+from app.base.formatting import join_names, plural
 from app.course.subjects.picking import list_picked
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tally._controls import build_picks, build_slider, find_focus
@@ -85,6 +85,9 @@ class Subject(BaseSubject, frozen=True):
         controls = tuple(build_picks(moment, self.pick, spoken))
         shown = attackers[[*misjudged, *winners, *attackers][0]] if moment.shows_outcome else None
         figure = self._compare(shown, "broken")
+        if picked:
+            choice = f"You have picked {join_names([labels[key] for key in picked])}."
+            figure = replace(figure, sentence=f"{choice} {figure.sentence}" if shown else choice)
         return replace(figure, controls=controls, focus=find_focus(moment, self.pick, controls), members=tuple(members))
 
     def _compare(self, attacker: Attacker | None, state: State) -> TallyFigure:

@@ -57,7 +57,7 @@ class Subject(BaseSubject, frozen=True):
             controls=controls,
             focus=find_focus(moment, "", controls),
             columns=columns,
-            line=Line(min(1, needed / room), str(needed), "majority"),
+            line=Line(min(1, needed / room), "majority", plural(needed, "vote")),
             gauges=tuple(gauge for gauge, _ in sliders),
         )
 

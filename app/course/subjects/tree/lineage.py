@@ -35,7 +35,7 @@ class Subject(BaseSubject, frozen=True):
     the real sacks, and below them the results of a lab. The lines light up from a picked batch.
 
     Tags: the caption has `explains` if the picked batch is in all bad goods and in no clean ones. Once the truth is
-    out, the batches that contain the sprayed sack by their records have `reached`, and are `broken`.
+    out, the batches that are known to contain the sprayed sack have `reached`, and are `broken`.
     """
 
     rows: Annotated[tuple[Row, ...], Meta(min_length=2, max_length=3)]
@@ -125,7 +125,9 @@ class _Scene:
         """Return the state of a batch, and of the lines that leave it."""
         if self.is_exposed and self._contains(batch, self.subject.sprayed):
             return "broken"
-        return "yours" if self._contains(batch, self.traced) else "plain"
+        if not self._contains(batch, self.traced):
+            return "plain"
+        return "broken" if self.is_solved else "yours"
 
     def introduce(self, batch: int) -> str:
         """Return all that the picture says about a batch."""
@@ -171,7 +173,9 @@ class _Scene:
         state = self._get_state(batch)
         note = f"“{self.records[batch].product}”" if batch in self.subject.rows[0] else ""
         if self.is_solved and self.subject.is_exposed and batch in self.picked:
-            return Card(f"batch-{batch}", self.labels[batch], "broken", note="a lie")
+            return Card(
+                f"batch-{batch}", self.labels[batch], "broken", note=f"hides {self.labels[self.subject.sprayed]}"
+            )
         if self.is_committed and batch in self.picked:
             note = note or "your pick"
         is_marked = batch in self.picked and state != "broken"

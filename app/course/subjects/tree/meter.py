@@ -203,10 +203,10 @@ class Subject(BaseSubject, frozen=True):
             sentence = f"{effect} {plural(abs(change), 'hall')}."
         else:
             sentence = f"Changing {DIALS[causes[0]].name} hasn't moved the meter."
+        if now.chips != without.chips:
+            sentence += f" Each hall makes {now.chips / without.chips:g} times the hashes."
         if len(touched) == 1 and not self.after:
             sentence += " Now try the other handle."
-        elif now != self.before and "chips" in self.causes:
-            sentence += f" Hashes are at {hashes} % of their old level."
         return Caption(sentence, (f"hashes={hashes}",))
 
 

@@ -1,7 +1,7 @@
 """Building a Merkle proof."""
 
 from collections.abc import Iterator
-from itertools import accumulate
+from itertools import accumulate, chain
 
 from msgspec.structs import replace
 
@@ -50,7 +50,7 @@ class Subject(BaseSubject, frozen=True):
         return TreeFigure(
             sentence=self._describe(tree, path, used),
             controls=tuple(self._iter_controls(offered, slots)),
-            focus=next((offered[level][0] for level in missing if offered[level]), COMMIT),
+            focus=next(chain(*offered), COMMIT) if missing else COMMIT,  # moving on by itself would point at answers
             levels=tuple(reversed(levels)),
             climbs=True,
             header=tree.build_header("plain" if top.state == "pending" else top.state),
