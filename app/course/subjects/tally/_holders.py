@@ -44,7 +44,9 @@ def weigh(roster: Roster, moment: Moment, seen_by: str = "") -> tuple[dict[str, 
     nodes = probe.read_nodes(roster.nodes)
     if roster.weight == "one":
         return dict.fromkeys(map(_name, nodes), 1), roster.unit or "nodes"
-    block = get_node_head(probe.world, probe.read_node(seen_by), probe.at_us) if seen_by else probe.head
+    block = probe.head
+    if seen_by and probe.world.network.links.is_online(probe.read_node(seen_by), probe.at_us):
+        block = get_node_head(probe.world, probe.read_node(seen_by), probe.at_us)
     amounts, unit = _weigh_nodes(probe, block.get_ancestor(0) if roster.weight == "genesis" else block)
     return {_name(node): amounts.get(node, 0) for node in nodes}, roster.unit or unit
 

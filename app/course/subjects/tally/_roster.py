@@ -19,7 +19,7 @@ class Stack(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     has: str = "others"
     """Who counts in it: any of `picked`, `others` (running, not picked), `absent` (the rest), `all`, and members."""
     seen_by: str = ""
-    """A node whose chain gives the weights, for the two sides of a partition."""
+    """A node whose chain gives the weights while it runs, for the two sides of a partition."""
     passes: str = ""
     """Its verdict in a word when it passes the line, such as “final”."""
     fails: str = ""
