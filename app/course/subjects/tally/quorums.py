@@ -45,9 +45,10 @@ class Subject(BaseSubject, frozen=True):
         groups = divide_honest(votes, liars) if moment.shows_outcome else ([], [])
         sums = [sum(votes[name] for name in (*liars, *group)) for group in groups]
         finals = sum(amount >= quorum for amount in sums)
+        is_split = finals == len(BLOCKS)
         columns = []
         for side, block, group, amount in zip(SIDES, BLOCKS, groups, sums, strict=True):
-            state: State = "plain" if amount < quorum else "broken" if finals == len(BLOCKS) else "holds"
+            state: State = "plain" if amount < quorum else "broken" if is_split and self.drag else "holds"
             note = f"{amount}: {'final' if amount >= quorum else 'too few'}"
             segments = tuple(_iter_segments(side, votes, liars, group))
             tags = ("group", f"votes={amount}")
@@ -57,11 +58,11 @@ class Subject(BaseSubject, frozen=True):
         labels = {name: f"{name}, {plural(votes[name], 'vote')}" for name in offered}
         controls = [*build_picks(moment, self.pick, labels)] if self.pick else []
         lying = sum(votes[name] for name in liars)
-        outcome = (
-            "Neither block is final, so both groups wait.",
-            "Only one block is final.",
-            "Both blocks are final: a split.",
-        )[finals]
+        outcome = ("Neither block is final.", "Only one block is final.", "Both blocks are final: a split.")[finals]
+        if self.drag:
+            if_silent = "goes on" if total - lying >= quorum else "stops"
+            if_lying = "splits" if is_split else "doesn't split"
+            outcome = f"If they vote twice, the chain {if_lying}. If they stay silent, it {if_silent}."
         sliders = [build_slider(moment, self.drag)] if self.drag else []
         silence = [_build_silence(total - lying, total, quorum)] if self.drag and moment.shows_outcome else []
         all_controls = (*controls, *(drag for _, drag in sliders))
@@ -94,4 +95,4 @@ def _iter_segments(
 def _build_silence(honest: int, total: int, quorum: int) -> Gauge:
     goes_on = honest >= quorum
     text = f"{honest}: {'enough' if goes_on else 'stuck'}"
-    return Gauge("silence", "Honest votes", "holds" if goes_on else "broken", honest / total, text, quorum / total)
+    return Gauge("silence", "Without liars", "holds" if goes_on else "broken", honest / total, text, quorum / total)
