@@ -1,17 +1,14 @@
 """Members whose votes or stakes a lesson gives as a text, such as `27 25 17`. They are called n00, n01 and so on."""
 
-from collections import Counter
 from collections.abc import Collection, Mapping
-from itertools import accumulate
+from itertools import accumulate, pairwise
 from typing import Final
 
 from app.course.probe import Probe
 from app.views.network.branches import number_node
 from chain.errors import InvalidInput
-from chain.randomness import draw_weighted
 
 MAX_MEMBERS: Final = 14
-MAX_TURNS: Final = 100
 
 
 def read_weights(text: str) -> dict[str, int]:
@@ -30,12 +27,11 @@ def divide_honest(weights: Mapping[str, int], liars: Collection[str]) -> tuple[l
     return groups
 
 
-def draw_turns(seed: int, weights: Mapping[str, int], turns: int) -> Counter[str]:
-    """Return how many turns each member wins in a lottery by weight."""
-    names = [*weights]
-    cumulative = [*accumulate(weights.values())]
-    lots = range(min(turns, MAX_TURNS))
-    return Counter(names[draw_weighted(seed, cumulative, "lesson", "turn", lot)] for lot in lots)
+def share_turns(weights: Mapping[str, int], turns: int) -> dict[str, int]:
+    """Return how many turns each member wins on average in a lottery by weight, rounded so that they add up."""
+    total = sum(weights.values())
+    ends = (round(turns * weight / total) for weight in accumulate(weights.values(), initial=0))
+    return {name: end - start for name, (start, end) in zip(weights, pairwise(ends), strict=True)}
 
 
 def measure_weight_of(_: Probe, weights: str, members: str) -> int:
@@ -50,6 +46,6 @@ def measure_weaker_side(_: Probe, weights: str, liars: str) -> int:
     return min(sum(votes[name] for name in (*lying, *group)) for group in divide_honest(votes, lying))
 
 
-def measure_turns_won(probe: Probe, stake: int, others: str, turns: int) -> int:
-    """Return how many turns a stake wins against the others in the figure `tally of lottery`."""
-    return draw_turns(probe.world.setup.seed, read_weights(f"{stake} {others}"), int(turns))[number_node(0)]
+def measure_turns_won(_: Probe, stake: int, others: str, turns: int) -> int:
+    """Return how many turns a stake wins on average against the others in the figure `tally of lottery`."""
+    return share_turns(read_weights(f"{stake} {others}"), int(turns))[number_node(0)]

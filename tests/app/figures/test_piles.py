@@ -5,7 +5,7 @@ import pytest
 from app.course.catalogue import iter_lessons
 from app.course.conditions import evaluate
 from app.course.gestures import build_moment, commit
-from app.course.measurements.weights import draw_turns, read_weights
+from app.course.measurements.weights import read_weights, share_turns
 from app.course.solving import Stages, play_entries
 from app.terminal.figures import tally
 from chain.errors import InvalidInput
@@ -31,9 +31,8 @@ def test_weights_are_a_few_whole_numbers(text):
 
 
 def test_the_lottery_follows_the_stakes():
-    turns = [draw_turns(seed, read_weights("0 1 3"), 100) for seed in range(10)]
-    assert sum(won["n00"] for won in turns) == 0
-    assert sum(won["n02"] for won in turns) == pytest.approx(750, abs=50)
+    assert share_turns(read_weights("0 1 3"), 100) == {"n00": 0, "n01": 25, "n02": 75}
+    assert sum(share_turns(read_weights("1 1 1"), 20).values()) == 20
 
 
 def test_only_the_leader_that_is_cut_off_has_blocks_that_are_not_final():
@@ -41,6 +40,7 @@ def test_only_the_leader_that_is_cut_off_has_blocks_that_are_not_final():
     figure = get_figure(run)
     (cut_off,) = (pile for pile in figure.piles.members if pile.state == "broken")
     (crashed,) = (pile for pile in figure.piles.members if pile.state == "faded")
+    assert cut_off.note == "old leader"
     assert list_states(cut_off).count("pending") >= 2
     assert set(list_states(crashed)) == {"holds"}
     assert [gauge.state for gauge in figure.gauges] == ["broken", "holds"]

@@ -46,6 +46,14 @@ def test_only_two_votes_of_one_signer_in_one_epoch_convict(pair, verdict):
     assert get_figure(run).banner.note == verdict
 
 
+def test_a_third_vote_begins_a_new_pair():
+    run = begin(EVIDENCE)
+    for number in "1324":
+        touch(run, f"found-{number}")
+    commit(run)
+    assert get_figure(run).banner.note == "convicts n02"
+
+
 def test_a_validator_that_loses_everything_has_nothing_left():
     run = open_step("slashing", 1)
     giants = run.lesson.wrong[2].values["liars"]

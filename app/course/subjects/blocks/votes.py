@@ -4,11 +4,11 @@ from collections.abc import Iterator
 from typing import Final
 
 from app.course.measurements.stake import ListedVote, judge_votes, read_votes
-from app.course.subjects.picking import list_picked
+from app.course.subjects.picking import list_picked, toggle
 from app.course.subjects.subject import BaseSubject, Moment
-from app.course.subjects.tally._controls import build_picks, find_focus
+from app.course.subjects.tally._controls import find_focus
 from app.figures.blocks import Banner, Block, BlocksFigure, Lane
-from app.figures.model import State
+from app.figures.model import Pick, State
 from chain.errors import InvalidInput
 
 BRANCHES: Final = "AB"
@@ -37,7 +37,7 @@ class Subject(BaseSubject, frozen=True):
         if list(field.choices) != list(votes) or (field.least, field.most) != (2, 2):
             raise InvalidInput("pick", self.pick, f"an input for two of the choices 1 to {len(votes)}")
         picked = [votes[number] for number in list_picked(moment, self.pick)]
-        picks = build_picks(moment, self.pick, {number: _describe(vote) for number, vote in votes.items()})
+        picks = [*self._iter_picks(moment, votes)]
         banner = _build_banner(moment, picked)
         lanes = tuple(self._build_lane(moment, votes, branch, banner.state) for branch in range(len(BRANCHES)))
         sentence = (
@@ -52,6 +52,14 @@ class Subject(BaseSubject, frozen=True):
             columns=1 + max(lane.blocks[-1].column for lane in lanes),
             banner=banner,
         )
+
+    def _iter_picks(self, moment: Moment, votes: dict[str, ListedVote]) -> Iterator[Pick]:
+        """A third vote begins a new pair."""
+        picked = list_picked(moment, self.pick)
+        for number, vote in votes.items():
+            toggled = toggle(moment.get_input(self.pick), picked, number)
+            sets = {self.pick: " ".join(toggled) if len(toggled) <= 2 else number}
+            yield Pick(id=f"{self.pick}-{number}", label=_describe(vote), sets=sets, is_on=number in picked)
 
     def _build_lane(self, moment: Moment, votes: dict[str, ListedVote], branch: int, verdict: State) -> Lane:
         picked = list_picked(moment, self.pick)

@@ -12,6 +12,7 @@ from app.figures.model import Caption, State
 from app.figures.tally import Gauge, Pile, Piles, Segment, TallyFigure
 from app.run.heads import get_node_finalized
 from app.views.network.branches import number_node
+from chain.consensus.block_tree import BlockRecord
 from chain.consensus.raft_rules import RaftRules
 from chain.errors import InvalidInput
 from chain.units import NodeId
@@ -54,7 +55,7 @@ class Subject(BaseSubject, frozen=True):
         sides = self._list_sides(probe, running, picked)
         verb, picked_note = _VERBS[self.fault]
         leader = probe.world.tree.get_best(probe.at_us).origin
-        lowest = max(1, max(_find_height(probe, node) for node in range(count)) - ROWS + 1)
+        lowest = max(1, max(_find_head(probe, node).height for node in range(count)) - ROWS + 1)
         piles = []
         for node in range(count):
             state: State = "plain"
@@ -64,7 +65,7 @@ class Subject(BaseSubject, frozen=True):
             elif node in picked:
                 state, note = "yours", picked_note
             elif len(sides) > 1 and node in sides[0]:
-                state, note = "broken", "cut off"
+                state, note = "broken", "old leader" if _find_head(probe, node).origin == node else "cut off"
             segments = tuple(_iter_entries(probe, node, lowest))
             unconfirmed = sum(segment.state == "pending" for segment in segments)
             tags = (f"unconfirmed={unconfirmed}", *(["leader"] if node == leader else []))
@@ -92,21 +93,18 @@ class Subject(BaseSubject, frozen=True):
         return sorted(sides, key=lambda side: side[0] not in struck) or [[]]
 
 
-def _find_height(probe: Probe, node: int) -> int:
-    return probe.world.tree.get_head(NodeId(node), probe.at_us).height
+def _find_head(probe: Probe, node: int) -> BlockRecord:
+    return probe.world.tree.get_head(NodeId(node), probe.at_us)
 
 
 def _iter_entries(probe: Probe, node: int, lowest: int) -> Iterator[Segment]:
-    height = _find_height(probe, node)
+    height = _find_head(probe, node).height
     final = get_node_finalized(probe.world, node, probe.at_us).height
     oldest = min(lowest, height)
     for entry in range(max(1, oldest), height + 1):
-        key = f"{node}-{entry}"
         state: State = "holds" if entry <= final else "pending"
-        if entry == oldest > 1:
-            yield Segment(key, f"1-{entry}", state, 1 / ROWS, "")
-        else:
-            yield Segment(key, str(entry), state, 1 / ROWS, FINAL if entry <= final else "")
+        label = f"1-{entry}" if entry == oldest > 1 else str(entry)
+        yield Segment(f"{node}-{entry}", label, state, 1 / ROWS, FINAL if entry <= final else "")
 
 
 def _iter_gauges(moment: Moment, sides: Sequence[Sequence[int]], majority: int) -> Iterator[Gauge]:

@@ -6,7 +6,7 @@ from typing import Annotated
 from msgspec import Meta
 
 from app.base.formatting import plural
-from app.course.measurements.weights import MAX_TURNS, draw_turns, read_weights
+from app.course.measurements.weights import read_weights, share_turns
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tally._controls import build_slider
 from app.figures.model import State
@@ -14,7 +14,7 @@ from app.figures.tally import Pile, Piles, Segment, TallyFigure
 
 
 class Subject(BaseSubject, frozen=True):
-    """The learner drags their stake, and a lottery by stake shares out the next blocks. The seed draws the lots.
+    """The learner drags their stake, and sees how a lottery by stake shares out blocks on average.
 
     Tags: each pile has its number of `blocks=`.
     """
@@ -23,7 +23,7 @@ class Subject(BaseSubject, frozen=True):
     """The input for the learner's stake."""
     others: str
     """The stakes of up to six other validators, such as `2 4 6 8`."""
-    turns: Annotated[int, Meta(ge=1, le=MAX_TURNS)] = 30
+    turns: Annotated[int, Meta(ge=1, le=100)] = 30
     """How many blocks are made."""
 
     def iter_inputs(self) -> Iterator[str]:
@@ -32,7 +32,7 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> TallyFigure:
         gauge, drag = build_slider(moment, self.drag)
         stakes = read_weights(f"{moment.read_number(self.drag)} {self.others}")
-        won = draw_turns(moment.world.setup.seed, stakes, self.turns if moment.shows_outcome else 0)
+        won = share_turns(stakes, self.turns if moment.shows_outcome else 0)
         you = next(iter(stakes))
         size = 1 / max(self.turns * 2 // 3, *won.values(), 1)
         piles = []
@@ -43,11 +43,11 @@ class Subject(BaseSubject, frozen=True):
             piles.append(Pile(name, label, state, blocks, plural(stake, "coin"), tags=(f"blocks={won[name]}",)))
         sentence = f"You hold {stakes[you]} of the {sum(stakes.values())} staked coins."
         if moment.shows_outcome:
-            sentence += f" The lottery lets you make {won[you]} of the {self.turns} blocks."
+            sentence += f" You make about {won[you]} of every {self.turns} blocks."
         return TallyFigure(
             sentence=sentence,
             controls=(drag,),
             focus=drag.id,
-            piles=Piles(f"Who makes the next {self.turns} blocks", tuple(piles)),
+            piles=Piles(f"Who makes {self.turns} blocks, on average", tuple(piles)),
             gauges=(gauge,),
         )
