@@ -101,7 +101,11 @@ def _draw_bars(sheet: Sheet, margin: Margin, rows: range) -> None:
             filled = min(1, tops[-1] - level)
             if filled > 0:
                 glyph, pen = CAUSE_LOOKS[bisect_left(tops, level + filled / 2)]
-                sheet.put(x, y, glyph if filled == 1 else RISING[ceil(filled * 8)], pen)
+                if glyph == RISING[-1]:
+                    glyph = RISING[ceil(filled * 8)]
+                elif filled < 1 / 2:  # a partial block is solid, and would look like the first cause
+                    glyph = "_"
+                sheet.put(x, y, glyph, pen)
 
 
 def _draw_ruler(sheet: Sheet, margin: Margin, y: int) -> None:

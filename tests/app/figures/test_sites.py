@@ -39,7 +39,7 @@ def test_a_slot_fills_or_empties_its_site_up_to_the_given_servers():
 @pytest.mark.parametrize(
     ("design", "servers", "effect", "outcome"),
     [
-        ("bft", "1 2 2 2", "lost", "new blocks become final"),
+        ("bft", "1 2 2 2", "lost", "the chain goes on"),
         ("bft", "1 2 2 1", "lost", "no new block is final in time"),
         ("raft", "1 2 2 2", "lying", "lying, final blocks conflict"),
     ],

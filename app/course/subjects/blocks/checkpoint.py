@@ -5,6 +5,7 @@ from typing import Annotated, Final
 
 from msgspec import Meta
 
+from app.base.glyphs import RIVAL
 from app.course.measurements.old_keys import list_checkpoint_ages
 from app.course.probe import Probe
 from app.course.subjects.subject import BaseSubject, Moment
@@ -51,7 +52,7 @@ class Subject(BaseSubject, frozen=True):
         if not (forged and len(heights) > 1 and ages.keys() >= set(heights)):
             raise InvalidInput("drag", self.drag, "a young chain for which a second history has been forged")
         drag = self._build_drag(moment, heights, ages)
-        sentence = f"{self.newcomer} trusts {drag.text}, which is about {ages[drag.value]} seconds old."
+        sentence = f"{self.newcomer} trusts {drag.text}."
         if moment.shows_outcome:
             sentence += f" The forged history {'contains' if drag.value < forged.start else 'lacks'} it."
         return BlocksFigure(
@@ -74,7 +75,7 @@ class Subject(BaseSubject, frozen=True):
             value=trusted,
             least=0,
             most=heights[-1],
-            text=f"block {trusted}" if trusted else "genesis",
+            text=f"block {trusted}",
             stops=tuple(str(ages[height]) for height in heights),
         )
 
@@ -109,7 +110,9 @@ def _iter_lanes(moment: Moment, heights: range, forged: range, trusted: int | No
     state: State = "broken"
     note = f"up to block {forged[-1]}"
     if trusted is not None and moment.shows_outcome:
-        state = "broken" if trusted < forged.start else "faded"
+        state = "broken" if trusted < forged.start else "pending"
         note = f"contains {TRUSTED}" if trusted < forged.start else f"lacks {TRUSTED}"
-    forged_blocks = (Block(f"forged-{height}", str(height), state, height) for height in heights if height in forged)
+    forged_blocks = (
+        Block(f"forged-{height}", f"{height}{RIVAL}", state, height) for height in heights if height in forged
+    )
     yield Lane("forged", "The forged history", state, tuple(forged_blocks), note)

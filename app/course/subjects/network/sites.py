@@ -169,6 +169,6 @@ def describe_trial(disaster: Disaster, struck: int, servers: int, *, has_failed:
     """Return what a trial has shown."""
     who = f"{struck} of {plural(servers, 'server')}"
     if disaster.fault == "stop":
-        return f"With {who} down, {'no new block is final in time' if has_failed else 'new blocks become final'}."
+        return f"With {who} down, {'no new block is final in time' if has_failed else 'the chain goes on'}."
     outcome = "final blocks conflict" if has_failed else "no final blocks conflict"
     return f"With {who} {_EFFECTS[disaster.fault]}, {outcome}."

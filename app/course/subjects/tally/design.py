@@ -58,7 +58,10 @@ class Subject(BaseSubject, frozen=True):
         needed = quorum(total) if quorum and struck and disaster.fault == "stop" else 0
         caption = _describe_plan(total, struck, needed, has_room=min(counts) < self.room)
         if is_tried:
-            sentence = describe_trial(disaster, struck, total, has_failed=failed is not None)
+            sentence = " ".join(
+                describe_trial(tried, min(total, count_struck(moment, tried)), total, has_failed=failed is not None)
+                for tried in ([failed] if failed else self.disasters)
+            )
             caption = Caption(sentence, (f"fault={disaster.fault}", "failed" if failed else "survived"))
         protocols = build_picks(moment, sites.DESIGN, field.labels)
         controls = (*self._iter_site_picks(moment, counts), *protocols)
