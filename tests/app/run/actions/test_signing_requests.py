@@ -53,7 +53,7 @@ async def test_a_learner_who_signs_everything_sees_what_was_wrong(still_app) -> 
 
 
 @pytest.mark.parametrize(
-    ("word", "title"), [("scam", "Look-alike"), ("phishing", "Fake support"), ("approval", "Approvals and free")]
+    ("word", "title"), [("scam", "Look-alike"), ("phishing", "Keys and recovery"), ("approval", "Approvals and free")]
 )
 async def test_searching_the_commands_finds_the_lessons(word: str, title: str, start_still) -> None:
     async with start_still((120, 50)) as (app, pilot):
