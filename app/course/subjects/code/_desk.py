@@ -10,7 +10,7 @@ from app.course.subjects.code._spends import LOCK, UNLOCK, Position, Run, Search
 from app.course.subjects.subject import Moment
 from app.figures.code import RUN, TEXT, CodeFigure, Script, Tab
 from app.figures.model import Caption, Control, Drag, Entries, Part, Pick, State, Type
-from app.views.explorer.inspector.adversary import Spend
+from app.views.explorer.inspector.adversary import LAST_HEIGHT, Spend
 from app.views.explorer.inspector.assembler import ALLOWS_LOCK_TIME, SHOP, split_words
 
 INPUTS: Final = ("unlock", "lock")
@@ -104,7 +104,6 @@ class _Desk:
         run = self.run
         keys = [*self._iter_keys()] if self.is_editing else []
         controls = (*self._iter_tabs(), *self._iter_scripts(), self._build_scale(), *(control for _, control in keys))
-        is_typing = any(control.id == TEXT for control in controls)
         tabs = (
             Tab(f"tab {tab}", label, state, tab == self.tab) for tab, (label, state, *_) in enumerate(self.attempts)
         )
@@ -114,7 +113,7 @@ class _Desk:
             sentence=caption.sentence,
             tags=caption.tags,
             controls=controls,
-            focus=TEXT if is_typing else RUN,
+            focus=keys[0][1].id if keys else RUN,
             tabs=tuple(tabs) if len(self.attempts) > 1 else (),
             scripts=(self._build_script(UNLOCK), self._build_script(LOCK)),
             stack=run.list_stack(self.position, marks_result=self.tab == 0),
@@ -132,10 +131,10 @@ class _Desk:
         if script == LOCK:
             return Script("lock", "Lock", state, words, caret)
         attempt = self.attempts[self.tab]
-        own_title = "Your test script" if self.plan.is_test else "Unlocking script"
+        own_title = "Your test" if self.plan.is_test else "Unlocking script"
         title = f"{attempt.person}'s script" if self.tab else own_title
         if lock_time := self.run.spend.lock_time:
-            title += f", lock time {lock_time}"
+            title += f", after block {lock_time}" if lock_time <= LAST_HEIGHT else f", lock time {lock_time}"
         return Script("unlock", title, attempt.state if self.tab else state, words, caret)
 
     def _iter_tabs(self) -> Iterator[Pick]:

@@ -18,6 +18,8 @@ WORD_CELLS: Final = 22
 ITEM_CELLS: Final = 13
 SENTENCE_CELLS: Final = 110
 GUESS: Final = "'guess'"
+RESULT_STATES: Final[dict[str, State]] = {"OK": "holds", "EVAL_FALSE": "broken"}
+"""The top item's state at the end. Other errors aren't its fault."""
 
 
 class Position(NamedTuple):
@@ -61,14 +63,14 @@ class Search(NamedTuple):
         person = f"by={self.trial.person}"
         if spend := self.finding.spend:
             script = "this script" if spend.unlock else "an empty script"
-            when = f", with lock time {spend.lock_time}" if spend.lock_time else ""
+            when = f" and lock time {spend.lock_time}" if spend.lock_time else ""
             wait = "" if spend.sequence == ALLOWS_LOCK_TIME else ", after a wait"
-            return Caption(f"{label}: {script} opens the lock{when}{wait}.", (person, "opens"))
+            return Caption(f"{label} opens the lock with {script}{when}{wait}.", (person, "opens"))
         if self.trial.owner:
             return Caption(f"{label}: the search has found no script that opens the lock.", (person,))
         if self.finding.is_ruled_out:
-            return Caption(f"{label}: this script fails, and so must every other.", (person, "ruled-out"))
-        return Caption(f"{label}: this script fails, but the lock isn't shown to stop every other.", (person,))
+            return Caption(f"{label} fails with this script, and no other would work either.", (person, "ruled-out"))
+        return Caption(f"{label} fails with this script, but another one might work.", (person,))
 
     def imitate(self, lock: str, model: Spend) -> "Run":
         """Return an attempt for a search that has found nothing: a thief copies a script as well as she can."""
@@ -164,7 +166,8 @@ class Run:
         names = [*map(self._name_item, stack)]
         states: list[State] = ["plain"] * len(stack)
         if marks_result and stack and shown == self.positions[-1] and shown in self.steps:
-            states[-1] = "holds" if self.is_valid else "broken"
+            code = self.result.trace.code if self.result else ""
+            states[-1] = RESULT_STATES.get(code, "plain")
         return tuple(Part(f"item {level} {name}", name, states[level]) for level, name in enumerate(names))
 
     def describe(self, shown: Position) -> Caption:
