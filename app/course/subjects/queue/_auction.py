@@ -27,7 +27,7 @@ REFUSALS: Final = {
     "ledger/fee-cap": "its cap is below the base fee",
     "ledger/balance": "the balance doesn't cover the amount and the fee",
     "ledger/signature": "the signature doesn't fit its contents",
-    "mempool/replacement": "to replace another one, it must offer more",
+    "mempool/replacement": "to replace another one, it must offer clearly more",
 }
 
 

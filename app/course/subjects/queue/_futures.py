@@ -1,7 +1,7 @@
 """What the queues share in which one choice faces several futures."""
 
 from collections.abc import Iterator
-from typing import Annotated
+from typing import Annotated, Final
 
 from msgspec import Meta
 
@@ -14,6 +14,9 @@ from app.figures.model import Caption, Part, State
 from app.figures.queue import QueueFigure
 from app.figures.ruler import Ruler
 from chain.errors import InvalidInput
+
+LATER: Final = Part("key-later", "later", "plain")
+"""The key to the blocks after the one that takes the transaction."""
 
 
 class Margin(BaseSubject, frozen=True, kw_only=True):

@@ -5,7 +5,7 @@ from typing import Annotated, Final
 from msgspec import Meta
 
 from app.base.formatting import plural
-from app.course.subjects.queue._futures import Margin, build_unknown, fill_up, read_cases
+from app.course.subjects.queue._futures import LATER, Margin, build_unknown, fill_up, read_cases
 from app.course.subjects.subject import Moment
 from app.figures.futures import Future, Futures
 from app.figures.model import Caption, Part, State
@@ -15,6 +15,8 @@ KEY: Final = (
     Part("key-selling", "you earn a coin", "yours"),
     Part("key-jammed", "jammed", "broken"),
     Part("key-taken", "takes your closing", "holds"),
+    LATER,
+    Part("key-late", "too late", "faded"),
 )
 
 

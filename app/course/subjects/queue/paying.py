@@ -48,9 +48,9 @@ class Subject(Vouchers, frozen=True, kw_only=True):
             for number in range(count, 0, -1)[:MAX_VOUCHERS]
         )
         link = "The shop hands in only the last one."
-        paid = f"You have signed {plural(count, 'voucher')}. The chain needs two transactions in all."
+        paid = f"That takes {plural(count, 'voucher')}. The chain needs two transactions in all."
         return QueueFigure(
-            sentence=paid if count else "The whole deposit is still yours, and you have signed no voucher.",
+            sentence=paid if count else "Without a voucher, the whole deposit stays yours.",
             tags=(f"vouchers={count}",),
             controls=(drag,),
             focus=drag.id,

@@ -2,7 +2,7 @@
 
 from typing import Final
 
-from app.course.subjects.queue._futures import Margin, build_unknown, fill_up, read_cases
+from app.course.subjects.queue._futures import LATER, Margin, build_unknown, fill_up, read_cases
 from app.course.subjects.subject import Moment
 from app.figures.futures import Future, Futures
 from app.figures.model import Caption, Part, State
@@ -11,7 +11,7 @@ from app.figures.queue import QueueFigure
 BLOCKS: Final = 6
 EASING: Final = 0.85
 """What is left of the tip to beat after each block. It is invented."""
-KEY: Final = (Part("key-outbid", "block full of higher tips", "broken"), Part("key-taken", "takes you", "holds"))
+KEY: Final = (Part("key-outbid", "block full of higher tips", "broken"), Part("key-taken", "takes you", "holds"), LATER)
 
 
 class Subject(Margin, frozen=True, kw_only=True):

@@ -4,7 +4,7 @@ from typing import Annotated, Final
 
 from msgspec import Meta
 
-from app.course.subjects.queue._futures import Margin, build_unknown, fill_up, read_cases
+from app.course.subjects.queue._futures import LATER, Margin, build_unknown, fill_up, read_cases
 from app.course.subjects.subject import Moment
 from app.figures.futures import Future, Futures
 from app.figures.model import Caption, Part, State
@@ -14,8 +14,9 @@ BLOCKS: Final = 10
 RISE: Final = 8
 """A full block raises the base fee by one part in so many (EIP-1559)."""
 KEY: Final = (
-    Part("key-full", "full block", "broken"),
+    Part("key-full", "full of higher tips", "broken"),
     Part("key-taken", "takes you", "holds"),
+    LATER,
     Part("key-dear", "above your cap", "faded"),
 )
 
