@@ -96,6 +96,8 @@ class Plan(BaseSubject, frozen=True):
     """An amount that the learner drags."""
     opening: Annotated[str, Meta(max_length=MAX_SENTENCE)] = ""
     """The sentence until something is chosen."""
+    closing: Annotated[str, Meta(max_length=MAX_SENTENCE)] = ""
+    """The sentence once the step is solved."""
 
     @property
     def ordered_holders(self) -> list[Account]:

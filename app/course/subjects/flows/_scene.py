@@ -279,6 +279,8 @@ class Scene:
             yield f"Your choice: {self._choices[self._chosen]}"
         elif self.moment.is_open and self.subject.opening:
             yield self.subject.opening
+        elif self.moment.phase == "done" and self.subject.closing:
+            yield self.subject.closing
         elif drag is not None and drag.piles and self.books.payments:
             yield from self._iter_account(self._find_ends(drag)[1])
         else:

@@ -176,9 +176,11 @@ def _strike(moment: Moment, plan: _Plan, raided: str, burnt: str) -> tuple[list[
     can_pay = measure_can_sign(moment.probe, plan.threshold, plan.total, len(left))
     thief = f"Thief: {raided} raided" if raided else "Thief"
     owner = f"You: {burnt} burnt" if burnt else "You"
+    raid = _build_column(plan, "thief", thief, copied, "broken" if is_robbed else "holds")
+    fire = _build_column(plan, "owner", owner, left, "holds" if can_pay else "broken")
     columns = [
-        _build_column(plan, "thief", thief, copied, "broken" if is_robbed else "holds"),
-        _build_column(plan, "owner", owner, left, "holds" if can_pay else "broken"),
+        replace(raid, note=f"{len(copied)}: {'robs you' if is_robbed else 'refused'}"),
+        replace(fire, note=f"{len(left)}: {'can pay' if can_pay else 'locked out'}"),
     ]
     theft = "can steal the coins" if is_robbed else "is refused"
     payment = "can pay" if can_pay else "are locked out"

@@ -5,7 +5,7 @@ from typing import Final, Literal
 
 from msgspec.structs import replace
 
-from app.base.formatting import join_names, plural
+from app.base.formatting import join_names
 from app.course.measurements.credentials import PRETENCE, alter, find_registration
 from app.course.subjects.picking import list_picked, toggle
 from app.course.subjects.subject import BaseSubject, Moment
@@ -118,7 +118,7 @@ def _build_levels(card: Credential, shown: Sequence[str], altered: Sequence[str]
         if level:
             return node
         claim = card.claims[index]
-        leaf = replace(node, id=_identify(claim.name), label=claim.name, note="hidden")
+        leaf = replace(node, id=_identify(claim.name), label=claim.name, note="not shown")
         return _uncover(replace(leaf, note="shown"), claim.value) if is_computed else leaf
 
     return [[build_node(level, index) for index in range(len(row))] for level, row in enumerate(hashes)]
@@ -131,7 +131,10 @@ def _describe(card: Credential, shown: Sequence[str], levels: list[list[Node]], 
         return Caption(f"These claims lead to the root {abbreviate(card.root)}, which is not the one on the chain.")
     uncovered = [claim for claim in card.claims if claim.name in shown]
     claims = [f"“{claim.name}: {claim.value}”" for claim in uncovered]
-    hashes = sum(node.is_sibling for level in levels for node in level)
-    parts = [*claims, plural(hashes, "hash", "hashes")] if hashes else claims
-    tags = (*(f"{claim.name}={claim.value}" for claim in uncovered), f"claims={len(claims)}", f"hashes={hashes}")
-    return Caption(f"The verifier gets {join_names(parts)}.", tags)
+    count = len(card.claims)
+    siblings = [node for level in levels for node in level if node.is_sibling]
+    covered = [card.claims[round(node.start * count) : round(node.end * count)] for node in siblings]
+    hashes = [f"the hash of {' + '.join(claim.name for claim in group)}" for group in covered]
+    values = (f"{claim.name}={claim.value}" for claim in uncovered)
+    tags = (*values, f"claims={len(claims)}", f"hashes={len(hashes)}")
+    return Caption(f"The bar gets {join_names([*claims, *hashes])}.", tags)

@@ -93,9 +93,9 @@ class Subject(BaseSubject, frozen=True):
         ]
         alarmed = books.list_alarmed() if moment.shows_outcome else []
         sentence = f"You have picked {join_names(picked)}." if picked else f"Customer {self.fake} is made up."
-        if alarmed:
-            sentence = f"A negative sum lies beside the way of {join_names(alarmed)} to the top."
         negative = [name for row in books.tree.names for name in row if alarmed and books.add_up(name) < 0]
+        if alarmed:
+            sentence = " ".join(map(books.describe_viewers, negative))
         return TreeFigure(
             sentence=sentence,
             controls=tuple(picks),
@@ -124,6 +124,10 @@ class _List:
         """Return the nodes beside a customer's path, from below."""
         index = self.tree.names[0].index(customer)
         return [row[(index >> level) ^ 1] for level, row in enumerate(self.tree.names[:-1])]
+
+    def describe_viewers(self, name: str) -> str:
+        viewers = [customer for customer in self.customers if name in self.list_proof(customer)]
+        return f"{name} ({_format(self.add_up(name))}) is shown to {join_names(viewers)}."
 
     def list_alarmed(self) -> list[str]:
         return [name for name in self.customers if min(map(self.add_up, self.list_proof(name))) < 0]

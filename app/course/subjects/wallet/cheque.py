@@ -119,10 +119,10 @@ def _judge(moment: Moment, message: str, signature: str, payer: str) -> tuple[St
     if not moment.shows_outcome:
         return "pending", Caption("The payment has a signature, which has not been checked yet.")
     if measure_signature_holds(moment.probe, message, signature, payer):
-        return "holds", Caption(f"The secret key of {payer}'s account has signed exactly this payment.")
+        return "holds", Caption(f"This signature fits {payer}'s account, and exactly this payment.")
     made = make_signature(moment.world, message, signature, payer)
     if made.public_key != get_public_key(find_private_key(moment.world, payer, payer)):
         return "broken", Caption(
-            f"This signature was not made with the secret key of {payer}'s account.", ("other-key",)
+            f"This signature doesn't fit {payer}'s account: the wrong key made it.", ("other-key",)
         )
     return "broken", Caption(f"{payer}'s key made this signature, but for another payment.", ("other-message",))

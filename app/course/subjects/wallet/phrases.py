@@ -48,8 +48,8 @@ class Subject(BaseSubject, frozen=True):
     """Each has a `label`, `marks`, `accounts` and `is_known`. Their first accounts' labels decide their order."""
     pick: str
     """An input that takes one or several of its choices. Those without an account become buttons."""
-    thief: str
-    """The thief's account."""
+    thief: str = ""
+    """The thief's account. Without one, the outcome is drawn as if he had emptied all the accounts that he can."""
 
     def iter_inputs(self) -> Iterator[str]:
         yield self.pick
@@ -57,9 +57,12 @@ class Subject(BaseSubject, frozen=True):
     def build(self, moment: Moment) -> WalletFigure:
         picked = list_picked(moment, self.pick)
         secrets = sorted(self.phrases, key=lambda secret: secret.accounts[0].label)
+        is_looted = moment.shows_outcome and not self.thief
+        emptied = [account.name for secret in secrets if is_looted and secret.is_known for account in secret.accounts]
+        loot = sum(measure_coins(moment.probe, name) for name in ([self.thief] if self.thief else emptied))
         keyring = Keyring(
-            thief=Purse("thief", "Thief", "broken", _format_coins(moment, self.thief)),
-            phrases=tuple(_build_phrase(moment, secret, picked) for secret in secrets),
+            thief=Purse("thief", "Thief", "broken", _format_coins(loot)),
+            phrases=tuple(_build_phrase(moment, secret, picked, emptied) for secret in secrets),
         )
         controls = tuple(self._iter_picks(moment, secrets, picked))
         return WalletFigure(
@@ -92,22 +95,24 @@ class Subject(BaseSubject, frozen=True):
         return "The key of each account is computed from what stands to its left."
 
 
-def _build_phrase(moment: Moment, secret: Secret, picked: list[str]) -> Phrase:
+def _build_phrase(moment: Moment, secret: Secret, picked: list[str], emptied: list[str]) -> Phrase:
     state: State = "plain"
+    label = secret.label
     if moment.shows_outcome:
         state = "broken" if secret.is_known else "holds"
+        label = "Thief gets in" if secret.is_known else "Thief kept out"
     accounts = tuple(
         Purse(
             f"account-{account.choice or account.name}",
             account.label,
             "yours" if account.choice in picked else state,
-            _format_coins(moment, account.name),
+            "emptied" if account.name in emptied else _format_coins(measure_coins(moment.probe, account.name)),
         )
         for account in secret.accounts
     )
-    return Phrase(f"phrase-{secret.accounts[0].name}", secret.label, state, secret.marks, accounts, tags=("phrase",))
+    return Phrase(f"phrase-{secret.accounts[0].name}", label, state, secret.marks, accounts, tags=("phrase",))
 
 
-def _format_coins(moment: Moment, name: str) -> str:
-    coins = round(measure_coins(moment.probe, name), 1)
+def _format_coins(amount: float) -> str:
+    coins = round(amount, 1)
     return "1 coin" if coins == 1 else f"{coins:g} coins"

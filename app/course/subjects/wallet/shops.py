@@ -15,6 +15,8 @@ from app.figures.model import COMMIT, Pick, State
 from app.figures.wallet import AMOUNT, Bar, Row, WalletFigure
 
 MAX_SHOPS: Final = 4
+UNLISTED: Final = ("unpause", "renounceOwnership")
+"""Functions that only undo or give up a power."""
 
 
 class Shop(Struct, frozen=True, forbid_unknown_fields=True):
@@ -61,11 +63,12 @@ class Subject(BaseSubject, frozen=True):
         def read() -> Stock:
             unit = 10 ** int(measure_read(probe, shop.token, "decimals"))
             supply = float(measure_read(probe, shop.token, "totalSupply")) / unit
+            functions = measure_extra_functions(probe, shop.token).split(", ")
             return Stock(
                 outside=supply - measure_tokens(probe, shop.token, shop.name),
                 own=measure_tokens(probe, shop.token, self.founder) if self.founder else 0,
                 coins=measure_coins(probe, shop.name),
-                functions=measure_extra_functions(probe, shop.token),
+                functions=", ".join(name for name in functions if name not in UNLISTED),
             )
 
         return moment.remember((shop, probe.head.hash), read)
