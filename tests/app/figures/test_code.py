@@ -95,8 +95,9 @@ def test_each_order_is_the_source_of_its_contract_and_has_no_notes_before_it_run
 @pytest.mark.parametrize("row", [1, 2])
 def test_a_mended_bank_undoes_the_robbery_and_pays_the_saver(row):
     run = mend(row)
-    assert "call 2, from the thief" in list_figures(run)[0].call
+    assert list_figures(run)[0].call == "call 3, from Ines"
     assert "fails: “no money here”" in drag_to(run, 1)[0]
+    assert "call 2, from the thief" in list_figures(run)[0].call
     assert [drag_to(run, stop)[1] for stop in range(4)] == [["40", "+10"], ["40", "+10"], ["40", "+0"], ["0", "+40"]]
     assert list_figures(run)[0].find_control(MOVE) is None
 
@@ -132,7 +133,9 @@ def test_refuses_a_table_that_does_not_fit(fields):
 def test_paints_whole_lines_and_notes_and_survives_any_size():
     deep = become_banker(4)
     touch(deep, RUN, "20")
-    for code, flows in (list_figures(deep), list_figures(mend(2))):
+    mended = mend(2)
+    touch(mended, RUN, "1")
+    for code, flows in (list_figures(deep), list_figures(mended)):
         canvas = Canvas(78, 12)
         paint_figure(canvas, code)
         screen = "\n".join(map("".join, canvas.rows))
