@@ -203,4 +203,5 @@ class _Scene(NamedTuple):
             state: State = "yours"
             if market:
                 state = "holds" if price < market else "broken"
-            yield Portion(f"portion-{index}", f"{price:.1f}", state, price, f"{round(count, 1):g}×")
+            rest = f"{round(count, 1):g}×" if count < PORTION else ""
+            yield Portion(f"portion-{index}", f"{price:.1f}", state, price, rest)

@@ -144,7 +144,7 @@ class _Week(NamedTuple):
             DAYS[index],
             DAYS[index],
             state,
-            share=f"debt {100 * debt / worth:.0f} %",
+            share=f"{100 * debt / worth:.0f} %",
             worth=f"{worth:.0f}",
             debt=f"{debt:.0f}",
             worth_size=min(1, worth / highest),
