@@ -50,7 +50,7 @@ def test_the_books_and_the_coins_differ_after_a_plain_payment():
     use(run, "deposit", "withdraw", "pay")
     assert run.entries["sent"] == "deposit pay"
     play_entries(run)
-    coins, books = (tab.label.split()[1] for tab in use(run).tabs)
+    coins, books = (tab.tags[0].removeprefix("amount=") for tab in use(run).tabs)
     assert int(coins) == 2 * int(books) > 0
 
 
