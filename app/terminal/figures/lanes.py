@@ -41,11 +41,12 @@ def _paint_small(sheet: Sheet, figure: BlocksFigure, pitch: float, rows: int) ->
     if figure.banner:
         _paint_banner_line(sheet, figure.banner, 0, 0)
     rows = min(rows, MAX_BLOCK_ROWS)
+    has_headings = len(figure.lanes) > 1
     for number, lane in enumerate(figure.lanes):
         y = 1 + number * (rows + 1)
-        _paint_lane(sheet, lane, y + lane.is_apart, rows, pitch)
-        if len(figure.lanes) > 1:
-            _paint_heading(sheet, lane, y if lane.is_apart else y + rows)
+        _paint_lane(sheet, lane, y + has_headings, rows, pitch)
+        if has_headings:
+            _paint_heading(sheet, lane, y)
 
 
 def _paint_large(sheet: Sheet, figure: BlocksFigure, pitch: float, room: int) -> None:

@@ -163,13 +163,14 @@ class Branches:
         if camp.prospect is not None:
             blocks.append((camp.prospect.parent.height + 1, "pending"))
         blocks = blocks[-SHOWN_BLOCKS:]
-        words = [f"by {self.name(camp)}"] if names_maker else []
+        is_joint = len(self.camps) > 1 and any(record.origin != camp.maker for record in camp.blocks)
+        words = [f"{'begun by' if is_joint else 'by'} {self.name(camp)}"] if names_maker else []
         tags = [f"maker={self.name(camp)}"] if names_maker else []
         state = "plain"
         if camp.blocks and self._judge(camp.blocks[-SHOWN_BLOCKS:][0]) == "pending":
             words.append("not final")
         elif camp.blocks:
-            words.append(plural(len(camp.followers), "follows", "follow"))
+            words.append(plural(len(camp.followers), "node"))
             tags.append(f"followers={len(camp.followers)}")
             state = "plain" if camp.followers else "faded"
         first_height, _ = blocks[0]

@@ -61,7 +61,7 @@ def test_nodes_change_their_branch_when_the_message_arrives():
         draw(network, figure)
         earlier = figure
     assert [branch.state for branch in figure.branches] == ["faded", "plain"]
-    assert "by n06 · 12 follow" in read(draw(network, figure))
+    assert "by n06 · 12 nodes" in read(draw(network, figure))
 
 
 @pytest.mark.parametrize(("nodes", "topology"), [(5, "complete"), (9, "ring"), (30, "random")])
@@ -83,7 +83,7 @@ def test_forks_can_be_played_on_the_larger_ring_of_a_class():
     assert run.progress.is_done
     run.seen = 1
     figure = get_figure(run)
-    assert [branch.label for branch in figure.branches] == ["by n00 · 0 follow", "by n06 · 60 follow"]
+    assert [branch.label for branch in figure.branches] == ["by n00 · 0 nodes", "by n06 · 60 nodes"]
     assert sum(not node.is_small for node in figure.nodes) == 12
     assert all(f"n{node:02d}" in read(draw(network, figure)) for node in range(12))
 

@@ -51,7 +51,7 @@ class Subject(BaseSubject, frozen=True):
         if self.adjusts:
             lanes.append(_build_lane("adjusted", "Hiding, lower difficulty", hidden_share, 1))
         change = "raises" if hidden_share > share else "lowers"
-        sentence = f"Hiding {change} your share of the chain from {percent} % to {100 * hidden_share:.0f} %."
+        sentence = f"Hiding {change} your share of the chain from {percent} % to about {100 * hidden_share:.0f} %."
         if not moment.shows_outcome:
             lanes = [lanes[0], *map(_cover, lanes[1:])]
             sentence = f"Your pool has {percent} % of the hash rate. Each row covers the same time."

@@ -38,6 +38,7 @@ class Subject(BaseSubject, frozen=True):
         probe = moment.probe
         strict = find_strict(probe, self.percent)
         branches = sorted(list_branches(probe), key=lambda branch: strict.isdisjoint(branch.followers))[:MAX_LANES]
+        branches.reverse()  # large blocks lie above the limit
         last = max((branch.tip.height for branch in branches), default=probe.head.height)
         behind = min((branch.tip.height for branch in branches), default=last)
         first = max(1, find_root(probe, branches).height - SHARED_BLOCKS, min(behind - 2, last + 1 - COLUMNS))

@@ -62,8 +62,8 @@ class Subject(BaseSubject, frozen=True):
         if not moment.shows_outcome or not moment.is_open:
             return build_race_figure(race, is_yours=self.you_steal)
         expected = needed * own / others
-        who = "You" if self.you_steal else "The thief"
-        sentence = f"{who} can expect to mine {round(expected, 1):g} to their {plural(needed, 'block')}."
+        who = "you mine" if self.you_steal else "the thief mines"
+        sentence = f"While the others mine {plural(needed, 'block')}, {who} about {round(expected, 1):g}."
         sentence += f" {_describe_chance(compute_double_spend(own / (own + others), needed, 1))}"
         figure = build_race_figure(race, is_yours=self.you_steal, expected=round(expected))
         return replace(figure, sentence=sentence, tags=(f"honest={needed}", f"expected={round(expected, 1):g}"))
@@ -71,6 +71,6 @@ class Subject(BaseSubject, frozen=True):
 
 def _describe_chance(chance: float) -> str:
     if chance == 1:
-        return "The theft is sure to work."
+        return "The theft is sure to work in the end."
     wins = min(99, round(100 * chance))
     return f"The theft works {plural(wins, 'time')} in 100." if wins else "The theft hardly ever works."

@@ -16,7 +16,7 @@ class Subject(nodes.Subject, frozen=True):
     """
 
     home: str = ""
-    """A node to which the picked ones would become linked. Until they are, nobody's branch is shown."""
+    """The learner's node, to which the picked ones would become linked. Until then, nobody's branch is shown."""
     struck: str = ""
     """For a puzzle, an expression that names a node, such as `weak_link(…)`. A refused answer is shown without it."""
 
@@ -34,12 +34,12 @@ class Subject(nodes.Subject, frozen=True):
         caption = Caption(figure.sentence, figure.tags)
         name = str(moment.measure(self.struck)) if self.struck and moment.phase == "refused" else ""
         if name and name == self.home:
-            caption = Caption(f"No miner's block reaches {self.home}, even with these peers.", ("unreached",))
+            caption = Caption("No miner's block reaches you, even with these peers.", ("unreached",))
         elif name:
             lost = moment.probe.read_node(name)
             placed[lost] = replace(placed[lost], state="faded")
             links = [link for link in links if lost not in (link.source, link.target)]
-            caption = Caption(f"Without {name}, no miner's block reaches {self.home}.", ("unreached",))
+            caption = Caption(f"Without {name}, no miner's block reaches you.", ("unreached",))
         if self.home and (moment.is_open or moment.step.is_puzzle):  # a node can't see what strangers follow
             placed = [replace(node, camp=None) for node in placed]
             figure = replace(figure, trunk=(), branches=(), messages=())
