@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from app.base.formatting import plural
 from app.run.given_commands import iter_commands
 from app.run.heads import get_node_head
 from app.run.index import get_index
@@ -63,5 +62,5 @@ def describe_payment(
     block = find_payment(world, at_us, blocks, faucet, node)
     gift = "The faucet's payment to you" if node is None else "The network's gift to you"
     what = gift if faucet else "Your payment"
-    on_top = f", with {plural(blocks - 1, 'block')} on top" if blocks > 1 else ""
-    return f"{what} is in block {block.height}{on_top}." if block is not None else ""
+    reached = f", and has reached {blocks} confirmations" if blocks > 1 else ""
+    return f"{what} is in block {block.height}{reached}." if block is not None else ""

@@ -168,10 +168,11 @@ def measure_misjudged(probe: Probe, first: int, last: int) -> str:
     for number in range(first, last + 1):
         request = get_request(probe.world.setup.seed, number)
         is_signed = build_own_action(probe.world, request.action) in actions
+        name = "this request" if first == last else f"request {number}"
         if is_signed and request.flaw:
-            return f"You signed request {number}. {request.flaw}"
+            return f"You signed {name}. {request.flaw}"
         if not is_signed and not request.flaw:
-            return f"You rejected request {number}, which would have done just what you wanted."
+            return f"You rejected {name}, which would have done just what you wanted."
     return ""
 
 

@@ -24,6 +24,17 @@ LESSONS = {lesson.name: lesson for lesson in iter_lessons() if any(step.figure f
 GALLERY = Path(__file__).parents[3] / "docs/figures.md"
 LIMIT = MAX_PLAYED if os.environ.get("CHAINROOM_FULL") else 6
 SHORT_PATH = read_short_path().lessons
+EXPLAINED_IN_STEPS = {
+    "your-first-payment": {
+        "faucet": "The faucet is an account that gives coins to anyone who asks.",
+        "confirmation": "A payment counts once it is in a block: that is its first confirmation.",
+        "transaction": "A payment, or transaction, costs a small fee.",
+        "miner": "Miners are the nodes that make blocks.",
+        "signature": "It needs a signature: a seal that is made with a secret key.",
+    },
+    "keys": {"checksum": "It includes a checksum: a check computed from the words."},
+}
+"""The terms that a lesson leaves out of its story, each with the sentence of a step that explains it."""
 OWN_CLAIM = "tagged('flipped') > tagged('flipped=0')"
 OWN_LESSON = """
 title = "Four"
@@ -95,8 +106,12 @@ def list_terms(texts):
 
 @pytest.mark.parametrize("name", SHORT_PATH)
 def test_the_short_path_uses_no_term_that_it_has_not_taught(name):
+    for term, sentence in EXPLAINED_IN_STEPS.get(name, {}).items():
+        assert term in sentence.lower()
+        assert any(sentence in step.text for step in LESSONS[name].step), f"no step explains “{term}”"
     so_far = SHORT_PATH[: SHORT_PATH.index(name) + 1]
     taught = list_terms(term for earlier in so_far if (story := LESSONS[earlier].story) for term in story.terms)
+    taught |= list_terms(term for earlier in so_far for term in EXPLAINED_IN_STEPS.get(earlier, {}))
     assert list_terms(iter_words(LESSONS[name])) - taught == set()
 
 

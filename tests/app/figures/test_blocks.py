@@ -35,7 +35,7 @@ def test_a_payment_has_its_confirmations_exactly_when_the_goal_is_reached(action
     goal = {{ is = "payment", blocks = 3, faucet = {faucet} }}
     """
     run = begin(step, QUICK)
-    assert get_figure(run).banner.label == "No payment yet"
+    assert get_figure(run).banner.label == ("No payment yet" if faucet else "You have not paid yet")
     notes = []
     for figure in iter_figures(run):
         confirmations = count_found(figure.lanes[0])

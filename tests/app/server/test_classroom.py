@@ -441,7 +441,7 @@ async def test_each_person_does_a_lessons_payment(host: SessionHost, room: tuple
     await wait_for(ana, "All steps are done.")
     assert "Choose a name" in (await ben.read("/class/me"))["lesson"][3]
     assert await ben.do("/class/me/payments", to="ana ruiz", amount="5") == 201
-    await wait_for(ben, "All steps are done.", "with 5 blocks on top")
+    await wait_for(ben, "All steps are done.", "has reached 6 confirmations")
 
 
 @pytest.mark.parametrize(

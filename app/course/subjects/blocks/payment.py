@@ -61,13 +61,14 @@ class Subject(BaseSubject, frozen=True):
             elif number == 1:
                 state = "yours"
             mark = PAYMENT if number == 1 and is_expected else ""
-            note = str(number) if number > 0 else ""
-            blocks.append(Block(f"block-{height}", str(height), state, column, mark=mark, note=note))
+            label = f"block {height}" if counted < MIN_COLUMNS else str(height)
+            note = str(number) if number > 0 and self.blocks > 1 else ""
+            blocks.append(Block(f"block-{height}", label, state, column, mark=mark, note=note))
         return tuple(blocks)
 
     def _build_banner(self, moment: Moment, payment: TransactionView | None) -> Banner:
         if payment is None:
-            return Banner("payment", "No payment yet", "pending", "")
+            return Banner("payment", "No payment yet" if self.faucet else "You have not paid yet", "pending", "")
         label = f"{PAYMENT} {self._name(moment, payment)}"
         if payment.ending is not None:
             return Banner("payment", label, "broken", name_reason(payment.ending))

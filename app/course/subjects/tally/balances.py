@@ -156,7 +156,7 @@ class _Scene(NamedTuple):
             f"row-{name}",
             format_holder(name),
             self.get_state(name),
-            amount=amount if before else f"+{amount}",
+            amount=f"+{amount}" if self.is_planned and not before else amount,
             share=_format_share(self.after, name) if self.is_shown else UNKNOWN,
             size=min(before, after) / longest,
             change=(after - before) / longest,

@@ -42,10 +42,10 @@ class Subject(BaseSubject, frozen=True):
             f"This wallet has {format_balance(moment, address) or 'no coins'}. Each part follows from the one above."
         )
         if shared in ids and moment.shows_outcome:
-            nodes = _trace(nodes, ids.index(shared))
+            nodes = _trace(nodes, ids.index(shared), is_sent=not moment.is_open)
             sentence = self._describe(shared)
         elif shared in ids:
-            nodes[ids.index(shared)] = replace(nodes[ids.index(shared)], state="yours", note="sent")
+            nodes[ids.index(shared)] = replace(nodes[ids.index(shared)], state="yours", note="to send")
         labels = field.labels.items()
         return TreeFigure(
             sentence=sentence,
@@ -67,11 +67,11 @@ def _can_sign(shared: str) -> bool:
     return shared in (PHRASE, PRIVATE_KEY)
 
 
-def _trace(nodes: list[Node], shared: int) -> list[Node]:
+def _trace(nodes: list[Node], shared: int, *, is_sent: bool) -> list[Node]:
     """Return the nodes with what the recipient knows of each."""
     state: State = "broken" if _can_sign(nodes[shared].id) else "yours"
     return [
         *(replace(node, note="not revealed") for node in nodes[:shared]),
-        replace(nodes[shared], state=state, note="sent"),
-        *(replace(node, state=state, note="known") for node in nodes[shared + 1 :]),
+        replace(nodes[shared], state=state, note="sent" if is_sent else "if sent"),
+        *(replace(node, state=state, note="known" if is_sent else "then known") for node in nodes[shared + 1 :]),
     ]

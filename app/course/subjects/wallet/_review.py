@@ -40,7 +40,8 @@ def build_review(
     authority = read_lesson_account(world, LEARNER).authority
     effects: list[str] = []
     warnings: list[SigningWarning] = []
-    cost = 0
+    paid = 0
+    fees = 0
     for action in actions:
         is_payment = isinstance(action, Transfer)
         gas = compute_intrinsic_gas(action, authority) if is_payment else world.setup.ledger.gas_limit // 2
@@ -52,10 +53,11 @@ def build_review(
         effects += preview.effects
         warnings += preview.warnings if warns else ()
         if is_payment and action.recipient != holdings.address:
-            cost += action.amount + fee.fee
+            paid += action.amount
+            fees += fee.fee
     return Review(
         effects=tuple(effects),
-        balance=_describe_balance(holdings, cost),
+        balance=_describe_balance(holdings, paid + fees, fees),
         warnings=tuple(map(_build_caution, dict.fromkeys(warnings))),
         addresses=_list_lookalikes(warnings) or _list_addresses(holdings, actions[0], known),
     )
@@ -86,12 +88,13 @@ def _build_caution(warning: SigningWarning) -> Caution:
     return Caution(warning.text, warning.is_serious, tags=("look-alike",) if warning.lookalikes else ())
 
 
-def _describe_balance(holdings: Holdings, cost: int) -> str:
+def _describe_balance(holdings: Holdings, cost: int, fees: int) -> str:
     coins = holdings.coins
     if not 0 < cost <= coins:
         return ""
     before, after = (format_amount(amount, holdings.holders.ledger, DECIMALS) for amount in (coins, coins - cost))
-    return f"{before} → {after} with the fee"
+    is_fee_visible = fees * 10**DECIMALS >= holdings.holders.ledger.coin
+    return f"{before} → {after} with {'the' if is_fee_visible else 'a tiny'} fee"
 
 
 def _list_lookalikes(warnings: Sequence[SigningWarning]) -> tuple[AddressLine, ...]:

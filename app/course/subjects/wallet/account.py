@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from functools import partial
+from itertools import pairwise
 from typing import Annotated, Final, Literal, NamedTuple
 
 import msgspec
@@ -24,6 +25,7 @@ from chain.ledger.actions import Action
 OPENED: Final = "wallet.opened"
 """The entry that says that the sheet is up."""
 REJECTED: Final = "wallet.rejected"
+"""The entry with the key of the option whose sheet was rejected last."""
 MAX_REPLIES: Final = 4
 Name = Annotated[str, Meta(min_length=1, max_length=40)]
 
@@ -102,7 +104,12 @@ class Subject(BaseSubject, frozen=True):
         chosen = next((option for option in options if option.sets.items() <= moment.entries.items()), None)
         if chosen is not None and chosen.actions:
             return self._raise_sheet(moment, figure, holdings, chosen, letter)
-        return self._offer(figure, options, chosen, listed, letter) if options else replace(figure, focus=COMMIT)
+        if not options:
+            return replace(figure, focus=COMMIT)
+        offer = self._offer(figure, options, chosen, listed, letter)
+        following = {reply.id: after.id for reply, after in pairwise(offer.replies)}
+        rejected = f"reply {moment.entries.get(REJECTED)}"
+        return offer if chosen else replace(offer, focus=following.get(rejected, offer.focus))
 
     def _list_rows(self, holdings: Holdings) -> list[Listed]:
         if self.lists == "nothing":
@@ -205,12 +212,13 @@ class Subject(BaseSubject, frozen=True):
         amount = self._read_amount(moment)
         drags = [build_drag(moment.get_input(key), entry) for key, entry in amount.items()]
         reject = Pick(
-            id=REJECT, label="Reject", sets=dict.fromkeys(chosen.sets, "") | {REJECTED: "yes"}, is_in_bar=True
+            id=REJECT, label="Reject", sets=dict.fromkeys(chosen.sets, "") | {REJECTED: chosen.key}, is_in_bar=True
         )
         sign = Pick(id=SIGN, label="Sign", sets=amount, is_in_bar=True, commits=True)
+        is_reply = self.input and self.lists == "nothing"  # the sheet hides the replies, so name the one that led here
         return replace(
             figure,
-            sentence=describe_signing(chosen.actions[0]),
+            sentence=f"This request is behind “{chosen.label}”." if is_reply else describe_signing(chosen.actions[0]),
             controls=(*drags, reject, sign),
             focus=AMOUNT if drags else SIGN,
             has_button=False,

@@ -41,7 +41,12 @@ class Subject(BaseSubject, frozen=True):
         )
         reject = self._build_answer(moment, REJECT, choice="Reject", label="Reject")
         if not (moment.is_open or reject.sets.items() <= moment.entries.items()):
-            return replace(figure, heading="History", rows=tuple(listed.row for listed in holdings.history[:ROWS]))
+            return replace(
+                figure,
+                sentence="Whoever you approved can send your GOLD anywhere." if request.theft else figure.sentence,
+                heading="History",
+                rows=tuple(listed.row for listed in holdings.history[:ROWS]),
+            )
         known = {request.source: find_named(moment, request.account)} if request.account else {}
         actions = [get_action(moment, request.action)]
         review = moment.remember(("request", self.number), partial(build_review, holdings, actions, known))
