@@ -73,5 +73,5 @@ def _trace(nodes: list[Node], shared: int, *, is_sent: bool) -> list[Node]:
     return [
         *(replace(node, note="not revealed") for node in nodes[:shared]),
         replace(nodes[shared], state=state, note="sent" if is_sent else "if sent"),
-        *(replace(node, state=state, note="known" if is_sent else "then known") for node in nodes[shared + 1 :]),
+        *(replace(node, state=state, note="known") for node in nodes[shared + 1 :]),
     ]
