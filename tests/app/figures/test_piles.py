@@ -40,7 +40,7 @@ def test_only_the_leader_that_is_cut_off_has_blocks_that_are_not_final():
     figure = get_figure(run)
     (cut_off,) = (pile for pile in figure.piles.members if pile.state == "broken")
     (crashed,) = (pile for pile in figure.piles.members if pile.state == "faded")
-    assert cut_off.note == "old leader"
+    assert cut_off.note == "ex-leader"
     assert list_states(cut_off).count("pending") >= 2
     assert set(list_states(crashed)) == {"holds"}
     assert [gauge.state for gauge in figure.gauges] == ["broken", "holds"]

@@ -65,7 +65,7 @@ class Subject(BaseSubject, frozen=True):
             elif node in picked:
                 state, note = "yours", picked_note
             elif len(sides) > 1 and node in sides[0]:
-                state, note = "broken", "old leader" if _find_head(probe, node).origin == node else "cut off"
+                state, note = "broken", "ex-leader" if _find_head(probe, node).origin == node else "cut off"
             segments = tuple(_iter_entries(probe, node, lowest))
             unconfirmed = sum(segment.state == "pending" for segment in segments)
             tags = (f"unconfirmed={unconfirmed}", *(["leader"] if node == leader else []))
