@@ -48,7 +48,7 @@ def test_shows_the_first_disaster_that_a_design_fails(design, servers, effect, o
     run = begin(DESIGN)
     run.enter({"design": design, "servers": servers})
     assert not get_figure(run).trunk
-    assert play_entries(run) == outcome.startswith("new")
+    assert play_entries(run) == (outcome == "the chain goes on")
     figure = get_figure(run)
     assert outcome in figure.sentence
     assert [site.state for site in figure.sites] == ["plain", "broken", "plain", "plain"]
