@@ -116,6 +116,7 @@ def _paint_boxes(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: int) -> Non
     width = pitch - (2 if pitch > 2 * BOX_PITCH else 1)
     size = BoxSize(width, rows) if rows >= SMALL.rows else ROW
     middle = y + size.rows // 2
+    columns = {block.column for block in lane.blocks}
     end = None
     for block in lane.blocks:
         x = block.column * pitch
@@ -131,7 +132,7 @@ def _paint_boxes(sheet: Sheet, lane: Lane, y: int, rows: int, pitch: int) -> Non
         if size is not ROW:
             inside = f"▸{mark}◂" if is_cursor else mark
             sheet.put(x + (width - len(inside)) // 2, middle, inside, "yours", block.id)
-        if end is not None:
+        if end is not None and (lane.state != "faded" or block.column - 1 in columns):  # stale stubs stay apart
             couple(sheet.canvas, end, left, middle, box.pen, line="┄" if box.is_dashed else "─")
         end = after
         if len(block.note) < pitch:
