@@ -31,7 +31,7 @@ class Subject(BaseSubject, frozen=True):
     functions in the order in which they are to be called, and then sees what each line did.
 
     Tags: `coins` has an `amount=`, and so has a table under its name in the source, such as `balances`. Lines have the
-    tags of `calls`. After a call, the caption has the `fee=`.
+    tags of `calls`, such as `fails` and `never-reached`. After a call, the caption has the `fee=`.
     """
 
     contract: str

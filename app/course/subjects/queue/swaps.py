@@ -77,7 +77,6 @@ class Subject(BaseSubject, frozen=True):
             inside=tuple(scene.build_row(trade, longest) for trade in trades),
             outside=(scene.build_verdict(trades, attack.profit, shows_result=shows_result),) if attack else (),
             outside_label="",
-            legend="prices are averages",
             limit=own.least_out / longest if own.least_out else None,
             ruler=next((ruler for ruler, _ in scales), None),
         )
