@@ -94,4 +94,4 @@ def _draw_holders(sheet: Sheet, holders: Sequence[Holder], location: tuple[int, 
         left = x + index * each
         sheet.frame((left, y, each - 1, 3), holder.state, title=holder.label)
         end = sheet.put(left + 2, y + 1, holder.balance, "strong")
-        sheet.put(end + 1, y + 1, cut(f"({holder.note})", max(0, left + each - end - 3)), "muted")
+        sheet.put(end + 1, y + 1, cut(holder.note, max(0, left + each - end - 3)), "muted")
