@@ -19,7 +19,7 @@ def split():
 
 def test_only_the_lane_with_the_large_limit_has_large_blocks(split):
     figure = get_figure(split)
-    small, large = figure.lanes
+    large, small = figure.lanes
     assert small.label.startswith("Small limit")
     assert large.blocks[0].mark == "▲"
     assert not any(block.mark for block in small.blocks if block.column >= large.blocks[0].column)
