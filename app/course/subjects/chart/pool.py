@@ -91,7 +91,7 @@ class Subject(BaseSubject, frozen=True):
                 notes=(Part("before", f"Before: {before}", "plain"), Part("after", f"After: {after}", "yours")),
                 reach=reach,
                 is_planned=moment.is_open,
-                portions_label=f"{pool.paid.unit} per {pool.bought.unit}, {PORTION} at a time" if is_shown else "",
+                portions_label=f"{pool.paid.unit} per {pool.bought.unit}, {PORTION} by {PORTION}" if is_shown else "",
                 portions=tuple(scene.iter_portions(self.market))[:MAX_PORTIONS] if is_shown else (),
             ),
         )
