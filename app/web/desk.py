@@ -331,9 +331,11 @@ def _describe_cell(student: str, lesson: str, cells: dict[tuple[str, str], Homew
     steps = f"{grade.steps} steps" if grade.file else grade.steps
     is_done = grade.result == "done" and bool(grade.help)
     if grade.is_mark:
-        label, detail = f"{percent} %", grade.help if is_done else steps
+        label = f"{percent} %"
+        detail = grade.help if is_done else steps
     else:
-        label, detail = ("completed", grade.help) if is_done else (steps, "")
+        label = "completed" if is_done else steps
+        detail = grade.help if is_done else ""
     return {"result": grade.result, "percent": percent, "label": label, "detail": detail}
 
 

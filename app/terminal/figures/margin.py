@@ -1,4 +1,4 @@
-"""Paints crowds side by side, and below them the average loss above each place of a ruler."""
+"""Paints crowds side by side, and below them the average loss above each location of a ruler."""
 
 from bisect import bisect_left
 from itertools import accumulate
@@ -17,10 +17,10 @@ MIN_CHART_ROWS: Final = 3
 MAX_CHART_ROWS: Final = 8
 GAP: Final = 3
 KNOB: Final = "◂●▸"
-CAUSE_LOOKS: Final = (("█", "bad"), ("▒", "accent"), ("░", "text"))
+CAUSE_STYLES: Final = (("█", "bad"), ("▒", "accent"), ("░", "text"))
 
 
-class Look(NamedTuple):
+class DotStyle(NamedTuple):
     """How the cases of a crowd are drawn."""
 
     by_size: str
@@ -29,7 +29,7 @@ class Look(NamedTuple):
     hit_pen: str
 
 
-CROWD_LOOKS: Final = (Look("·•●", "muted", "✗", "solid-broken"), Look("·•●", "good", "○", "solid-sibling"))
+CROWD_STYLES: Final = (DotStyle("·•●", "muted", "✗", "solid-broken"), DotStyle("·•●", "good", "○", "solid-sibling"))
 
 
 def paint_margin(sheet: Sheet, margin: Margin) -> None:
@@ -43,8 +43,8 @@ def paint_margin(sheet: Sheet, margin: Margin) -> None:
     chart_rows = max(1, min(MAX_CHART_ROWS, free - dot_rows))
     gap = int(chart_rows > MIN_CHART_ROWS + 1)
     top = max(0, (free - dot_rows - chart_rows) // 2)
-    for index, (crowd, look) in enumerate(zip(margin.crowds, CROWD_LOOKS, strict=False)):
-        _draw_crowd(sheet, crowd, look, (index * (width + GAP), top, width, dot_rows), pitch)
+    for index, (crowd, style) in enumerate(zip(margin.crowds, CROWD_STYLES, strict=False)):
+        _draw_crowd(sheet, crowd, style, (index * (width + GAP), top, width, dot_rows), pitch)
     legend_y = top + dot_rows + 2 + gap
     foot = legend_y + 1 + chart_rows - gap
     _draw_legend(sheet, margin, legend_y)
@@ -54,22 +54,22 @@ def paint_margin(sheet: Sheet, margin: Margin) -> None:
         _draw_band(sheet, margin, margin.band, foot + 1)
 
 
-def _draw_crowd(sheet: Sheet, crowd: Crowd, look: Look, area: tuple[int, int, int, int], pitch: int) -> None:
+def _draw_crowd(sheet: Sheet, crowd: Crowd, style: DotStyle, area: tuple[int, int, int, int], pitch: int) -> None:
     left, top, width, rows = area
     _put_pair(sheet, (left, top, width), crowd.label, "strong", crowd.note)
     columns = ceil(len(crowd.sizes) / rows)
     for index, size in enumerate(crowd.sizes):
         row, column = divmod(index, columns)
-        glyph = look.by_size[round(size * (len(look.by_size) - 1))]
-        drawn = (look.hit, look.hit_pen) if index in crowd.hits else (glyph, look.pen)
+        glyph = style.by_size[round(size * (len(style.by_size) - 1))]
+        drawn = (style.hit, style.hit_pen) if index in crowd.hits else (glyph, style.pen)
         sheet.put(left + column * pitch, top + 1 + row, *drawn)
     has_room = len(f"{crowd.outcome}  {crowd.working}{crowd.loss}") <= width
     loss = crowd.working + crowd.loss if has_room else crowd.loss
     _put_pair(sheet, (left, top + 1 + rows, width), crowd.outcome, "bad" if crowd.hits else "good", loss)
 
 
-def _put_pair(sheet: Sheet, place: tuple[int, int, int], text: str, pen: str, note: str) -> None:
-    left, y, width = place
+def _put_pair(sheet: Sheet, location: tuple[int, int, int], text: str, pen: str, note: str) -> None:
+    left, y, width = location
     after = sheet.put(left, y, cut(text, width), pen) + 2
     if after < left + width:
         sheet.put(after, y, cut(note, left + width - after), "muted")
@@ -77,8 +77,8 @@ def _put_pair(sheet: Sheet, place: tuple[int, int, int], text: str, pen: str, no
 
 def _draw_legend(sheet: Sheet, margin: Margin, y: int) -> None:
     x = sheet.put(0, y, f"{margin.title}:", "strong")
-    for cause, look in zip(margin.causes, CAUSE_LOOKS, strict=False):
-        x = sheet.put(x + 2, y, *look)
+    for cause, style in zip(margin.causes, CAUSE_STYLES, strict=False):
+        x = sheet.put(x + 2, y, *style)
         x = sheet.put(x + 1, y, cause, "muted")
 
 
@@ -100,10 +100,10 @@ def _draw_bars(sheet: Sheet, margin: Margin, rows: range) -> None:
         for level, y in enumerate(rows):
             filled = min(1, tops[-1] - level)
             if filled > 0:
-                glyph, pen = CAUSE_LOOKS[bisect_left(tops, level + filled / 2)]
+                glyph, pen = CAUSE_STYLES[bisect_left(tops, level + filled / 2)]
                 if glyph == RISING[-1]:
                     glyph = RISING[ceil(filled * 8)]
-                elif filled < 1 / 2:  # a partial block is solid, and would look like the first cause
+                elif filled < 1 / 2:  # a partial block is solid, and would style like the first cause
                     glyph = "_"
                 sheet.put(x, y, glyph, pen)
 

@@ -164,7 +164,8 @@ class Branches:
             blocks.append((camp.prospect.parent.height + 1, "pending"))
         blocks = blocks[-SHOWN_BLOCKS:]
         is_joint = len(self.camps) > 1 and any(record.origin != camp.maker for record in camp.blocks)
-        words = [f"{'begun by' if is_joint else 'by'} {self.name(camp)}"] if names_maker else []
+        role = "begun by" if is_joint else "by"
+        words = [f"{role} {self.name(camp)}"] if names_maker else []
         tags = [f"maker={self.name(camp)}"] if names_maker else []
         state = "plain"
         if camp.blocks and self._judge(camp.blocks[-SHOWN_BLOCKS:][0]) == "pending":

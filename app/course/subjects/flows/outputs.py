@@ -51,9 +51,9 @@ class Subject(BaseSubject, frozen=True):
         picked = list_picked(moment, self.pick)
         payment = self._build_payment(moment, [amounts[key] for key in picked])
         problem = self._find_problem(payment, picked)
-        told = problem if moment.shows_outcome or not picked else None
-        holders = self._list_holders(payment, is_valid=not told, is_shown=moment.shows_outcome)
-        caption = told or self._describe_plan(payment)
+        shown_problem = problem if moment.shows_outcome or not picked else None
+        holders = self._list_holders(payment, is_valid=not shown_problem, is_shown=moment.shows_outcome)
+        caption = shown_problem or self._describe_plan(payment)
         cost = f"{payment.size} virtual bytes"
         rate_tags: Tags = ()
         if moment.shows_outcome and not problem:
@@ -61,7 +61,7 @@ class Subject(BaseSubject, frozen=True):
             cost += f", {payment.rate:g} sat each"
             rate_tags = (f"rate={payment.rate:g}",) if self.rate else ()
         inputs = [
-            _build_piece(f"input {key}", amounts[key], "broken" if told and key in self.spent else "yours")
+            _build_piece(f"input {key}", amounts[key], "broken" if shown_problem and key in self.spent else "yours")
             for key in picked
         ]
         controls = tuple(self._iter_controls(moment, amounts, picked, payment))

@@ -42,11 +42,12 @@ class Subject(BaseSubject, frozen=True):
         is_match = tries == last
         latest = landed[tries - 1]
         own = _build_text("own", f"Try {tries}", "holds" if is_match else "yours", f"{self.text}{tries}")
+        onward = SEARCH if self.given else NEXT
         return HashFigure(
             sentence=self._describe(tries, latest, is_match=is_match),
             tags=(f"tries={tries}", *(("matches",) if is_match else ())),
             controls=() if is_match else self._build_controls(tries, last),
-            focus=COMMIT if is_match else SEARCH if self.given else NEXT,
+            focus=COMMIT if is_match else onward,
             has_button=is_match,
             boxes=Boxes(
                 texts=(self._build_other(is_match=is_match), own),

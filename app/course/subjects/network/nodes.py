@@ -75,7 +75,7 @@ class Subject(BaseSubject, frozen=True):
         if moment.world.node_count > MAX_NODES:
             raise InvalidInput("number of nodes", moment.world.node_count, f"up to {MAX_NODES} in this figure")
         present = _find_shown(moment)
-        probe = self._look_ahead(moment) or present
+        probe = self._preview(moment) or present
         branches = Branches(probe.world, probe.since_us, probe.at_us)
         field = NodeInput(moment, self.pick, probe.read_nodes(self.among)) if self.pick else None
         picked = field.picked if field else []
@@ -106,7 +106,7 @@ class Subject(BaseSubject, frozen=True):
             figure = replace(figure, ruler=ruler)
         return replace(figure, controls=tuple(controls), focus=focus)
 
-    def _look_ahead(self, moment: Moment) -> Probe | None:
+    def _preview(self, moment: Moment) -> Probe | None:
         """Return what the entries would lead to, if they are complete and that is to be shown."""
         is_complete = all(find_entry(moment, field) for field in moment.step.input)
         if not (self.foresee and moment.is_open and moment.shows_outcome and is_complete):

@@ -75,6 +75,7 @@ class Subject(BaseSubject, frozen=True):
 
         def build_row(judged: Judged, *, is_new: bool) -> Row:
             signed, state, note, rule = judged
+            refusal_tags = ("refused",) if state == "broken" else ()
             return Row(
                 id=self.amount or NEW if is_new else signed.id.hex(),
                 label=f"Nonce {signed.transaction.nonce}: {name_recipient(moment, signed)}",
@@ -82,7 +83,7 @@ class Subject(BaseSubject, frozen=True):
                 size=_get_amount(signed) / longest,
                 amount=format_amount(_get_amount(signed), ledger, 2),
                 note=note,
-                tags=(f"queued={rule}",) if rule else ("refused",) * (state == "broken"),
+                tags=(f"queued={rule}",) if rule else refusal_tags,
             )
 
         inside = [build_row(judged, is_new=is_accepted and judged.signed == new) for judged in confirmed]

@@ -66,7 +66,9 @@ class Subject(BaseSubject, frozen=True):
         protocols = build_picks(moment, sites.DESIGN, field.labels)
         controls = (*self._iter_site_picks(moment, counts), *protocols)
         members = (
-            Member(pick.id, pick.label, "yours" if pick.is_on else "plain", 1, "", "chosen" if pick.is_on else "")
+            Member(
+                pick.id, pick.label, "yours" if pick.is_on else "plain", 1, unit="", note="chosen" if pick.is_on else ""
+            )
             for pick in protocols
         )
         return TallyFigure(
@@ -100,7 +102,7 @@ class Subject(BaseSubject, frozen=True):
                 if (site, slot) in hit:
                     state, label = _EFFECTS[disaster.fault]
                 servers.append(Segment(f"slot-{site}-{slot}", label, state, 1 / self.room, ""))
-            is_lost = site in [*dict.fromkeys(place for place, _ in hit)][: disaster.sites]
+            is_lost = site in [*dict.fromkeys(struck_site for struck_site, _ in hit)][: disaster.sites]
             yield Pile(
                 f"site-{site}", name, "broken" if is_lost else "plain", tuple(servers), plural(counts[site], "server")
             )
@@ -108,7 +110,7 @@ class Subject(BaseSubject, frozen=True):
 
 def _build_gauge(left: int, total: int, needed: int) -> Gauge:
     state: State = "holds" if left >= needed else "broken"
-    return Gauge("left", "Still running", state, left / total, f"{left}, needs {needed}", needed / total)
+    return Gauge("left", "Still running", state, left / total, f"{left}, needs {needed}", needed=needed / total)
 
 
 def _describe_plan(total: int, struck: int, needed: int, *, has_room: bool) -> Caption:

@@ -61,11 +61,14 @@ class Subject(BaseSubject, frozen=True):
             state: State = "plain"
             note = "leader" if node == leader else ""
             if node not in running:
-                state, note = "faded", "down"
+                state = "faded"
+                note = "down"
             elif node in picked:
-                state, note = "yours", picked_note
+                state = "yours"
+                note = picked_note
             elif len(sides) > 1 and node in sides[0]:
-                state, note = "broken", "ex-leader" if _find_head(probe, node).origin == node else "cut off"
+                state = "broken"
+                note = "ex-leader" if _find_head(probe, node).origin == node else "cut off"
             segments = tuple(_iter_entries(probe, node, lowest))
             unconfirmed = sum(segment.state == "pending" for segment in segments)
             tags = (f"unconfirmed={unconfirmed}", *(["leader"] if node == leader else []))
@@ -113,7 +116,8 @@ def _iter_gauges(moment: Moment, sides: Sequence[Sequence[int]], majority: int) 
     for label, side in zip(labels, sides, strict=False):
         state: State = "holds" if len(side) >= majority else "broken"
         needed = majority / count if moment.shows_outcome else None
-        yield Gauge(label, label, state if needed else "plain", len(side) / count, f"{len(side)} of {count}", needed)
+        text = f"{len(side)} of {count}"
+        yield Gauge(label, label, state if needed else "plain", len(side) / count, text, needed=needed)
 
 
 def _describe(moment: Moment, sides: Sequence[Sequence[int]], majority: int) -> Caption:

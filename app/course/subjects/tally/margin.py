@@ -86,7 +86,7 @@ class Survey(NamedTuple):
     trials: list[Trial]
     limit: float
     sensible: range
-    """Places among the values."""
+    """Indexes into the values."""
 
 
 _get_surveys: Final = per_world(dict[Hashable, Survey])
@@ -174,7 +174,7 @@ class Subject(BaseSubject, frozen=True):
         trials = [self._try(_enter(probe, self.drag, value)) for value in values]
         best = min(trial.average for trial in trials)
         limit = _measure(self.limit, _enter(probe, "best", -int(-best // 1)))
-        within = [place for place, trial in enumerate(trials) if trial.average <= limit]
+        within = [stop for stop, trial in enumerate(trials) if trial.average <= limit]
         if not within:
             raise InvalidInput("limit", self.limit, f"at least the lowest average loss, {format_value(best)}")
         return Survey(values, trials, limit, range(within[0], within[-1] + 1))
@@ -235,7 +235,7 @@ class Subject(BaseSubject, frozen=True):
         )
         if not moment.shows_outcome:
             return crowd, 0
-        costs = {place: risks[rank].cost for place, (rank, luck) in enumerate(lots) if luck < risks[rank].chance}
+        costs = {stop: risks[rank].cost for stop, (rank, luck) in enumerate(lots) if luck < risks[rank].chance}
         total = sum(costs.values())
         is_uniform = len(costs) > 1 and len({*costs.values()}) == 1
         crowd = replace(
@@ -249,7 +249,8 @@ class Subject(BaseSubject, frozen=True):
         return crowd, total
 
     def _build_band(self, field: StepInput, survey: Survey) -> Band:
-        first, last = survey.sensible[0], survey.sensible[-1]
+        first = survey.sensible[0]
+        last = survey.sensible[-1]
         beginning = "" if first == last else f"{field.get_label(list_entries(field)[first])} to "
         return Band(
             label=f"sensible: {beginning}{self._name_value(field, last)}",
@@ -258,18 +259,20 @@ class Subject(BaseSubject, frozen=True):
             tags=(f"least={survey.values[first]}", f"most={survey.values[last]}"),
         )
 
-    def _describe(self, survey: Survey, place: int, loss: float, band: Band | None) -> Caption:
-        average = survey.trials[place].average
+    def _describe(self, survey: Survey, stop: int, loss: float, band: Band | None) -> Caption:
+        average = survey.trials[stop].average
         sentence = f"You lose {self._format_loss(loss)} this time."
         if _format(average) != _format(loss):
             sentence += f" That is partly luck: on average, you lose {self._format_loss(average)}."
         tags = [f"average={round(average)}"]
-        if band:
-            tags.append("too-low" if place < band.first else "too-high" if place > band.last else "sensible")
+        if band and stop in survey.sensible:
+            tags.append("sensible")
+        elif band:
+            tags.append("too-low" if stop < band.first else "too-high")
         return Caption(sentence, tuple(tags))
 
-    def _name_value(self, field: StepInput, place: int) -> str:
-        label = field.get_label(list_entries(field)[place])
+    def _name_value(self, field: StepInput, stop: int) -> str:
+        label = field.get_label(list_entries(field)[stop])
         return f"{label} {self.singular if label == '1' and self.singular else self.unit}".strip()
 
     def _format_loss(self, loss: float) -> str:
@@ -300,8 +303,9 @@ def _list_risks(cases: Cases, probe: Probe) -> list[Risk]:
 @lru_cache(maxsize=8)
 def _draw_lots(seed: int, step: str, crowd: int, count: int) -> list[tuple[int, float]]:
     """Return for each dot the rank of its size, and its luck. Neither depends on the margin."""
-    ranks = sorted(range(count), key=lambda rank: draw(seed, "lesson", "place", step, crowd, rank))
-    return [(rank, draw(seed, "lesson", "luck", step, crowd, rank) / 2**64) for rank in ranks]
+    key = (step, crowd)
+    ranks = sorted(range(count), key=lambda rank: draw(seed, "lesson", "place", *key, rank))
+    return [(rank, draw(seed, "lesson", "luck", *key, rank) / 2**64) for rank in ranks]
 
 
 def _build_bars(survey: Survey) -> tuple[tuple[float, ...], ...]:

@@ -46,13 +46,14 @@ class Subject(BaseSubject, frozen=True):
         sums = [sum(votes[name] for name in (*liars, *group)) for group in groups]
         finals = sum(amount >= quorum for amount in sums)
         is_split = finals == len(BLOCKS)
+        final_state: State = "broken" if is_split and self.drag else "holds"
         columns = []
         for side, block, group, amount in zip(SIDES, BLOCKS, groups, sums, strict=True):
-            state: State = "plain" if amount < quorum else "broken" if is_split and self.drag else "holds"
+            state: State = "plain" if amount < quorum else final_state
             note = f"{amount}: {'final' if amount >= quorum else 'too few'}"
             segments = tuple(_iter_segments(side, votes, liars, group))
             tags = ("group", f"votes={amount}")
-            columns.append(Column(side, f"Votes for block {block}", state, note, segments, side, tags=tags))
+            columns.append(Column(side, f"Votes for block {block}", state, note, segments, side=side, tags=tags))
         offered = moment.get_input(self.pick).choices if self.pick else {}
         members = [self._build_member(name, votes[name], is_liar=name in liars) for name in offered]
         labels = {name: f"{name}, {plural(votes[name], 'vote')}" for name in offered}
@@ -95,4 +96,5 @@ def _iter_segments(
 def _build_silence(honest: int, total: int, quorum: int) -> Gauge:
     goes_on = honest >= quorum
     text = f"{honest}: {'enough' if goes_on else 'stuck'}"
-    return Gauge("silence", "Without liars", "holds" if goes_on else "broken", honest / total, text, quorum / total)
+    state: State = "holds" if goes_on else "broken"
+    return Gauge("silence", "Without liars", state, honest / total, text, needed=quorum / total)

@@ -12,7 +12,7 @@ from chain.crypto.merkle import compute_levels
 
 DOUBLE: Final = "double"
 SHOWN_LEVELS: Final = 3
-MOST_LEVELS: Final = 10
+MAX_LEVELS: Final = 10
 
 
 class Subject(BaseSubject, frozen=True):
@@ -28,7 +28,7 @@ class Subject(BaseSubject, frozen=True):
         yield self.count
 
     def build(self, moment: Moment) -> TreeFigure:
-        most = min(MOST_LEVELS, moment.get_input(self.count).max)
+        most = min(MAX_LEVELS, moment.get_input(self.count).max)
         height = max(SHOWN_LEVELS, min(most, moment.read_number(self.count)))
         # The tree of a smaller block is the left part of the largest one's.
         hashes = moment.remember(self, lambda: compute_levels([str(amount).encode() for amount in range(2**most)]))

@@ -66,7 +66,7 @@ def test_only_the_exam_makes_the_mark_of_a_set(saves: Saves) -> None:
     assert grade(saves, names)[names]["STEPS"] == f"1 of {len(tasks)} points"
 
 
-def test_a_platform_is_told_how_much_is_complete(saves: Saves) -> None:
+def test_a_platform_learns_how_much_is_complete(saves: Saves) -> None:
     page = HostedLesson("merkle&set=merkle,coins&student=s-1042", saves, "")
     page.act("guess", {"answer": "0"})
     done = miss_a_prediction(page)
