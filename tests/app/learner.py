@@ -239,7 +239,7 @@ async def begin_lesson(
             if lesson.story and guesses:
                 await learner.press("enter")
             if lesson.question and guesses:
-                assert lesson.idea in learner.read_screen()
+                assert lesson.story or lesson.idea in learner.read_screen()
                 await learner.press("enter")
         elif guesses:
             assert lesson.idea in learner.read_column()

@@ -113,9 +113,10 @@ class Subject(BaseSubject, frozen=True):
         for column in range(1, count + 1):
             mark = self.mark if column == 1 or self.is_about_size else ""
             blocks.append(Block(f"tolerant-{column}", "", state, column, mark))
+        note = f"{count} dropped" if is_dropped else plural(count, "block")
         if outcome == "unknown":
             blocks.append(Block("tolerant-next", "", "pending", count + 1, "?"))
-        note = "" if outcome == "unknown" else f"{count} dropped" if is_dropped else plural(count, "block")
+            note = ""
         return Lane("tolerant", moment.fill(self.tolerant.name), state, tuple(blocks), note)
 
     def _build_strict(self, moment: Moment, outcome: Outcome, found: int) -> Lane:

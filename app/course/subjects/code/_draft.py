@@ -38,7 +38,8 @@ class Draft(NamedTuple):
         is_there = self.present.has(line)
         change = "" if is_there else "not added"
         if line in self.list_changed():
-            change = "moved" if line.rows else "added" if is_there else "removed"
+            toggled = "added" if is_there else "removed"
+            change = "moved" if line.rows else toggled
         return Note(": ".join(filter(None, (change, meaning))), "plain" if is_there else "faded")
 
     def build_passage(self, line: Line, row: int) -> Passage:

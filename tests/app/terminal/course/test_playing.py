@@ -47,7 +47,8 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
         if attempt.lesson.story:
             await inspect("story", *attempt.lesson.story.says)
             await learner.press("enter")
-        await inspect("guess", attempt.lesson.idea, attempt.lesson.question.ask)
+        await inspect("guess", attempt.lesson.question.ask)
+        assert attempt.lesson.idea not in learner.read_screen(), "it may be the answer"
         await learner.press("enter")
         mistake = next((wrong for wrong in attempt.lesson.wrong if wrong.values), None)
         for number, step in enumerate(attempt.lesson.step, 1):
@@ -67,7 +68,7 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
         await inspect("review", review.ask)
         await learner.go_to(str(review.right - 1))
         await learner.press("enter")
-        assert "✓ The lesson is complete." in learner.read_screen()
+        await inspect("summary", "✓ The lesson is complete.", attempt.lesson.idea)
         assert "You said" not in learner.read_screen().partition(review.reveal[:20])[0]
         await learner.read_on()
         await learner.press("enter")
