@@ -17,8 +17,8 @@ from typing import Any, Final, NamedTuple
 import msgspec
 
 from app.course.catalogue import find_lessons, iter_lessons, read_lesson
-from app.course.editions import get_frozen_folder, list_frozen_revisions
-from app.course.gestures import build_moment
+from app.course.editions import find_present_revision, get_frozen_folder, list_frozen_revisions
+from app.course.gestures import build_moment, list_story_figures
 from app.course.lesson import Lesson
 from app.course.own_dice import fill_json, roll_dice
 from app.course.public import FIGURE_KEYS, read_public
@@ -37,6 +37,7 @@ A [step of a lesson](lessons.md#figures) is played on one of these figures. Each
 course, with its dice filled in, and what they draw in a terminal for its solution. The page and the projector draw the
 same data. An entry ends with the [tags](lessons.md#claims-about-figures) that claims can test, if it has any. This page
 is made by `tools/make_figures.py`."""
+STORY: Final = "story"
 SIZE: Final = (78, 16)
 BEFORE_COMMIT: Final = ("wallet",)
 """The kinds that have more to show before their entries are committed."""
@@ -50,7 +51,7 @@ class Example(NamedTuple):
     lesson: Lesson
     index: int
     key: str
-    """``figure``, ``beside`` or ``afterwards``."""
+    """``figure``, ``beside`` or ``afterwards``; ``STORY`` for the picture of the lesson's story."""
 
 
 def find_example(kind: str, name: str) -> Example:
@@ -67,6 +68,9 @@ def find_example(kind: str, name: str) -> Example:
                 table = getattr(step, key)
                 if (table.get("is"), table.get("of")) == (kind, name):
                     return Example(lesson, index, key)
+    for lesson in present:
+        if lesson.story and (lesson.story.figure.get("is"), lesson.story.figure.get("of")) == (kind, name):
+            return Example(lesson, 0, STORY)
     raise SystemExit(f"No lesson of the course shows {kind} of {name}.")
 
 
@@ -74,6 +78,8 @@ def build_figure(example: Example) -> Figure:
     """Return an example's figure with the solution entered, and played to its end."""
     solved = next(run for run in iter_solution(example.lesson) if len(run.progress.reached) == example.index)
     run = copy_run(example.lesson, solved)
+    if example.key == STORY:
+        return list_story_figures(run)[0]
     step = run.progress.step
     run.leave_moment()
     run.enter(run.progress.fill_values(step.solution, run.world, run.session.now_us))
@@ -107,8 +113,11 @@ def write_lines(example: Example) -> str:
     """Return the lines that name an example's figure, with the inputs that it fills."""
     lesson = example.lesson
     path = find_lessons(revision=lesson.revision)[lesson.name]
-    written = tomllib.loads(path.read_text(encoding="utf-8"))["step"][example.index]
-    step = json.loads(fill_json(json.dumps(written), roll_dice(lesson.dice, lesson.seed)))
+    written = tomllib.loads(path.read_text(encoding="utf-8"))
+    filled_in = json.loads(fill_json(json.dumps(written), roll_dice(lesson.dice, lesson.seed)))
+    if example.key == STORY:
+        return "\n".join(["[story.figure]", *iter_statements(filled_in[STORY]["figure"])])
+    step = filled_in["step"][example.index]
     table = step[example.key]
     filled = set(read_subject(table).iter_inputs())
     sections = [(f"[step.{example.key}]", table)]
@@ -172,7 +181,9 @@ def iter_entry(kind: str, name: str, subject: type[BaseSubject]) -> Iterator[str
     yield f"### {kind} of {name}"
     about, heading, tags = (subject.__doc__ or "").partition("Tags:")
     yield to_markdown(about)
-    yield f"From step {example.index + 1} of `{example.lesson.name}`:"
+    part = "the story" if example.key == STORY else f"step {example.index + 1}"
+    release = "" if example.lesson.revision == find_present_revision() else ", as an earlier release had it"
+    yield f"From {part} of `{example.lesson.name}`{release}:"
     yield f"```text\n{draw(build_figure(example))}\n```"
     yield f"```toml\n{write_lines(example)}\n```"
     if rows := list(iter_rows(subject)):

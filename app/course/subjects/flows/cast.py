@@ -26,14 +26,18 @@ class Change(Struct, frozen=True, forbid_unknown_fields=True, kw_only=True):
     when: str = "True"
     """A condition."""
     state: State | None = None
+    """The state that it then has."""
     note: Words | None = None
+    """The note that it then has."""
 
 
 class Piece(Struct, frozen=True, forbid_unknown_fields=True, kw_only=True):
     """What parties and arrows have in common."""
 
     note: Words = ""
+    """A few words below its name or label."""
     state: State = "plain"
+    """Its colour and mark."""
     when: str = ""
     """If given, it is part of the outcome, and shown only if this condition holds."""
     then: tuple[Change, ...] = ()
@@ -45,6 +49,7 @@ class Party(Piece, frozen=True, kw_only=True):
 
     name: Annotated[str, Meta(min_length=1, max_length=40)]
     icon: Icon = "person"
+    """Its picture."""
 
 
 class Arrow(Piece, frozen=True, kw_only=True):
@@ -53,6 +58,7 @@ class Arrow(Piece, frozen=True, kw_only=True):
     source: str = field(name="from")
     target: str = field(name="to")
     label: Words = ""
+    """What passes, in a word or two."""
 
 
 class Subject(BaseSubject, frozen=True, kw_only=True):

@@ -98,38 +98,7 @@ class Subject(BaseSubject, frozen=True):
     A chart has the average loss for every value. After the commit, it also has the band of the sensible ones: from the
     first to the last whose average loss is within ``limit``. A prediction shows only the crowds until then. The dots
     are one draw of luck, so let the goal judge the band. In a step with this figure, goals, setbacks and solutions can
-    use ``least_sensible``, ``most_sensible`` and ``average_loss(value)``::
-
-        input = [{ key = "wait", label = "You wait for", min = 0, max = 30 }]
-        solution = { wait = "{= least_sensible}" }
-        goal = { is = "puzzle", holds = "least_sensible <= number('wait') <= most_sensible", says = "…" }
-
-        [step.figure]
-        is = "tally"
-        of = "margin"
-        drag = "wait"
-        unit = "blocks"
-        singular = "block"
-        currency = "USD"
-        limit = "2500"
-
-        [[step.figure.crowds]]
-        name = "thieves"
-        note = "bigger dot: faster miner"
-        sizes = [5, 35]
-        chance = "double_spend_risk(number('size'), number('wait')) / 100"
-        cost = "500"
-        hit = "got a laptop"
-        cause = "thefts"
-
-        [[step.figure.crowds]]
-        name = "customers"
-        note = "bigger: more patient"
-        sizes = [0, 49]
-        chance = "number('size') < number('wait')"
-        cost = "50"
-        hit = "walked away"
-        cause = "customers who left"
+    use ``least_sensible``, ``most_sensible`` and ``average_loss(value)``.
 
     Tags: the crowds are `crowd-1` and `crowd-2`, with `hits=N`. The caption has `average=N`, and after the commit
     `too-low`, `sensible` or `too-high`. The band has `least=N` and `most=N`.
