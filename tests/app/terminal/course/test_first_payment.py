@@ -22,7 +22,7 @@ async def test_a_new_user_pays_with_enter_alone_and_finds_it_in_the_wallet(tmp_p
             await player.advance_until(lambda: text in player.text)
 
         await player.press("l")
-        await player.see("These coins need no bank.")
+        await player.see("This money needs no bank.")
         for text in (
             "Yesterday you sent",
             "Welcome!",
