@@ -8,12 +8,13 @@ from msgspec.structs import replace
 from playwright.async_api import Page, expect
 
 from app.base.storage.saves import Saves
-from app.course.catalogue import COURSE, adopt_text, find_lesson, get_own, iter_lessons, read_short_path
+from app.course.catalogue import adopt_text, find_lesson, get_own, iter_lessons, read_short_path
 from app.course.homework.assignment import Assignment, choose_seed
 from app.course.homework.links import write_homework_link
 from app.course.lesson import fill_lesson
 from app.web.history import read_visits
 from app.web.web_lesson import WebLesson
+from tests.app.lesson_files import RELEASED
 from tests.conftest import IS_FULL
 from tests.test_browser import wait_until_kept
 from tests.test_browser_storage import run_python
@@ -97,7 +98,7 @@ async def test_answers_and_focus_stay_when_python_catches_up(url: str, desktop: 
     page = desktop
     answers = page.locator("#answers button")
     await page.add_init_script(HOLD_PYTHON)
-    own = adopt_text(NAME, (COURSE / f"{NAME}.toml").read_text(encoding="utf-8"))
+    own = adopt_text(NAME, (RELEASED / "lessons" / f"{NAME}.toml").read_text(encoding="utf-8"))
     await page.goto(write_homework_link(url, Assignment(own, "Ana")))
     await expect_no_question(page)  # a teacher's file may ask anything
 

@@ -127,7 +127,7 @@ class Subject(BaseSubject, frozen=True):
                 note = "bribed" if self.budget else "liar"
             elif moment.is_open and not can_pick:
                 state = "faded"
-                note = "too costly" if price > left else note
+                note = "too dear" if price > left else note
             unit = "vote" if price == 1 else "votes"
             member = Member(f"{self.pick}-{key}", field.labels[key], state, amount=price, unit=unit, note=note)
             members.append(member)

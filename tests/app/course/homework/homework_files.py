@@ -56,7 +56,7 @@ def play_homework(student: str, name: str, *, is_careless: bool = False) -> byte
     if run.lesson.question:
         run.guess(answer(run.lesson.question))
     if is_careless:
-        commit(run.lesson.wrong[0].values)
+        commit(next(wrong.values for wrong in run.lesson.wrong if wrong.step == 1))
     for step in () if is_careless and lesson.is_task else run.lesson.step:
         commit(step.solution)
     if run.lesson.review:
