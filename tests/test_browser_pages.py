@@ -18,7 +18,7 @@ from app.course.lesson import Lesson, Step
 from app.course.progress import PRESS
 from tests.test_browser import see
 from tests.web_host import Host, serve_folder
-from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist, make_guess, reach, swipe
+from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist, reach, swipe
 from tests.web_tab import Tab
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
@@ -284,11 +284,12 @@ async def test_recovers_from_a_failed_download_and_walks_all_ways(host: Host, de
     host.breaks["packages.pack"] = 100
     await page.goto(host.url)
     await page.locator("#short-path").get_by_role("link", name=lesson.title).click()
+    await page.click("#start")
     await expect(page.get_by_role("alert")).to_contain_text("The download of packages.pack broke off.")
     assert host.breaks["packages.pack"] < 99
     host.breaks.clear()
     await page.get_by_role("button", name="Try again").click()
-    await make_guess(page)
+    await page.locator("#answers button").first.click()
     await page.wait_for_selector("#lesson[data-stage=step]")
     await page.get_by_role("button", name="Help").click()
     await page.get_by_role("button", name="Hint").click()

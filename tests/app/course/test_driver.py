@@ -90,7 +90,7 @@ def test_goes_through_its_stages():
     run.review(1)
     run.review(0)
     summary = describe(run).summary
-    assert (summary.guess.own, summary.review.own, summary.mark) == (0, 1, "solved alone")
+    assert (summary.guess.own, summary.review.own, summary.mark) == (0, 1, "")
 
 
 @pytest.mark.parametrize("choice", [-1, 2])

@@ -15,6 +15,8 @@ NOT_WORDS = {
     "Figure.focus",
     "Flow.source",
     "Flow.target",
+    "Link.source",
+    "Link.target",
     "Message.id",
     "Node.parent",
     "Part.id",

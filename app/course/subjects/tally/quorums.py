@@ -21,6 +21,7 @@ class Subject(BaseSubject, frozen=True):
     The learner picks the liars, or drags the quorum. The votes are the lesson's own, not those of the run.
 
     Tags: each column has `group` and its `votes=`. The caption has the number of blocks that are `final=`.
+    The gauge of the votes without the liars is `silence`.
     """
 
     votes: str
