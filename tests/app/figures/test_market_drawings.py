@@ -24,7 +24,11 @@ def list_values(sheet):
 
 def test_a_planned_row_is_the_one_that_is_minted():
     foreseen, minted, measure = play(load("token"), 2, minted=50)
-    assert foreseen.table.rows == minted.table.rows
+    assert foreseen.table.rows[:-1] == minted.table.rows[:-1]
+    assert [(table.rows[-1].amount, table.rows[-1].share) for table in (foreseen.table, minted.table)] == [
+        ("+50", "33 %"),
+        ("50", "33 %"),
+    ]
     assert (foreseen.table.is_planned, minted.table.is_planned) == (True, False)
     assert minted.table.total.amount == f"100 → {measure('''read('CLUB', 'totalSupply')''') // 10**9}"
     assert (minted.table.rows[0].amount, minted.table.rows[0].share) == ("60", "40 %")

@@ -137,7 +137,7 @@ def test_foresees_the_keys_that_are_then_admitted():
     run = begin(NAMES, SIGNERS)
     touch(run, "last", "1")
     preview = get_figure(run)
-    assert (preview.sentence, preview.line.label) == ("Once all are admitted, you hold 3 of 5 votes.", "3")
+    assert (preview.sentence, preview.line.label) == ("Once all are admitted, you hold 3 of 5 votes.", "majority")
     assert play_entries(run)
     assert [column.note for column in preview.columns] == ["1 vote + 2", "2 votes"]
     assert [column.note for column in get_figure(run).columns] == ["3 votes", "2 votes"]

@@ -66,7 +66,7 @@ def test_the_thief_reaches_phrases_only_after_the_commit():
     play_entries(run)
     keyring = show(run).keyring
     assert sorted(phrase.state for phrase in keyring.phrases) == ["broken", "broken", "broken", "holds"]
-    assert keyring.thief.coins == "79.9 coins"
+    assert keyring.thief.coins == "79.8 coins", "after two fees"
 
 
 def test_every_message_can_be_ignored_and_each_reply_changed():
