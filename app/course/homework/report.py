@@ -130,9 +130,9 @@ def write_title(lesson_set: LessonSet) -> str:
 def _iter_totals(revised: Sequence[LessonSet], grades: Sequence[HomeworkGrade]) -> Iterator[HomeworkGrade]:
     """Yield the mark of each student who has an accepted save for one of a set's lessons."""
     lesson_set = revised[-1]
-    title = write_title(lesson_set)
     for student, accepted in _group_by_student(grade for grade in grades if grade.is_accepted).items():
         begun = _choose_own(revised, accepted)
+        title = write_title(begun)  # a gradebook may have its column already
         names = {lesson.name for lesson in begun.lessons}
         own = [grade for grade in accepted if grade.lesson in names]
         total = HomeworkGrade(student, ",".join(lesson_set.names), steps="", result=NOT_JUDGED, file="", title=title)
