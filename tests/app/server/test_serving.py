@@ -110,7 +110,7 @@ def test_a_class_is_in_the_same_lesson_after_a_kill(serve) -> None:
             if lesson:
                 teacher.post("/join", json={"code": served.code, "name": "Łucja"}).raise_for_status()
                 teacher.put("/class/lesson", json={"name": "forks"}).raise_for_status()
-            assert teacher.get("/class").json()["lesson"][0] == "Forks"
+            assert teacher.get("/class").json()["lesson"][0] == "Forks and partitions"
         served.process.kill()
         served.process.wait()
 
