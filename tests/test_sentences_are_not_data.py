@@ -16,6 +16,7 @@ LABELS_OF_AUTHORS = [
     "app/course/subjects/code/_plan.py: self.label.split()",  # the default of a key
     "app/course/subjects/flows/_plan.py: self.label.partition(' ')",  # grammar: “to the shop”, but “to Omar”
     "app/course/subjects/flows/_plan.py: self.label == 'You'",
+    "app/course/subjects/flows/cast.py: change.note is None",
     "app/course/subjects/tree/batches.py: self.label.split()",  # the default of a key
 ]
 """What is read from the words of a lesson's own file, to put them into a sentence."""

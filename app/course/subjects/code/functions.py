@@ -83,11 +83,12 @@ class Subject(BaseSubject, frozen=True):
 
     def _iter_explained(self, lines: Iterable[CodeLine]) -> Iterator[CodeLine]:
         for line in lines:
-            words = self.words.get(line.label.strip(), "")
+            source = "".join(token.text for token in line.tokens)
+            words = self.words.get(source.strip(), "")
             if not self.hides_source:
                 yield replace(line, note=line.note or words)
             elif words:
-                label = f"{listing.INDENT}{words}" if line.label.startswith(listing.INDENT) else words
+                label = f"{listing.INDENT}{words}" if source.startswith(listing.INDENT) else words
                 yield replace(line, label=label, tokens=(Token("text", label),), is_prose=True)
 
     def _read(self, moment: Moment, artifact: Artifact) -> tuple[Deployed | None, list[Stop], int]:
