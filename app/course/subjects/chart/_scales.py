@@ -13,6 +13,7 @@ from app.course.subjects.queue._controls import build_drag
 from app.course.subjects.subject import Moment
 from app.figures.chart import Tick
 from app.figures.model import Drag
+from chain.errors import InvalidInput
 
 MAX_STOPS: Final = 100
 MAX_TICKS: Final = 6
@@ -80,3 +81,11 @@ class Scale(NamedTuple):
             return get_ticks(self.low, self.high, MAX_TICKS - 1)
         powers = range(math.ceil(math.log10(self.low)), math.floor(math.log10(self.high)) + 1)
         return [10.0**power for power in powers[:: max(1, math.ceil(len(powers) / MAX_TICKS))]]
+
+
+def read_y_range(y_range: tuple[float, float]) -> Scale:
+    """Return the linear scale between an author's two values. Raises InvalidInput."""
+    low, high = y_range
+    if low >= high:
+        raise InvalidInput("y_range", f"{low} to {high}", "a lower and a higher value")
+    return Scale(low, high, is_logarithmic=False)

@@ -8,12 +8,11 @@ from msgspec import Meta
 from app.course.conditions import evaluate, format_value
 from app.course.lesson import Long, Short
 from app.course.measurements.dips import DIPS, list_dips
-from app.course.subjects.chart._scales import Scale, build_falling_drag
+from app.course.subjects.chart._scales import build_falling_drag, read_y_range
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.chart import Axis, ChartFigure, Point, Tick
 from app.figures.limit import Limit, Stroke
 from app.figures.model import State
-from chain.errors import InvalidInput
 from chain.randomness import draw
 
 PAST: Final = 20
@@ -62,9 +61,7 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
 
     def build(self, moment: Moment) -> ChartFigure:
         low, high = self.y_range
-        if low >= high:
-            raise InvalidInput("y_range", f"{low} to {high}", "a lower and a higher value")
-        scale = Scale(low, high, is_logarithmic=False)
+        scale = read_y_range(self.y_range)
         drag = build_falling_drag(moment, self.drag, self.step)
         first, last, line = (self._find_line(moment, drag.stops[index]) for index in (0, -1, drag.value))
         strokes = [

@@ -8,7 +8,7 @@ from msgspec import Meta
 from msgspec.structs import replace
 
 from app.course.subjects._loan import Loan, Position, format_tokens
-from app.course.subjects.chart._scales import Scale
+from app.course.subjects.chart._scales import read_y_range
 from app.course.subjects.chart._trace import Coordinates, Trace
 from app.course.subjects.planning import build_ruler, iter_planned_calls
 from app.course.subjects.subject import Moment
@@ -39,10 +39,7 @@ class Subject(Trace, frozen=True, kw_only=True):
         yield from filter(None, (self.drag,))
 
     def build(self, moment: Moment) -> ChartFigure:
-        low, high = self.y_range
-        if low >= high:
-            raise InvalidInput("y_range", f"{low} to {high}", "a lower and a higher value")
-        scale = Scale(low, high, is_logarithmic=False)
+        scale = read_y_range(self.y_range)
         loan = moment.remember(("loan", self), lambda: Loan(moment.start, self.market, LEARNER))
         first = max(0, moment.start.head.height - self.earlier)
         points = self._list_prices(moment, loan, first)

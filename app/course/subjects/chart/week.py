@@ -9,7 +9,7 @@ from msgspec import Meta
 
 from app.course.conditions import format_value
 from app.course.subjects._loan import Loan, Position, format_tokens
-from app.course.subjects.chart._scales import Scale, build_falling_drag
+from app.course.subjects.chart._scales import build_falling_drag, read_y_range
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.chart import Axis, ChartFigure, Point, Sample, Tick
 from app.figures.limit import Limit, Snapshot, Stock
@@ -54,10 +54,7 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
         yield self.drag
 
     def build(self, moment: Moment) -> ChartFigure:
-        low, high = self.y_range
-        if low >= high:
-            raise InvalidInput("y_range", f"{low} to {high}", "a lower and a higher value")
-        scale = Scale(low, high, is_logarithmic=False)
+        scale = read_y_range(self.y_range)
         loan = moment.remember(("loan", self), lambda: Loan(moment.start, self.market, LEARNER))
         drag = build_falling_drag(moment, self.drag, self.step)
         start, *later = (
