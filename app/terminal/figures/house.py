@@ -61,7 +61,8 @@ def _draw_windows(sheet: Sheet, house: House, area: tuple[int, int, int, int], c
     owners = [holder for holder in house.holders for _ in range(holder.shares)]
     for index, owner in enumerate(owners):
         is_planned = house.is_planned and owner is house.holders[0]
-        text = ("◆" if owner.state == "yours" else owner.label[:1]).center(cells - 1, "░" if is_planned else "▁")
+        mark = "◆" if owner.state == "yours" else owner.label[:1]
+        text = mark.center(cells - 1, "░" if is_planned else "▁")
         pen = "yours" if is_planned else SOLID_PENS[owner.state]
         sheet.put(left + 2 + index // floors * cells, top + index % floors, text, pen)
     drag = sheet.figure.find_control(house.drag)

@@ -77,7 +77,8 @@ def _paint_banner_line(sheet: Sheet, banner: Banner, margin: int, y: int) -> Non
 def _paint_heading(sheet: Sheet, lane: Lane, y: int) -> None:
     pen = "muted" if lane.state == "plain" else STATE_PENS[lane.state]
     if isinstance(pick := sheet.figure.find_control(lane.id), Pick):
-        sheet.chip(0, y, f"[{'x' if pick.is_on else ' '}] {lane.label}", "yours" if pick.is_on else "plain", lane.id)
+        box = "[x]" if pick.is_on else "[ ]"
+        sheet.chip(0, y, f"{box} {lane.label}", "yours" if pick.is_on else "plain", lane.id)
     else:
         sheet.put(0, y, lane.label, pen)
     sheet.put(sheet.width - len(lane.note), y, lane.note, pen)

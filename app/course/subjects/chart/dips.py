@@ -60,7 +60,7 @@ class Subject(BaseSubject, frozen=True, kw_only=True):
         yield self.drag
 
     def build(self, moment: Moment) -> ChartFigure:
-        low, high = self.y_range
+        _, high = self.y_range
         scale = read_y_range(self.y_range)
         drag = build_falling_drag(moment, self.drag, self.step)
         first, last, line = (self._find_line(moment, drag.stops[index]) for index in (0, -1, drag.value))

@@ -39,10 +39,11 @@ class Vouchers(ChannelFields, frozen=True, kw_only=True):
         payee, payer = ("Shop", "You") if is_payer else ("You", self.payer)
         shares = (f"{payee}: {paid}", f"{payer}: {deposit - paid}")
         unpaid = ("refused",) if state == "broken" else ("?",)
+        payer_label = shares[1] if is_known else f"{deposit} locked"
         return Channel(
             heading=f"The deposit: {deposit} coins",
             payee=Part("payee", shares[0], "holds" if is_payer else "yours"),
-            payer=Part("payer", shares[1] if is_known else f"{deposit} locked", "yours" if is_payer else "plain"),
+            payer=Part("payer", payer_label, "yours" if is_payer else "plain"),
             border=paid / deposit,
             control=control,
             link=link,

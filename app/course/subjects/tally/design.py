@@ -65,19 +65,13 @@ class Subject(BaseSubject, frozen=True):
             caption = Caption(sentence, (f"fault={disaster.fault}", "failed" if failed else "survived"))
         protocols = build_picks(moment, sites.DESIGN, field.labels)
         controls = (*self._iter_site_picks(moment, counts), *protocols)
-        members = (
-            Member(
-                pick.id, pick.label, "yours" if pick.is_on else "plain", 1, unit="", note="chosen" if pick.is_on else ""
-            )
-            for pick in protocols
-        )
         return TallyFigure(
             sentence=caption.sentence,
             tags=caption.tags,
             controls=controls,
             focus=COMMIT if chosen else controls[0].id,
             piles=Piles("The servers at each site", tuple(self._iter_sites(counts, disaster, struck)), are_racks=True),
-            members=tuple(members),
+            members=tuple(map(_build_protocol, protocols)),
             gauges=(_build_gauge(total - struck, total, needed),) if needed else (),
         )
 
@@ -106,6 +100,12 @@ class Subject(BaseSubject, frozen=True):
             yield Pile(
                 f"site-{site}", name, "broken" if is_lost else "plain", tuple(servers), plural(counts[site], "server")
             )
+
+
+def _build_protocol(pick: Pick) -> Member:
+    if pick.is_on:
+        return Member(pick.id, pick.label, "yours", 1, unit="", note="chosen")
+    return Member(pick.id, pick.label, "plain", 1, unit="", note="")
 
 
 def _build_gauge(left: int, total: int, needed: int) -> Gauge:

@@ -95,7 +95,9 @@ def _build_trick(name: str, label: str, *, is_stopped: bool, is_shown: bool) -> 
     via = "the bot's two tricks"
     if not is_shown:
         return Node(name, label, "plain", note="?", via=via)
-    return Node(name, label, "holds" if is_stopped else "broken", note="stopped" if is_stopped else "robs you", via=via)
+    if is_stopped:
+        return Node(name, label, "holds", note="stopped", via=via)
+    return Node(name, label, "broken", note="robs you", via=via)
 
 
 def _describe(picked: list[str]) -> str:
