@@ -2,8 +2,8 @@
 
     python tools/freeze.py fees forks
 
-The released units are always frozen, so a change to them alone needs no names. The order doesn't matter: you can run
-this before or after your change, and more than once.
+The released units and exams are always frozen, so a change to them alone needs no names. The order doesn't matter: you
+can run this before or after your change, and more than once.
 """
 
 import argparse
@@ -53,6 +53,8 @@ def main(arguments: Sequence[str] | None = None) -> None:
     folder = editions.get_frozen_folder(read_revision(RELEASE))
     for unit in RELEASE.glob("units/*.toml"):
         write_frozen(unit, folder / "units", SYLLABUS)
+    for task in RELEASE.glob("exams/*/*.toml"):
+        write_frozen(task, folder / "exams" / task.parent.name, CHECKS)
     for name in names:
         write_frozen(released[name], folder, CHECKS)
     print(f"Frozen in {folder}: {', '.join(('the units', *names))}.")

@@ -12,8 +12,9 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import cache
 from hashlib import sha256
+from itertools import groupby
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final, NamedTuple, TypeVar
 
 import msgspec
 from msgspec.structs import replace
@@ -36,6 +37,8 @@ from chain.toml_reader import TomlReader
 
 COURSE: Final = get_shipped_lessons()
 UNITS: Final = COURSE.with_name("units")
+EXAMS: Final = "exams"
+"""The folder beside the units that has a folder for each exam."""
 SUFFIX: Final = ".toml"
 MAX_BYTES: Final = 64 * 1024
 UNNUMBERED: Final = 1000
@@ -59,54 +62,49 @@ class Heading(msgspec.Struct, frozen=True):
 Listed = TypeVar("Listed", Lesson, Heading)
 
 
-class Task(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """A task of an exam: one step of a lesson, played alone from that lesson's start."""
+class ReusedStep(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """A task of an exam of 0.5.0: one step of a lesson, played alone from that lesson's start."""
 
     lesson: str
-    step: str | int
-    """The step's id. The units of 0.5.0 have its number, from 1."""
-    id: str = ""
-    """The end of its name, from which students' seeds are derived. In the units of 0.5.0, that is its number."""
+    step: int
+    """The step's number, from 1."""
     text: str | None = None
     task: str | None = None
     says: str | None = None
     """``text``, ``task`` and ``says`` replace the step's words where those rely on the rest of its lesson."""
 
-    def find_number(self, source: Lesson) -> int:
-        """Return the number of the task's step in its lesson, from 1. Raises InvalidLesson."""
-        for number, step in enumerate(source.step, 1):
-            if self.step in (step.id, number):
-                return number
-        raise InvalidLesson(f"an exam needs the step '{self.step}', which the lesson '{source.name}' doesn't have")
-
 
 class Unit(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """A part of the course, which ends with an exam."""
+    """Some lessons that answer one question."""
 
     title: str
     question: str
     lessons: tuple[str, ...]
     """The names of its lessons, in order."""
+    part: str = ""
+    """The part of the course that it belongs to. Each part has an exam."""
     objectives: tuple[str, ...] = ()
     reading: tuple[str, ...] = ()
-    exam: tuple[Task, ...] = ()
+    exam: tuple[ReusedStep, ...] = ()
+    """In 0.5.0, each unit had an exam of its own instead."""
     key: str = ""
     """The name of its file, without the number."""
 
-    @property
-    def exam_name(self) -> str:
-        """What links and commands call its exam."""
-        return f"exam-{self.key}"
 
-    @property
-    def exam_title(self) -> str:
-        """What people call its exam."""
-        return f"Exam: {self.title}"
+class Exam(NamedTuple):
+    """The tasks that examine some units."""
+
+    name: str
+    """What links and commands call it."""
+    title: str
+    units: tuple[Unit, ...]
+    tasks: dict[str, Path | ReusedStep]
+    """The tasks in order, by the names under which they are found as lessons."""
 
     @property
     def task_names(self) -> tuple[str, ...]:
-        """The names under which the tasks of its exam are found as lessons."""
-        return tuple(f"{self.exam_name}-{task.id or number}" for number, task in enumerate(self.exam, 1))
+        """The names of its tasks, from which students' seeds are derived."""
+        return tuple(self.tasks)
 
 
 def read_units(revision: int | None = None) -> tuple[Unit, ...]:
@@ -135,32 +133,63 @@ def read_unit(path: Path) -> Unit:
     return replace(msgspec.toml.decode(path.read_bytes(), type=Unit), key=path.stem.lstrip("0123456789-"))
 
 
-def list_exams(revision: int | None = None) -> dict[str, Unit]:
-    """Return the units by the names of their exams."""
-    return {unit.exam_name: unit for unit in read_units(revision) if unit.exam}
+def list_exams(revision: int | None = None) -> dict[str, Exam]:
+    """Return the exams by name, in the order of the course."""
+    units = (read_short_path(revision), *read_units(revision))
+    return _list_exams(_get_unit_folder(revision).with_name(EXAMS), units)
 
 
-def list_tasks() -> dict[str, Unit]:
-    """Return the names of all tasks that an exam has ever had, each with the unit that had it last."""
+@cache
+def _list_exams(folder: Path, units: tuple[Unit, ...]) -> dict[str, Exam]:
+    parts = groupby(units, key=lambda unit: unit.part)
+    written = [_find_written_exam(folder, part, tuple(members)) for part, members in parts if part]
+    reusing = [_build_reusing_exam(unit) for unit in units]
+    return {exam.name: exam for exam in (*written, *reusing) if exam.tasks}
+
+
+def _find_written_exam(folder: Path, part: str, units: tuple[Unit, ...]) -> Exam:
+    """Return the exam of a part. Its tasks are files such as ``short-path/01-refund.toml``."""
+    key = part.lower().replace(" ", "-")
+    paths = sorted((folder / key).glob(f"*{SUFFIX}"))
+    tasks: dict[str, Path | ReusedStep] = {f"exam-{key}-{path.stem.partition('-')[2]}": path for path in paths}
+    return Exam(f"exam-{key}", f"Exam: {part}", units, tasks)
+
+
+def _build_reusing_exam(unit: Unit) -> Exam:
+    name = f"exam-{unit.key}"
+    tasks: dict[str, Path | ReusedStep] = {f"{name}-{number}": task for number, task in enumerate(unit.exam, 1)}
+    return Exam(name, f"Exam: {unit.title}", (unit,), tasks)
+
+
+def find_exam_after(unit: Unit) -> Exam | None:
+    """Return the exam that follows a unit, if it is the last of its part."""
+    return next((exam for exam in list_exams().values() if exam.units[-1] == unit), None)
+
+
+def list_tasks() -> dict[str, Exam]:
+    """Return the names of all tasks that an exam has ever had, each with the exam that had it last."""
     revisions = reversed(editions.list_revisions())
-    return {name: unit for revision in revisions for unit in read_units(revision) for name in unit.task_names}
+    return {name: exam for revision in revisions for exam in list_exams(revision).values() for name in exam.tasks}
 
 
 def choose_next(names: Sequence[str], finished: Collection[str], present: str = "") -> str:
     """Return the next open lesson or exam: of the short path, until it is finished or has been left."""
-    short_path = [name for name in read_short_path().lessons if name in names]
+    short_path = _list_route([read_short_path()], names)
     visited = {*finished, present} - {""}
-    route = short_path if visited < set(short_path) else [*_add_exams(names)]
+    course = _list_route(read_units(), names)
+    route = short_path if visited < set(short_path) else course + [name for name in names if name not in course]
     start = route.index(present) + 1 if present in route else 0
     return next((name for name in route[start:] + route[:start] if name not in visited), route[start % len(route)])
 
 
-def _add_exams(names: Sequence[str]) -> Iterator[str]:
-    exams = {unit.lessons[-1]: name for name, unit in list_exams().items()}
-    for name in names:
-        yield name
-        if name in exams:
-            yield exams[name]
+def _list_route(units: Sequence[Unit], names: Collection[str]) -> list[str]:
+    """Return the lessons of some units that are among these names, with each exam after its last unit."""
+    route = []
+    for unit in units:
+        lessons = [name for name in unit.lessons if name in names]
+        exam = find_exam_after(unit)
+        route += [*lessons, exam.name] if lessons and exam else lessons
+    return route
 
 
 def get_own() -> Path:
@@ -200,13 +229,15 @@ def _get_last_revision(path: Path) -> int:
 
 
 def find_last_revision(lesson: Lesson) -> int:
-    """Return the last revision in which a lesson is the same. A task changes with the lesson that has its step."""
+    """Return the last revision in which a lesson is the same."""
     if find_own_file(lesson):
         return editions.find_present_revision()
     name = lesson.name
     if lesson.is_task:
-        unit = list_exams(lesson.revision)[lesson.exam_name]
-        name = unit.exam[unit.task_names.index(name)].lesson
+        task = list_exams(lesson.revision)[lesson.exam_name].tasks[name]
+        if isinstance(task, Path):
+            return lesson.revision
+        name = task.lesson
     return _get_last_revision(_find_shipped(name, lesson.revision))
 
 
@@ -287,22 +318,33 @@ def _number(lesson: Listed) -> Listed:
     return lesson
 
 
-def _read_task(name: str, preferred: int | None = None) -> Lesson:
+def _read_task(name: str, preferred: int | None = None, *, checks_shipped: bool = False) -> Lesson:
     """Return a task of an exam as a lesson with one step, and without hints or questions.
 
     If the preferred revision doesn't have the task, it is read from the last one that has.
     """
-    revision, unit = next(
-        (revision, unit)
+    revision, exam = next(
+        (revision, exam)
         for revision in editions.list_revisions(preferred)
-        for unit in read_units(revision)
-        if name in unit.task_names
+        for exam in list_exams(revision).values()
+        if name in exam.tasks
     )
-    index = unit.task_names.index(name)
-    task = unit.exam[index]
+    number = exam.task_names.index(name) + 1
+    task = exam.tasks[name]
+    if isinstance(task, Path):
+        lesson = parse_lesson(read_text(task, MAX_BYTES), task, is_trusted=not checks_shipped, is_shipped=True)
+        title = f"Task {number}: {lesson.title}"
+    else:
+        lesson = _reuse_step(task, exam.units[0], revision)
+        title = f"Exam task {number} of {len(exam.tasks)}"
+    return replace(
+        lesson, title=title, kind="exam", random_seed=True, name=name, exam_name=exam.name, revision=revision
+    )
+
+
+def _reuse_step(task: ReusedStep, unit: Unit, revision: int) -> Lesson:
     source = read_lesson(_find_shipped(task.lesson, revision))
-    number = task.find_number(source)
-    step = source.step[number - 1]
+    step = source.step[task.step - 1]
     step = replace(
         step,
         text=step.text if task.text is None else task.text,
@@ -312,22 +354,17 @@ def _read_task(name: str, preferred: int | None = None) -> Lesson:
         practice=False,
     )
     return Lesson(
-        title=f"Exam task {index + 1} of {len(unit.exam)}",
+        title=source.title,
         idea=unit.question,
         step=(step,),
-        kind="exam",
         rules=source.rules,
         scenario=source.scenario,
         seed=source.seed,
-        random_seed=True,
         dice=source.dice,
         settings=source.settings,
         before=source.before,
         begin=source.begin,
-        wrong=tuple(replace(wrong, step=1) for wrong in source.wrong if wrong.step == number),
-        name=name,
-        exam_name=unit.exam_name,
-        revision=revision,
+        wrong=tuple(replace(wrong, step=1) for wrong in source.wrong if wrong.step == task.step),
     )
 
 
@@ -346,7 +383,7 @@ def find_lesson(name: str, *, checks_shipped: bool = False) -> Lesson:
 def find_listed_lesson(name: str, *, checks_shipped: bool = False) -> Lesson:
     """Return a lesson by a name that is never taken for a path. Raises the errors of ``find_lesson``."""
     if name in list_tasks():
-        return _read_task(name)
+        return _read_task(name, checks_shipped=checks_shipped)
     files = find_names()
     listed = find_name(files, name, SUFFIX)
     if listed is None:

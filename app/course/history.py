@@ -106,7 +106,7 @@ def read_history(attempts: Sequence[SavedAttempt]) -> tuple[dict[str, Independen
 
 def find_sitting(attempts: Sequence[SavedAttempt], name: str) -> Sitting | None:
     """Return the latest sitting of a lesson that is not homework. The tasks of an exam share theirs."""
-    exams = {task: unit.exam_name for task, unit in list_tasks().items()}
+    exams = {task: exam.name for task, exam in list_tasks().items()}
     names = [task for task, exam in exams.items() if exam == exams.get(name)] or [name]
     return next((attempt.sitting for attempt in attempts if attempt.lesson in names and not attempt.student), None)
 

@@ -165,7 +165,7 @@ class Step(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     goal: dict[str, str | int | Values]
     """``is`` names a goal in app/course/goals.py; the other keys are its parameters."""
     id: Id = ""
-    """What exams call it, wherever it stands in its lesson."""
+    """Its name, wherever it stands in its lesson."""
     show: tuple[str, ...] = ()
     """The solution as actions, each with its time since the step began."""
     solution: Values = {}
@@ -317,6 +317,14 @@ class LessonClaim(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """Whether it states what is so without anybody acting. Any other claim must be false when nothing is done."""
 
 
+class Objective(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
+    """One of the objectives of a unit."""
+
+    unit: str
+    number: int
+    """Its position in the unit's list, from 1."""
+
+
 class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A lesson's file."""
 
@@ -358,6 +366,8 @@ class Lesson(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """The title of its unit; empty outside the course."""
     exam_name: str = msgspec.field(default="", name="exam")
     """The exam of the course whose task it is; empty for any other lesson."""
+    objective: Objective | None = None
+    """What it examines, if it is such a task."""
     name: str = ""
     """The name of the file without ``.toml``."""
     fingerprint: str = ""

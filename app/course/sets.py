@@ -15,7 +15,7 @@ import msgspec
 from app.base.formatting import plural
 from app.base.storage.atomic import SHARED_MODE, make_directory, write_whole
 from app.course.catalogue import (
-    Unit,
+    Exam,
     adopt_lesson,
     find_known_lesson,
     find_lesson,
@@ -71,13 +71,15 @@ class Group(NamedTuple):
 
 
 def list_groups(revision: int | None = None) -> dict[str, Group]:
-    """Return the short path, the units and their exams by name. A lesson of the user's own keeps its name."""
+    """Return the short path, the units and the exams by name. A lesson of the user's own keeps its name."""
     revision = revision or find_present_revision()
     short_path = read_short_path(revision)
     groups = {short_path.key: Group(short_path.title, short_path.lessons, revision)}
+    exams = list_exams(revision)
     for unit in read_units(revision):
-        groups[f"unit-{unit.key}"] = Group(unit.title, (*unit.lessons, *unit.task_names), revision)
-    groups |= {name: Group(unit.exam_title, unit.task_names, revision) for name, unit in list_exams(revision).items()}
+        own_tasks = exams[f"exam-{unit.key}"].task_names if unit.exam else ()
+        groups[f"unit-{unit.key}"] = Group(unit.title, (*unit.lessons, *own_tasks), revision)
+    groups |= {name: Group(exam.title, exam.task_names, revision) for name, exam in exams.items()}
     taken = find_names()
     return {name: group for name, group in groups.items() if name not in taken}
 
@@ -234,16 +236,16 @@ def _describe_lesson(lesson: Lesson, attempts: Sequence[SavedAttempt], student: 
     return Row(lesson.name, lesson.title, "done", compute_independence(attempt.marks))
 
 
-def describe_exam(unit: Unit, attempts: Sequence[SavedAttempt], student: str) -> Section:
-    """Return how far a student has got in a unit's exam, or else the learner in their latest sitting."""
-    rows = [*_iter_tasks(unit, attempts, student)]
+def describe_exam(exam: Exam, attempts: Sequence[SavedAttempt], student: str) -> Section:
+    """Return how far a student has got in an exam, or else the learner in their latest sitting."""
+    rows = [*_iter_tasks(exam, attempts, student)]
     right = sum(row.state == "done" for row in rows)
     result = f"{right} of {len(rows)} right" if all(row.is_over for row in rows) else ""
-    return Section(rows, unit.exam_title, EXAM_RULE, result)
+    return Section(rows, exam.title, EXAM_RULE, result)
 
 
-def _iter_tasks(unit: Unit, attempts: Sequence[SavedAttempt], student: str) -> Iterator[Row]:
-    for number, name in enumerate(unit.task_names, 1):
+def _iter_tasks(exam: Exam, attempts: Sequence[SavedAttempt], student: str) -> Iterator[Row]:
+    for number, name in enumerate(exam.task_names, 1):
         attempt = find_furthest(attempts, name, student)
         title = f"Task {number}"
         if attempt is None or not attempt.marks:
@@ -262,10 +264,10 @@ def list_results(attempts: Sequence[SavedAttempt]) -> dict[str, str]:
 def describe_sittings(attempts: Sequence[SavedAttempt]) -> dict[str, Section]:
     """Return the learner's latest sitting of each exam of the course, with the tasks that the exam had then."""
     sections = {}
-    for name, unit in list_exams().items():
-        sitting = find_sitting(attempts, unit.task_names[0])
+    for name, exam in list_exams().items():
+        sitting = find_sitting(attempts, exam.task_names[0])
         exams = list_exams(sitting.revision) if sitting else {}
-        sections[name] = describe_exam(exams.get(name, unit), attempts, "")
+        sections[name] = describe_exam(exams.get(name, exam), attempts, "")
     return sections
 
 

@@ -56,8 +56,8 @@ def _find_resume(saves: Saves, attempts: list[SavedAttempt], begun: set[str]) ->
     if any(read_journal(path) for path in saves.directory.glob(f"*{SUFFIX}")) or (latest and latest.name == LAST):
         return "program"
     name = next((attempt.lesson for attempt in attempts if latest and attempt.save == latest.name), "")
-    if (unit := list_tasks().get(name)) and unit.exam_name in begun:
-        return f"set={unit.exam_name}"
+    if (exam := list_tasks().get(name)) and exam.name in begun:
+        return f"set={exam.name}"
     return f"lesson={name}" if name in begun else ""
 
 

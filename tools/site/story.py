@@ -11,7 +11,7 @@ import msgspec
 
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import Saves
-from app.course.catalogue import Unit, iter_lessons, read_short_path, read_units
+from app.course.catalogue import Unit, find_exam_after, iter_lessons, read_short_path, read_units
 from app.course.editions.answers import NUMBERS
 from app.course.forms import is_offered
 from app.course.lesson import Lesson, Story, fill_lesson
@@ -127,10 +127,11 @@ def build_opening() -> dict[str, Any]:
 
 
 def describe_exam(unit: Unit) -> dict[str, Any] | None:
-    """Return a unit's exam in the form of its lessons."""
-    idea = f"{len(unit.exam)} tasks with new numbers, and without hints."
-    exam = {"name": unit.exam_name, "title": unit.exam_title, "idea": idea, "kind": "exam", "needsProgram": False}
-    return exam if unit.exam else None
+    """Return the exam that follows a unit, in the form of its lessons."""
+    if (exam := find_exam_after(unit)) is None:
+        return None
+    idea = f"{len(exam.tasks)} new tasks, each with one try and no hints."
+    return {"name": exam.name, "title": exam.title, "idea": idea, "kind": "exam", "needsProgram": False}
 
 
 def describe_first_view(source: Lesson) -> dict[str, Any] | None:
@@ -194,5 +195,7 @@ def list_recordings() -> list[dict[str, Any]]:
 
 def build_story() -> dict[str, Any]:
     """Return all that app/web/static/site/story.d.ts declares."""
-    course = {"shortPath": msgspec.structs.asdict(read_short_path()), "units": list_units()}
+    short_path = read_short_path()
+    described = msgspec.structs.asdict(short_path) | {"exam": describe_exam(short_path)}
+    course = {"shortPath": described, "units": list_units()}
     return build_opening() | course | {"recordings": list_recordings()}

@@ -6,7 +6,7 @@ from typing import Final
 from textual.content import Content
 
 from app.base.models import Choice
-from app.course.catalogue import Heading, Unit, list_exams, read_short_path, read_units
+from app.course.catalogue import Exam, Heading, Unit, find_exam_after, list_exams, read_short_path, read_units
 from app.course.marks import Independence
 from app.course.sets import EXAM_RULE
 from app.terminal.course.questions import OptionsForm, ScrollingText
@@ -41,7 +41,7 @@ class CourseMap(ChoiceDialog):
         if others:
             self._overview += [Choice("", "This lesson"), *others]
         lines = [_build_lesson_line(lesson, marks) for lesson in lessons]
-        lines += (_build_exam_line(unit, results) for unit in list_exams().values())
+        lines += (_build_exam_line(exam, results) for exam in list_exams().values())
         searched = [line for line in (*lines, *units, *others) if line.key != first.key]
         super().__init__("How do strangers agree?", [first, *searched], hint="type to search the lessons")
 
@@ -60,7 +60,7 @@ def _build_unit_line(number: int, unit: Unit, marks: Marks, results: Results) ->
     dots = "".join(DOTS[marks.get(name)] for name in unit.lessons)
     done = sum(name in marks for name in unit.lessons)
     note = f"{dots:<{width}}  {done} of {len(unit.lessons)} done"
-    if result := results.get(unit.exam_name):
+    if (exam := find_exam_after(unit)) and (result := results.get(exam.name)):
         note = f"{dots:<{width}}  exam: {result}"
     return Choice(f"unit/{number}", f"{number or '':>2} {unit.title}", note, detail=unit.question)
 
@@ -70,17 +70,21 @@ def _build_lesson_line(lesson: Heading, marks: Marks) -> Choice:
     return Choice(f"next/{lesson.name}", title, lesson.part, more=f"{lesson.name} {lesson.words}", detail=lesson.idea)
 
 
-def _build_exam_line(unit: Unit, results: Results) -> Choice:
-    title = f"{_get_exam_dot(unit, results)} {unit.exam_title}"
-    return Choice(f"next/{unit.exam_name}", title, results.get(unit.exam_name, ""), detail=EXAM_RULE)
+def _build_exam_line(exam: Exam, results: Results) -> Choice:
+    title = f"{_get_exam_dot(exam, results)} {exam.title}"
+    return Choice(f"next/{exam.name}", title, _note_exam(exam, results), detail=EXAM_RULE)
 
 
-def _get_exam_dot(unit: Unit, results: Results) -> str:
-    return DOTS[Independence.ALONE if unit.exam_name in results else None]
+def _get_exam_dot(exam: Exam, results: Results) -> str:
+    return DOTS[Independence.ALONE if exam.name in results else None]
+
+
+def _note_exam(exam: Exam, results: Results) -> str:
+    return results.get(exam.name, f"{len(exam.tasks)} tasks")
 
 
 class UnitDialog(Dialog):
-    """A unit's question, lessons and exam, and its objectives and reading. Returns the name of what is chosen."""
+    """A unit's question, lessons, objectives and reading, and any exam. Returns the name of what is chosen."""
 
     def __init__(self, unit: Unit, lessons: Mapping[str, Heading], marks: Marks, results: Results) -> None:
         names = [name for name in unit.lessons if name in lessons]
@@ -90,10 +94,10 @@ class UnitDialog(Dialog):
             notes = (lesson.kind if lesson.kind != "lesson" else "", marks.get(name, ""))
             note = " · ".join(filter(None, notes))
             options.append(Content.assemble(f"{DOTS[marks.get(name)]} {lesson.title}  ", (note, "dim")))
-        if unit.exam:
-            names.append(unit.exam_name)
-            note = results.get(unit.exam_name, f"{len(unit.exam)} tasks")
-            options.append(Content.assemble(f"{_get_exam_dot(unit, results)} Exam  ", (note, "dim")))
+        if exam := find_exam_after(unit):
+            names.append(exam.name)
+            title = f"{_get_exam_dot(exam, results)} {exam.title}  "
+            options.append(Content.assemble(title, (_note_exam(exam, results), "dim")))
 
         def choose(index: int) -> object:
             return names[index] if index < len(names) else _build_about(unit)

@@ -305,7 +305,7 @@ def show_course(app: Program) -> None:
     waiting = choose_next([*lessons], {*finished, *results}, present)
     verb = "Next" if finished or present else "Start"
     if waiting in exams:
-        first = Choice(f"next/{waiting}", f"{verb}: {exams[waiting].exam_title}", detail=EXAM_RULE)
+        first = Choice(f"next/{waiting}", f"{verb}: {exams[waiting].title}", detail=EXAM_RULE)
     else:
         first = Choice(f"next/{waiting}", f"{verb}: {lessons[waiting].title}", detail=lessons[waiting].idea)
     if attempt is not None and attempt.is_closed:
