@@ -5,8 +5,8 @@
     python tools/lesson_pictures.py terminal NAME... OUT [--size 120x36] [--light] [--ascii]
     python tools/lesson_pictures.py web NAME... OUT [--size 844x390] [--light]
 
-NAME is a lesson, a task of an exam, or a file. Each step is pictured at its start, ready to commit, after its first wrong
-solution, and after its success. The contact sheet has them all.
+NAME is a lesson, a task of an exam, or a file. Each step is pictured at its start, ready to commit, after its first
+wrong solution, and after its success. A task has one try, so it is only solved. The contact sheet has them all.
 """
 
 import argparse
