@@ -2,7 +2,7 @@
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Annotated, Final
 
 import msgspec
@@ -27,34 +27,63 @@ class Range(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 Die = Range | Annotated[tuple[Face | dict[str, Face], ...], Meta(min_length=1)] | str
-"""A range; a list of faces, or of rows whose keys are the names; or a text that is computed from earlier dice."""
+"""A range; a list of faces, or of rows whose keys are the names; or a text that is computed from earlier dice.
+
+It may have several names, separated by commas.
+"""
 
 
 def list_names(name: str, die: Die) -> list[str]:
     """Return the placeholders that a die fills. Raises InvalidInput unless each of its faces fills the same ones."""
     faces = die if isinstance(die, tuple) else (die,)
-    first, *others = (sorted(face) if isinstance(face, dict) else [name] for face in faces)
+    hands = _list_hands(name)
+    if len({*hands}) < len(hands):
+        raise InvalidInput("names", name, "each name once")
+    first, *others = (sorted(key for hand in hands for key in _name_values(name, hand, face)) for face in faces)
     if any(other != first for other in others):
         raise InvalidInput(name, "rows that differ", f"the same keys in each row: {', '.join(first)}")
     return first
 
 
 def roll_die(name: str, die: Die, seed: int, earlier: Mapping[str, str]) -> dict[str, str]:
-    """Return what a die shows, by placeholder. Raises InvalidInput."""
-    face: Face | dict[str, Face]
-    if isinstance(die, Range):
-        if die.max < die.min:
-            raise InvalidInput("max", die.max, f"at least {die.min}")
-        face = die.min + draw_below(seed, die.max - die.min + 1, "lesson", "die", name)
-    elif isinstance(die, tuple):
-        face = die[draw_below(seed, len(die), "lesson", "die", name)]
-    else:
-        face = fill_constants(substitute(die, earlier))
-    row = face if isinstance(face, dict) else {name: face}
-    shown = {key: substitute(str(value), earlier) for key, value in row.items()}
+    """Return what a die shows, by placeholder. One with several names deals each another face. Raises InvalidInput."""
+    faces = _list_faces(die, earlier)
+    count = faces.stop - faces.start if isinstance(faces, range) else len(faces)  # len has 32 bits in a browser
+    hands = _list_hands(name)
+    if len(hands) > count:
+        raise InvalidInput(name, f"{len(hands)} names", f"at most one for each face: {count}")
+    shown = {}
+    taken: list[int] = []
+    for hand in hands:
+        index = draw_below(seed, count - len(taken), "lesson", "die", hand)
+        for gone in sorted(taken):
+            index += index >= gone
+        taken.append(index)
+        values = _name_values(name, hand, faces[index])
+        shown |= {key: substitute(str(value), earlier) for key, value in values.items()}
     if any(len(text) > MAX_LETTERS for text in shown.values()):
         raise InvalidInput(name, "a longer text", f"up to {MAX_LETTERS} characters")
     return shown
+
+
+def _list_hands(name: str) -> list[str]:
+    return [hand.strip() for hand in name.split(",")] if "," in name else [name]
+
+
+def _list_faces(die: Die, earlier: Mapping[str, str]) -> Sequence[Face | dict[str, Face]]:
+    if isinstance(die, Range):
+        if die.max < die.min:
+            raise InvalidInput("max", die.max, f"at least {die.min}")
+        return range(die.min, die.max + 1)
+    return die if isinstance(die, tuple) else (fill_constants(substitute(die, earlier)),)
+
+
+def _name_values(name: str, hand: str, face: object) -> dict[str, object]:
+    """Return a face by its placeholders. Where rows are dealt to several names, their keys begin with the name."""
+    if not isinstance(face, dict):
+        return {hand: face}
+    prefix = "" if hand == name else f"{hand}_"
+    return {prefix + key: value for key, value in face.items()}
 
 
 def roll_dice(dice: Mapping[str, Die], seed: int) -> dict[str, str]:

@@ -17,6 +17,11 @@ def measure_number(probe: Probe, key: str) -> int:
     return int(text) if re.fullmatch(r"[0-9]{1,18}", text) else -1
 
 
+def measure_which(_: Probe, words: str, *conditions: bool) -> str:
+    """Return the words whose conditions hold, as a pick of several choices has them: `which('a b', 1 > 2, 2 > 1)`."""
+    return " ".join(word for word, holds in zip(str(words).split(), conditions, strict=True) if holds)
+
+
 def measure_seconds(probe: Probe) -> float:
     """Return the time since the step began."""
     return (probe.at_us - probe.since_us) / SECOND

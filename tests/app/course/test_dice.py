@@ -1,11 +1,14 @@
 """A teacher's dice, and what ``lesson check`` finds out with other seeds, controls and the claims of setbacks."""
 
+from itertools import permutations
+
 import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
 from app.course.catalogue import read_lesson
 from app.course.lesson import roll_lesson
+from app.course.own_dice import roll_dice
 from app.course.solving import solve
 
 LESSON = """
@@ -72,6 +75,16 @@ def test_a_range_has_both_its_ends_and_nothing_beyond(tmp_path):
     assert {roll_lesson(lesson, seed).settings[0] for seed in range(60)} == {f"network.nodes={n}" for n in range(5, 10)}
 
 
+def test_several_names_are_dealt_different_faces_in_every_order(tmp_path):
+    dice = """"a, b, c" = { min = 1, max = 3 }
+"x, y" = [{ sign = "+" }, { sign = "-" }]
+dealt = "{a}{b}{c}{x_sign}{y_sign}"
+left ="""
+    lesson = read_lesson(write(tmp_path, "left =", dice))
+    orders = {"".join(digits) + signs for digits in permutations("123") for signs in ("+-", "-+")}
+    assert {roll_dice(lesson.dice, seed)["dealt"] for seed in range(100)} == orders
+
+
 def test_a_lesson_without_hints_or_notes_is_valid_and_covered(tmp_path):
     checked = check(write(tmp_path))
     assert checked.exit_code == 0, checked.output
@@ -83,6 +96,8 @@ def test_a_lesson_without_hints_or_notes_is_valid_and_covered(tmp_path):
     ("old", "new", "exit_code", "complaint"),
     [
         ("min = 5, max = 9", "min = 5, max = 4", 1, "line 10: dice.size: max: '4' is not allowed"),
+        ("left =", '"a, b, c" = [1, 2]\nleft =', 1, "at most one for each face: 2"),
+        ("left =", '"a, a" = [1, 2]\nleft =', 1, "each name once"),
         ("left =", "node =", 1, "no name of an input"),
         ("{= {size} - 1}", "{= online}", 1, "'online' is not allowed"),
         ('called = "Three"', 'named = "Three"', 1, "the same keys in each row"),

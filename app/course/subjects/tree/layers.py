@@ -1,22 +1,26 @@
 """Rows of drawn parties and things, with lines between them, as a lesson describes them."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Annotated, Final
 
 import msgspec
 from msgspec import Meta, field
+from msgspec.structs import replace
 
 from app.course.subjects.picking import list_picked, toggle_with_room
+from app.course.subjects.planning import build_ruler
 from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tree._cards import MAX_CARDS
 from app.course.subjects.tree._texts import fill, measure
 from app.figures.cast import Icon
 from app.figures.layers import Card, Ending, Frame, Layers, Link, Shape, connect, spread
-from app.figures.model import COMMIT, Pick, State
+from app.figures.model import COMMIT, Control, Drag, Pick, State
 from app.figures.tree import TreeFigure
 from chain.errors import InvalidInput
 
 MAX_ROWS: Final = 4
+TOUCHED: Final = "layers-touched"
+"""The entry with the card that was dragged last."""
 
 
 class Change(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
@@ -41,7 +45,7 @@ class Thing(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     """A card."""
 
     id: str
-    """What lines and claims call it. If it is a choice of `pick`, it can be picked."""
+    """What lines and claims call it. If it is a choice of `pick`, it can be picked; if it is in `drag`, dragged."""
     label: Annotated[str, Meta(max_length=40)]
     """Its title."""
     note: str = ""
@@ -59,15 +63,17 @@ class Thing(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Line(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
-    """A line from a card to one in the next row. It has a question mark unless one of its changes applies."""
+    """A line from a card to one in the next row. Unless one of its changes applies, it has a question mark."""
 
     source: str = field(name="from")
     target: str = field(name="to")
-    changes: tuple[Change, ...]
+    changes: tuple[Change, ...] = ()
+    label: str | None = None
+    """With one, even an empty one, it is known from the start, and has that instead of the question mark."""
 
 
 class Subject(BaseSubject, frozen=True):
-    """Rows of parties and things, of which the learner picks some. Lines show what the picked ones can reach.
+    """Rows of parties and things, of which the learner picks or drags some. Lines show what the picked ones can reach.
 
     Tags: a card has its `id`.
     """
@@ -77,14 +83,16 @@ class Subject(BaseSubject, frozen=True):
         Meta(min_length=2, max_length=MAX_ROWS),
     ]
     """Two to four, from the top."""
-    pick: str
-    """The input whose choices are the ids of cards."""
     opening: str
     """The caption, unless one of `says` applies."""
+    pick: str = ""
+    """The input whose choices are the ids of cards."""
+    drag: tuple[str, ...] = ()
+    """Inputs that are dragged, each on the card that has its key as the id."""
     says: tuple[Change, ...] = ()
     """Other captions."""
     lines: tuple[Line, ...] = ()
-    """Each has `from`, `to` and `changes`."""
+    """Each has `from` and `to`, and `changes` or a `label`."""
     badge: Annotated[str, Meta(max_length=8)] = ""
     """The word on a slip of paper that is put on picked cards."""
     frame: Frame | None = None
@@ -95,42 +103,54 @@ class Subject(BaseSubject, frozen=True):
     """What the last row is."""
 
     def iter_inputs(self) -> Iterator[str]:
-        yield self.pick
+        yield from filter(None, (self.pick, *self.drag))
 
     def build(self, moment: Moment) -> TreeFigure:
-        asked = moment.get_input(self.pick)
-        ids = [thing.id for row in self.rows for thing in row]
-        if not asked.choices or not {*asked.choices} <= {*ids}:
-            raise InvalidInput("pick", self.pick, f"an input whose choices are among {', '.join(ids)}")
+        things = {thing.id: thing for row in self.rows for thing in row}
+        if not {*self.drag} <= {*things}:
+            raise InvalidInput("drag", ", ".join(self.drag), f"inputs whose keys are among {', '.join(things)}")
         picked = list_picked(moment, self.pick)
-        picks = [
-            Pick(
-                id=choice,
-                label=f"{asked.label}: {label}",
-                sets={self.pick: " ".join(toggle_with_room(asked, picked, choice))},
-                is_on=choice in picked,
-            )
-            for choice, label in asked.labels.items()
+        drags = {key: replace(build_ruler(moment, key)[1], sets={TOUCHED: key}) for key in self.drag}
+        controls = (*self._iter_picks(moment, things, picked), *drags.values())
+        rows = [
+            spread([self._build_card(moment, thing, picked, drags.get(thing.id)) for thing in row]) for row in self.rows
         ]
-        rows = [spread([self._build_card(moment, thing, picked) for thing in row]) for row in self.rows]
         links = [_build_link(moment, line, picked) for line in self.lines]
         said = _find_change(moment, self.says, picked)
         return TreeFigure(
             sentence=fill(moment, said.text if said else self.opening),
-            controls=tuple(picks),
-            focus=COMMIT if len(picked) == asked.most else picks[0].id,
+            controls=controls,
+            focus=self._find_focus(moment, picked, controls),
             layers=Layers(rows=connect(rows, links), frame=self.frame, heading=self.heading, footing=self.footing),
         )
 
-    def _build_card(self, moment: Moment, thing: Thing, picked: list[str]) -> Card:
+    def _iter_picks(self, moment: Moment, things: Mapping[str, Thing], picked: list[str]) -> Iterator[Pick]:
+        if not self.pick:
+            return
+        asked = moment.get_input(self.pick)
+        if not asked.choices or not {*asked.choices} <= {*things}:
+            raise InvalidInput("pick", self.pick, f"an input whose choices are among {', '.join(things)}")
+        for choice, label in asked.labels.items():
+            spoken = ", ".join(filter(None, (f"{asked.label}: {label}", fill(moment, things[choice].note))))
+            sets = {self.pick: " ".join(toggle_with_room(asked, picked, choice))}
+            yield Pick(id=choice, label=spoken, sets=sets, is_on=choice in picked)
+
+    def _find_focus(self, moment: Moment, picked: list[str], controls: Sequence[Control]) -> str:
+        """Return the first card until enough are picked, then a handle or the button."""
+        if self.pick and len(picked) < moment.get_input(self.pick).most:
+            return moment.entries.get(TOUCHED, controls[0].id)
+        return moment.entries.get(TOUCHED, next(iter(self.drag), COMMIT))
+
+    def _build_card(self, moment: Moment, thing: Thing, picked: list[str], drag: Drag | None) -> Card:
         change = _find_change(moment, thing.changes, picked) or Change()
-        state = change.state or ("yours" if thing.id in picked else thing.state)
+        state = change.state or ("yours" if drag or thing.id in picked else thing.state)
         return Card(
             thing.id,
             thing.label,
             state,
             shape=thing.shape,
             icon=thing.icon,
+            value=drag.text if drag else "",
             note=fill(moment, change.text or thing.note),
             badge=self.badge if thing.id in picked else "",
             dots=(state,) * thing.dots,
@@ -138,7 +158,8 @@ class Subject(BaseSubject, frozen=True):
 
 
 def _build_link(moment: Moment, line: Line, picked: list[str]) -> Link:
-    change = _find_change(moment, line.changes, picked) or UNKNOWN
+    given = UNKNOWN if line.label is None else Change(text=line.label)
+    change = _find_change(moment, line.changes, picked) or given
     return Link(line.source, line.target, change.state or "plain", fill(moment, change.text), change.ending or "arrow")
 
 
