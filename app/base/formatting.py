@@ -244,11 +244,11 @@ def read_amount(text: str, ledger: LedgerParameters) -> Amount:
 
 MOMENTS: Final = "in 10m, 02:30:00, day 1 08:00, or block 120"
 _CLOCK: Final = re.compile(r"(?:day\s*(\d{1,6})\s+)?(\d{1,2}):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,6}))?)?", re.ASCII)
-_HEIGHT: Final = re.compile(r"(?:block ?)?#? ?(\d{1,12}|\d{1,3}(?: \d{3}){1,3})[′']?", re.ASCII)
+_HEIGHT: Final = re.compile(r"(?:block ?)?#? ?(\d{1,12}|\d{1,3}(?: \d{3}){1,3})[a-z]?[′']?", re.ASCII)
 
 
 def read_height(text: str) -> int | None:
-    """Return the height in ``812``, ``block 1 200`` or ``#6′``; None for any other text."""
+    """Return the height in ``812``, ``block 1 200`` or ``#6b′``; None for any other text."""
     found = _HEIGHT.fullmatch(" ".join(text.lower().split()))
     return None if found is None else int(found[1].replace(" ", ""))
 

@@ -129,6 +129,8 @@ class ChainBlock(NamedTuple):
     """The positions of the user's transactions in it."""
     is_proposal: bool = False
     """Whether it counts only after a vote. One that loses has failed, and nobody has followed it."""
+    letter: str = ""
+    """What tells it from several rivals."""
 
 
 class Followers(NamedTuple):
@@ -138,6 +140,7 @@ class Followers(NamedTuple):
     """Identifier of its tip."""
     height: int
     nodes: tuple[str, ...]
+    letter: str = ""
 
 
 class Load(NamedTuple):

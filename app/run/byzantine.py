@@ -1,13 +1,13 @@
 """The nodes that break the protocol."""
 
 from chain.adversary.byzantine import Byzantine
-from chain.simulation.commands import DoubleSpend, TurnByzantine
+from chain.simulation.commands import DoubleSpend, Heal, StartTwin, TurnByzantine
 from chain.simulation.world import World
 from chain.units import NodeId, TimeUs
 
 
 def list_dishonest(world: World, at_us: TimeUs) -> list[NodeId]:
-    """Return the nodes that break the protocol at a time."""
+    """Return the nodes that break the protocol at a time, also those whose key a twin uses."""
     bad = {node for node, agent in world.consensus.agents.items() if isinstance(agent, Byzantine)}
     if at_us < world.now_us:
         earlier: dict[NodeId, bool] = {}
@@ -21,4 +21,19 @@ def list_dishonest(world: World, at_us: TimeUs) -> list[NodeId]:
                     later.setdefault(NodeId(command.node), not is_bad)  # until then, it was the opposite
         turned = later | earlier
         bad = (bad - later.keys()) | {node for node in later if turned[node]}
-    return sorted(bad)
+    return sorted(bad | {*list_twins(world, at_us).values()})
+
+
+def list_twins(world: World, at_us: TimeUs) -> dict[int, NodeId]:
+    """Return the nodes that host a twin at a time, each with the node whose key that twin has."""
+    if at_us >= world.now_us:
+        return {host: twin.original for host, twin in world.twins.items()}
+    twins: dict[int, NodeId] = {}
+    for index, command in world.history.commands.items():
+        if not isinstance(command, StartTwin | Heal) or (given_us := world.history.records[index].time_us) > at_us:
+            continue
+        if isinstance(command, Heal):
+            twins = twins if command.fault else {}
+        elif not any(given_us <= stop_us <= at_us for stop_us in world.network.links.get_node_changes(command.node)):
+            twins[command.node] = NodeId(command.other)
+    return twins

@@ -3,8 +3,12 @@
 See chain/simulation/facts.py for the heads of all nodes.
 """
 
+from string import ascii_lowercase
+
+from app.base.glyphs import RIVAL
 from app.run.cache import per_world
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.protocol_file import find_file_name
 from chain.simulation.facts import is_ancestor, is_never_final
 from chain.simulation.world import World
 from chain.units import TimeUs
@@ -28,10 +32,40 @@ def get_canonical(world: World, at_us: TimeUs) -> BlockRecord:
     return _get_moment(world, at_us)[0]
 
 
+class _Siblings:
+    """The blocks of each height, in the order of their publication."""
+
+    def __init__(self) -> None:
+        self.by_height: dict[int, list[BlockRecord]] = {}
+        self._count = 0
+
+    def update(self, world: World) -> None:
+        for record in world.tree.records[self._count :]:
+            self.by_height.setdefault(record.height, []).append(record)
+        self._count = len(world.tree.records)
+
+
+_get_siblings = per_world(_Siblings, _Siblings.update)
+
+
+def get_letter(world: World, record: BlockRecord, at_us: TimeUs) -> str:
+    """Return what tells a block from others of its height: ``a`` for the first. Empty if ``′`` is enough for that.
+
+    It is enough for two blocks, except under a protocol file, whose nodes may disagree for good on which one counts.
+    """
+    siblings = _get_siblings(world).by_height.get(record.height, ())
+    published = [sibling.hash for sibling in siblings if sibling.published_us <= at_us]
+    most_unlettered = 1 if find_file_name(world.consensus.name) else 2
+    if len(published) <= most_unlettered or record.hash not in published:
+        return ""
+    rounds, place = divmod(published.index(record.hash), len(ascii_lowercase))
+    return ascii_lowercase[place] * (rounds + 1)
+
+
 def name_block(world: World, record: BlockRecord, at_us: TimeUs) -> str:
-    """Return a block's height: ``#812``, or ``#812′`` if it is not canonical."""
+    """Return a block's name: ``#812``, or ``#812′`` if it is not canonical, and ``#812c′`` among several rivals."""
     is_canonical = is_ancestor(world, record, get_canonical(world, at_us))
-    return f"#{record.height}" if is_canonical else f"#{record.height}′"
+    return f"#{record.height}{get_letter(world, record, at_us)}{'' if is_canonical else RIVAL}"
 
 
 def get_finalized(world: World, at_us: TimeUs) -> BlockRecord:

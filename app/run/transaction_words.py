@@ -17,6 +17,7 @@ from app.base.text import clean
 from app.run import reasons
 from app.run.action_words import describe_action
 from app.run.address_holders import Holders
+from app.run.heads import get_letter
 from app.run.side_words import describe_turnout, name_holders, name_needed, name_present
 from app.run.transaction_view import State, TransactionView, TransactionViews
 from chain.contracts.abi import Abi
@@ -156,7 +157,8 @@ def describe_why(view: TransactionView) -> str:
         return reason
     if view.was_only_proposed:
         return f"It was in a proposal for block #{view.lost_block.height}, which was never decided. {reason}"
-    return f"It was in block #{view.lost_block.height}′, which went stale. {reason}"
+    letter = get_letter(view.observer.world, view.lost_block, view.observer.at_us)
+    return f"It was in block #{view.lost_block.height}{letter}′, which went stale. {reason}"
 
 
 def explain_transaction(views: TransactionViews, transaction: Hash, title: str) -> Explanation | None:

@@ -7,7 +7,7 @@ from app.base.formatting import name_maker, name_node
 from app.base.models import BlockState, ChainBlock, Followers, Intake, Load
 from app.run.block_projection import iter_fillings
 from app.run.cache import per_world
-from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
+from app.run.heads import get_canonical, get_finalized, get_letter, get_node_finalized, get_node_head
 from app.run.index import get_index
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
@@ -77,7 +77,8 @@ def build_tree(
 ) -> tuple[ChainBlock, ...]:
     """Return the published blocks with heights from ``low`` to ``high``, by height.
 
-    With ``node``, return only the blocks it knows, with their states relative to its head.
+    With ``node``, return only the blocks it knows, with their states relative to its head. If a protocol lets
+    that head leave a block which the node holds final, the final block is its chain, and the head a rival.
     """
     if node is None:
         head = get_canonical(world, at_us)
@@ -88,6 +89,9 @@ def build_tree(
     index = get_index(world)
     blocks = []
     rivals = get_rivals(world, head, at_us)
+    if node is not None and not is_ancestor(world, final, head):
+        rivals = rivals | {record.index for record in index.get_branch(head)[: head.height + 1]}
+        head = final
     conflicting = get_conflicting(world, at_us) if node is None else set()
     branch = index.get_branch(head)
     own_ids = {record.signed.id for record in mine}
@@ -110,6 +114,7 @@ def build_tree(
                 is_conflicting=record.index in conflicting,
                 mine=_measure_load(transactions, own_ids).mine if record.index in carriers else (),
                 is_proposal=world.consensus.rules.finality is Finality.INSTANT,
+                letter=get_letter(world, record, at_us),
             )
             blocks.append(block)
     return tuple(blocks)
@@ -160,6 +165,7 @@ def list_followers(world: World, at_us: TimeUs) -> tuple[Followers, ...]:
             block=tip.hash.hex(),
             height=tip.height,
             nodes=tuple(name_node(world, node) for node, head in heads.items() if tip_of[head] is tip),
+            letter=get_letter(world, tip, at_us),
         )
         for tip in tips
     )

@@ -30,6 +30,8 @@ MARKED: Final = (
     "set-lag",
     "turn-byzantine",
     "double-spend",
+    "start-twin",
+    "hold-messages",
     *FAULTS,
 )
 """Commands shown as marks on the timeline."""

@@ -57,7 +57,7 @@ def build_box(block: ChainBlock, *, is_rival: bool = False) -> Box:
     if block.state == "stale" and not block.is_conflicting:
         foot = "failed" if block.is_proposal else "stale"
     return Box(
-        title=mark_title(str(block.height), is_final=is_final, is_off_chain=is_off_chain),
+        title=mark_title(f"{block.height}{block.letter}", is_final=is_final, is_off_chain=is_off_chain),
         pen="bad" if block.is_conflicting else block.state,
         load=Load(block.transactions, block.mine),
         foot=foot,

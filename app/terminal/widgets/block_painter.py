@@ -91,7 +91,8 @@ class StripPainter:
         return plan._replace(lanes=[0, *rivals[skipped : skipped + room]])
 
     def _build_plan(self, main: BoxSize, side: BoxSize) -> Plan:
-        title_cells = len(f"{FINAL}{self._top}{RIVAL}")
+        letter_cells = max(len(block.letter) for block in self._picture.blocks)
+        title_cells = len(f"{FINAL}{self._top}{RIVAL}") + letter_cells
         width = title_cells if main is ROW else max(main.width, title_cells + 2)
         pitch = width + 1
         free = self._canvas.width - 1 - self._measure_tail(pitch)
@@ -296,7 +297,8 @@ class StripPainter:
             return
         if unseen:
             chain = unseen[0]
-            text = f"◂ {chain.height}{RIVAL} is followed by {plural(len(chain.nodes), 'node')}: {' '.join(chain.nodes)}"
+            name = f"{chain.height}{chain.letter}{RIVAL}"
+            text = f"◂ {name} is followed by {plural(len(chain.nodes), 'node')}: {' '.join(chain.nodes)}"
             canvas.put(1, y, clean(text, canvas.width - 1), "pending")
         elif hidden_lanes:
             canvas.put(1, y, f"▼ {plural(hidden_lanes, 'more branch', 'more branches')}", "pending")

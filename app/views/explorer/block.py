@@ -26,14 +26,14 @@ from app.base.formatting import (
 from app.base.models import Cell, Column, Explanation, NamedValue, Table, Tone
 from app.run.action_words import describe_action
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical, get_finalized
+from app.run.heads import get_canonical, get_finalized, name_block
 from app.run.index import get_block, get_index
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_making, get_presentation
 from app.views.explorer.model import NotThere, Page
 from app.views.explorer.raw import build_raw_table
 from app.views.explorer.state_changes import build_changes_table
-from app.views.explorer.status import BlockStatus, format_title, get_block_status
+from app.views.explorer.status import BlockStatus, get_block_status
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.parameters import LedgerParameters
 from chain.network.propagation import NO_PARENT
@@ -52,7 +52,7 @@ def build_block_page(simulation: Simulation, holders: Holders, block: Hash, at_u
     if record is None:
         return _build_missing_block(world, block, at_us)
     status = get_block_status(world, record, at_us)
-    title = f"block {format_title(record, status)}"
+    title = f"block {name_block(world, record, at_us)}"
     return Page(
         title=title.capitalize(),
         state=f"{status.glyph} {status.words}",
@@ -96,7 +96,7 @@ def _explain(world: World, record: BlockRecord, status: BlockStatus, at_us: Time
         ("canonical head", f"#{head.height} {shorten_hash(head.hash)}, {describe_weight(head)[1]}"),
         ("final", f"#{final.height} {promise.word}".strip() if promise.word else promise.final),
     )
-    return Explanation(f"Block {format_title(record, status)}: {status.words}", rule, numbers, status.meaning)
+    return Explanation(f"Block {name_block(world, record, at_us)}: {status.words}", rule, numbers, status.meaning)
 
 
 def _find_child(world: World, record: BlockRecord, at_us: TimeUs) -> Entity | None:

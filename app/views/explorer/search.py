@@ -16,10 +16,10 @@ from app.base.text import clean
 from app.run.address_holders import Holders
 from app.run.contracts.contracts import get_deployed, get_library
 from app.run.contracts.tokens import list_tokens
-from app.run.heads import get_canonical
+from app.run.heads import get_canonical, name_block
 from app.run.index import PrefixIndex, RunIndex, get_block, get_index, get_submitted
 from app.views.explorer.pages import LISTS
-from app.views.explorer.status import format_title, get_block_status
+from app.views.explorer.status import get_block_status
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
 from chain.node.transaction_records import TransactionRecord
@@ -133,7 +133,7 @@ def _suggest(world: World, holders: Holders, at_us: TimeUs) -> tuple[SearchResul
 
 def _build_block(world: World, record: BlockRecord, at_us: TimeUs) -> SearchResult:
     status = get_block_status(world, record, at_us)
-    title = f"{format_title(record, status)} {shorten_hash(record.hash)}"
+    title = f"{name_block(world, record, at_us)} {shorten_hash(record.hash)}"
     note = f"{status.words} · {plural(len(record.block.transactions), 'transaction')}"
     return SearchResult(
         entity=Entity("block", record.hash), mark=status.glyph, title=title, note=note, tone=status.tone

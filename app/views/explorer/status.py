@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import plural, shorten_hash
 from app.base.models import BlockState, Tone
-from app.run.heads import get_canonical, get_finalized
+from app.run.heads import get_canonical, get_finalized, get_letter
 from app.run.index import get_index
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_presentation
@@ -102,11 +102,6 @@ def _get_side_status(world: World, record: BlockRecord, at_us: TimeUs) -> BlockS
     return BlockStatus("stale", 0, "stale", meaning)
 
 
-def format_title(record: BlockRecord, status: BlockStatus) -> str:
-    """Return a block's label: ``#812``, or ``#812′`` if it is not canonical."""
-    return f"#{record.height}" + ("" if status.confirmations else "′")
-
-
 # Transactions ----------------------------------------------------------------------------------------------------
 
 _IN_THE_MEMPOOLS: Final = "Anyone can read it in the mempools, but a real chain shows only addresses, not names."
@@ -143,7 +138,8 @@ class Status(NamedTuple):
             parts.append(name_reason(view.obstacle))
         if view.is_waiting and view.lost_block is not None:
             outcome = "a proposal that failed" if view.was_only_proposed else "which went stale"
-            parts.append(f"was in #{view.lost_block.height}′, {outcome}")
+            letter = get_letter(world, view.lost_block, view.observer.at_us)
+            parts.append(f"was in #{view.lost_block.height}{letter}′, {outcome}")
         return " · ".join(parts)
 
     @property

@@ -15,13 +15,13 @@ from app.base.formatting import (
     shorten_hash,
 )
 from app.base.models import Milestone, Tone
-from app.run.heads import get_canonical
+from app.run.heads import get_canonical, get_letter, name_block
 from app.run.index import get_index
 from app.run.protocols.finality import get_promise
 from app.run.transaction_view import TransactionView
 from app.run.transaction_words import name_reason
 from app.views.explorer.block import Times
-from app.views.explorer.status import Status, format_title, get_block_status
+from app.views.explorer.status import Status
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
@@ -65,7 +65,7 @@ def _list_reach(arrival_us: Times, start_us: TimeUs, at_us: TimeUs) -> list[Mile
 
 
 def _build_inclusion(world: World, record: TransactionRecord, block: BlockRecord, at_us: TimeUs) -> Milestone:
-    title = format_title(block, get_block_status(world, block, at_us))
+    title = name_block(world, block, at_us)
     text = f"in block {title} by {name_maker(world, block)}"
     note = format_span(block.published_us - record.submitted_us)
     clock = format_clock(block.published_us)
@@ -151,14 +151,14 @@ def _build_reorg(world: World, block: BlockRecord, at_us: TimeUs) -> Timed:
         return not is_ancestor(world, block, world.get_canonical(time_us))
 
     if is_lost(block.published_us):
-        text = f"block #{block.height}′ stayed out of the main chain"
+        text = f"block #{block.height}{get_letter(world, block, at_us)}′ stayed out of the main chain"
         return block.published_us, Milestone("□", format_clock(block.published_us), text, "stale")
     records = world.tree.records[block.index + 1 : world.tree.count_published(at_us)]
     times = [record.published_us for record in records]
     index = bisect_left(times, True, key=is_lost)
     time_us = times[index] if index < len(times) else block.published_us
     winner = world.get_canonical(time_us)
-    text = f"block #{block.height}′ went stale: back in the mempools"
+    text = f"block #{block.height}{get_letter(world, block, at_us)}′ went stale: back in the mempools"
     note = f"reorg to #{winner.height} {shorten_hash(winner.hash)}"
     return time_us, Milestone(
         mark="□", time=format_clock(time_us), text=text, tone="stale", note=note, entity=Entity("block", winner.hash)

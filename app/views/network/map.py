@@ -83,13 +83,7 @@ def compute_groups(world: World, at_us: TimeUs) -> Groups:
     )
     rank = {head: number for number, head in enumerate(order)}
     shown = [records[head] for head in order if counts[head]]
-    labels: list[str] = []
-    for record in shown:
-        label = name_block(world, record, at_us)
-        while label in labels:  # two rivals of the canonical block
-            label += "′"
-        labels.append(label)
-    groups = tuple(HeadGroup(label, counts[record.index]) for label, record in zip(labels, shown, strict=True))
+    groups = tuple(HeadGroup(name_block(world, record, at_us), counts[record.index]) for record in shown)
     return Groups(tuple(rank[head] for head in heads.tolist()), groups, tuple(shown), is_online.count(False))
 
 

@@ -25,8 +25,9 @@ from app.base.formatting import (
 )
 from app.base.glyphs import get_sparkline
 from app.base.models import Cell, Column, Explanation, Milestone, NamedValue, Table, Tone
+from app.run.byzantine import list_twins
 from app.run.command_words import describe_recorded
-from app.run.heads import get_canonical, get_node_head, name_block
+from app.run.heads import get_canonical, get_node_finalized, get_node_head, name_block
 from app.run.index import get_index
 from app.run.protocols.presentation import describe_role, get_hash_rate, get_power
 from app.run.session import Session
@@ -34,6 +35,7 @@ from app.run.transaction_view import TransactionViews
 from app.run.transaction_words import explain_transaction
 from app.views.network.permissions import build_reading_field
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.protocol_file import find_file_name
 from chain.consensus.validators import HasKeyring
 from chain.ledger.fees import compute_effective_tip
 from chain.network.regions import REGIONS, YEARS
@@ -60,7 +62,7 @@ class Peer(NamedTuple):
     latency_us: int
     """Mean message latency, including lag."""
     state: str
-    """``open``, ``cut``, ``offline``, or ``new`` for one found during a partition."""
+    """``open``, ``cut``, ``offline``, ``held`` if messages are held back, or ``new`` if found during a partition."""
     head: str
     """The peer's head: ``#812``."""
 
@@ -76,10 +78,12 @@ def build_fields(simulation: Simulation, node: int, at_us: TimeUs) -> tuple[Name
     world = simulation.world
     head = get_node_head(world, node, at_us)
     age = f"{format_span(at_us - head.published_us)} old" if head.height else "the first block"
+    is_file = find_file_name(world.consensus.name) is not None
     return (
         _build_state(world, node, at_us),
         NamedValue("head", "head", f"{name_block(world, head, at_us)} {shorten_hash(head.hash)}", "strong", note=age),
-        _build_hash_rate(world, node, at_us),
+        _build_final(world, node, at_us) if is_file else _build_hash_rate(world, node, at_us),
+        *_iter_twins(world, node, at_us),
         _build_mempool(world, node, at_us, head),
         _build_peers(simulation, node, at_us),
         _build_rewards(world, node, head),
@@ -99,7 +103,25 @@ def _build_state(world: World, node: int, at_us: TimeUs) -> NamedValue:
         forked = " · forked" if head is not shared else ""
         text = f"◆ {plural(late, 'block')} behind{forked}" if late > 0 else "◆ on another branch"
         return NamedValue("state", "state", text, "warning", has_why=True)
+    final = get_node_finalized(world, node, at_us)
+    if world.tree.get_fork_point(best, final) is not final:
+        return NamedValue("state", "state", "✕ final on another branch", "bad", has_why=True)
     return NamedValue("state", "state", "● up to date", "good", has_why=True)
+
+
+def _build_final(world: World, node: int, at_us: TimeUs) -> NamedValue:
+    final = get_node_finalized(world, node, at_us)
+    if not final.height:
+        return NamedValue("final", "final", "nothing", "muted")
+    return NamedValue("final", "final", f"{name_block(world, final, at_us)} {shorten_hash(final.hash)}", "final")
+
+
+def _iter_twins(world: World, node: int, at_us: TimeUs) -> Iterator[NamedValue]:
+    for host, original in list_twins(world, at_us).items():
+        if node == original:
+            yield NamedValue("twin", "twin", f"runs beside {name_node(world, host)}", "attack")
+        elif node == host:
+            yield NamedValue("guest", "hosts", f"a twin of {name_node(world, original)}", "warning")
 
 
 def _build_hash_rate(world: World, node: int, at_us: TimeUs) -> NamedValue:
@@ -139,12 +161,14 @@ def _build_mempool(world: World, node: int, at_us: TimeUs, head: BlockRecord) ->
 
 def _build_peers(simulation: Simulation, node: int, at_us: TimeUs) -> NamedValue:
     peers = build_peers(simulation, node, at_us)
-    shut = sum(peer.state not in CONNECTED for peer in peers)
-    lag_us = get_lag_us(simulation, node, at_us)
-    lag = f" · +{format_span(lag_us)} lag" if lag_us else ""
-    return NamedValue(
-        "peers", "peers", f"{len(peers) - shut} open · {shut} cut{lag}", "warning" if shut or lag else "text"
-    )
+    connected = sum(peer.state in CONNECTED for peer in peers)
+    held = sum(peer.state == "held" for peer in peers)
+    parts = [f"{connected} open", f"{len(peers) - connected - held} cut"]
+    if held:
+        parts.append(f"{held} held")
+    if lag_us := get_lag_us(simulation, node, at_us):
+        parts.append(f"+{format_span(lag_us)} lag")
+    return NamedValue("peers", "peers", " · ".join(parts), "warning" if connected < len(peers) or lag_us else "text")
 
 
 def _build_rewards(world: World, node: int, head: BlockRecord) -> NamedValue:
@@ -172,7 +196,7 @@ def build_peers(simulation: Simulation, node: int, at_us: TimeUs) -> tuple[Peer,
         other = ends[1] if ends[0] == node else ends[0]
         is_online = links.is_online(other, at_us) and links.is_online(node, at_us)
         if links.is_open(index, at_us):
-            state = "open"
+            state = "held" if _is_held(world, node, other, at_us) else "open"
         elif is_online:
             state = "cut"
         else:
@@ -185,6 +209,16 @@ def build_peers(simulation: Simulation, node: int, at_us: TimeUs) -> tuple[Peer,
             Peer(node=other, city=world.network.places[other].city, latency_us=latency_us, state=state, head=head)
         )
     return tuple(sorted(peers, key=lambda peer: (peer.latency_us, peer.node)))
+
+
+def _is_held(world: World, node: int, other: int, at_us: TimeUs) -> bool:
+    """Return whether messages between two nodes are being held back, in either direction."""
+    return any(
+        sender in hold.senders and receiver in hold.receivers
+        for hold in world.network.holds
+        if hold.after_us <= at_us < hold.release_us
+        for sender, receiver in ((node, other), (other, node))
+    )
 
 
 def _get_latency_us(world: World, node: int, other: int) -> int:
@@ -212,6 +246,12 @@ NEW_PEER: Final = (
     "A partition or nodes that are off would leave this side of the network in parts. So this link was opened between "
     "them. It closes when its cause ends. Links that you cut by hand are not replaced."
 )
+HELD_PEER: Final = "The link is there, but messages of one of these nodes are kept from the other until later."
+_PEER_STATES: Final = {
+    "new": Explanation("A new peer", "", (), NEW_PEER),
+    "held": Explanation("Messages are held back", "", (), HELD_PEER),
+}
+_CLOSED_GLYPHS: Final = {"cut": "✕", "offline": "○", "held": "❚"}
 _PEER_COLUMNS: Final = (
     Column("peer", 5),
     Column("place", 11, is_flexible=True),
@@ -230,8 +270,7 @@ def build_peers_table(simulation: Simulation, node: int, at_us: TimeUs) -> Table
             state = Cell(f"● {peer.state}", "good")
         else:
             latency = "–"
-            glyph = "✕" if peer.state == "cut" else "○"
-            state = Cell(f"{glyph} {peer.state}", "bad")
+            state = Cell(f"{_CLOSED_GLYPHS[peer.state]} {peer.state}", "bad")
         return (
             Cell(name_node(simulation.world, peer.node), "strong"),
             Cell(peer.city),
@@ -248,7 +287,7 @@ def build_peers_table(simulation: Simulation, node: int, at_us: TimeUs) -> Table
         build_row=build_row,
         name_entity=lambda peer: Entity("node", peer.node),
         empty="no peers",
-        explain=lambda peer: Explanation("A new peer", "", (), NEW_PEER) if peer.state == "new" else None,
+        explain=lambda peer: _PEER_STATES.get(peer.state),
     )
 
 

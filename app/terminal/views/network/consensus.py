@@ -151,7 +151,7 @@ class ConsensusPage(Panels, RunScreen):
         viewer = f"side {board.sides.index(board.side) + 1}" if board.side and board.node is None else board.viewer
         numbers = Panel(self._fields, f"Numbers · {viewer}")
         members = Panel(self._members, "Members")
-        grid = Panel(self._grid, "Grid")
+        grid = Panel(self._grid, "Grid", is_there=bool(board.grid.title))
         changes = Panel(self._events, "Changes", is_there=bool(self._shown_events))
         if self.has_class("-tall") and not self.has_class("-narrow"):
             return [Panel(self._tally, board.title), grid, numbers, members, changes]
