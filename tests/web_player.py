@@ -165,8 +165,13 @@ class Player:
         await self.engine.finish_attempt()
 
     async def play(self, lesson: Lesson) -> AsyncIterator[str]:
-        """Go from the story to the summary. A step without a figure is shown."""
+        """Go from the story to the summary. A step without a figure is shown, and a task of an exam is only solved."""
         page = self.page
+        if lesson.is_task:
+            await page.wait_for_selector("#lesson[data-stage=step]")
+            async for moment in self.play_step(lesson, 1, errs=False):
+                yield moment
+            return
         if lesson.story:
             await page.wait_for_selector("#lesson[data-stage=story]")
             yield "story"

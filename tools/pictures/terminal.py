@@ -65,6 +65,11 @@ class Photographer:
     async def play(self) -> None:
         """Go from the story to the summary."""
         attempt = self.attempt
+        if attempt.lesson.is_task:
+            await self.take("start")
+            await self.commit(attempt.lesson.step[0].solution, "ready")
+            await self.take("done")
+            return
         if attempt.stage == "story":
             await self.take("story")
             attempt.start()
