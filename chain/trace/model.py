@@ -1,0 +1,199 @@
+"""A trace as plain values. All texts are ready to show, with a short name in place of each block's hash."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Literal, NamedTuple
+
+Delay = Literal["", "held", "cut", "off"]
+"""What kept a message from a node: nothing, a hold, a partition, or that the node was switched off."""
+EffectKind = Literal["send", "repeat", "refused", "timer", "await", "finalize", "other"]
+"""``repeat`` is a message that had been sent before, and ``refused`` a block or message that the rules reject."""
+
+
+class Lane(NamedTuple):
+    """A node, or a twin of one."""
+
+    name: str
+    """Such as ``n03``, or ``n03′`` for its twin. Everything else refers to a lane by this."""
+    node: int
+    """Whose key it has."""
+    host: int
+    """Where it runs. Only for a twin is this another node."""
+    is_honest: bool
+    """False for a Byzantine node, a twin, and a node that has one."""
+
+
+class TracedBlock(NamedTuple):
+    """A block that the trace mentions."""
+
+    name: str
+    """``A``, ``B``, …, ``AA``, … in order of publication, so the same in every trace of a run; or ``genesis``."""
+    hash: bytes
+    height: int
+    parent: str
+    numbers: Mapping[str, int]
+    """The integers in its seal, such as an epoch."""
+
+
+class Arrival(NamedTuple):
+    """When a message reaches a lane."""
+
+    lane: str
+    at_us: int | None
+    """None if it has not arrived by the end of the trace."""
+    delay: Delay
+    step: int | None
+    """The step that it woke. Most votes wake nobody until they form a quorum."""
+
+
+@dataclass(frozen=True, slots=True)
+class Message:
+    """A message, or a block that was published on its own."""
+
+    number: int
+    lane: str
+    sent_us: int
+    step: int | None
+    """The step that sent it; None if that was before the trace began."""
+    kind: str
+    """Its class, or the phase that it names, such as ``Prevote``. ``Block`` for a block."""
+    label: str
+    """The kind and its block, for an arrow: ``Prepare A``."""
+    fields: tuple[tuple[str, str], ...]
+    """Names and values, without signatures."""
+    arrivals: tuple[Arrival, ...]
+    """At each lane that it is for, including its own if it is for all."""
+    target: int | None = None
+    """The only node that it is for."""
+    block: str = ""
+    """The block that it carries or supports."""
+    mentions: tuple[str, ...] = ()
+    """All blocks that it names, however deep in its fields."""
+    numbers: Mapping[str, int] = field(default_factory=dict)
+    """Its integers, other than its sender."""
+    is_refusal: bool = False
+    """Whether one of its fields is False, as in a vote that is not granted."""
+
+
+class Change(NamedTuple):
+    """An attribute of an agent, or an entry of one, that a handler has changed."""
+
+    name: str
+    """Such as ``view_number`` or ``votes[B]``."""
+    before: str
+    """Empty for a new entry. A large set or list is cut down to what differs, as in ``{…, 3}``."""
+    after: str
+    """Empty for an entry that was removed."""
+    mentions: tuple[str, ...] = ()
+    """The blocks in the new value."""
+
+
+class Effect(NamedTuple):
+    """Something that a handler has asked for."""
+
+    kind: EffectKind
+    text: str
+    """Such as ``Finalize A``, ``send Prepare A`` or ``set timer tick for 4.000 s``."""
+    line: int | None = None
+    """The line of the protocol file that yielded it, from 1."""
+    message: int | None = None
+    """The message that it sent."""
+    block: str = ""
+    """The block that it finalised."""
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """One call of a handler."""
+
+    number: int
+    """Steps are numbered in order. A slice keeps the numbers of the whole trace."""
+    lane: str
+    at_us: int
+    handler: str
+    """Such as ``on_message``."""
+    cause: str
+    """What woke it: ``Vote B from n03′``, ``timer tick``, ``3 × Prevote A``. Empty for ``start`` and ``stop``."""
+    woken_by: tuple[int, ...] = ()
+    """The message or block that woke it, or the messages that formed its quorum."""
+    changes: tuple[Change, ...] = ()
+    effects: tuple[Effect, ...] = ()
+    printed: str = ""
+    error: str = ""
+    """The exception that ended the handler, and with it the run."""
+    line: int | None = None
+    """The line of the protocol file to show: that of the error, of the weightiest effect, or of the handler."""
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether nothing came of it."""
+        return not (self.changes or self.effects or self.printed or self.error)
+
+
+class Partition(NamedTuple):
+    """A period in which the running nodes form several groups, or some are off."""
+
+    since_us: int
+    until_us: int | None
+    """None if it lasts beyond the trace."""
+    groups: tuple[tuple[str, ...], ...]
+    off: tuple[str, ...]
+
+
+class Hold(NamedTuple):
+    """A period in which what some lanes send is kept from others."""
+
+    since_us: int
+    until_us: int
+    senders: tuple[str, ...]
+    receivers: tuple[str, ...]
+
+
+class Waiting(NamedTuple):
+    """What a running lane is waiting for at the end of a trace."""
+
+    lane: str
+    quorums: tuple[str, ...]
+    """Its latest unmet ``Await`` effects: ``3 × Vote A (has 2)``."""
+    timers: tuple[str, ...]
+    """The names of its timers, the next one first."""
+
+
+@dataclass(frozen=True, slots=True)
+class Trace:
+    """What happened in a window of time."""
+
+    since_us: int
+    until_us: int
+    lanes: tuple[Lane, ...]
+    """By node, each twin after its original."""
+    steps: tuple[Step, ...]
+    messages: Mapping[int, Message]
+    """By number, in order of sending."""
+    blocks: Mapping[str, TracedBlock]
+    partitions: tuple[Partition, ...] = ()
+    holds: tuple[Hold, ...] = ()
+    waiting: tuple[Waiting, ...] = ()
+    source: tuple[str, ...] = ()
+    """The lines of the protocol file; none for a shipped protocol."""
+
+
+@dataclass(frozen=True, slots=True)
+class Explanation:
+    """Why a run has failed."""
+
+    check: str
+    """Such as ``finality``, ``progress`` or ``exception``."""
+    headline: str
+    """A sentence on what went wrong."""
+    reason: str
+    """One to three sentences on what decides the case. May be empty."""
+    details: tuple[str, ...]
+    """For a standstill, a sentence for each group of nodes that wait for the same."""
+    slice: Trace
+    """Only the steps, messages and arrivals that led to the failure."""
+    whole: Trace
+    focus: int | None
+    """The step to open on. It is in the slice."""
+    marked: tuple[int, ...]
+    """The steps that are the failure, such as the two that finalise."""
