@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable, Hashable, Iterator, Mapping
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeVar
+from typing import Any, Final, NamedTuple, TypeVar
 
 from app.figures.model import Figure
 from app.run.cache import per_world
@@ -14,9 +14,6 @@ from chain.ledger.transaction import decode_transaction
 from chain.simulation.commands import Command, LeaveNode, RequestCoins, SubmitTransaction, TakeNode
 from chain.simulation.world import World
 from chain.units import NodeId, TimeUs
-
-if TYPE_CHECKING:
-    from app.course.lesson import Step
 
 T = TypeVar("T")
 _get_folds: Final = per_world(dict[Hashable, dict[int, Any]])
@@ -50,8 +47,8 @@ class Probe(NamedTuple):
     """For a claim about them: the step's figures."""
     too_much: str = ""
     """For a lesson whose work is limited: what to say if a condition exceeds the limit."""
-    step: "Step | None" = None
-    """For measurements that read the table of its figure."""
+    step: object = None
+    """The lesson's ``Step``, for measurements that read the table of its figure. Lessons import this module."""
 
     @property
     def head(self) -> BlockRecord:

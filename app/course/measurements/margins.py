@@ -1,5 +1,6 @@
 """The losses on a step's figure ``tally of margin``. Goals, setbacks and solutions can use them; claims have tags."""
 
+from app.course.lesson import Step
 from app.course.probe import Probe
 from app.course.subjects import read_subject
 from app.course.subjects.tally.margin import Subject, Survey
@@ -32,7 +33,7 @@ def measure_chance_of_all(_: Probe, percent: float, times: int) -> float:
 
 
 def _survey(probe: Probe) -> Survey:
-    if step := probe.step:
+    if isinstance(step := probe.step, Step):
         for table in filter(None, (step.figure, step.beside, step.afterwards)):
             if isinstance(subject := read_subject(table), Subject):
                 return subject.survey(probe, step.input)
