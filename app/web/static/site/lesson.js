@@ -226,14 +226,16 @@ function Stage(state, route) {
 }
 
 /**
- * Until Python has loaded, the story is the recorded one, which may lack its picture.
+ * Until Python has loaded, the story is the recorded one, which may lack its picture. A failure takes
+ * the picture's place.
  * @param {State} state
  */
 function Opening({ page, engine }, early) {
   const props = { class: "main leading" };
   if (!early) return Story(page.view.story, Action("start", "Start", props));
   const start = h("button", { id: "start", type: "button", onclick: startEarly, ...props }, "Start");
-  return Story(page.view?.story ?? early.story, start, !page.view && Loading(engine));
+  const story = page.view?.story ?? early.story;
+  return Story(engine.phase === "failed" ? { ...story, figures: [] } : story, start, !page.view && Loading(engine));
 }
 
 /** @param {State} state */
