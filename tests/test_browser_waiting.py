@@ -91,4 +91,4 @@ async def test_the_desk_skips_a_long_hand_in_and_goes_on_with_it(host: Host, des
     await expect(page.get_by_role("row", name="Ana")).to_contain_text("not judged")
     await expect(page.locator("#desk-marks")).to_contain_text("0 of 1 student marked")
     await page.get_by_role("button", name="Go on").click()
-    await expect(page.get_by_role("row", name="Ana")).to_contain_text("100 %")
+    await expect(page.get_by_role("row", name="Ana")).to_contain_text("completed")

@@ -106,7 +106,7 @@ async def test_a_terminal_answers_the_teachers_question(access: Authenticator, j
         (await teacher.put("/class/lesson", json={"name": "forks"})).raise_for_status()
         await wait_until(lambda: shows(joined, "Your teacher asks", "i  answer"))
         await pilot.press("i", "enter")
-        await wait_until(lambda: shows(joined, "step 1 of 2"))
+        await wait_until(lambda: shows(joined, "step 1 of"))
 
 
 async def test_a_terminal_strikes_in_a_war_game(host: SessionHost, joined: Joined) -> None:

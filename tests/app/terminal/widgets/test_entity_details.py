@@ -93,7 +93,7 @@ async def test_a_merkle_tree_of_any_size_shows_the_path_and_its_siblings(stage, 
         text = "\n".join(app.get_lines())
         levels = len(tree.levels)
         siblings = sum((leaves // 2 >> level ^ 1) < len(tree.levels[level]) for level in range(levels - 1))
-        assert (text.count("●"), text.count("◆")) == (levels, siblings)
+        assert (text.count("●"), text.count("■")) == (levels, siblings)
 
 
 async def test_shows_no_merkle_tree_without_transactions(stage) -> None:
