@@ -18,7 +18,9 @@ from chain.consensus.base import (
     SetTimer,
     Submit,
 )
+from chain.consensus.file_messages import copy_message
 from chain.consensus.protocol_file import Misuse
+from chain.consensus.validators import ProtocolContext
 from chain.encoding import encode
 from chain.errors import format_value
 from chain.ledger.block import Block
@@ -56,11 +58,13 @@ def check_topic(topic: object) -> None:
         raise Misuse(f"a topic must be a tuple of strings and integers, not {format_value(topic)}") from None
 
 
-def read_effects(result: Any, view: Any, rules: Rules[Any], nodes: int, *, has_clock_jumped: bool) -> list[Effect]:
+def read_effects(
+    result: Any, view: Any, rules: Rules[Any], context: ProtocolContext, *, has_clock_jumped: bool
+) -> list[Effect]:
     """Return what a handler has returned or yielded as a list. Raises Misuse."""
     check_type("the result", result, (Iterable, "a list of effects ([] for none)"))
     effects: list[Effect] = []
-    for effect in list(result):
+    for effect in result:
         check_type("each item of the result", effect, (Effect, "an effect"))
         for name, expected in _FIELDS.get(type(effect), {}).items():
             check_type(f"{type(effect).__name__}.{name}", getattr(effect, name), expected)
@@ -75,7 +79,9 @@ def read_effects(result: Any, view: Any, rules: Rules[Any], nodes: int, *, has_c
                     )
                 effects[-1] = replace(effect, at_us=view.now_us)
             case Broadcast():
-                _check_broadcast(effect, rules, nodes)
+                _check_broadcast(effect, rules, context.nodes)
+                if context.rules_version >= 7:  # at once, since a handler that yields may go on to change it
+                    effects[-1] = replace(effect, message=copy_message(effect.message))
             case Await():
                 check_topic(effect.topic)
             case Finalize(block) if view.get_published(block) is None:

@@ -96,7 +96,7 @@ def guard_setup(file: ProtocolFile, setup: Setup[Any], context: ProtocolContext,
         if node not in range(context.nodes):
             raise Misuse(f"there is an agent for node {node!r}, but the nodes are 0 to {context.nodes - 1}")
     _guard_rules(file, setup.rules, interval_us)
-    _guard_agents(file, setup, context.nodes)
+    _guard_agents(file, setup, context)
 
 
 def _guard_rules(file: ProtocolFile, rules: Rules[Any], interval_us: int) -> None:
@@ -111,12 +111,12 @@ def _guard_rules(file: ProtocolFile, rules: Rules[Any], interval_us: int) -> Non
     object.__setattr__(rules, "__class__", _derive(kind, _guard_methods(file, kind, Rules, _RULES_RESULTS)))
 
 
-def _guard_agents(file: ProtocolFile, setup: Setup[Any], nodes: int) -> None:
+def _guard_agents(file: ProtocolFile, setup: Setup[Any], context: ProtocolContext) -> None:
     chooses_woken = setup.ensemble is not None or type(setup.rules).wakes_agents is not Rules.wakes_agents
     guarded = {}
     for kind in dict.fromkeys(type(agent) for agent in setup.agents.values()):
         members: dict[str, Any] = _guard_methods(file, kind, Agent, _AGENT_RESULTS)
-        members |= {name: _guard_handler(file, kind, name, setup.rules, nodes) for name in MAX_CALLS_AT_ONCE}
+        members |= {name: _guard_handler(file, kind, name, setup.rules, context) for name in MAX_CALLS_AT_ONCE}
         members["copy"] = _build_copy(file, kind)
         if kind.on_block is not Agent.on_block and not chooses_woken:  # it would never be called
             members["hears_blocks"] = True
@@ -166,7 +166,7 @@ def _check_envelope(envelope: Envelope) -> None:
     check_type("Envelope.weight", envelope.weight, INTEGER)
 
 
-def _guard_handler(file: ProtocolFile, kind: type, name: str, rules: Rules[Any], nodes: int) -> Method:
+def _guard_handler(file: ProtocolFile, kind: type, name: str, rules: Rules[Any], context: ProtocolContext) -> Method:
     handler = getattr(kind, name)
 
     @wraps(handler)
@@ -182,7 +182,7 @@ def _guard_handler(file: ProtocolFile, kind: type, name: str, rules: Rules[Any],
         watch.is_acting = True
         try:
             result = handler(agent, view, *arguments, **options)
-            effects = read_effects(result, view, rules, nodes, has_clock_jumped=watch.has_clock_jumped)
+            effects = read_effects(result, view, rules, context, has_clock_jumped=watch.has_clock_jumped)
             if effects:
                 watch.count(name, true_us)
         except (Exception, SystemExit) as error:

@@ -42,6 +42,10 @@ class MessageRecord:
     """The only recipient, or None. Other nodes just relay it."""
     summary: bytes = b""
     """What it says, if this is often repeated."""
+    content: bytes = b""
+    """Of a protocol file's message, a digest of its class and fields."""
+    exchange: int = 0
+    """Of a protocol file's message, the number of the one that began its exchange (chain/node/echoes.py)."""
 
 
 class Stack:

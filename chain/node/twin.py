@@ -82,11 +82,11 @@ class _TwinView:
 
     def get_messages(self, topic: Topic) -> list[Any]:
         tally = self._tables.messages.tallies.get(topic)
-        return [
-            record.message
+        return self._tables.messages.read_all(
+            record
             for record in (tally.records if tally else ())
             if record.target in (None, self.node) and record.spread.is_known(self._host.node, self._host.now_us)
-        ]
+        )
 
     def build_block(self, *arguments: Any, **options: Any) -> Block:
         """Return a block whose nonce sets it apart from the one that the original builds at the same time."""

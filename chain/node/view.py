@@ -155,7 +155,7 @@ class NodeView:
 
     def get_messages(self, topic: Topic) -> list[Any]:
         tally = self._tables.messages.tallies.get(topic)
-        return [record.message for record in tally.get_known(self.node, self.now_us)] if tally else []
+        return self._tables.messages.read_all(tally.get_known(self.node, self.now_us)) if tally else []
 
     def get_weight(self, topic: Topic, value: bytes) -> int:
         tally = self._tables.messages.tallies.get(topic)
@@ -166,7 +166,8 @@ class NodeView:
         if tally is None or not tally.conflicts:
             return []
         known_us = [(one, other, max(self._hear_us(one), self._hear_us(other))) for one, other in tally.conflicts]
-        return [(one.message, other.message) for one, other, time_us in known_us if time_us <= self.now_us]
+        read = self._tables.messages.read
+        return [(read(one), read(other)) for one, other, time_us in known_us if time_us <= self.now_us]
 
     def _hear_us(self, record: MessageRecord) -> int:
         return record.spread.arrival.item(self.node)
@@ -307,7 +308,8 @@ class ObserverView(NodeView):
 
     def get_messages(self, topic: Topic) -> list[Any]:
         tally = self._tables.messages.tallies.get(topic)
-        return [r.message for r in tally.records if r.published_us <= self.now_us] if tally else []
+        records = tally.records if tally else []
+        return self._tables.messages.read_all(record for record in records if record.published_us <= self.now_us)
 
     def get_weight(self, topic: Topic, value: bytes) -> int:
         tally = self._tables.messages.tallies.get(topic)

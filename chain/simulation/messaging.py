@@ -3,6 +3,9 @@
 The world passes ``Broadcast`` and ``Await`` effects here, and kernel events of the kinds ``message`` and ``quorum``.
 The rules derive a message's topic and weight from its content, never from claims of the sender. The message table is in
 chain/node/messages.py.
+
+Shipped protocols sign and tag their messages, so equal bytes are the same message, which is sent only once. A protocol
+file need not take such care: all that it sends arrives, except for echoes (chain/node/echoes.py).
 """
 
 from itertools import islice
@@ -11,10 +14,12 @@ import numpy as np
 import numpy.typing as npt
 
 from chain.consensus.base import Await, Broadcast, Topic
+from chain.consensus.file_messages import compute_content
 from chain.crypto.hashing import digest
 from chain.encoding import encode
 from chain.errors import InvalidMessage
 from chain.network.propagation import Spread
+from chain.node.echoes import Echoes
 from chain.node.message_records import MessageRecord
 from chain.node.messages import Watch
 from chain.node.twin import TWIN_PREFIX
@@ -30,13 +35,32 @@ def broadcast(world: WorldBase, node: NodeId, effect: Broadcast) -> None:
     """Check a consensus message and send it. An invalid one is rejected by its receivers."""
     encoded = encode(effect.message)
     key = _compute_key(node, effect, encoded)
-    if key in world.messages:
+    if world.messages.echoes is not None:
+        _broadcast_for_file(world, world.messages.echoes, node, effect, key, encoded)
+    elif key not in world.messages:
+        _send(world, node, effect, key, encoded)
+
+
+def _broadcast_for_file(
+    world: WorldBase, echoes: Echoes, node: NodeId, effect: Broadcast, key: Hash, encoded: bytes
+) -> None:
+    content = compute_content(effect.message)
+    exchange = echoes.admit((node, effect.is_from_twin, effect.target, content), world.messages.count, world.now_us)
+    if exchange is None:
         return
+    while key in world.messages or key in world.refusals.index:
+        key = digest("again", key + world.messages.count.to_bytes(8) + len(world.refusals.items).to_bytes(8))
+    if record := _send(world, node, effect, key, encoded):
+        record.content = content
+        record.exchange = exchange
+
+
+def _send(world: WorldBase, node: NodeId, effect: Broadcast, key: Hash, encoded: bytes) -> MessageRecord | None:
     try:
         about = world.consensus.rules.check_message(world.view(node), effect.message)
     except InvalidMessage as error:
         send_invalid(world, node, kind="message", key=key, size_bytes=len(encoded), error=error)
-        return
+        return None
     network = world.network
     now_us = world.now_us
     target = None if world.twins and world.list_hosts(effect.target) else effect.target  # it is in several places
@@ -44,7 +68,7 @@ def broadcast(world: WorldBase, node: NodeId, effect: Broadcast) -> None:
         if publish_block(world, node, effect.block, len(encoded)) is None:
             if world.consensus.rules_version >= 4:
                 world.report_refusal(node, effect.block)
-            return
+            return None
         spread = world.spreads[effect.block.hash]
     else:
         spread = network.publish_later(key, node, now_us, len(encoded), kind="message", target=target)
@@ -63,10 +87,11 @@ def broadcast(world: WorldBase, node: NodeId, effect: Broadcast) -> None:
         _schedule_quorum(world, watch)
     if world.messages.quiet_us <= now_us:
         settle_quorums(world)
+    return record
 
 
 def _compute_key(node: NodeId, effect: Broadcast, encoded: bytes) -> Hash:
-    """Return what identifies a message. Each is sent only once."""
+    """Return what identifies a message in the network."""
     key = digest("message", encoded + (b"" if effect.target is None else effect.target.to_bytes(4)))
     return digest("twin", key + node.to_bytes(4)) if effect.is_from_twin else key
 
@@ -103,14 +128,19 @@ def on_message(world: WorldBase, event: ScheduledEvent) -> None:
     message = world.tables.messages.records.get(number)
     if message is None or message.spread.arrival.item(node) != time_us:
         return  # forgotten, or the arrival time has changed
+    messages = world.tables.messages
     if not is_active(world, node):
+        if message.target in (None, node):
+            world.call_after_restart(node, lambda agent, view: agent.on_message(view, messages.read(message)))
         return
+    if messages.echoes is not None:
+        messages.echoes.hear(node, message, time_us)
     if message.target is None or message.target == node:
-        effects = world.consensus.agents[node].on_message(NodeView(world.tables, node, time_us), message.message)
+        effects = world.consensus.agents[node].on_message(NodeView(world.tables, node, time_us), messages.read(message))
         if effects:  # most heartbeats have none
             world.apply_effects(node, effects)
     if node in world.twins and message.target in (None, world.twins[node].original):
-        world.call_twin(node, lambda agent, view: agent.on_message(view, message.message))
+        world.call_twin(node, lambda agent, view: agent.on_message(view, messages.read(message)))
 
 
 def repeat_messages(world: WorldBase, until_us: int, last_step: int) -> None:
@@ -147,6 +177,8 @@ def on_quorum(world: WorldBase, event: ScheduledEvent) -> None:
             world.call_twin(node, lambda agent, view: agent.on_quorum(view, awaited))
         elif is_active(world, node):
             world.apply_effects(node, world.consensus.agents[node].on_quorum(world.view(node), awaited))
+        else:
+            world.call_after_restart(node, lambda agent, view: agent.on_quorum(view, awaited))
     if watch.number in world.messages.watches:
         _schedule_quorum(world, watch)
 

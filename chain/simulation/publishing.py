@@ -112,6 +112,8 @@ def wake_with(world: WorldBase, node: NodeId, record: BlockRecord) -> None:
     """Pass a block to a node's agent if it is active."""
     if is_active(world, node):
         world.apply_effects(node, world.consensus.agents[node].on_block(world.view(node), record))
+    else:  # a copy of the run has records of its own
+        world.call_after_restart(node, lambda agent, view: agent.on_block(view, view.get_known(record.hash) or record))
 
 
 def refresh_blocks(world: WorldBase, changed: list[Spread]) -> None:

@@ -32,6 +32,7 @@ from chain.consensus.base import (
     Wake,
 )
 from chain.consensus.block_tree import BlockRecord, BlockTree
+from chain.consensus.protocol_file import find_file_name
 from chain.encoding import encode
 from chain.errors import InvalidTransaction, RuleBroken
 from chain.ledger.actions import Action
@@ -42,6 +43,7 @@ from chain.ledger.transaction import SignedTransaction
 from chain.network.network import Network
 from chain.network.parameters import NetworkParameters
 from chain.network.propagation import Spread
+from chain.node.echoes import Echoes
 from chain.node.messages import MessageTable
 from chain.node.payloads import PayloadTable
 from chain.node.transaction_records import TransactionRecord
@@ -126,6 +128,7 @@ class World(WorldBase):
         )
         ledger = Ledger(setup.ledger, setup.allocations, setup.codes)
         consensus = replace(setup.build_consensus(), rules_version=version)
+        echoes = Echoes() if version >= 7 and find_file_name(consensus.name) else None
         tables = Tables(
             seed=setup.seed,
             tree=BlockTree(),
@@ -133,7 +136,7 @@ class World(WorldBase):
             ledger=ledger,
             proposers=setup.proposers,
             rules=consensus.rules,
-            messages=MessageTable(setup.network.nodes),
+            messages=MessageTable(setup.network.nodes, echoes),
             draw_counts={},
             access=setup.access.copy(),
             payloads=PayloadTable(),
@@ -212,6 +215,8 @@ class World(WorldBase):
         """Start a node's agent, at the start of the run or when it comes back online."""
         self.apply_effects(node, self.consensus.agents[node].start(self.view(node)))
         self.resume(node)
+        for handle in self.missed.pop(node, ()):
+            self.apply_effects(node, handle(self.consensus.agents[node], self.view(node)))
         if self.consensus.ensemble is not None:
             self.apply_effects(ALL_NODES, self.consensus.ensemble.on_start(self.stage(), node))
 
@@ -450,6 +455,7 @@ class World(WorldBase):
         other.twins = {host: twin.copy() for host, twin in self.twins.items()}
         other.actors = tuple(actor.copy() for actor in self.actors)
         other.refusals = self.refusals.copy()
+        other.missed = self.missed.copy()
         other.spreads = self.spreads.copy()
         other._timers = self._timers.copy()
         other.faults = self.faults.copy()

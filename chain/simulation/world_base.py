@@ -90,6 +90,8 @@ class WorldBase(ABC):
         """Nodes whose agents are woken by every block, regardless of the rules."""
         self.twins: dict[int, Twin] = {}
         """Twins by their hosts."""
+        self.missed: dict[int, tuple[Callable[[Agent, LocalView], Effects], ...]] = {}
+        """By node, the calls that await its restart."""
         self.is_mesh = network.parameters.topology == "complete"
         """Whether all nodes are directly connected, so that nothing is relayed."""
 
@@ -138,6 +140,11 @@ class WorldBase(ABC):
         """Call a handler of the twin that a node hosts, if there is one."""
         if twin := self.twins.get(host):
             self.apply_effects(host, twin.act(self.tables, self.now_us, handle))
+
+    def call_after_restart(self, node: NodeId, handle: Callable[[Agent, LocalView], Effects]) -> None:
+        """Keep a call for a node that is off, as when a hold ends meanwhile. Shipped protocols need none."""
+        if self.messages.echoes is not None:
+            self.missed[node] = (*self.missed.get(node, ()), handle)
 
     def report_refusal(self, node: NodeId, block: Block) -> None:
         """Tell the agent that has sent a block from a node that it is invalid."""

@@ -12,6 +12,7 @@ from chain.consensus.protocol_file import ProtocolFile
 from chain.consensus.registry import PROTOCOLS
 from chain.errors import InvalidProtocol
 from chain.replay import iter_verification, record
+from chain.rules_version import RULES_VERSION
 from chain.scenario import apply_settings, build
 from chain.simulation import commands as c
 from chain.simulation.report import compute_report
@@ -19,9 +20,9 @@ from chain.simulation.simulation import Simulation
 from tests.protocol_files import RELEASED, TUTORIAL, VOTING, edit
 
 
-def start_named(protocol: str, *settings: str) -> Simulation:
+def start_named(protocol: str, *settings: str, rules_version: int = RULES_VERSION) -> Simulation:
     chosen = [f"consensus.protocol={protocol}", "consensus.interval=2s", "network.nodes=4", *settings]
-    return build(apply_settings(read_shipped_scenario("classroom"), chosen), 1)
+    return build(apply_settings(read_shipped_scenario("classroom"), chosen), 1, rules_version=rules_version)
 
 
 def start(source: str, *settings: str, name: str = "mine.py") -> Simulation:
@@ -57,11 +58,28 @@ def test_a_branch_continues_like_the_run_in_every_style(style: str) -> None:
     assert run.world.get_finalized().height == 14
 
 
-@pytest.mark.parametrize("protocol", ["proof-of-work", "raft", "tendermint", "proof-of-stake"])
-def test_a_copy_of_a_shipped_protocol_gives_the_same_run(protocol: str) -> None:
-    run = start(inspect.getsource(inspect.getmodule(PROTOCOLS[protocol].build)))
+def register_copy(protocol: str) -> str:
+    return register(ProtocolFile("mine.py", inspect.getsource(inspect.getmodule(PROTOCOLS[protocol].build))))
+
+
+@pytest.mark.parametrize(
+    ("protocol", "version"),
+    [("proof-of-work", RULES_VERSION), ("raft", RULES_VERSION), ("proof-of-stake", RULES_VERSION), ("tendermint", 6)],
+)
+def test_a_copy_of_a_shipped_protocol_gives_the_same_run(protocol: str, version: int) -> None:
+    run = start_named(register_copy(protocol), rules_version=version)
     run.run_until("9s")
-    assert finish(run.copy()) == finish(start_named(protocol))
+    assert finish(run.copy()) == finish(start_named(protocol, rules_version=version))
+
+
+def test_a_copy_of_tendermint_really_passes_its_proposals_on_and_decides_as_much() -> None:
+    own = start_named(register_copy("tendermint"))
+    shipped = start_named("tendermint")
+    finish(own)
+    finish(shipped)
+    height = shipped.world.get_finalized().height
+    assert own.world.get_finalized().height == height
+    assert own.world.messages.count == shipped.world.messages.count + 3 * height
 
 
 def test_an_edited_file_leaves_earlier_runs_alone() -> None:
