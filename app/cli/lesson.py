@@ -2,6 +2,7 @@
 
 import os
 import re
+import sys
 from functools import partial
 from pathlib import Path
 
@@ -78,11 +79,12 @@ def _list_groups(as_json: bool) -> None:
 
 @lesson.command("start", short_help="Start a lesson, or several.")
 @click.argument("names", nargs=-1, required=True, shell_complete=offer("lesson"))
-@click.option("--student", default="", help="Do it as homework, with the seed for this name.")
+@click.option("--student", default="", help="Do it as homework, with the seed for this name or ID.")
+@click.option("--code", default="", help="The code of the homework, if you have no link.")
 @seed_option
 @saves_option
 @ascii_option
-def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None:
+def start_lesson(names: tuple[str, ...], student: str, code: str, seed: int | None) -> None:
     """Start the lessons NAMES, those in files, or those of a homework link.
 
     A name can also be unit-NAME, exam-NAME or short-path. Homework and lists go on where they were left.
@@ -92,16 +94,19 @@ def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None
     from app.course.catalogue import trust_lesson
     from app.course.history import read_attempts
     from app.course.homework.assignment import Assignment, parse_student
-    from app.course.homework.links import read_set
+    from app.course.homework.links import add_student, is_for_class, read_set
     from app.course.saving import resume_lesson
     from app.course.sets import build_set, describe_set, remember_set, resume_set
     from app.run.sharing import is_link, write_line
 
     if len(names) == 1 and is_link(names[0]) and not os.path.isfile(names[0]):
-        chosen, student = read_set(names[0].strip().partition("#")[2])
+        fragment = names[0].strip().partition("#")[2]
+        if is_for_class(fragment):
+            fragment = add_student(fragment, student.strip() or _ask_for_name())
+        chosen, student = read_set(fragment)
     else:
         chosen = build_set(names)
-        student = parse_student(student)
+        student = parse_student(student.strip() or _ask_for_name(), code) if code else parse_student(student)
     if chosen.is_single and not student:
         [only] = chosen.lessons
         start = wait_or_ask(partial(Assignment(only).prepare_start, seed), partial(trust_lesson, only))
@@ -121,6 +126,15 @@ def start_lesson(names: tuple[str, ...], student: str, seed: int | None) -> None
         start = wait_or_ask(prepare, partial(trust_lesson, first))
         line = write_line(start, start.now_us)
     open_interface(line, first_page=() if chosen.is_single else ("course.set_list:show_set", chosen, student))
+
+
+def _ask_for_name() -> str:
+    if not sys.stdin.isatty():
+        raise click.UsageError('this homework needs your full name or your ID: add --student "NAME"')
+    while True:
+        name: str = click.prompt("Your full name, as your teacher has it, or your ID", err=True).strip()
+        if name and click.confirm(f"Begin as {name}?", default=True, err=True):
+            return name
 
 
 @lesson.command("check", short_help="Test a lesson file.")

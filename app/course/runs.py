@@ -13,7 +13,7 @@ from msgspec.structs import replace
 
 from app.base.storage.saves import NAME_LIMIT, SaveDocument, fit_name
 from app.course.lesson import Lesson, choose_rules, roll_lesson
-from app.course.students import OF, find_student_in_title
+from app.course.students import OF, find_student_in_title, read_student
 from app.run.actions.language import parse_actions
 from app.run.session import LESSON
 from app.run.sharing import is_line, read_line
@@ -72,7 +72,7 @@ def prepare_start(
     rules_version = rules_version or choose_rules(lesson)
     lesson = roll_lesson(lesson, seed, rules_version)
     scenario = apply_settings(scenario, lesson.settings)
-    title = f"{lesson.title}{OF}{student}" if student else lesson.title
+    title = f"{lesson.title}{OF}{read_student(student).name}" if student else lesson.title
     scenario = replace(
         scenario,
         name=get_scenario_name(lesson),
@@ -178,6 +178,7 @@ def get_save_name(simulation: Simulation) -> str:
 
 def build_file_name(subject: str, student: str) -> str:
     """Return a name that every system allows for a file, without its suffix."""
-    name = f"{subject} {student}".strip()
+    parts = read_student(student)
+    name = f"{subject} {parts.name} {parts.code}".strip()
     plain = "".join(letter if letter.isalnum() or letter in " -_" else "-" for letter in name)
     return fit_name(plain[:NAME_LIMIT].strip(" -_"))

@@ -1,4 +1,7 @@
-"""Whose homework a run is. Its scenario names the student, and its seed is derived from that name.
+"""Whose homework a run is. Its scenario names the student, and its seed is derived from that.
+
+Runs, saves and sets know a student as one text: the name and, after a tab, the code of their link. So work under
+another code is kept apart like another student's. ``Student`` has the parts of that text.
 
 Up to 0.5.0, the name was only part of the run's title: ``Forks · Ana``. Since titles and names may both contain such a
 dot, the student of those runs is the ending of the title from which the seed is derived.
@@ -7,7 +10,8 @@ dot, the student of those runs is the ending of the title from which the seed is
 import re
 from collections.abc import Iterator
 from functools import lru_cache
-from typing import Final
+from typing import Final, NamedTuple
+from unicodedata import normalize
 
 from chain.crypto.hashing import digest
 
@@ -18,13 +22,57 @@ MAX_SEEDS: Final = 10_000
 """Seeds accepted per student: earlier releases skipped those under which a lesson's own solution failed."""
 MAX_HASHED_LETTERS: Final = 500 * MAX_SEEDS
 """A huge name gets fewer seeds, so that it can't hold up grading."""
+ACCENTS: Final = re.compile("[\u0300-\u036f'’]")
+
+Words = tuple[str, ...]
+
+
+class Student(NamedTuple):
+    """Someone who does an assignment."""
+
+    name: str
+    """From the class list, or as they have typed it. That may be their ID."""
+    code: str = ""
+    """The code of the assignment. Up to 0.5.0, there was none."""
+    tags: tuple[str, ...] = ()
+    """In a personal link, these stand for the student's ID and email address."""
+
+    @property
+    def personal_code(self) -> str:
+        """The code as the student's link has it."""
+        return "-".join((self.code, *self.tags))
+
+    def write(self) -> str:
+        """Return the text that stands for the student."""
+        return f"{self.name}\t{self.personal_code}" if self.code else self.name
+
+
+def read_student(text: str) -> Student:
+    """Return the parts of the text that stands for a student."""
+    name, _, personal_code = text.partition("\t")
+    code, *tags = personal_code.split("-")
+    return Student(name, code, tuple(tags))
+
+
+def split_name(name: str) -> Words:
+    """Return the words of a name without accents, first names first: ``Ruiz, Ána`` is ``ana ruiz``."""
+    last, _, first = name.partition(",")
+    plain = ACCENTS.sub("", normalize("NFKD", f"{first} {last}".casefold()))
+    return tuple(re.findall(r"[^\0-/:-@\[-`{-\xbf\u2000-\u206f\u3000-\u3003\u30fb]+", plain))
 
 
 def iter_seeds(lesson_name: str, student: str) -> Iterator[int]:
-    """Yield the seeds derived from a name, the student's own first."""
+    """Yield the seeds that are accepted for a student, their own first. With a code, there is only that one."""
+    parts = read_student(student)
+    if parts.code:
+        name = "" if parts.tags else "".join(split_name(parts.name))  # another spelling earns no other numbers
+        return iter([_derive_seed(f"{lesson_name}/{name}\t{parts.personal_code}")])
     count = min(MAX_SEEDS, 1 + MAX_HASHED_LETTERS // max(1, len(student)))
-    texts = (f"{lesson_name}/{student}/{number}" for number in range(count))
-    return (int.from_bytes(digest("homework", text.encode(errors="surrogatepass"))[:4]) for text in texts)
+    return (_derive_seed(f"{lesson_name}/{student}/{number}") for number in range(count))
+
+
+def _derive_seed(text: str) -> int:
+    return int.from_bytes(digest("homework", text.encode(errors="surrogatepass"))[:4])
 
 
 def list_endings(title: str) -> list[str]:

@@ -315,6 +315,7 @@ KINDS: Final = {
     "--chaos": Kind("100"),
     "--dask": Kind("tcp://127.0.0.1:8786"),
     "--student": Kind("Ana Ruiz"),
+    "--code": Kind("k7m2qx"),
     "--encoding": Kind("windows-1250"),
     "--column": Kind("Homework 1"),
     "--points": Kind("100"),

@@ -1,5 +1,6 @@
-"""Homework: each student has a seed derived from their name, so that no two get the same run."""
+"""Homework: each student has a seed derived from who they are and from the assignment's code."""
 
+import re
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 from unicodedata import normalize
@@ -9,7 +10,7 @@ from app.course.history import SavedAttempt, find_sitting
 from app.course.lesson import Lesson
 from app.course.runs import prepare_start, roll_seed
 from app.course.sets import LessonSet
-from app.course.students import iter_seeds
+from app.course.students import Student, iter_seeds
 from app.run.sharing import is_line
 from chain.errors import InvalidInput
 from chain.simulation.simulation import Simulation
@@ -17,6 +18,7 @@ from chain.work import WORK_PER_S, Job, finish, limit_job
 
 START_WORK: Final = 15 * WORK_PER_S
 """What a lesson from a link may compute before its first step without asking."""
+CODE: Final = re.compile(r"[a-z0-9]{1,32}(-[a-z0-9]{1,16}){0,4}")
 
 
 class Assignment(NamedTuple):
@@ -24,6 +26,7 @@ class Assignment(NamedTuple):
 
     lesson: Lesson
     student: str = ""
+    """With the code of their link (app/course/students.py)."""
 
     def within(self, lesson_set: LessonSet) -> "Assignment":
         """Return the assignment with its lesson as a set has it, whose revision may be an earlier one."""
@@ -53,9 +56,22 @@ class Assignment(NamedTuple):
         return finish(self.prepare_start(seed))
 
 
-def parse_student(text: str) -> str:
-    """Return a name as seeds are derived from it, however it was typed."""
-    return " ".join(normalize("NFC", text).split())
+def parse_student(typed: str, code: str = "") -> str:
+    """Return the text that stands for a student with the code of their link; empty without a name.
+
+    Raises InvalidInput.
+    """
+    name = " ".join(normalize("NFC", typed).split())
+    assigned, *tags = parse_code(code).split("-")
+    return Student(name, assigned, tuple(tags)).write() if name else ""
+
+
+def parse_code(typed: str) -> str:
+    """Return a code as links have it, or nothing. Raises InvalidInput."""
+    code = typed.strip().lower()
+    if code and not CODE.fullmatch(code):
+        raise InvalidInput("code", typed, "the letters and digits after “code=” in the link")
+    return code
 
 
 def choose_seed(lesson: Lesson, student: str) -> int:

@@ -11,8 +11,9 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import plural
 from app.course.homework.grading import NOT_JUDGED, HomeworkGrade
-from app.course.homework.roster import Roster, split_name
+from app.course.homework.roster import Roster
 from app.course.homework.submissions import NO_SAVE, Submission, name_files
+from app.course.students import split_name
 
 UNJUDGED_RANK: Final = math.nextafter(100, 0)
 """Above every mark but the full one."""

@@ -4,6 +4,7 @@
 ``&view=chain`` names the view to show. ``&student=Ana`` makes a lesson homework, and ``&file=…`` holds a lesson that
 is not in the course, compressed and in URL-safe Base64. ``set=forks,fees`` is the list of a set. After
 ``lesson=fees``, it says where that lesson leads back to. A set carries each lesson of its own as ``&file-NAME=…``.
+``&code=…`` is the code of an assignment. Without a student, such a link is for a whole class, and asks for a name.
 
 Links are untrusted, so they can contain names but no paths, and the work of their lessons is limited.
 """
@@ -24,6 +25,7 @@ from app.course.history import SavedAttempt, read_attempts
 from app.course.homework.assignment import Assignment, parse_student
 from app.course.lesson import Lesson
 from app.course.sets import LessonSet, build_set, resume_set
+from app.course.students import read_student
 from app.run.sharing import find_line, is_line, read_line, write_line
 from app.run.starting import read_shipped_scenario
 from chain.errors import InvalidInput
@@ -45,7 +47,8 @@ def prepare_link(text: str, saves: Saves) -> Job[tuple[Scenario | str | None, Sa
     fragment = text.strip().partition("#")[2]
     if fragment.startswith(SET_KEY):
         raise MissingFile("this link has several lessons: give it to the command “lesson start”")
-    if not (fragment.startswith(LESSON_KEY) and ("&student=" in fragment or f"&{SET_KEY}" in fragment)):
+    has_details = any(f"&{key}" in fragment for key in ("student=", "code=", SET_KEY))
+    if not (fragment.startswith(LESSON_KEY) and has_details):
         match = _TARGET.fullmatch(unquote(text).strip())
         if match is None:
             raise MissingFile("the part after # is not a moment, lesson, scenario or recording")
@@ -108,11 +111,31 @@ def _split_set(fields: dict[str, str]) -> list[str]:
     return re.findall(f"({'|'.join(forms)}),", f"{fields['set']},")
 
 
+def is_for_class(fragment: str) -> bool:
+    """Return whether a link is for a whole class, so that whoever opens it has to say who they are."""
+    fields = dict(parse_qsl(fragment))
+    return "code" in fields and not fields.get("student", "").strip()
+
+
+def add_student(fragment: str, name: str) -> str:
+    """Return a class's link as that of one student."""
+    return f"{fragment}&student={_quote(name)}"
+
+
 def _read_student(fields: dict[str, str]) -> str:
-    student = parse_student(fields.get("student", ""))
-    if len(student) > MAX_NAME_LETTERS or not student.isprintable() or "\ufffd" in student:
+    name = parse_student(fields.get("student", ""))
+    if len(name) > MAX_NAME_LETTERS or not name.isprintable() or "\ufffd" in name:
         raise MissingFile("the name in this link is damaged: copy all of the link again")
-    return student
+    if "code" in fields and not name:
+        raise MissingFile("this link is for a whole class: give it to the command “lesson start”, with your name")
+    return parse_student(name, fields.get("code", ""))
+
+
+def _write_student(student: str) -> list[str]:
+    """Return the fields of a link. The name is last, since a personal link still works if that is cut short."""
+    parts = read_student(student)
+    values = {"code": parts.personal_code, "student": parts.name}
+    return [f"{key}={_quote(value)}" for key, value in values.items() if value]
 
 
 def _read_lesson(fields: dict[str, str], name: str) -> Lesson:
@@ -138,9 +161,10 @@ def _unpack(code: str) -> str:
 def write_homework_link(site: str, assignment: Assignment) -> str:
     """Return a student's link. Raises InvalidInput if ``site`` is not an address or a link can't name the lesson."""
     lesson = assignment.lesson
-    link = f"{parse_site(site)}#{LESSON_KEY}{_quote(lesson.name)}&student={_quote(assignment.student)}"
-    code = _pack(lesson)
-    return f"{link}&file={code}" if code else link
+    fields = [f"{LESSON_KEY}{_quote(lesson.name)}", *_write_student(assignment.student)]
+    if packed := _pack(lesson):
+        fields.append(f"file={packed}")
+    return f"{parse_site(site)}#{'&'.join(fields)}"
 
 
 def write_set_link(site: str, lesson_set: LessonSet, student: str) -> str:
@@ -152,9 +176,7 @@ def write_set_link(site: str, lesson_set: LessonSet, student: str) -> str:
 
 def write_set_target(lesson_set: LessonSet, student: str) -> str:
     """Return the part after ``#`` of the link to a set's list. Raises InvalidInput if it can't name a lesson."""
-    fields = [f"{SET_KEY}{','.join(map(_quote, lesson_set.names))}"]
-    if student:
-        fields.append(f"student={_quote(student)}")
+    fields = [f"{SET_KEY}{','.join(map(_quote, lesson_set.names))}", *_write_student(student)]
     fields += (f"file-{_quote(lesson.name)}={code}" for lesson in lesson_set.lessons if (code := _pack(lesson)))
     return "&".join(fields)
 

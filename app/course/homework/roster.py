@@ -6,23 +6,14 @@ Sources for the names of downloads: Moodle's mod/assign/classes/downloader.php, 
 import re
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final
-from unicodedata import normalize
+
+from app.course.students import Words, split_name
 
 MOODLE: Final = re.compile(r"([^_]+)_(\d+)_assignsubmission_")
 """``Ana Ruiz_101_assignsubmission_file``, a folder or the beginning of a file's name."""
 CANVAS: Final = re.compile(r"([^\W_]+)_(?:late_)?(\d+)_\d+_", re.IGNORECASE)
 """``ruizana_LATE_17_905_forks.json``, with the student's ID first."""
-ACCENTS: Final = re.compile("[\u0300-\u036f'’]")
 FULL_NAME_WORDS: Final = 2
-
-Words = tuple[str, ...]
-
-
-def split_name(name: str) -> Words:
-    """Return the words of a name without accents, first names first: ``Ruiz, Ána`` is ``ana ruiz``."""
-    last, _, first = name.partition(",")
-    plain = ACCENTS.sub("", normalize("NFKD", f"{first} {last}".casefold()))
-    return tuple(re.findall(r"[^\0-/:-@\[-`{-\xbf\u2000-\u206f\u3000-\u3003\u30fb]+", plain))
 
 
 def _drop_numbers(words: Words) -> Words:

@@ -15,6 +15,7 @@ from app.course.homework.hand_in import build_set_hand_in
 from app.course.lesson import Lesson
 from app.course.saving import save_lesson
 from app.course.sets import LessonSet, SetView, build_set, describe_set, resume_set
+from app.course.students import read_student
 from app.run.starting import Source
 from app.terminal.course.attempt import get_attempt
 from app.terminal.course.lesson import continue_lesson, open_lesson, show_course
@@ -46,7 +47,7 @@ def show_set(app: Program, lesson_set: LessonSet, student: str) -> None:
 
     choices = [*_iter_rows(view), Choice("", ""), *_iter_offers(view, student)]
     current = f"open/{view.next.name}" if view.next else next(_iter_offers(view, student)).key
-    title = f"{view.title} · {clean(student)}" if student else view.title
+    title = f"{view.title} · {clean(read_student(student).name)}" if student else view.title
     app.push_screen(ChoiceDialog(title, choices, current, lead=_write_lead(view)), choose)
 
 

@@ -71,8 +71,8 @@ function reportSuspended({ page, hosted }, before) {
 /** Return the target of the list of a student's set; empty if the address names none. */
 function findList(/** @type {string} */ hash) {
   const fields = new URLSearchParams(hash.slice(1));
-  const [set, student] = ["set", "student"].map((key) => encodeURIComponent(fields.get(key) ?? ""));
-  return set && student && `set=${set}&student=${student}`;
+  const [set, code, student] = ["set", "code", "student"].map((key) => encodeURIComponent(fields.get(key) ?? ""));
+  return set && student && `set=${set}${code && `&code=${code}`}&student=${student}`;
 }
 
 /**

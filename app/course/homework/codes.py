@@ -1,0 +1,63 @@
+"""The code of an assignment, which enters every seed. Nobody knows it before the links are made.
+
+The command line keeps its codes here, and the desk in the browser (site/desk-codes.js). Neither keeps any student.
+"""
+
+import secrets
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from app.base.storage.atomic import read_whole, write_whole
+from app.base.storage.errors import StorageError
+from app.base.storage.paths import get_home
+from app.course.sets import LessonSet
+
+LETTERS: Final = "bcdfghjkmnpqrstvwxz23456789"
+"""They spell no words, and none looks like another."""
+LENGTH: Final = 6
+LIMIT_BYTES: Final = 2**24
+
+
+class KeptCode(msgspec.Struct, frozen=True):
+    """An assignment that was made on this computer."""
+
+    lessons: frozenset[str]
+    code: str
+
+
+def make_code() -> str:
+    """Return a new code."""
+    return "".join(secrets.choice(LETTERS) for _ in range(LENGTH))
+
+
+def _get_file() -> Path:
+    return get_home() / "assignments.json"
+
+
+def _list_names(lesson_set: LessonSet) -> frozenset[str]:
+    return frozenset(lesson.name for lesson in lesson_set.lessons)
+
+
+def read_codes() -> list[KeptCode]:
+    """Return the present code of each assignment. Raises StorageError."""
+    path = _get_file()
+    if not path.exists():
+        return []
+    try:
+        return msgspec.json.decode(read_whole(path, LIMIT_BYTES), type=list[KeptCode])
+    except msgspec.DecodeError:
+        raise StorageError(f"{path} is damaged. Delete it: the code of an assignment is also in its links") from None
+
+
+def find_code(lesson_set: LessonSet) -> str:
+    """Return the code that is kept for some lessons, in whatever order; else empty. Raises StorageError."""
+    return next((kept.code for kept in read_codes() if kept.lessons == _list_names(lesson_set)), "")
+
+
+def keep_code(lesson_set: LessonSet, code: str) -> None:
+    """Make this the code of some lessons. Raises StorageError."""
+    new = KeptCode(_list_names(lesson_set), code)
+    others = [kept for kept in read_codes() if kept.lessons != new.lessons]
+    write_whole(_get_file(), msgspec.json.encode([*others, new], order="deterministic"))
