@@ -140,17 +140,25 @@ async def test_says_that_a_file_needs_a_server(host: Host, desktop: Page) -> Non
 
 PLATFORM = """<!doctype html><script src="scorm12.js"></script>
 <script>
-  var API = new Scorm12API({ logLevel: 5 }), written = [], committed = {}, errors = [], isDown = false;
-  API.loadFromFlattenedJSON(KEPT);
+  var API = new Scorm12API({ logLevel: 5 }), written = [], committed = {}, errors = [], outage = "";
+  const sent = KEPT;
+  API.loadFromFlattenedJSON(sent);
+  // As in Moodle, a request has only what differs from the one before, which may never have arrived.
+  function request() {
+    const isSame = (name, value) => (name.endsWith("raw") ? Number(sent[name]) === Number(value) : sent[name] === value);
+    const changed = Object.entries(Object.fromEntries(written)).filter(([name, value]) => !isSame(name, value));
+    Object.assign(sent, Object.fromEntries(changed));
+    if (outage === "throws") throw new DOMException("no connection", "NetworkError");
+    if (!outage) Object.assign(committed, Object.fromEntries(changed));
+    return String(outage !== "fails");
+  }
   for (const name of ["LMSInitialize", "LMSGetValue", "LMSSetValue", "LMSCommit", "LMSFinish"]) {
     const call = API[name].bind(API);
     API[name] = (...values) => {
-      if (name === "LMSCommit" && isDown) return "false";
       const answer = call(...values);
       if (API.LMSGetLastError() !== "0") errors.push([name, ...values]);
       if (name === "LMSSetValue") written.push(values);
-      if (name === "LMSCommit") committed = Object.fromEntries(written);
-      return answer;
+      return ["LMSCommit", "LMSFinish"].includes(name) ? request() : answer;
     };
   }
 </script>
@@ -160,6 +168,8 @@ ALLOWED = {
     "cmi.suspend_data": r"[ -~]{1,4096}",
     "cmi.core.lesson_status": r"passed|completed|failed|incomplete|browsed",
     "cmi.core.score.raw": r"100|\d\d?(\.\d+)?",
+    "cmi.objectives.n.id": r"[!-~]{1,255}",
+    "cmi.objectives.n.score.raw": r"100|\d\d?(\.\d+)?",
     "cmi.core.exit": r"time-out|suspend|logout|",
     "cmi.core.session_time": r"\d{2,4}:[0-5]\d:[0-5]\d",
 }
@@ -212,7 +222,8 @@ class Platform:
         await self.page.wait_for_function("API.isTerminated()")
         written, committed, errors = await self.page.evaluate("[written, committed, errors]")
         assert errors == []
-        assert [(name, value) for name, value in written if not re.fullmatch(ALLOWED[name], value)] == []
+        for name, value in written:
+            assert re.fullmatch(ALLOWED[re.sub(r"\d+", "n", name)], value), name
         assert committed.pop("cmi.core.exit") == "suspend"
         del committed["cmi.core.session_time"]
         self.kept |= committed
@@ -227,11 +238,11 @@ async def test_a_package_resumes_on_another_device_with_its_miss(host: Host, oth
     await make_guess(frame)
     await pick_miner(frame, forks, 1, forks.step[0].solution)
     await frame.locator("#continue").click()
-    await platform.page.evaluate("isDown = true")
+    await platform.page.evaluate("outage = 'fails'")
     await pick_miner(frame, forks, 2, next(wrong.values for wrong in forks.wrong if wrong.step == 2))
     await expect(frame.locator("#task .setback")).to_be_visible()
     await expect(platform.player.get_by_role("alert")).to_contain_text("has not stored")
-    await platform.page.evaluate("isDown = false")
+    await platform.page.evaluate("outage = ''")
     await expect(platform.player.get_by_role("alert")).to_be_hidden()
     await platform.leave()
     assert (platform.kept["cmi.core.lesson_status"], platform.kept["cmi.core.score.raw"]) == ("incomplete", "25")
@@ -256,6 +267,47 @@ async def test_a_package_resumes_on_another_device_with_its_miss(host: Host, oth
     await platform.leave()
     assert (platform.kept["cmi.core.lesson_status"], platform.kept["cmi.core.score.raw"]) == ("completed", "100")
     assert platform.kept["cmi.suspend_data"].split(".")[-3].startswith("w"), "the first answer to step 2"
+
+
+REPORTER = """<script>
+  var report = (fields) => parent.postMessage({ source: "chainroom", version: 1, type: "suspend", ...fields }, "*");
+  parent.postMessage({ source: "chainroom", version: 1, type: "ready" }, "*");
+</script><button>Start</button>"""
+"""Stands in for the site, so that a test can send the last answer at once."""
+LAST_ANSWER = {"state": "1.2;done", "percent": 75, "is_complete": True, "lessons_percent": 100, "exam_percent": 75}
+
+
+@pytest.mark.parametrize("outage", ["fails", "throws", "is hidden"])
+@pytest.mark.parametrize("waits", [True, False], ids=["waits", "leaves"])
+async def test_the_last_score_arrives_after_an_outage(other: Host, open_page, runtime, outage, waits) -> None:
+    (other.folder / "site").mkdir()
+    (other.folder / "site/index.html").write_text(REPORTER, encoding="utf-8")
+    platform = Platform(other, open_page)
+    platform.upload(build_package(f"{other.url}site/", build_set(["short-path"])).content, runtime)
+    await platform.launch()
+    player, site = platform.page.frames[1:]
+    await player.wait_for_function("canProbe")
+
+    await platform.page.evaluate("kind => (outage = kind)", outage)
+    await platform.page.route("**/player.js", lambda route: route.abort())
+    await site.evaluate("fields => report(fields)", LAST_ANSWER)
+    await expect(platform.player.get_by_role("alert")).to_contain_text("has not stored")
+    await platform.page.evaluate("outage = ''")
+    await platform.page.unroute("**/player.js")
+    if waits:
+        await player.evaluate("dispatchEvent(new Event('online'))")
+        await expect(platform.player.get_by_role("alert")).to_be_hidden()
+        assert await platform.page.evaluate("committed['cmi.core.score.raw']") == "75"
+    await platform.leave()
+    assert {name: value for name, value in platform.kept.items() if "student" not in name} == {
+        "cmi.suspend_data": "1.2;done",
+        "cmi.core.lesson_status": "completed",
+        "cmi.core.score.raw": "75",
+        "cmi.objectives.0.id": "lessons-completed",
+        "cmi.objectives.0.score.raw": "100",
+        "cmi.objectives.1.id": "exam-mark",
+        "cmi.objectives.1.score.raw": "75",
+    }
 
 
 async def test_a_package_without_a_platform_says_that_nothing_is_graded(host: Host, other: Host, desktop: Page) -> None:

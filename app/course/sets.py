@@ -208,7 +208,7 @@ def describe_set(lesson_set: LessonSet, attempts: Sequence[SavedAttempt], studen
     sections = []
     for exam, lessons in groupby(lesson_set.lessons, key=lambda lesson: lesson.exam_name):
         if exam:
-            sections.append(describe_exam(list_exams(next(lessons).revision)[exam], attempts, student))
+            sections.append(_describe_tasks([*lessons], attempts, student))
         else:
             sections.append(Section([_describe_lesson(lesson, attempts, student) for lesson in lessons]))
     rows = [row for section in sections for row in section.rows]
@@ -234,6 +234,15 @@ def _describe_lesson(lesson: Lesson, attempts: Sequence[SavedAttempt], student: 
     if lesson.review is not None and not attempt.is_reviewed:
         return Row(lesson.name, lesson.title, "begun", "one last question")
     return Row(lesson.name, lesson.title, "done", compute_independence(attempt.marks))
+
+
+def _describe_tasks(tasks: Sequence[Lesson], attempts: Sequence[SavedAttempt], student: str) -> Section:
+    """Return the section of an exam. The tasks of 0.5.0 have no titles of their own."""
+    section = describe_exam(list_exams(tasks[0].revision)[tasks[0].exam_name], attempts, student)
+    titles = {task.name: task.title for task in tasks if task.objective}
+    for row in section.rows:
+        row.title = titles.get(row.name, row.title)
+    return section
 
 
 def describe_exam(exam: Exam, attempts: Sequence[SavedAttempt], student: str) -> Section:

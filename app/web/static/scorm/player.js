@@ -14,6 +14,12 @@ const openedMs = Date.now();
 const api = findApi(window) ?? findApi(window.top?.opener) ?? findApi(window.opener);
 /** The text from which the lessons go on. */
 let suspended = "";
+/** @type {Record<string, string>} All that the platform should hold, by the names of its elements. */
+const wanted = {};
+/** Whether the platform may lack some of that. */
+let isInDoubt = false;
+/** Whether this page can fetch itself, and so tell whether the platform is reachable. */
+let canProbe = false;
 let retryTimer = 0;
 
 function showProblem(text) {
@@ -41,35 +47,96 @@ function writeSessionTime() {
   return parts.map((part) => String(part).padStart(2, "0")).join(":");
 }
 
+/** Objectives are optional, so a platform may refuse them. Return whether it has taken all other values. */
+function setValues(values) {
+  const entries = Object.entries({ ...values, "cmi.core.session_time": writeSessionTime() });
+  const refused = entries.filter(([name, value]) => !isTrue(api.LMSSetValue(name, value)));
+  return refused.every(([name]) => name.startsWith("cmi.objectives."));
+}
+
 /** Store values at once, because browsers drop the requests of a page that is closing. Return whether that worked. */
 function commit(values) {
-  const entries = Object.entries({ ...values, "cmi.core.session_time": writeSessionTime() });
-  const answers = entries.map(([name, value]) => api.LMSSetValue(name, value));
-  return isTrue(api.LMSCommit("")) && answers.every(isTrue);
+  try {
+    return setValues(values) && navigator.onLine && isTrue(api.LMSCommit(""));
+  } catch {
+    return false; // a platform may pass on the error of its request
+  }
+}
+
+/** Return another value, which does no harm if it is the last to arrive. */
+function findStandIn(name, value) {
+  if (name.endsWith(".score.raw")) return Math.abs(Number(value) - 0.01).toFixed(2);
+  if (name.endsWith("status")) return value === "incomplete" ? "browsed" : "incomplete";
+  if (name === "cmi.core.exit") return "";
+  if (name.endsWith(".id")) return `${value}-`;
+  return value.length < MAX_SUSPEND_LETTERS ? `${value} ` : value;
+}
+
+/**
+ * Moodle sends only the values that differ from its last request, whether that arrived or not. So after an outage,
+ * each value has to change before it is sent again. Return whether that request has arrived.
+ */
+function commitStandIns() {
+  const entries = Object.entries(wanted).map(([name, value]) => [name, findStandIn(name, value)]);
+  const isStored = commit(Object.fromEntries(entries));
+  setValues(wanted); // for whichever request comes next
+  return isStored;
+}
+
+function store() {
+  const isStored = (!isInDoubt || commitStandIns()) && commit(wanted);
+  if (!isStored) return doubt();
+  isInDoubt = false;
+  clearTimeout(retryTimer);
+  showProblem("");
+  if (canProbe) probe()?.catch(doubt); // without a connection, Moodle reports success
+}
+
+function doubt() {
+  if (!isInDoubt) commitStandIns(); // so that leaving the page sends everything
+  isInDoubt = true;
+  showProblem(NOT_STORED);
+  clearTimeout(retryTimer);
+  retryTimer = setTimeout(store, RETRY_MS);
+}
+
+const probe = () => window.fetch?.("player.js", { method: "HEAD", cache: "no-store" });
+
+/** Return the set's two numbers, as far as it has them, as objectives. */
+function listObjectives({ lessons_percent: lessons, exam_percent: exam }) {
+  const numbers = Object.entries({ "lessons-completed": lessons, "exam-mark": exam });
+  const given = numbers.filter(([, percent]) => typeof percent === "number");
+  return given.flatMap(([id, percent], index) => [
+    [`cmi.objectives.${index}.id`, id],
+    [`cmi.objectives.${index}.score.raw`, String(percent)],
+  ]);
 }
 
 function keep(report) {
-  const isStored =
-    report.state.length <= MAX_SUSPEND_LETTERS &&
-    commit({
-      "cmi.suspend_data": report.state,
-      "cmi.core.score.raw": String(report.percent),
-      "cmi.core.lesson_status": report.is_complete ? "completed" : "incomplete",
-    });
   suspended = report.state;
-  showProblem(isStored ? "" : NOT_STORED);
-  clearTimeout(retryTimer);
-  if (!isStored) retryTimer = setTimeout(keep, RETRY_MS, report);
+  if (report.state.length > MAX_SUSPEND_LETTERS) return showProblem(NOT_STORED);
+  Object.assign(wanted, Object.fromEntries(listObjectives(report)), {
+    "cmi.suspend_data": report.state,
+    "cmi.core.score.raw": String(report.percent),
+    "cmi.core.lesson_status": report.is_complete ? "completed" : "incomplete",
+  });
+  store();
 }
 
 /** Begin the session, and return whether that worked. Progress that cannot be read must not be overwritten. */
 function connect() {
   if (!api || !isTrue(api.LMSInitialize(""))) return false;
-  suspended = getValue("cmi.suspend_data");
+  suspended = getValue("cmi.suspend_data").trim();
   if (Number(api.LMSGetLastError()) !== 0) return false;
   const isNew = ["not attempted", ""].includes(getValue("cmi.core.lesson_status"));
   // Without "suspend", a platform may drop the progress. Without a status, it may take leaving for completion.
-  commit({ "cmi.core.exit": "suspend", ...(isNew && { "cmi.core.lesson_status": "incomplete" }) });
+  Object.assign(wanted, { "cmi.core.exit": "suspend" }, isNew && { "cmi.core.lesson_status": "incomplete" });
+  isInDoubt = !commit(wanted);
+  probe()?.then(
+    () => (canProbe = true),
+    () => {},
+  );
+  addEventListener("online", () => isInDoubt && store());
   addEventListener("pagehide", finish, { once: true });
   return true;
 }

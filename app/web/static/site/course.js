@@ -1,4 +1,4 @@
-// The course as a map: its units in order, each a chain of lessons, with the visitor's progress.
+// The course as a map: the short path, and its parts with their units and exams, with the visitor's progress.
 import story from "OURS/story.js";
 import { classes, h } from "../components/dom.js";
 import { findListed, LESSONS, linkToLesson } from "./routes.js";
@@ -10,60 +10,86 @@ export const SHORT_PATH = story.shortPath.lessons.flatMap((name) => LESSONS.filt
 /** Python chooses it (app/course/catalogue.py). The choice that the browser remembers may have left the course. */
 export const findNextLesson = ({ next }) => findListed(next) ?? SHORT_PATH[0];
 
+const countFinished = ({ finished }, lessons) => lessons.filter((lesson) => lesson.name in finished).length;
+
 function List(title, texts) {
   const items = texts.map((text) => h("li", null, text));
   return texts.length > 0 && h("details", null, h("summary", null, title), h("ul", null, items));
 }
 
 /** @param {State["visits"]} visits */
-export function Course(visits, heading) {
+function Trail(visits, entries) {
   const next = findNextLesson(visits);
-  const done = LESSONS.filter((lesson) => lesson.name in visits.finished).length;
-  const drawLesson = ({ name, title, idea, kind, needsProgram }) => {
+  const invitation = countFinished(visits, LESSONS) ? "next" : "start here";
+  const drawEntry = ({ name, title, idea, kind, needsProgram }) => {
     const mark = visits.finished[name];
     const isNext = name === next.name && !mark;
-    const invitation = done ? "next" : "start here";
     const tags = [
       mark ?? (visits.begun.includes(name) ? "begun" : isNext && invitation),
       kind === "exam" ? !mark && idea : kind !== "lesson" && kind,
       needsProgram && "needs the program",
     ];
+    const words = [h("b", null, title), h("small", null, tags.filter(Boolean).join(" · "))];
     return h(
       "li",
       { key: name, class: classes(mark && "finished", isNext && "next", kind !== "lesson" && "challenge") },
-      h(
-        "a",
-        { href: linkToLesson(name), title: idea },
-        h("b", null, kind === "exam" ? "Exam" : title),
-        h("small", null, tags.filter(Boolean).join(" · ")),
-      ),
+      h("a", { href: linkToLesson(name), title: idea }, words),
     );
   };
-  const subheading = heading === "h1" ? "h2" : "h3";
-  const shortPath = h(
-    "div",
-    { id: "short-path", class: "unit" },
-    h(subheading, null, story.shortPath.title),
-    h("p", { class: "weak" }, story.shortPath.question),
-    h("ol", { class: "trail" }, SHORT_PATH.map(drawLesson)),
+  return h("ol", { class: "trail" }, entries.filter(Boolean).map(drawEntry));
+}
+
+function Unit(visits, unit, subheading) {
+  return h(
+    "li",
+    { class: "unit" },
+    h(subheading, null, `${story.units.indexOf(unit) + 1}. ${unit.title}`),
+    h("p", { class: "weak" }, unit.question),
+    Trail(visits, [...unit.lessons, unit.exam]),
+    List("What you will be able to do", unit.objectives),
+    List("Further reading", unit.reading),
   );
-  const drawUnit = ({ title, question, lessons, exam, objectives, reading }, index) =>
+}
+
+function Part(visits, title, { isFolded, subheading }) {
+  const units = story.units.filter((unit) => unit.part === title);
+  const lessons = units.flatMap((unit) => unit.lessons);
+  const done = countFinished(visits, lessons);
+  const count = done ? `${done} of ${lessons.length} lessons finished` : `${lessons.length} lessons and an exam`;
+  const subjects = h("small", null, units.map((unit) => unit.title).join(" · "));
+  return h(
+    "details",
+    { key: `${title} ${isFolded}`, class: "course-part", open: !isFolded || null },
+    h("summary", null, h("b", null, title), " ", h("span", null, count), isFolded && subjects),
     h(
-      "li",
-      { class: "unit" },
-      h(subheading, null, `${index + 1}. ${title}`),
-      h("p", { class: "weak" }, question),
-      h("ol", { class: "trail" }, lessons.map(drawLesson), exam && drawLesson(exam)),
-      List("What you will be able to do", objectives),
-      List("Further reading", reading),
-    );
+      "ol",
+      { class: "units" },
+      units.map((unit) => Unit(visits, unit, subheading)),
+    ),
+  );
+}
+
+/**
+ * The front page folds all but the short path.
+ * @param {State["visits"]} visits
+ */
+export function Course(visits, { isOnFront }) {
+  const [heading, subheading] = isOnFront ? ["h2", "h3"] : ["h1", "h2"];
+  const done = countFinished(visits, LESSONS);
+  const parts = [...new Set(story.units.map((unit) => unit.part))];
   return h(
     "section",
     { id: "lessons" },
     h(heading, { tabindex: -1 }, "The course"),
     h("p", { class: "weak" }, `${done} of ${LESSONS.length} finished. In each lesson you guess, try it, and see.`),
     h("progress", { "aria-label": "Finished lessons", max: LESSONS.length, value: done }),
-    shortPath,
-    h("ol", { class: "units" }, story.units.map(drawUnit)),
+    h(
+      "div",
+      { id: "short-path", class: "unit" },
+      h(subheading, null, story.shortPath.title),
+      h("p", { class: "weak" }, story.shortPath.question),
+      Trail(visits, [...SHORT_PATH, story.shortPath.exam]),
+    ),
+    parts.map((title) => Part(visits, title, { isFolded: isOnFront, subheading })),
   );
 }

@@ -31,8 +31,8 @@ function buildContent(state) {
   if (route.kind === "set") return SetPage(state, route);
   if (route.kind === "desk") return DeskPage(state);
   if (route.kind === "network") return LiveNetwork(state, route.isShared);
-  if (route.kind === "front") return [Story(state, route.scene), Course(visits, "h2"), Doors()];
-  return Course(visits, "h1");
+  if (route.kind === "front") return [Story(state, route.scene), Course(visits, { isOnFront: true }), Doors()];
+  return Course(visits, { isOnFront: false });
 }
 
 /** @param {State} state */

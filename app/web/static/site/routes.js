@@ -9,7 +9,7 @@ import story from "OURS/story.js";
 
 export const LAST_SCENE = story.scenes.length - 1;
 export const LESSONS = story.units.flatMap((unit) => unit.lessons);
-const EXAMS = story.units.flatMap((unit) => unit.exam ?? []);
+const EXAMS = [story.shortPath, ...story.units].flatMap((unit) => unit.exam ?? []);
 /** The address without its query, which may identify the visitor. */
 export const SITE = new URL(".", location.href).href;
 

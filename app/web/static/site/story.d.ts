@@ -30,9 +30,10 @@ declare const story: {
   right: number;
   scenes: { scene: Scene; sentence: string; unmarked: string; line: string }[];
   payment: string;
-  shortPath: { title: string; question: string; lessons: string[] };
+  shortPath: { title: string; question: string; lessons: string[]; exam: Listed | null };
   units: {
     title: string;
+    part: string;
     question: string;
     objectives: string[];
     reading: string[];
