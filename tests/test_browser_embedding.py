@@ -145,7 +145,7 @@ PLATFORM = """<!doctype html><script src="scorm12.js"></script>
   API.loadFromFlattenedJSON(sent);
   // As in Moodle, a request has only what differs from the one before, which may never have arrived.
   function request() {
-    const isSame = (name, value) => (name.endsWith("raw") ? Number(sent[name]) === Number(value) : sent[name] === value);
+    const isSame = (name, value) => (name.endsWith("raw") ? +sent[name] === +value : sent[name] === value);
     const changed = Object.entries(Object.fromEntries(written)).filter(([name, value]) => !isSame(name, value));
     Object.assign(sent, Object.fromEntries(changed));
     if (outage === "throws") throw new DOMException("no connection", "NetworkError");
@@ -245,7 +245,7 @@ async def test_a_package_resumes_on_another_device_with_its_miss(host: Host, oth
     await platform.page.evaluate("outage = ''")
     await expect(platform.player.get_by_role("alert")).to_be_hidden()
     await platform.leave()
-    assert (platform.kept["cmi.core.lesson_status"], platform.kept["cmi.core.score.raw"]) == ("incomplete", "25")
+    assert (platform.kept["cmi.core.lesson_status"], platform.kept["cmi.core.score.raw"]) == ("incomplete", "0")
 
     frame = await platform.launch(has_storage=False)
     await expect(frame.locator("#lesson")).to_have_attribute("data-step", "2")
@@ -258,7 +258,7 @@ async def test_a_package_resumes_on_another_device_with_its_miss(host: Host, oth
             await frame.locator(button).click()
     await frame.get_by_role("button", name=forks.review.answers[forks.review.right - 1]).click()
     await frame.locator("#onward").click()
-    await expect(frame.locator("#score")).to_contain_text("Your progress: 100 %")
+    await expect(frame.locator("#score")).to_contain_text("You have completed 1 of 1 lesson.")
     await expect(frame.get_by_role("button", name="Hand in")).to_have_count(0)
 
     # Another set would replace this one's progress.

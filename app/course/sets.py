@@ -31,9 +31,11 @@ from app.course.editions import find_present_revision, list_frozen_revisions, li
 from app.course.history import SavedAttempt, find_furthest, find_sitting, get_full_name
 from app.course.lesson import Lesson
 from app.course.marks import compute_independence, has_missed
+from app.course.students import read_student
 from chain.errors import ChainroomError, InvalidInput
 
 MAX_NAMES: Final = 100
+FIRST_REVISION: Final = 1
 EXAM_RULE: Final = "Each task has one try, and no hints."
 State = Literal["open", "begun", "done", "missed"]
 """How far a row of the list has got. Only a task of an exam can be missed."""
@@ -154,8 +156,16 @@ def resume_set(lesson_set: LessonSet, attempts: Sequence[SavedAttempt], student:
         tasks = list_tasks()
         own = [attempt for attempt in own if attempt.lesson in tasks]
         own = [attempt for attempt in own if attempt.sitting == find_sitting(attempts, attempt.lesson)]
+    elif _has_lost_exam(lesson_set, student):
+        return list_revised(lesson_set, {FIRST_REVISION})[0]
     revised = list_revised(lesson_set, {attempt.revision for attempt in own})
     return choose_begun(revised, {(attempt.name, attempt.revision) for attempt in own})
+
+
+def _has_lost_exam(lesson_set: LessonSet, student: str) -> bool:
+    """Return whether homework is a link of 0.5.0, which has no code, to a unit, which then ended with an exam."""
+    units = {f"unit-{unit.key}" for unit in read_units(FIRST_REVISION)}
+    return not read_student(student).code and not units.isdisjoint(lesson_set.names)
 
 
 # Progress --------------------------------------------------------------------------------------------------------

@@ -12,9 +12,9 @@ import msgspec
 from app.base.storage.saves import Saves
 from app.course.history import SavedAttempt
 from app.course.homework.links import LESSON_KEY, read_set
+from app.course.homework.outcome import Outcome, compute_outcome
 from app.course.homework.suspended import Entry, build_entry, read_entries, write_entries
-from app.course.points import list_points
-from app.course.sets import SetView, describe_set, revise_set
+from app.course.sets import SetView, describe_set, resume_set, revise_set
 from app.course.solving import solve_step
 from app.run.lesson_marks import read_mark
 from app.web.page_run import Values
@@ -28,7 +28,10 @@ class Suspended:
 
     state: str
     percent: float
+    """The mark; without one, the share of the lessons that are completed."""
     is_complete: bool
+    lessons_percent: float | None
+    exam_percent: float | None
 
 
 class HostedSet:
@@ -38,9 +41,8 @@ class HostedSet:
         """``target`` is the part of a link after ``#``. Raises ChainroomError."""
         lesson_set, self._student = read_set(target)
         entries, revision = read_entries(state)
-        self.lesson_set = revise_set(lesson_set, revision)
+        self.lesson_set = revise_set(lesson_set, revision) if entries else resume_set(lesson_set, [], self._student)
         self._lessons = {lesson.name: lesson for lesson in self.lesson_set.lessons}
-        self._points = list_points(self.lesson_set.lessons, revision)
         self.entries = {name: entry for name, entry in entries.items() if name in self._lessons}
 
     def list_attempts(self) -> list[SavedAttempt]:
@@ -53,19 +55,29 @@ class HostedSet:
     def suspend(self) -> Suspended:
         """Return the text to resume from, and the set's score."""
         state = write_entries(self.entries, self.lesson_set.revision)
-        return Suspended(state, round(100 * self._compute_share(), 2), self._describe().next is None)
+        outcome = self._compute_outcome()
+        lessons = round(100 * outcome.completed / outcome.lessons, 2) if outcome.lessons else None
+        mark = None if outcome.mark is None else round(outcome.mark, 2)
+        percent = (lessons or 0) if mark is None else mark
+        return Suspended(state, percent, self._describe().next is None, lessons_percent=lessons, exam_percent=mark)
 
-    def _compute_share(self) -> float:
-        """Return the share of the points or, if there are none, how much of the lessons is complete."""
-        if possible := sum(self._points.values()):
-            return sum(min(entry.points, self._points.get(name, 0)) for name, entry in self.entries.items()) / possible
-        shares = (min(1, entry.done / len(self._lessons[name].step)) for name, entry in self.entries.items())
-        return sum(shares) / len(self._lessons)
+    def _compute_outcome(self) -> Outcome:
+        completed = {name for name, entry in self.entries.items() if entry.done >= len(self._lessons[name].step)}
+        points = {name: entry.points for name, entry in self.entries.items()}
+        return compute_outcome(self.lesson_set, completed, points)
 
     def describe_list(self) -> dict[str, Any]:
         """Return what the page of the set shows."""
         page: dict[str, Any] = msgspec.to_builtins(self._describe())
-        return page | {"suspended": self.suspend(), "has_points": bool(self._points)}
+        return page | {"suspended": self.suspend(), "score": self._describe_score()}
+
+    def _describe_score(self) -> str:
+        outcome = self._compute_outcome()
+        sentences = [
+            f"You have completed {outcome.describe_lessons()}." if outcome.lessons else "",
+            f"You have {outcome.describe_points()}." if outcome.possible else "",
+        ]
+        return " ".join(filter(None, sentences))
 
 
 class HostedLesson(WebLesson):

@@ -11,6 +11,7 @@ from typing import Final, NamedTuple
 from app.course.homework.links import LESSON_KEY, parse_site, write_set_target
 from app.course.homework.suspended import count_longest
 from app.course.sets import LessonSet
+from app.course.students import Student
 from app.web.files import STATIC
 from chain.crypto.hashing import digest
 from chain.errors import InvalidInput
@@ -51,11 +52,11 @@ class Package(NamedTuple):
     content: bytes
 
 
-def build_package(site: str, lesson_set: LessonSet) -> Package:
-    """Return the package for a set, which the browser version at ``site`` will run. Raises InvalidInput."""
+def build_package(site: str, lesson_set: LessonSet, code: str = "") -> Package:
+    """Return the package of an assignment, which the browser version at ``site`` will run. Raises InvalidInput."""
     _check(lesson_set)
     first = lesson_set.lessons[0]
-    target = write_set_target(lesson_set, "")
+    target = write_set_target(lesson_set, Student("", code).write())
     if lesson_set.is_single:
         target = f"{LESSON_KEY}{first.name}&{target}"
     title = escape(_write_title(lesson_set))

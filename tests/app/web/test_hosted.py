@@ -72,7 +72,8 @@ def test_a_miss_survives_resuming(course: Course) -> None:
     summary = course.reopen("forks").describe()["summary"]
     assert (summary["mark"], summary["guess"]["own"]) == ("2 of 3 points, with retries", 1)
     possible = sum(count_points(find_lesson(name)) for name in ("forks", "fees"))
-    assert course.kept == Suspended(course.kept.state, percent=round(100 * 2 / possible, 2), is_complete=False)
+    mark = round(100 * 2 / possible, 2)
+    assert course.kept == Suspended(course.kept.state, mark, is_complete=False, lessons_percent=50, exam_percent=mark)
     assert course.lesson.session.simulation.seed == choose_seed(find_lesson("forks"), "s-1042")
 
 

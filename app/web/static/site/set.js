@@ -36,11 +36,7 @@ function Lead(route, view) {
 
 function Foot(route, view) {
   const onclick = () => call("retake", route.target);
-  if (view.suspended) {
-    const percent = Math.round(view.suspended.percent);
-    const score = view.has_points ? `Your score: ${percent} of 100.` : `Your progress: ${percent} %.`;
-    return h("p", { id: "score" }, `${score} Your course keeps it.`);
-  }
+  if (view.suspended) return h("p", { id: "score" }, `${view.score} Your course keeps that.`);
   if (view.can_retake)
     return h("div", { class: "row minor" }, h("button", { type: "button", onclick }, "Take it again"));
   if (!route.student) return h("div", { class: "row minor" }, LinkButton("#course", "The whole course"));
