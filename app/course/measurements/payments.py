@@ -97,10 +97,11 @@ def measure_pending_at(probe: Probe, node: str) -> int:
     return len(_list_pending(probe, probe.read_node(node)))
 
 
-def measure_mempools_paying(probe: Probe, name: str) -> int:
-    """Return the number of nodes at which a payment to an account is pending."""
+def measure_mempools_paying(probe: Probe, name: str, nodes: str = "") -> int:
+    """Return the number of nodes, or of some nodes, at which a payment to an account is pending."""
     address = find_address(probe.world, name)
-    mempools = (_list_pending(probe, NodeId(node)) for node in range(probe.world.node_count))
+    asked = probe.read_nodes(nodes) if nodes else range(probe.world.node_count)
+    mempools = (_list_pending(probe, NodeId(node)) for node in asked)
     return sum(any(signed.transaction.action.recipient == address for signed in pending) for pending in mempools)
 
 

@@ -1,6 +1,6 @@
 """Hashes, keys, signatures, proofs, unspent outputs and edited blocks: what puzzles about the ledger ask for."""
 
-from itertools import count
+from itertools import count, pairwise
 from typing import Final
 
 from app.course.dice import roll
@@ -140,6 +140,19 @@ def measure_merkle_root(_: Probe, block: str) -> str:
 def measure_proof_hashes(_: Probe, leaves: int) -> int:
     """Return the number of hashes in the longest Merkle proof for so many leaves."""
     return (int(leaves) - 1).bit_length()
+
+
+def measure_joint_proof(_: Probe, leaves: str, payments: int) -> str:
+    """Return the fewest hashes that prove some of up to 8 payments at once, such as `A D EFGH` for `B C`."""
+    known = set(str(leaves).split())
+    levels = exercises.name_levels(min(int(payments), 8))
+    computed = [name for level in levels for name in level if known & {*name}]
+    return " ".join(
+        name
+        for level, above in pairwise(levels)
+        for name in level
+        if name not in computed and any(name in parent for parent in above if parent in computed)
+    )
 
 
 def measure_utxo_fee(_: Probe, unspent: str, inputs: str, price: int, change: int) -> int:
