@@ -1,17 +1,32 @@
 """The arguments that name a protocol file. They are the command line's only way to load one."""
 
 from collections.abc import Iterable
+from functools import cache
 
 from app.base.storage.installation import name_command
 from app.base.storage.protocol_files import is_protocol_path, load_protocol
-from app.cli.base import PROTOCOL_KEY
+from app.cli.base import PROTOCOL_KEY, note
+from chain.consensus.file_hints import list_hints
 from chain.consensus.protocol_file import find_file_name
+from chain.consensus.registry import PROTOCOLS
 
 
 def resolve_protocol(argument: str) -> str:
     """Load a file and return its value for ``consensus.protocol``. Names stay as they are."""
     plain = argument.strip().strip("'\"")
-    return load_protocol(plain) if is_protocol_path(plain) else argument
+    if not is_protocol_path(plain):
+        return argument
+    protocol = load_protocol(plain)
+    _note_hints(protocol)
+    return protocol
+
+
+@cache
+def _note_hints(protocol: str) -> None:
+    """Print the hints once, although a command may resolve its arguments several times."""
+    if file := PROTOCOLS[protocol].file:
+        for hint in list_hints(file):
+            note(hint)
 
 
 def resolve_value(key: str, value: str) -> str:

@@ -17,26 +17,37 @@ from chain.ledger.transaction import SignedTransaction
 _CONSTANTS: Final = (int, bytes, str, float, type(None), Enum, Block, SignedTransaction)
 
 
-def compute_content(message: Any) -> bytes:
-    """Return a digest of a message's fields and classes. Its encoding alone omits the classes."""
-    return digest("content", encode((encode(message), list(_iter_classes(message)))))
+def identify(message: Any) -> tuple[bytes, bytes]:
+    """Return a message's encoding, and a digest of its fields and classes. Both are the same in every process."""
+    classes = list(_iter_classes(message))
+    has_sets = any(issubclass(kind, set | frozenset) for kind in classes)
+    encoded = encode(_sort_sets(message) if has_sets else message)
+    return encoded, digest("content", encode((encoded, [kind.__qualname__ for kind in classes])))
 
 
-def _iter_classes(value: Any) -> Iterator[str]:
-    yield type(value).__qualname__
-    if not isinstance(value, _CONSTANTS):
-        for part in _list_parts(value):
-            yield from _iter_classes(part)
+def _sort_sets(value: Any) -> Any:
+    parts = _list_parts(value)
+    return value if parts is None else [_sort_sets(part) for part in parts]
 
 
-def _list_parts(value: Any) -> Iterable[Any]:
+def _iter_classes(value: Any) -> Iterator[type]:
+    yield type(value)
+    for part in _list_parts(value) or ():
+        yield from _iter_classes(part)
+
+
+def _list_parts(value: Any) -> Iterable[Any] | None:
+    if isinstance(value, _CONSTANTS):
+        return None
     if isinstance(value, Struct):
         return astuple(value)
     if is_dataclass(value):
         return [getattr(value, field.name) for field in fields(value)]
     if isinstance(value, dict):
         return value.items()
-    return value if isinstance(value, list | tuple | set | frozenset) else ()
+    if isinstance(value, set | frozenset):
+        return sorted(value, key=identify)
+    return value if isinstance(value, list | tuple) else None
 
 
 def copy_message(value: Any) -> Any:

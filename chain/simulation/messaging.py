@@ -14,7 +14,7 @@ import numpy as np
 import numpy.typing as npt
 
 from chain.consensus.base import Await, Broadcast, Topic
-from chain.consensus.file_messages import compute_content
+from chain.consensus.file_messages import identify
 from chain.crypto.hashing import digest
 from chain.encoding import encode
 from chain.errors import InvalidMessage
@@ -33,21 +33,21 @@ from chain.units import NEVER, Hash, NodeId
 
 def broadcast(world: WorldBase, node: NodeId, effect: Broadcast) -> None:
     """Check a consensus message and send it. An invalid one is rejected by its receivers."""
+    if world.messages.echoes is not None:
+        _broadcast_for_file(world, world.messages.echoes, node, effect)
+        return
     encoded = encode(effect.message)
     key = _compute_key(node, effect, encoded)
-    if world.messages.echoes is not None:
-        _broadcast_for_file(world, world.messages.echoes, node, effect, key, encoded)
-    elif key not in world.messages:
+    if key not in world.messages:
         _send(world, node, effect, key, encoded)
 
 
-def _broadcast_for_file(
-    world: WorldBase, echoes: Echoes, node: NodeId, effect: Broadcast, key: Hash, encoded: bytes
-) -> None:
-    content = compute_content(effect.message)
+def _broadcast_for_file(world: WorldBase, echoes: Echoes, node: NodeId, effect: Broadcast) -> None:
+    encoded, content = identify(effect.message)
     exchange = echoes.admit((node, effect.is_from_twin, effect.target, content), world.messages.count, world.now_us)
     if exchange is None:
         return
+    key = _compute_key(node, effect, encoded)
     while key in world.messages or key in world.refusals.index:
         key = digest("again", key + world.messages.count.to_bytes(8) + len(world.refusals.items).to_bytes(8))
     if record := _send(world, node, effect, key, encoded):
