@@ -50,6 +50,8 @@ def check_chaos(count: int, seed: int | None, as_json: bool, argument: str = "")
         _print_rows(report["protocols"])
         for failure in failures:
             _print_failure(failure, argument)
+        for hint in report["hints"]:
+            note(hint)
     if failures:
         stopped = f" The other {count - runs} were not made." if runs < count else ""
         raise click.ClickException(f"{len(failures)} of {plural(runs, 'run')} failed with seed {seed}.{stopped}")

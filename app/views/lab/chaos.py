@@ -3,6 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, suppress
+from dataclasses import replace
 from typing import Any, Final
 
 import msgspec
@@ -10,8 +11,9 @@ import msgspec
 from app.run.command_words import describe_command
 from app.run.sharing import write_line
 from app.run.switching import ProtocolSwitch
+from app.views.lab.inspection.inspector import Inspector
 from app.views.lab.watchdog import stop_endless_calls
-from chain.consensus.protocol_file import find_file_name
+from chain.consensus.registry import PROTOCOLS
 from chain.errors import ChainroomError, InvalidInput
 from chain.lab.chaos.plans import Plan, draw_plan
 from chain.lab.chaos.protocol_plans import draw_protocol_plan
@@ -42,21 +44,29 @@ def run_batch(
     """Test all shipped protocols in turn, or one protocol until its first failure."""
     outcomes: dict[str, list[TrialOutcome]] = {}
     failures: list[dict[str, Any]] = []
+    file = PROTOCOLS[protocol].file if protocol else None
+    inspector = Inspector(file) if file else None
     for number in range(count):
         with ExitStack() as limits:
-            if name := find_file_name(protocol):
-                refusal = f"{name} sends too many messages or sets too many timers in run {number + 1}"
+            if file and inspector:
+                refusal = f"{file.name} sends too many messages or sets too many timers in run {number + 1}"
                 limits.enter_context(limit_work(RUN_WORK, refusal))
+                limits.enter_context(inspector.watching())
             plan = draw_protocol_plan(seed, number, protocol) if protocol else draw_plan(seed, number)
             outcome = run_trial(plan, switch_protocol)
-        outcomes.setdefault(plan.protocol, []).append(outcome)
-        if outcome.failure is not None:
+        if inspector and (fault := inspector.inspect(plan, outcome.failure)):
+            outcome = replace(outcome, failure=fault)
+            failures.append({"run": number + 1} | _report(plan, fault))
+        elif outcome.failure is not None:
             failures.append({"run": number + 1} | _describe_failure(*shrink(plan, outcome.failure, switch_protocol)))
+        outcomes.setdefault(plan.protocol, []).append(outcome)
         advance(number + 1)
         if len(failures) == (1 if protocol else MAX_FAILURES):
             break
     rows = [_summarize(name, found) for name, found in outcomes.items()]
-    return {"seed": seed, "runs": sum(row["runs"] for row in rows), "protocols": rows, "failures": failures}
+    runs = sum(row["runs"] for row in rows)
+    hints = inspector.list_hints() if inspector else []
+    return {"seed": seed, "runs": runs, "protocols": rows, "failures": failures, "hints": hints}
 
 
 def switch_protocol(original: Simulation, protocol: str) -> Iterator[Simulation]:
@@ -83,8 +93,8 @@ def _summarize(protocol: str, outcomes: list[TrialOutcome]) -> dict[str, Any]:
     }
 
 
-def _describe_failure(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
-    report = {
+def _report(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
+    return {
         "protocol": plan.protocol,
         "nodes": plan.table["network"]["nodes"],
         "check": failure.check,
@@ -94,6 +104,10 @@ def _describe_failure(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
         "story": [],
         "moment": None,
     }
+
+
+def _describe_failure(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
+    report = _report(plan, failure)
     with suppress(Exception):  # a run that fails while it is built has no moment
         simulation = build_failed_run(plan, failure)
         report["moment"] = write_line(simulation, simulation.now_us)

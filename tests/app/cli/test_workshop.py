@@ -79,7 +79,7 @@ def test_a_majority_is_enough_where_no_liars_are_tolerated(check) -> None:
 
 def test_finds_a_protocol_that_cannot_be_replayed(check) -> None:
     source = solve(1).replace("p.encode(seal))", "p.encode(seal), later_us=hash('salted') % 100_000)")
-    assert "replay: in another process" in check(source).stdout
+    assert re.search(r"determinism: mine.py, line \d+, in on_timer: the run depends on hash", check(source).stdout)
 
 
 def test_names_the_line_of_an_endless_loop_also_in_a_background_job(check, monkeypatch, request) -> None:
