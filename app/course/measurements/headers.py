@@ -6,7 +6,7 @@ A header is named `main0` to `main5`, or `test0` to `test2` for those of the tes
 import struct
 from functools import lru_cache
 from hashlib import sha256
-from itertools import pairwise, takewhile
+from itertools import count, pairwise, takewhile
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from app.course.probe import Probe
@@ -20,6 +20,10 @@ REAL_ZEROS: Final = 8
 """The leading zeros of the easiest target that Bitcoin allows, which all these headers have."""
 TRIES: Final = 4096
 """The nonces that a forger tries."""
+EASY_ZEROS: Final = 3
+"""The leading zeros of a target that a forger meets in an instant."""
+FORGERIES: Final = ("none", "payment", "root", "target")
+"""How far a forger goes. Each also does what those before it do."""
 VERSION: Final = (1).to_bytes(4, "little")
 NO_HASH: Final = bytes(32)
 
@@ -78,10 +82,34 @@ def read_header(name: str) -> Header:
         raise InvalidInput("header", name, ", ".join(names))
     chain, height = names[name]
     parent = read_header(f"{chain}{height - 1}").hash if height else NO_HASH
-    root, time_s, nonce = _CHAINS[chain][height]
-    bits = int(encode_target(REAL_ZEROS), 16)
-    raw = VERSION + parent[::-1] + bytes.fromhex(root)[::-1] + struct.pack("<III", time_s, bits, nonce)
-    return Header(parent, hash_header(raw))
+    mined = _CHAINS[chain][height]
+    return Header(parent, _hash_mined(parent, mined, REAL_ZEROS))
+
+
+def _hash_mined(parent: bytes, mined: _Mined, zeros: int) -> bytes:
+    bits = int(encode_target(zeros), 16)
+    root = bytes.fromhex(mined.root)
+    return hash_header(VERSION + parent[::-1] + root[::-1] + struct.pack("<III", mined.time_s, bits, mined.nonce))
+
+
+@lru_cache(maxsize=32)
+def _describe_copy(height: int, forgery: str) -> dict[str, str]:
+    """Return what can be read from a copy of a real block, or computed from it. Raises InvalidInput."""
+    if forgery not in FORGERIES:
+        raise InvalidInput("forgery", forgery, ", ".join(FORGERIES))
+    parent = read_header(f"main{height}").parent
+    real = _CHAINS["main"][height]
+    # Only the headers are at hand, so any other hash stands for the root of the changed transactions.
+    computed = real.root if forgery == "none" else hash_header(bytes.fromhex(real.root)).hex()
+    mined = real._replace(root=computed) if forgery in ("root", "target") else real
+    zeros = REAL_ZEROS
+    if forgery == "target":
+        zeros = EASY_ZEROS
+        tries = (mined._replace(nonce=nonce) for nonce in count())
+        mined = next(tried for tried in tries if _hash_mined(parent, tried, zeros).hex().startswith("0" * zeros))
+    digest = _hash_mined(parent, mined, zeros).hex()
+    beginning = f"{digest[:4]} {digest[4:8]} {digest[8:12]}"
+    return {"zeros": str(zeros), "root": mined.root[:4], "hash": beginning, "computed root": computed[:4]}
 
 
 @lru_cache(maxsize=32)
@@ -138,3 +166,10 @@ def measure_linked_headers(_: Probe, trusted: str, names: str) -> int:
     """Return how many of some real headers follow a trusted one, each naming the one before it as its parent."""
     headers = map(read_header, [str(trusted), *str(names).split()])
     return sum(takewhile(bool, (child.parent == parent.hash for parent, child in pairwise(headers))))
+
+
+def measure_copied_header(_: Probe, height: int, forgery: str, part: str) -> str:
+    """Return the `zeros`, or how the `root`, `hash` or `computed root` begins, in a copy of block 0 to 5. Its forger
+    has changed `none` of it, a `payment`, also the `root`, or also the `target`, which a new nonce then meets.
+    """
+    return _describe_copy(int(height), str(forgery))[str(part)]

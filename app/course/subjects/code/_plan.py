@@ -43,7 +43,7 @@ class Plan(BaseSubject, frozen=True):
     """That of the learner's transaction."""
     is_test: bool = False
     """Whether the unlocking script only serves to try the lock out, and isn't judged."""
-    trials: Annotated[tuple[Trial, ...], Meta(max_length=4)] = ()
+    trials: Annotated[tuple[Trial, ...], Meta(max_length=5)] = ()
     """Who tries the lock. The last one who finds fault with it is shown first."""
 
     def iter_inputs(self) -> Iterator[str]:

@@ -39,6 +39,7 @@ class Subject(BaseSubject, frozen=True):
         offered = {name: read_headers(branch) for name, branch in self.branches.items()}
         ids = {name: f"branch-{index}" for index, name in enumerate(offered)}
         controls: list[Control] = [*self._iter_picks(moment, ids)]
+        columns = max(LEAST_COLUMNS, *map(len, offered.values()))
         ruler = None
         room = 0
         if self.forged:
@@ -50,12 +51,11 @@ class Subject(BaseSubject, frozen=True):
         works = {name: sum(header.work for header in list_valid(headers)) for name, headers in offered.items()}
         best = max(works, key=works.__getitem__)
         picked = [control.id for control in controls if isinstance(control, Pick) and control.is_on]
-        columns = max(LEAST_COLUMNS, *map(len, offered.values()))
         branches = []
         for name, headers in offered.items():
             state: State = "yours" if ids[name] in picked or name == YOURS else "plain"
             note = plural(len(headers), "header")
-            sizes = [1 / columns] * len(headers)
+            sizes = [1 / max(columns, len(headers))] * len(headers)  # a long forgery squeezes only itself
             tags: tuple[str, ...] = ()
             if moment.shows_outcome:
                 sizes = [header.work / max(room, works[best]) for header in list_valid(headers)]
