@@ -185,7 +185,7 @@ def test_an_exam_has_one_result_and_can_be_taken_again(saves: Saves, monkeypatch
 
 def test_an_exam_has_other_seeds_than_its_lessons() -> None:
     task = read_assignment("lesson=exam-keys-1&student=Ana")
-    lesson = task._replace(lesson=find_lesson(list_exams()["exam-keys"].exam[0].lesson))
+    lesson = task._replace(lesson=find_lesson(list_exams()["exam-keys"].tasks["exam-keys-1"].lesson))
     assert task.build_start().seed != lesson.build_start().seed
 
 
