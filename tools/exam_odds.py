@@ -60,7 +60,15 @@ class Paper:
         self._verdicts: dict[tuple[str, ...], bool] = {}
 
     def accepts(self, entries: Values) -> bool:
-        """Return whether an answer is right."""
+        """Return whether an answer is right. Most figures enter several picks in the order of the choices."""
+        ordered = {
+            field.key: " ".join(key for key in field.choices if key in entries[field.key].split())
+            for field in self.step.input
+            if field.takes_several
+        }
+        return self._judge(entries | ordered) or self._judge(entries)
+
+    def _judge(self, entries: Values) -> bool:
         key = tuple(entries[field.key] for field in self.step.input)
         if key not in self._verdicts:
             self._verdicts[key] = self.step.is_complete(entries) and self._play(entries)
