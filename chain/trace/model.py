@@ -1,7 +1,7 @@
 """A trace as plain values. All texts are ready to show, with a short name in place of each block's hash."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
 Delay = Literal["", "held", "cut", "off"]
@@ -21,18 +21,31 @@ class Lane(NamedTuple):
     """Where it runs. Only for a twin is this another node."""
     is_honest: bool
     """False for a Byzantine node, a twin, and a node that has one."""
+    since_us: int = 0
+    until_us: int | None = None
+    """When a twin ended."""
+
+
+class Round(NamedTuple):
+    """A view, round, term or epoch."""
+
+    name: str
+    number: int
+
+    def __str__(self) -> str:
+        return f"{self.name} {self.number}"
 
 
 class TracedBlock(NamedTuple):
     """A block that the trace mentions."""
 
     name: str
-    """``A``, ``B``, …, ``AA``, … in order of publication, so the same in every trace of a run; or ``genesis``."""
+    """Its height, and a letter in order of publication at that height: ``7a``, ``7b``. Or ``genesis``."""
     hash: bytes
     height: int
     parent: str
-    numbers: Mapping[str, int]
-    """The integers in its seal, such as an epoch."""
+    round: Round | None
+    """The one in its seal."""
 
 
 class Arrival(NamedTuple):
@@ -58,9 +71,9 @@ class Message:
     kind: str
     """Its class, or the phase that it names, such as ``Prevote``. ``Block`` for a block."""
     label: str
-    """The kind and its block, for an arrow: ``Prepare A``."""
+    """Its kind, round and block, for an arrow: ``Prepare v0 1a``. Equal votes have equal labels."""
     fields: tuple[tuple[str, str], ...]
-    """Names and values, without signatures."""
+    """Names and values, without signatures and the sender's number."""
     arrivals: tuple[Arrival, ...]
     """At each lane that it is for, including its own if it is for all."""
     target: int | None = None
@@ -69,8 +82,12 @@ class Message:
     """The block that it carries or supports."""
     mentions: tuple[str, ...] = ()
     """All blocks that it names, however deep in its fields."""
-    numbers: Mapping[str, int] = field(default_factory=dict)
-    """Its integers, other than its sender."""
+    round: Round | None = None
+    """Its own, or else that of its block."""
+    height: int | None = None
+    """Its own, or else that of its block."""
+    is_routine: bool = False
+    """Whether it only repeats what its lane has last said, as a heartbeat does."""
     is_refusal: bool = False
     """Whether one of its fields is False, as in a vote that is not granted."""
 
@@ -79,7 +96,7 @@ class Change(NamedTuple):
     """An attribute of an agent, or an entry of one, that a handler has changed."""
 
     name: str
-    """Such as ``view_number`` or ``votes[B]``."""
+    """Such as ``view_number`` or ``votes[1b]``."""
     before: str
     """Empty for a new entry. A large set or list is cut down to what differs, as in ``{…, 3}``."""
     after: str
@@ -93,7 +110,7 @@ class Effect(NamedTuple):
 
     kind: EffectKind
     text: str
-    """Such as ``Finalize A``, ``send Prepare A`` or ``set timer tick for 4.000 s``."""
+    """Such as ``Finalize 1a``, ``send Prepare v0 1a`` or ``set timer tick for 4.000 s``."""
     line: int | None = None
     """The line of the protocol file that yielded it, from 1."""
     message: int | None = None
@@ -113,7 +130,7 @@ class Step:
     handler: str
     """Such as ``on_message``."""
     cause: str
-    """What woke it: ``Vote B from n03′``, ``timer tick``, ``3 × Prevote A``. Empty for ``start`` and ``stop``."""
+    """What woke it: ``Vote e2 1b from n03′``, ``timer tick``, ``3 × Prevote r0 1a``. Empty for ``start`` and ``stop``."""
     woken_by: tuple[int, ...] = ()
     """The message or block that woke it, or the messages that formed its quorum."""
     changes: tuple[Change, ...] = ()
@@ -154,9 +171,9 @@ class Waiting(NamedTuple):
 
     lane: str
     quorums: tuple[str, ...]
-    """Its latest unmet ``Await`` effects: ``3 × Vote A (has 2)``."""
+    """Its latest unmet ``Await`` effects: ``('vote', 1a), with 2 of 3``."""
     timers: tuple[str, ...]
-    """The names of its timers, the next one first."""
+    """The names of its timers."""
 
 
 @dataclass(frozen=True, slots=True)

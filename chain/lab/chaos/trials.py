@@ -31,6 +31,7 @@ from chain.scenario import EventParameters, build, convert_scenario
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
 from chain.snapshot import read_snapshot, write_snapshot
+from chain.trace.failures import FAILED
 from chain.units import SECOND, Span, TimeUs
 
 HEALED_US: Final = TimeUs(DISTURBED_US + 1)
@@ -249,7 +250,8 @@ def build_failed_run(plan: Plan, failure: ChaosFailure) -> Simulation:
     The commands are events of its scenario. So it also contains refused ones, and one that is about to raise.
     """
     events = tuple(EventParameters(Span(step.at_us), step.command) for step in failure.given)
-    simulation = build(msgspec.structs.replace(convert_scenario(plan.table), event=events))
+    table = plan.table | {"name": FAILED + failure.check, "description": f"{failure.message.rstrip('.')}."}
+    simulation = build(msgspec.structs.replace(convert_scenario(table), event=events))
     end_us = failure.at_us - 1 if failure.check == "exception" else failure.at_us
     simulation.run_until(Span(max(0, end_us)))
     return simulation

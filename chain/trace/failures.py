@@ -1,0 +1,260 @@
+"""Explains a run that has failed: conflicting final blocks, a standstill, or an exception in a protocol file.
+
+A run that the tester prints says in its scenario's name which check it has failed, and in its description how.
+"""
+
+from bisect import bisect_left
+from collections.abc import Iterator
+from functools import reduce
+from itertools import combinations
+from typing import Final, NamedTuple
+
+from chain.consensus.base import Finality, Rules
+from chain.consensus.block_tree import BlockRecord
+from chain.simulation import commands as c
+from chain.simulation.simulation import Simulation
+from chain.simulation.world import World
+from chain.trace import conflicts, standstills
+from chain.trace.ballots import Evidence, get_arrival_us
+from chain.trace.conflicts import Case, Finding, Side, Tolerance
+from chain.trace.model import Explanation, Step, Trace
+from chain.trace.notation import format_seconds, shorten
+from chain.trace.slices import Slicer
+from chain.trace.surroundings import name_node
+from chain.trace.text import describe_step
+from chain.trace.tracer import Tracer, can_trace, compute_trace
+from chain.units import NEVER, TimeUs
+
+FAILED: Final = "failed-"
+"""Precedes the check in the name of a failed run's scenario."""
+MAX_HEADLINE: Final = 300
+RECENT_INTERVALS: Final = 10
+"""How far back the trace of a sudden failure goes, and how long ago progress must be to count as ended."""
+STANDSTILL_STEPS: Final = 1_500
+SLICE_EVENTS: Final = 50
+MAX_SAMPLES: Final = 100
+
+
+class _Decision(NamedTuple):
+    at_us: int
+    node: int
+    block: BlockRecord
+
+
+def find_failed_check(run: Simulation) -> str:
+    """Return the check that the tester has seen a run fail, such as ``finality``; empty for any other run."""
+    name = run.scenario.name
+    return shorten(name.removeprefix(FAILED)) if name.startswith(FAILED) else ""
+
+
+def explain_failure(run: Simulation) -> Explanation | None:
+    """Return why a run has failed by now. None if it hasn't, or can't be traced."""
+    if not can_trace(run.world):
+        return None
+    check = find_failed_check(run)
+    if check == "exception" or run.failure is not None:
+        return _explain_exception(run)
+    if conflict := _find_conflict(run.world):
+        return _explain_conflict(run, *conflict)
+    if check == "progress" and (explanation := _explain_standstill(run)):
+        return explanation
+    return _explain_other(run, check) if check else None
+
+
+def _get_headline(run: Simulation) -> str:
+    return shorten(getattr(run.scenario, "description", ""), MAX_HEADLINE)
+
+
+def _get_recent_us(run: Simulation) -> int:
+    return max(0, run.now_us - RECENT_INTERVALS * run.world.consensus.rules.interval_us)
+
+
+def _measure_tolerance(world: World) -> Tolerance:
+    rules = world.consensus.rules
+    amounts = [
+        amount for amount in rules.get_holdings(world.tree.records[0].state, world.consensus.agents).amounts if amount
+    ]
+    liars = (len(amounts) - 1) // 3 if rules.tolerates_liars else 0
+    return Tolerance(len(amounts), liars, are_equal=len(set(amounts)) == 1)
+
+
+def _name_block(trace: Trace, record: BlockRecord) -> str:
+    return next((block.name for block in trace.blocks.values() if block.hash == record.hash), "")
+
+
+# Conflicts -------------------------------------------------------------------------------------------------------
+
+
+def _iter_decisions(world: World) -> Iterator[_Decision]:
+    """Yield when honest nodes have finalised blocks. Where the rules compute that, the latest moments are sampled."""
+    commands = world.history.commands.values()
+    liars = {command.other for command in commands if isinstance(command, c.StartTwin)}
+    liars |= {command.node for command in commands if isinstance(command, c.TurnByzantine)}
+    honest = [node for node in range(world.node_count) if node not in liars]
+    for block in world.tree.records:
+        if block.final_us is not None:
+            times_us = ((block.final_us.item(node), node) for node in honest)
+            yield from (_Decision(at_us, node, block) for at_us, node in times_us if at_us < NEVER)
+    rules = world.consensus.rules
+    if type(rules).finalized is not Rules.finalized:
+        for at_us in range(world.now_us, 0, -rules.interval_us)[:MAX_SAMPLES]:
+            yield from (_Decision(at_us, node, world.view(node, TimeUs(at_us)).get_finalized()) for node in honest)
+
+
+def _are_rivals(one: BlockRecord, other: BlockRecord) -> bool:
+    height = min(one.height, other.height)
+    return one.get_ancestor(height) is not other.get_ancestor(height)
+
+
+def _find_conflict(world: World) -> tuple[_Decision, _Decision] | None:
+    """Return the first two decisions of honest nodes that conflict."""
+    if world.consensus.rules.finality not in (Finality.INSTANT, Finality.ECONOMIC):
+        return None
+    decisions = sorted(_iter_decisions(world), key=lambda decision: (decision.at_us, decision.block.height))
+    highest = world.tree.records[0]
+    for decision in decisions:
+        if _are_rivals(decision.block, highest):
+            first = next(other for other in decisions if _are_rivals(other.block, decision.block))
+            return _find_moment(world, first), _find_moment(world, decision)
+        highest = max(highest, decision.block, key=lambda block: block.height)
+    return None
+
+
+def _find_moment(world: World, decision: _Decision) -> _Decision:
+    """Return a decision that was sampled with its exact time."""
+    if decision.block.final_us is not None:
+        return decision
+
+    def is_final(at_us: int) -> bool:
+        return world.view(decision.node, TimeUs(at_us)).get_finalized() is decision.block
+
+    return decision._replace(at_us=bisect_left(range(decision.at_us), True, key=is_final))
+
+
+def _explain_conflict(run: Simulation, first: _Decision, second: _Decision) -> Explanation:
+    world = run.world
+    fork = world.tree.get_fork_point(first.block, second.block)
+    trace = compute_trace(run, fork.get_ancestor(fork.height - 1).published_us, max(first.at_us, second.at_us))
+    evidence = Evidence(trace)
+    tolerance = _measure_tolerance(world)
+
+    def build_side(decision: _Decision) -> Side:
+        lane = name_node(decision.node)
+        block = _name_block(trace, decision.block)
+        root = _name_block(trace, decision.block.get_ancestor(fork.height + 1))
+        own = [step for step in trace.steps if step.lane == lane and step.at_us == decision.at_us]
+        step = next((step.number for step in own if any(effect.block == block for effect in step.effects)), None)
+        ballot = evidence.find_deciding(lane, decision.at_us, step, root, tolerance.quorum)
+        return Side(root, block, lane, decision.at_us, step, ballot)
+
+    one, other = sides = build_side(first), build_side(second)
+    case = Case(evidence, tolerance, sides)
+    is_whole = trace.since_us <= fork.published_us
+    finding = conflicts.find_cause(case, conflicts.IN_ANY_ROUNDS) if is_whole else Finding("")
+    rival = (
+        f"its rival {other.block}" if first.block.height == second.block.height else f"{other.block}, on another branch"
+    )
+    who = "later" if one.lane == other.lane else other.lane
+    headline = f"{one.lane} finalised {one.block}, and {who} finalised {rival}."
+    return _tell_case("finality", headline, case, finding)
+
+
+def _tell_case(check: str, headline: str, case: Case, finding: Finding) -> Explanation:
+    part = conflicts.cut_slice(case, finding).build(max(side.at_us for side in case.sides))
+    shown = [step.number for step in part.steps]
+    numbers = (*(side.step for side in case.sides), *(message.step for message in finding.culprits))
+    marked = tuple(number for number in shown if number in numbers)
+    focus = finding.focus if finding.focus in shown else max(shown, default=None)
+    return Explanation(check, headline, finding.text, (), part, case.evidence.trace, focus, marked)
+
+
+# Exceptions and other checks -------------------------------------------------------------------------------------
+
+
+def _explain_exception(run: Simulation) -> Explanation:
+    """The tester's moment is a microsecond before the exception."""
+    until_us = run.failure.at_us if run.failure else run.now_us + 1
+    trace = compute_trace(run, 0 if find_failed_check(run) else _get_recent_us(run), until_us)
+    headline = f"{shorten(run.failure.describe(), MAX_HEADLINE)}." if run.failure else _get_headline(run)
+    if not trace.steps or not (step := trace.steps[-1]).error:
+        return _tell_step("exception", headline, "", trace, None)
+    if step.error.startswith(AssertionError.__name__) and (case := _find_rivals(run.world, trace, step)):
+        finding = conflicts.find_cause(case, conflicts.IN_ONE_ROUND)
+        if finding.text:
+            return _tell_case("exception", headline, case, finding)
+    return _tell_step("exception", headline, f"At {format_seconds(step.at_us)}, {describe_step(step)}.", trace, step)
+
+
+def _find_rivals(world: World, trace: Trace, step: Step) -> Case | None:
+    """Return two blocks of one round for each of which a node has as many votes as have ever made a quorum."""
+    evidence = Evidence(trace)
+    ballots = evidence.list_ballots(
+        vote for vote in evidence.votes if get_arrival_us(vote.message, step.lane) <= step.at_us
+    )
+    sizes = [len(other.woken_by) for other in trace.steps if other.handler == "on_quorum"]
+    for ballot in ballots:
+        if any(vote.message.number in step.woken_by for vote in ballot.votes):
+            sizes.append(len(ballot.votes))
+    full = [ballot for ballot in ballots if sizes and ballot.round and len(ballot.votes) >= min(sizes)]
+    for one, other in combinations(full, 2):
+        is_same_phase = (one.kind, one.round) == (other.kind, other.round)
+        is_one_branch = evidence.descends(one.block, other.block) or evidence.descends(other.block, one.block)
+        if is_same_phase and not is_one_branch:
+            first = Side(one.block, one.block, step.lane, step.at_us, step.number, one)
+            second = first._replace(root=other.block, block=other.block, ballot=other)
+            return Case(evidence, _measure_tolerance(world), (first, second))
+    return None
+
+
+def _explain_other(run: Simulation, check: str) -> Explanation:
+    trace = compute_trace(run, _get_recent_us(run), run.now_us)
+    step, reason = standstills.find_refusal(trace) or (None, "")
+    return _tell_step(check, _get_headline(run), reason, trace, step)
+
+
+def _tell_step(check: str, headline: str, reason: str, trace: Trace, step: Step | None) -> Explanation:
+    """Show a step with its causes, or else the last one that did something."""
+    shown = step or next((other for other in reversed(trace.steps) if not other.is_idle), None)
+    slicer = Slicer(trace)
+    if shown is not None:
+        slicer.add_causes(shown)
+    focus = shown.number if shown else None
+    return Explanation(check, headline, reason, (), slicer.build(), trace, focus, (step.number,) if step else ())
+
+
+# Standstills -----------------------------------------------------------------------------------------------------
+
+
+def _explain_standstill(run: Simulation) -> Explanation | None:
+    world = run.world
+    views = [world.view(node) for node in world.network.links.get_online_now().tolist()]
+    is_final = world.consensus.rules.finality is not Finality.NONE
+    blocks = [view.get_finalized() if is_final else view.get_head() for view in views]
+    last = reduce(world.tree.get_fork_point, blocks or world.tree.records[:1])
+    if last.published_us > _get_recent_us(run):
+        return None
+    tracer = Tracer(run, last.published_us)
+    is_whole = False
+    while not is_whole and tracer.step_count < STANDSTILL_STEPS:
+        is_whole = tracer.advance(run.now_us, SLICE_EVENTS)
+    trace = tracer.build_trace()
+    ending = trace if is_whole else compute_trace(run, _get_recent_us(run), run.now_us)
+    name = _name_block(trace, last)
+    slicer, focus = standstills.cut_slice(trace, name if last.height else "genesis")
+    shared = "final on every node" if is_final else "that all nodes build on"
+    if last.height:
+        reason = f"The last block {shared} is {name}, from {format_seconds(last.published_us, 1)}."
+    else:
+        reason = "No block is final on every node." if is_final else ""
+    if is_final and not any(
+        effect.kind == "finalize" for step in (*trace.steps, *ending.steps) for effect in step.effects
+    ):
+        reason = "No node yields Finalize." if type(world.consensus.rules).finalized is Rules.finalized else reason
+    marked: tuple[int, ...] = ()
+    if refusal := standstills.find_refusal(trace):
+        step, sentence = refusal
+        slicer.add_step(step.number)
+        reason = f"{reason} {sentence}".lstrip()
+        marked = (step.number,)
+    details = standstills.describe_waiting(ending)
+    return Explanation("progress", _get_headline(run), reason, details, slicer.build(), trace, focus, marked)
