@@ -8,6 +8,7 @@ from typing import Any, Final
 
 import msgspec
 
+from app.base.formatting import to_sentence
 from app.run.command_words import describe_command
 from app.run.sharing import write_line
 from app.run.switching import ProtocolSwitch
@@ -109,7 +110,7 @@ def _report(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
 def _describe_failure(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
     report = _report(plan, failure)
     with suppress(Exception):  # a run that fails while it is built has no moment
-        simulation = build_failed_run(plan, failure)
+        simulation = build_failed_run(plan, replace(failure, message=to_sentence(failure.message)))
         report["moment"] = write_line(simulation, simulation.now_us)
     if report["moment"]:
         report["story"] = list(_describe_causes(simulation, failure))

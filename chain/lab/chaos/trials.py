@@ -250,7 +250,7 @@ def build_failed_run(plan: Plan, failure: ChaosFailure) -> Simulation:
     The commands are events of its scenario. So it also contains refused ones, and one that is about to raise.
     """
     events = tuple(EventParameters(Span(step.at_us), step.command) for step in failure.given)
-    table = plan.table | {"name": FAILED + failure.check, "description": f"{failure.message.rstrip('.')}."}
+    table = plan.table | {"name": FAILED + failure.check, "description": failure.message}
     simulation = build(msgspec.structs.replace(convert_scenario(table), event=events))
     end_us = failure.at_us - 1 if failure.check == "exception" else failure.at_us
     simulation.run_until(Span(max(0, end_us)))
