@@ -42,6 +42,10 @@ class Ballot:
         """That of its votes."""
         return self.votes[0].round
 
+    def has_any(self, messages: tuple[int, ...]) -> bool:
+        """Return whether one of some messages is among its votes."""
+        return any(vote.message.number in messages for vote in self.votes)
+
 
 def get_arrival_us(message: Message, lane: str) -> int:
     """Return when a lane has a message; NEVER if it doesn't get it."""
@@ -146,11 +150,10 @@ class Evidence:
             influences = self._find_influences(lane, at_us)
             heard_of = (vote for vote in self.votes if vote.message.number in influences)
             ballots += self._list_branch_ballots([vote for vote in heard_of if self.descends(vote.block, root)], root)
-        sizes = [needed, max((len(ballot.backers) for ballot in ballots), default=0)]
-        for ballot in ballots:
-            if len(ballot.backers) > 1 and any(vote.message.number in causes for vote in ballot.votes):
-                sizes.append(len(ballot.backers))
-        return next((ballot for ballot in reversed(ballots) if len(ballot.backers) >= min(sizes)), None)
+        largest = max((len(ballot.backers) for ballot in ballots), default=0)
+        waking = [len(ballot.backers) for ballot in ballots if len(ballot.backers) > 1 and ballot.has_any(causes)]
+        enough = min(needed, largest, *waking)
+        return next((ballot for ballot in reversed(ballots) if len(ballot.backers) >= enough), None)
 
     def _list_branch_ballots(self, votes: list[Vote], root: str) -> list[Ballot]:
         """Return ballots, where to acknowledge an entry of a log is to acknowledge those before it."""

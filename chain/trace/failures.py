@@ -17,7 +17,7 @@ from chain.simulation.world import World
 from chain.trace import conflicts, standstills
 from chain.trace.ballots import Evidence, get_arrival_us
 from chain.trace.conflicts import Case, Finding, Side, Tolerance
-from chain.trace.model import Explanation, Step, Trace
+from chain.trace.model import FAILED, Explanation, Step, Trace
 from chain.trace.notation import format_seconds, shorten
 from chain.trace.slices import Slicer
 from chain.trace.surroundings import name_node
@@ -25,8 +25,6 @@ from chain.trace.text import describe_step
 from chain.trace.tracer import Tracer, can_trace, compute_trace
 from chain.units import NEVER, TimeUs
 
-FAILED: Final = "failed-"
-"""Precedes the check in the name of a failed run's scenario."""
 MAX_HEADLINE: Final = 300
 RECENT_INTERVALS: Final = 10
 """How far back the trace of a sudden failure goes, and how long ago progress must be to count as ended."""
@@ -192,9 +190,7 @@ def _find_rivals(world: World, trace: Trace, step: Step) -> Case | None:
         vote for vote in evidence.votes if get_arrival_us(vote.message, step.lane) <= step.at_us
     )
     sizes = [len(other.woken_by) for other in trace.steps if other.handler == "on_quorum"]
-    for ballot in ballots:
-        if any(vote.message.number in step.woken_by for vote in ballot.votes):
-            sizes.append(len(ballot.votes))
+    sizes += [len(ballot.votes) for ballot in ballots if ballot.has_any(step.woken_by)]
     full = [ballot for ballot in ballots if sizes and ballot.round and len(ballot.votes) >= min(sizes)]
     for one, other in combinations(full, 2):
         is_same_phase = (one.kind, one.round) == (other.kind, other.round)

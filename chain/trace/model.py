@@ -2,8 +2,10 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Literal, NamedTuple
+from typing import Final, Literal, NamedTuple
 
+FAILED: Final = "failed-"
+"""Precedes the check in the name of a failed run's scenario."""
 Delay = Literal["", "held", "cut", "off"]
 """What kept a message from a node: nothing, a hold, a partition, or that the node was switched off."""
 EffectKind = Literal["send", "repeat", "refused", "timer", "await", "finalize", "other"]
@@ -130,7 +132,7 @@ class Step:
     handler: str
     """Such as ``on_message``."""
     cause: str
-    """What woke it: ``Vote e2 1b from n03′``, ``timer tick``, ``3 × Prevote r0 1a``. Empty for ``start`` and ``stop``."""
+    """What woke it: ``Vote e2 1b from n03′``, ``timer tick``, ``3 × Prevote r0 1a``. Empty for ``start``."""
     woken_by: tuple[int, ...] = ()
     """The message or block that woke it, or the messages that formed its quorum."""
     changes: tuple[Change, ...] = ()

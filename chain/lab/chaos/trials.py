@@ -31,7 +31,7 @@ from chain.scenario import EventParameters, build, convert_scenario
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
 from chain.snapshot import read_snapshot, write_snapshot
-from chain.trace.failures import FAILED
+from chain.trace.model import FAILED
 from chain.units import SECOND, Span, TimeUs
 
 HEALED_US: Final = TimeUs(DISTURBED_US + 1)
