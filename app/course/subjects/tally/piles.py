@@ -8,7 +8,7 @@ from msgspec import Meta, Struct
 from app.course.lesson import Long, Short
 from app.course.subjects.comparing import Comparison, Words
 from app.course.subjects.subject import Moment
-from app.course.subjects.tally._controls import build_picks, build_slider
+from app.course.subjects.tally._controls import TOUCHED, build_picks, build_slider
 from app.figures.model import Pick, State
 from app.figures.tally import Member, Pile, Piles, Segment, TallyFigure
 from chain.errors import InvalidInput
@@ -69,7 +69,7 @@ class Subject(Comparison, frozen=True, kw_only=True):
         return TallyFigure(
             sentence=self.describe(moment),
             controls=controls,
-            focus=next((control.id for control in controls), ""),
+            focus=moment.entries.get(TOUCHED) or next((control.id for control in controls), ""),
             piles=Piles(self.title, tuple(piles)),
             members=tuple(map(_build_card, cards)),
             gauges=tuple(gauge for gauge, _ in sliders),
@@ -105,7 +105,9 @@ class Subject(Comparison, frozen=True, kw_only=True):
 
     def _spell_out(self, moment: Moment, case: Case, amounts: Sequence[int]) -> str:
         """Return all that a pile shows, for somebody who can't see it."""
-        layers = (f"{layer.label} {amount}" for layer, amount in zip(self.layers, amounts, strict=True) if amount)
+        layers = (
+            f"{layer.label} {amount}".strip() for layer, amount in zip(self.layers, amounts, strict=True) if amount
+        )
         return ", ".join(filter(None, (case.name, *layers, moment.fill(case.note))))
 
 
