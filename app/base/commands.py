@@ -70,7 +70,7 @@ COMMANDS: Final[tuple[CommandSpec, ...]] = (
     CommandSpec("go.contracts", "5", "Contracts", "Smart contracts: read, deploy, use, debug.", "go('contracts')"),
     CommandSpec("go.lab", "6", "Lab", "Experiments with this run, and their last results.", "go('lab')"),
     CommandSpec("go.analytics", "7", "Analytics", "Grades and metrics of the chain, and the blocks behind each.", "go('analytics')"),
-    CommandSpec("go.consensus", "c", "Consensus", "Who proposes and votes, and what is final.", "app.page('views.network.consensus:ConsensusPage')", scope=RUN),
+    CommandSpec("go.consensus", "c", "Consensus", "Who proposes and votes, and what is final.", "app.page('views.network.consensus:open_consensus')", scope=RUN),
     CommandSpec("go.back", "escape", "Back", "Close this page.", "back", scope=RUN),
     CommandSpec("go.jump", "ctrl+o", "Jump", "Put a letter on every panel, tab and button; the next key goes there.", "app.jump", scope=RUN),
     CommandSpec("go.panel", "v", "Next panel", "Show the next panel, where the window has no room for all of them.", "panel", scope=RUN),

@@ -33,6 +33,7 @@ from chain.simulation.simulation import Failure, Simulation
 from chain.simulation.unlogged_commands import may_have_strays
 from chain.simulation.world import World
 from chain.snapshot import Report, ignore_progress
+from chain.trace.model import FAILED
 from chain.units import SECOND, TimeUs
 
 SPEEDS = (0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 60, 100, 200, 500, 1000, 2000, 5000, 10_000)
@@ -47,6 +48,7 @@ AHEAD_S = 0.012
 """Time per tick for computing a replay ahead of the cursor."""
 GUIDED_S = 0.03
 """Time per tick for the simulation and its guides together."""
+LONGEST_TICK_S = 0.25
 SLICE_EVENTS = 2
 """Events between checks of the clock. It is low because a block takes milliseconds and would delay key presses."""
 CATCH_UP_S = 0.03
@@ -253,6 +255,11 @@ class Session(msgspec.Struct, eq=False, dict=True):
         return "chain" if any(isinstance(entry.command, DoubleSpend) for entry in entries) else "network"
 
     @property
+    def is_failure(self) -> bool:
+        """Whether the tester of protocols has printed the run, because it went wrong."""
+        return self.simulation.scenario.name.startswith(FAILED)
+
+    @property
     def is_lesson(self) -> bool:
         """Whether the run belongs to a lesson."""
         return self.simulation.scenario.name.startswith(LESSON)
@@ -303,7 +310,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
             return
         if self.is_over:
             self.replay = None
-        elapsed_s = min(elapsed_s, 0.25)  # after a stall, do not rush to catch up
+        elapsed_s = min(elapsed_s, LONGEST_TICK_S)  # after a stall, do not rush to catch up
         before_us = self.cursor_us
         if self.is_live:
             self._advance(elapsed_s * self.speed * SECOND)
@@ -411,6 +418,17 @@ class Session(msgspec.Struct, eq=False, dict=True):
         else:
             before = bisect_left(records, self.cursor_us, key=lambda record: record.time_us)
             self.cursor_us = records[before - 1].time_us if before else TimeUs(0)
+
+    def play_for(self, span_us: int) -> None:
+        """Play a span of virtual time, or as much of it as one tick can compute, and pause."""
+        speed = self.speed
+        self.speed = span_us / SECOND / LONGEST_TICK_S
+        self.is_playing = True
+        try:
+            self.tick(LONGEST_TICK_S)
+        finally:
+            self.speed = speed
+            self.is_playing = False
 
     def _step_on(self) -> None:
         limit_us = self.now_us + 3600 * SECOND

@@ -74,6 +74,8 @@ class MainScreen(RunScreen):
         contracts = self.get_view("contracts")
         has_story = contracts is not None and contracts.begin(self.app.run_shown)
         self.go("contracts" if has_story else self.app.run_shown.first_view)
+        if self.app.run_shown.is_failure:
+            self.app.action_page("views.network.consensus:open_consensus")
 
     def go(self, name: str) -> None:
         """Show and focus a view."""

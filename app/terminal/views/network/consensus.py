@@ -28,23 +28,38 @@ from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog
 from app.terminal.shell.forms import Refused
 from app.terminal.shell.panels import Panel, Panels
+from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen
+from app.terminal.views.network.diagram import DiagramPage
 from app.terminal.wallet_dialogs.pay import review_and_send
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.keys import bind
 from app.terminal.widgets.virtual_table import Row, VirtualTable
 from app.terminal.widgets.vote_grid import VoteGrid
 from app.views.network.consensus import build_board, list_changes
 from app.views.network.tally import build_tally
 from chain.adversary.behaviours import BEHAVIOURS
+from chain.consensus.protocol_file import find_file_name
 from chain.errors import ChainroomError
 from chain.ledger.actions import Action
+from chain.trace.tracer import MAX_NODES, can_trace
 from chain.units import Address
 
 MAX_BUTTONS: Final = 8
 LINKS: Final = ("run.switch", "go.access", "run.new")
 """Related commands, each with a button."""
+DIAGRAM_KEY: Final = "d"
+DIAGRAM_HELP: Final = "Step through the messages between the nodes"
 EVENT_COLUMNS: Final = (Column("when", 8), Column("what happened", 20, is_flexible=True))
+
+
+def open_consensus(app: Program) -> None:
+    """Open the page. That of a protocol file begins with its messages, of which the tally knows nothing."""
+    if not isinstance(app.screen, ConsensusPage | DiagramPage):
+        is_file = find_file_name(app.world.consensus.name) is not None
+        has_diagram_first = (is_file or app.run_shown.is_failure) and can_trace(app.world)
+        app.push_screen(DiagramPage() if has_diagram_first else ConsensusPage())
 
 
 class TallyView(FigureView, can_focus=True):
@@ -60,7 +75,7 @@ class ConsensusPage(Panels, RunScreen):
 
     app: WalletProgram
 
-    BINDINGS = get_bindings("consensus")
+    BINDINGS = [*get_bindings("consensus"), bind(DIAGRAM_KEY, "diagram", "consensus.diagram", DIAGRAM_HELP)]
     BESIDE = (0, 1)
     DEFAULT_CSS = """
     ConsensusPage #consensus-tally { height: 17; padding: 0 1; }
@@ -95,6 +110,8 @@ class ConsensusPage(Panels, RunScreen):
             for index in range(MAX_BUTTONS):
                 yield Button("", id=f"change-{index}", action=f"screen.begin({index})", compact=True)
         with Horizontal(id="consensus-links", classes="buttons"):
+            label = f"Messages ({DIAGRAM_KEY})"
+            yield Button(label, id="consensus-diagram", action="screen.diagram", compact=True, tooltip=DIAGRAM_HELP)
             for spec in map(get_command, LINKS):
                 name = spec.id.replace(".", "-")
                 label = f"{spec.title} ({get_key(spec)})" if spec.key else spec.title
@@ -118,6 +135,7 @@ class ConsensusPage(Panels, RunScreen):
             self._grid.show(board.grid)
             self._members.show(len(board.members), board.get_member_cells)
             self._fit_members()
+            self.query_one("#consensus-diagram").display = can_trace(world)
             self._choose(self.get_node())
             self._shown_events = get_log(world).get_until(at_us)[::-1]
             self._events.show(len(self._shown_events), self._get_event_row)
@@ -163,6 +181,13 @@ class ConsensusPage(Panels, RunScreen):
         node = (index + 1) % (self.app.world.node_count + 1) - 1
         self._node = node if node >= 0 else None
         self.renew()
+
+    def action_diagram(self) -> None:
+        """Turn to the message diagram, or say which runs have one."""
+        if can_trace(self.app.world):
+            self.app.switch_screen(DiagramPage())
+        else:
+            self.app.show_notice(f"Tendermint, Raft and protocol files have a diagram, with up to {MAX_NODES} nodes.")
 
     # Selection -------------------------------------------------------------------------------------------------------
 
