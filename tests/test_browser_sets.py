@@ -29,9 +29,9 @@ async def commit(page: Page, values: dict[str, str]) -> None:
 
 async def test_a_lesson_and_an_exam_are_one_homework(site: None, phone: Page, tmp_path: Path, request) -> None:
     page = phone
-    first, *others = list_exams()["exam-keys"].task_names
+    first, *others = list_exams()["exam-short-path"].task_names
     with serve_folder(request.config.rootpath / "try") as host:
-        await page.goto(f"{host.url}#set=tampering,exam-keys&student=Ana")
+        await page.goto(f"{host.url}#set=tampering,exam-short-path&student=Ana")
         await page.get_by_role("link", name="Start: ").tap()
         async for _ in Player(page, Tab(page)).play(roll("tampering")):
             pass

@@ -42,11 +42,9 @@ def test_a_lesson_tells_a_story_and_lets_one_play_before_it_asks_for_a_predictio
     assert [step.id for step in lesson.step if step.practice and step.predict] == []
 
 
-def test_every_unit_has_objectives_and_reading_and_ends_with_an_exam() -> None:
+def test_every_unit_has_objectives_and_reading() -> None:
     units = read_units()
     assert [unit.title for unit in units if not (unit.objectives and unit.reading)] == []
-    assert [unit.title for unit in units if not 4 <= len(unit.exam) <= 6] == []
-    assert [unit.title for unit in units if len(set(unit.task_names)) < len(unit.exam)] == []
 
 
 def test_position_does_not_give_answers_away() -> None:

@@ -84,10 +84,12 @@ def test_every_released_name_still_opens() -> None:
         ((), "your-first-payment", "keys"),
         (("your-first-payment", "token"), "keys", "free-token"),
         (("signatures",), "keys", "empty-wallet"),
-        (SHORT_PATH, SHORT_PATH[-1], "exam-uses"),
-        (("signatures",), "shared-keys", "exam-keys"),
-        (("signatures",), "exam-keys", "ledger-rules"),
-        ((*NAMES, *list_exams()), "exam-project", "your-first-payment"),
+        (SHORT_PATH, SHORT_PATH[-1], "exam-short-path"),
+        (SHORT_PATH, "exam-short-path", "signatures"),
+        (("signatures",), "shared-keys", "ledger-rules"),
+        (("signatures",), "difficulty", "exam-foundations"),
+        (("signatures",), "exam-foundations", "forks"),
+        ((*NAMES, *list_exams()), "exam-design", "your-first-payment"),
     ],
 )
 def test_next_follows_the_short_path_until_it_is_left_or_finished(finished, present, expected) -> None:

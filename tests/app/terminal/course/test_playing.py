@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 from learner import begin_lesson
 
-from app.course.catalogue import find_lesson, iter_lessons
+from app.course.catalogue import find_lesson, iter_lessons, list_exams
 from app.course.lesson import Lesson
 from app.figures.model import Drag
 from tests.app.lesson_files import choose_sample, list_second_edition
@@ -75,6 +75,21 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
         assert "Next: " in learner.read_screen()
         assert not [notice for notice in learner.app.notices if "too fast" in notice]
     assert flaws == []
+
+
+@pytest.mark.parametrize("name", [name for exam in list_exams().values() for name in exam.tasks])
+async def test_arrows_and_enter_solve_a_task_of_an_exam(name: str, still_app) -> None:
+    task = find_lesson(name)
+    async with begin_lesson(still_app, task, task.seed) as learner:
+        [step] = learner.attempt.lesson.step
+
+        async def inspect(text: str) -> None:
+            await learner.pilot.pause()
+            assert [*iter_flaws(learner.app.screen)] == []
+            assert " ".join(text.split()) in learner.read_screen()
+
+        await learner.commit(step.solution, when_ready=partial(inspect, f"{step.text} {step.task}"))
+        await inspect(learner.attempt.progress.reached[0].text)
 
 
 @pytest.mark.parametrize("name", ["your-first-payment", "free-token", "forks"])

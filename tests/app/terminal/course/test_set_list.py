@@ -75,11 +75,11 @@ async def test_homework_of_two_lessons_is_continued_and_handed_in(still_app, mon
 
 
 async def test_the_map_leads_through_an_exam_to_its_result(still_app) -> None:
-    first, *others = list_exams()["exam-keys"].task_names
+    first, *others = list_exams()["exam-short-path"].task_names
     async with begin_lesson(still_app, find_lesson("merkle")) as learner:
         await learner.press("i")
         await learner.choose("Another lesson")
-        await learner.choose("1 Keys")
+        await learner.choose("The short path")
         await learner.choose("○ Exam")
         assert "one try" in learner.read_screen()
         await learner.press("enter")
