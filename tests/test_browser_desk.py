@@ -7,8 +7,9 @@ from pathlib import Path
 
 from playwright.async_api import Page, expect
 
-from app.course.catalogue import find_lesson
+from app.course.catalogue import find_lesson, list_exams
 from app.course.homework.assignment import choose_seed
+from app.course.homework.links import read_set
 from app.course.lesson import roll_lesson
 from tests.app.course.homework.homework_files import pack, play_homework
 from tests.test_browser import KEPT
@@ -16,12 +17,12 @@ from tests.web_host import serve_folder
 from tests.web_player import Player, make_guess
 from tests.web_tab import Tab
 
-LESSONS = ("merkle", "tampering", "forks")
-WORKSHEET = (
-    "Identifier;Full name;Grade;Maximum Grade\r\nParticipant 1;Zoë Müller;{};20,00\r\n"
-    "Participant 2;Ben Okafor;{};20,00\r\nParticipant 3;Ana Ruiz;{};20,00\r\nParticipant 4;Kim Lee;;20,00\r\n"
-)
-EXPORT = WORKSHEET.format("", "", "").encode("cp1252")
+LESSON = find_lesson("merkle")
+EXAM = list_exams()["exam-consensus"]
+FIRST, SECOND, THIRD = EXAM.task_names[:3]
+HEADING = f"Student;ID;{EXAM.title} (72)"
+MAXIMUM = f"Points Possible;;{len(EXAM.task_names)}"
+ROWS = ["Müller, Jörg;3;", "Müller, Jörg;4;", "Okafor, Ben;5;", "Ruiz, Ana;6;", "Lee, Kim;7;"]
 DROP = """
 async (zone, [name, content]) => {
   const dataTransfer = new DataTransfer();
@@ -41,23 +42,46 @@ async def download(page: Page, button: str) -> bytes:
     return Path(await (await waiting.value).path()).read_bytes()
 
 
-async def choose_lessons(page: Page) -> None:
-    for lesson in map(find_lesson, LESSONS):
-        unit = page.locator(".desk-units details", has=page.locator("summary", has_text=lesson.part))
-        box = unit.get_by_role("checkbox", name=f"{lesson.title} {lesson.idea}")
-        if not await box.is_visible():
-            await unit.locator("summary").press("Enter")
-        await box.press("Space")
+def export(*lines: str) -> bytes:
+    return "".join(f"{line}\r\n" for line in lines).encode("cp1252")
 
 
-async def do_first_lesson(page: Page, link: str, student: str) -> bytes:
+async def tick(page: Page, title: str) -> None:
+    box = page.get_by_role("checkbox", name=title, include_hidden=True).last
+    await box.locator("xpath=ancestor::details/summary").press("Enter")
+    await box.press("Space")
+
+
+async def download_links(page: Page) -> dict[str, str]:
+    """Return the links by ID."""
+    table = io.StringIO((await download(page, "Download the list with links")).decode("cp1252"))
+    return {row["ID"]: row["Link"] for row in csv.DictReader(table, delimiter=";") if row["ID"]}
+
+
+def sit(link: str, *, right: tuple[str, ...] = (), wrong: tuple[str, ...] = ()) -> bytes:
+    student = read_set(link.partition("#")[2])[1]
+    return pack({f"{name}.json": play_homework(student, name, is_careless=name in wrong) for name in right + wrong})
+
+
+async def enter_name(page: Page, link: str, name: str) -> None:
+    """Open the link of the class, and correct a typo."""
     await page.goto(link)
+    await page.get_by_label("Your full name, or your student ID").fill(name[:-1])
+    await page.get_by_role("button", name="Next").tap()
+    await page.get_by_role("button", name="Correct it").tap()
+    await expect(page.get_by_role("textbox")).to_have_value(name[:-1])
+    await page.get_by_role("textbox").fill(name)
+    await page.get_by_role("textbox").press("Enter")
+    await page.get_by_role("link", name="Begin").tap()
+
+
+async def do_lesson(page: Page, link: str) -> bytes:
+    await expect(page.locator("#student")).to_be_visible()
+    rolled = roll_lesson(LESSON, choose_seed(LESSON, read_set(page.url.partition("#")[2])[1]))
     await page.get_by_role("link", name="Start: ").tap()
-    lesson = find_lesson(LESSONS[0])
-    rolled = roll_lesson(lesson, choose_seed(lesson, student))
     await make_guess(page)
     player = Player(page, Tab(page))
-    for number in range(1, len(lesson.step) + 1):
+    for number in range(1, len(LESSON.step) + 1):
         await page.wait_for_selector(f"#lesson[data-stage=step][data-step='{number}']")
         async for _ in player.play_step(rolled, number, errs=False):
             pass
@@ -65,6 +89,7 @@ async def do_first_lesson(page: Page, link: str, student: str) -> bytes:
     await page.get_by_role("button", name=rolled.review.right_answer).tap()
     await page.wait_for_selector("#lesson[data-stage=summary]")
     await page.goto(link)
+    await page.get_by_role("link", name="Go on", exact=True).tap()  # the name is remembered
     return await download(page, "Hand in unfinished")
 
 
@@ -75,34 +100,60 @@ async def test_from_a_gradebooks_export_to_its_import(site: None, desktop: Page,
     with serve_folder(request.config.rootpath / "try") as host:
         await page.goto(host.url)
         await page.get_by_role("link", name="Set and mark homework").press("Enter")
-        await choose_lessons(page)
+        await tick(page, f"{LESSON.title} {LESSON.idea}")
+        await tick(page, EXAM.title)
+        await page.get_by_label("Or paste the names").fill("Ana Ruiz\nAna Ruiz")
+        await expect(page.locator("#desk-links")).to_contain_text("More than one student is called Ana Ruiz")
+        await drop(page, "#desk-class", "7b.csv", export(HEADING, MAXIMUM, *ROWS))
+        await page.get_by_role("button", name="Make the links").press("Enter")
+        await expect(page.locator("#desk-links")).to_contain_text("5 links")
+        links = await download_links(page)
+        for_all = await page.locator("#class-link code").inner_text()
         await page.get_by_text("Or put them into your platform").press("Enter")
         assert b"imsmanifest.xml" in await download(page, "Download a SCORM package")
-        await page.get_by_label("Or paste the names").fill("Ana Ruiz\nBen Okafor")
-        await expect(page.locator("#desk-links")).to_contain_text("2 links")
-        await drop(page, "#desk-class", "7b.csv", EXPORT)
-        await expect(page.locator("#desk-links")).to_contain_text("4 links")
-        table = io.StringIO((await download(page, "Download the list with links")).decode("cp1252"))
-        links = {row["Full name"]: row["Link"] for row in csv.DictReader(table, delimiter=";")}
-        assert links["Kim Lee"] == f"{host.url}#set={','.join(LESSONS)}&student=Kim%20Lee"
 
-        bens = {f"{name}.json": play_homework("Ben Okafor", name, is_careless=name == "forks") for name in LESSONS}
+        await enter_name(phone, for_all, "ana ruiz")
         hand_ins = {
-            "Zoë Müller_1_assignsubmission_file/a.zip": await do_first_lesson(phone, links["Zoë Müller"], "Zoë Müller"),
-            "Ben Okafor_2_assignsubmission_file/a.zip": pack(bens),
-            "Ana Ruiz_3_assignsubmission_file/a.zip": pack(bens)[:200],
+            "a.zip": await do_lesson(phone, for_all),
+            "b.zip": sit(links["3"], right=(LESSON.name, FIRST, SECOND)),
+            "c.zip": sit(links["5"], wrong=(FIRST,)),
+            "c (1).zip": sit(links["5"], right=(FIRST, SECOND)),
+            "d.zip": sit(f"{for_all}&student=Kimmy", right=(FIRST,)),
         }
 
-        # A week later, the bookmark knows the lessons, and nothing knows the class.
+        # A week later, the browser knows the code, and nothing knows the class. The list has another order.
+        await page.goto(f"{host.url}#desk={LESSON.name},{EXAM.name}")
         await page.reload()
-        await expect(page.locator("#desk-lessons")).to_contain_text("3 chosen")
-        await expect(page.locator("#desk-links")).to_contain_text("once you have lessons and a class")
-        await page.set_input_files("#desk-list", {"name": "7b.csv", "mimeType": "text/csv", "buffer": EXPORT})
+        await expect(page.locator("#desk-links")).to_contain_text("1 link")
+        resorted = export(HEADING, MAXIMUM, *ROWS[::-1])
+        await page.set_input_files("#desk-list", {"name": "7b.csv", "mimeType": "text/csv", "buffer": resorted})
+        await expect(page.locator("#desk-links")).to_contain_text("5 links")
+        assert await download_links(page) == links
         await drop(page, "#desk-files", "all.zip", pack(hand_ins))
-        await expect(page.locator("#desk-marks")).to_contain_text("2 of 4 students marked")
-        await expect(page.get_by_role("row", name="Ana Ruiz")).to_contain_text("unreadable")
-        await expect(page.locator("#desk-choices")).to_contain_text(find_lesson("forks").question.misconception)
-        assert await download(page, "Download the marks") == WORKSHEET.format("6,67", 20, "").encode("cp1252")
+        await expect(page.locator("#desk-marks")).to_contain_text("3 of 5 students marked")
+        await expect(page.get_by_role("row", name="Okafor, Ben")).to_contain_text("taken twice")
+        await expect(page.locator("#desk-problems li")).to_have_count(2)
+        await page.get_by_label("Whose work is that done as Kimmy?").select_option("Lee, Kim")
+        await expect(page.locator("#desk-marks")).to_contain_text("4 of 5 students marked")
+        await expect(page.locator("#desk-choices")).to_contain_text(LESSON.title)
+        top = f"{HEADING};Lessons completed in {LESSON.title}", f"{MAXIMUM};1"
+        marked = ["Lee, Kim;7;1;0", "Ruiz, Ana;6;0;1", "Okafor, Ben;5;1;0", "Müller, Jörg;4;;", "Müller, Jörg;3;2;1"]
+        assert await download(page, "Download the marks") == export(*top, *marked)
+
+        # Ben resits. The others keep the marks that the gradebook has by now, and a resit begins afresh.
+        await page.get_by_text("A resit, or another class").press("Enter")
+        await page.get_by_role("button", name="Make new links").press("Enter")
+        await expect(page.locator("#class-link code")).not_to_have_text(for_all)
+        await enter_name(phone, await page.locator("#class-link code").inner_text(), "ana ruiz")
+        await expect(phone.locator("#done")).to_contain_text("0 of")
+        resit = sit((await download_links(page))["5"], right=(FIRST, SECOND, THIRD))
+        await drop(page, "#desk-files", "resit.zip", resit)
+        await drop(page, "#desk-class", "marked.csv", export(*top, *marked))
+        await expect(page.locator("#desk-class")).to_contain_text("marked.csv")
+        await expect(page.locator("#desk-marks")).to_contain_text("1 of 5 students marked")
+        await expect(page.locator("#desk-problems li")).to_have_count(1)
+        marked[2] = "Okafor, Ben;5;3;0"
+        assert await download(page, "Download the marks") == export(*top, *marked)
 
         await page.set_viewport_size({"width": 360, "height": 740})
         assert await page.evaluate("document.documentElement.scrollWidth") == 360

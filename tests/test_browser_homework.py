@@ -9,9 +9,9 @@ from click.testing import CliRunner
 from playwright.async_api import Page, expect
 
 from app.cli.root import cli
-from app.course.catalogue import find_lesson
 from app.course.homework.assignment import choose_seed
-from app.course.lesson import roll_lesson
+from app.course.homework.links import read_assignment
+from app.course.lesson import Lesson, roll_lesson
 from tests.conftest import PATIENCE_MS, Serve
 from tests.test_browser import see, wait_until_kept
 from tests.test_browser_storage import run_python
@@ -25,7 +25,8 @@ WORKSHEET = "Identifier,Full name,Grade,Maximum Grade\nParticipant 1,Zoë Mülle
 
 def assign(lesson: str, site: str) -> list[str]:
     Path("class.csv").write_text(WORKSHEET.format("", ""), encoding="utf-8")
-    result = CliRunner().invoke(cli, ["lesson", "assign", lesson, "--class", "class.csv", "--site", site, "--json"])
+    options = ["--class", "class.csv", "--site", site, "--code", "k7", "--json"]
+    result = CliRunner().invoke(cli, ["lesson", "assign", lesson, *options])
     return [row["link"] for row in json.loads(result.stdout)]
 
 
@@ -44,10 +45,15 @@ async def solve(page: Page, button: str) -> None:
     await page.locator("#continue").tap()
 
 
-async def pick_miner(page: Page, student: str, step: int) -> None:
-    """Solve a step of ``forks`` with a student's own dice."""
-    lesson = find_lesson("forks")
-    rolled = roll_lesson(lesson, choose_seed(lesson, student)).step[step - 1]
+def roll(link: str) -> Lesson:
+    """Return the lesson of a link with the student's own dice."""
+    lesson, student = read_assignment(link.partition("#")[2])
+    return roll_lesson(lesson, choose_seed(lesson, student))
+
+
+async def pick_miner(page: Page, link: str, step: int) -> None:
+    """Solve a step of ``forks``."""
+    rolled = roll(link).step[step - 1]
     await page.get_by_role("button", name=f"Pick {rolled.solution['miner']}").tap()
     if delay := rolled.solution.get("delay"):
         await page.get_by_role("slider").fill(str(int(delay) - 1))
@@ -72,13 +78,13 @@ async def test_two_students_do_their_homework_on_one_phone(site: None, phone: Pa
         await page.goto(zoe)
         await expect(page.locator("#student")).to_have_text("Homework of Zoë Müller")
         await make_guess(page)
-        await pick_miner(page, "Zoë Müller", step=1)
+        await pick_miner(page, zoe, step=1)
 
         # Ben begins at the beginning, and hands in from the program what he has done.
         await page.goto(ben)
         await expect(page.locator("#lesson")).to_have_attribute("data-stage", "story")
         await make_guess(page)
-        await pick_miner(page, "Ben Okafor", step=1)
+        await pick_miner(page, ben, step=1)
         await wait_until_kept(page, "Ben Okafor")
         await press(page, "Help")
         await page.locator("#inside").tap()
@@ -94,8 +100,8 @@ async def test_two_students_do_their_homework_on_one_phone(site: None, phone: Pa
         page.set_default_timeout(PATIENCE_MS)
         await page.goto(zoe)
         await expect(page.locator("#lesson")).to_have_attribute("data-step", "2")
-        await pick_miner(page, "Zoë Müller", step=2)
-        forks = roll_lesson(find_lesson("forks"), choose_seed(find_lesson("forks"), "Zoë Müller"))
+        await pick_miner(page, zoe, step=2)
+        forks = roll(zoe)
         player = Player(page, Tab(page))
         for number in (3, 4):
             await page.wait_for_selector(f"#lesson[data-stage=step][data-step='{number}']")
@@ -104,7 +110,7 @@ async def test_two_students_do_their_homework_on_one_phone(site: None, phone: Pa
             await player.tap(page.locator("#continue"))
         await page.get_by_role("button", name=forks.review.right_answer).tap()
         await expect(page.get_by_role("button", name="Hand in", exact=True)).to_be_in_viewport()
-        assert (await hand_in(page, "Hand in")).name == "forks Zoë Müller.json"
+        assert (await hand_in(page, "Hand in")).name == "forks Zoë Müller k7.json"
     assert grade() == WORKSHEET.format(10, 2.5)
 
 

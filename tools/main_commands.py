@@ -225,7 +225,7 @@ def check_homework(tested: Installation, reference: Installation) -> None:
     """lesson assign: the same links"""
     for installation in (tested, reference):
         (installation.folder / "class.csv").write_text("Name\nZoë Müller\nBen Okafor\n", encoding="utf-8")
-    compare(tested, reference, "lesson assign forks --class class.csv --site https://example.org/chainroom/")
+    compare(tested, reference, "lesson assign forks --class class.csv --code k7m2qx --site https://example.org/")
 
 
 def post(url: str, body: object) -> Any:

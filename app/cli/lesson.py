@@ -1,8 +1,6 @@
 """``chainroom lesson``: lessons for students, their teachers and authors."""
 
 import os
-import re
-import sys
 from functools import partial
 from pathlib import Path
 
@@ -15,9 +13,7 @@ from app.cli.base import (
     json_option,
     note,
     open_saves,
-    print_json,
     print_result,
-    print_table,
     saves_option,
     seed_option,
 )
@@ -27,6 +23,9 @@ from app.cli.root import cli
 encoding_option = click.option(
     "--encoding", default="", help="Encoding of the class list, such as windows-1250 [default: detected]."
 )
+
+code_option = click.option("--code", default="", help="Code of the assignment [default: the one kept for NAMES].")
+resit_option = click.option("--resit", "is_resit", is_flag=True, help="Make a new code, which gives new numbers.")
 
 
 @cli.group("lesson")
@@ -89,24 +88,25 @@ def start_lesson(names: tuple[str, ...], student: str, code: str, seed: int | No
 
     A name can also be unit-NAME, exam-NAME or short-path. Homework and lists go on where they were left.
     """
+    from app.cli.lesson_assign import ask_for_name
     from app.cli.root import open_interface
     from app.cli.waiting import wait_or_ask
     from app.course.catalogue import trust_lesson
     from app.course.history import read_attempts
     from app.course.homework.assignment import Assignment, parse_student
-    from app.course.homework.links import add_student, is_for_class, read_set
+    from app.course.homework.links import add_student, find_class_code, read_set
     from app.course.saving import resume_lesson
     from app.course.sets import build_set, describe_set, remember_set, resume_set
     from app.run.sharing import is_link, write_line
 
     if len(names) == 1 and is_link(names[0]) and not os.path.isfile(names[0]):
         fragment = names[0].strip().partition("#")[2]
-        if is_for_class(fragment):
-            fragment = add_student(fragment, student.strip() or _ask_for_name())
+        if code := find_class_code(fragment):
+            fragment = add_student(fragment, student.strip() or ask_for_name(code))
         chosen, student = read_set(fragment)
     else:
         chosen = build_set(names)
-        student = parse_student(student.strip() or _ask_for_name(), code) if code else parse_student(student)
+        student = parse_student(student.strip() or ask_for_name(code), code) if code else parse_student(student)
     if chosen.is_single and not student:
         [only] = chosen.lessons
         start = wait_or_ask(partial(Assignment(only).prepare_start, seed), partial(trust_lesson, only))
@@ -126,15 +126,6 @@ def start_lesson(names: tuple[str, ...], student: str, code: str, seed: int | No
         start = wait_or_ask(prepare, partial(trust_lesson, first))
         line = write_line(start, start.now_us)
     open_interface(line, first_page=() if chosen.is_single else ("course.set_list:show_set", chosen, student))
-
-
-def _ask_for_name() -> str:
-    if not sys.stdin.isatty():
-        raise click.UsageError('this homework needs your full name or your ID: add --student "NAME"')
-    while True:
-        name: str = click.prompt("Your full name, as your teacher has it, or your ID", err=True).strip()
-        if name and click.confirm(f"Begin as {name}?", default=True, err=True):
-            return name
 
 
 @lesson.command("check", short_help="Test a lesson file.")
@@ -176,10 +167,13 @@ def draft_lesson(save: str) -> None:
     note(f"Written to {path}. To play it, run: {name_program()} lesson start {path.stem}")
 
 
-@lesson.command("assign", short_help="Assign lessons with one link for each student.")
+@lesson.command("assign", short_help="Assign lessons with a link for the class or for each student.")
 @click.argument("names", nargs=-1, required=True, shell_complete=offer("lesson"))
 @click.option(
-    "--class", "students", required=True, type=click.Path(path_type=Path), help="Class list, such as a CSV file."
+    "--class",
+    "students",
+    type=click.Path(path_type=Path),
+    help="Class list, such as a CSV file [default: one link for the whole class].",
 )
 @click.option(
     "--site",
@@ -187,62 +181,47 @@ def draft_lesson(save: str) -> None:
     help="Address of the published browser version, for links [default: CHAINROOM_SITE].",
 )
 @click.option("--csv", "target", type=click.Path(path_type=Path), help="File for the class list with the links.")
+@code_option
+@resit_option
 @encoding_option
 @force_option
 @json_option
 def assign_lesson(
     names: tuple[str, ...],
-    students: Path,
+    students: Path | None,
     site: str | None,
     target: Path | None,
+    code: str,
+    is_resit: bool,
     encoding: str,
     force: bool,
     as_json: bool,
 ) -> None:
     """Print each student's link or command for the lessons NAMES, in this order, and their seed for a single one.
 
-    A name can also be unit-NAME, exam-NAME or short-path, as "lesson list --units" shows them.
+    A name can also be unit-NAME, exam-NAME or short-path, as "lesson list --units" shows them. The assignment's code
+    is kept, so the same lessons get the same links until you ask for a resit.
     """
-    from app.base.formatting import plural
     from app.base.storage.atomic import STANDARD_STREAM
-    from app.base.storage.installation import name_program
-    from app.base.storage.paths import get_site
-    from app.course.homework.assignment import choose_seed
-    from app.course.homework.class_list import read_class_list
+    from app.cli.lesson_assign import Handout, choose_code, confirm_namesakes, read_list
+    from app.course.homework.codes import keep_code
     from app.course.homework.gradebook import add_links
-    from app.course.homework.links import write_set_link
     from app.course.sets import build_set
 
+    if students is None and target is not None:
+        raise click.UsageError("--csv writes the class list with the links: add --class FILE")
     chosen = build_set(names)
-    known = read_class_list(students, encoding)
-    address = site or get_site()
-    arguments = " ".join(name if re.fullmatch(r"[\w./-]+", name) else f'"{name}"' for name in names)
-    rows = []
-    for student in known.students:
-        start = f'chainroom lesson start {arguments} --student "{student}"'  # cmd knows only double quotes
-        link = write_set_link(address, chosen, student) if address else ""
-        seeds = [choose_seed(lesson, student) for lesson in chosen.lessons]
-        rows.append({"student": student, "seed": str(seeds[0]), "command": start, "link": link})
-    if target is not None:
-        key = "link" if address else "command"
+    known = read_list(students, encoding) if students else None
+    if known:
+        confirm_namesakes(known)
+    handout = Handout(names, chosen, choose_code(chosen, code, is_resit), site)
+    rows = handout.list_rows(known)
+    if known and target is not None:
+        key = "link" if handout.address else "command"
         _write_list(target, add_links(known, key.title(), {row["student"]: row[key] for row in rows}), force)
-    keys = ["student", "seed"] if chosen.is_single else ["student"]
-    keys += [] if site else ["command"]
-    keys += ["link"] if address else []
-    if str(target) == STANDARD_STREAM:
-        return
-    if as_json:
-        print_json([row | {"seed": int(row["seed"]) if chosen.is_single else None} for row in rows])
-    else:
-        print_table([[key.upper() for key in keys], *([row[key] for key in keys] for row in rows)], wraps=False)
-    if not address:
-        note("For links that need nothing installed, name the address of the browser version with --site.")
-    elif re.match(r"https?://(localhost|127\.|\[::1\])", address):
-        note("These links work only on this computer. For students, use an address that their devices can reach.")
-    if not site and name_program() != "chainroom":
-        note(f"Where the shell doesn't find chainroom, type its path instead. On this computer: {name_program()}")
-    for text in (*known.notes, plural(len(rows), "student")):
-        note(text)
+    keep_code(chosen, handout.code)
+    if str(target) != STANDARD_STREAM:
+        handout.show(rows, known, as_json=as_json)
 
 
 @lesson.command("scorm", short_help="Write a SCORM package of lessons for a learning platform.")
@@ -251,21 +230,30 @@ def assign_lesson(
 @click.option(
     "--out", "target", type=click.Path(path_type=Path), help="File for the package [default: NAME-scorm.zip]."
 )
+@code_option
+@resit_option
 @force_option
-def write_scorm(names: tuple[str, ...], site: str | None, target: Path | None, force: bool) -> None:
+def write_scorm(
+    names: tuple[str, ...], site: str | None, target: Path | None, code: str, is_resit: bool, force: bool
+) -> None:
     """Write a SCORM 1.2 package of the lessons, units or exams NAMES, for Moodle and other learning platforms.
 
     It shows the browser version, resumes on any device, and reports a score. That score is not verified.
     """
     from app.base.storage.paths import get_site
+    from app.cli.lesson_assign import choose_code
+    from app.course.homework.codes import keep_code
     from app.course.sets import build_set
     from app.web.scorm import build_package
 
     address = site or get_site()
     if not address:
         raise click.UsageError("the package shows the browser version: name its address with --site URL")
-    package = build_package(address, build_set(names))
+    chosen = build_set(names)
+    code = choose_code(chosen, code, is_resit)
+    package = build_package(address, chosen, code)
     _write_list(target or Path(package.file_name), package.content, force)
+    keep_code(chosen, code)
     if not address.strip().lower().startswith("https:"):
         note("A platform with HTTPS cannot show this address. For students, publish the site with HTTPS.")
     note("The score is reported by the student's browser, and is not verified.")
@@ -295,6 +283,13 @@ def _write_list(target: Path, content: bytes, force: bool) -> None:
     metavar="NAMES",
     help="The lessons that were assigned together, such as forks,fees. They get one mark [default: one each].",
 )
+@click.option(
+    "--code",
+    "codes",
+    multiple=True,
+    help='Code that counts, or "none" [default: the one kept here, or else that of most hand-ins].',
+)
+@click.option("--match", "matches", multiple=True, metavar="NAME=STUDENT", help="Whose work a doubtful hand-in is.")
 @click.option("--misconceptions", "shows_choices", is_flag=True, help="Also show and write what the class chose first.")
 @click.option(
     "--marks", type=click.Path(path_type=Path), help="File for the class list with marks [default: LIST-marks.csv]."
@@ -319,6 +314,8 @@ def grade_homework(
     target: Path,
     students: Path | None,
     assigned: str | None,
+    codes: tuple[str, ...],
+    matches: tuple[str, ...],
     shows_choices: bool,
     marks: Path | None,
     column: str,
@@ -333,9 +330,8 @@ def grade_homework(
     """
     from app.base.storage.atomic import STANDARD_STREAM
     from app.base.storage.errors import ExistingFile
-    from app.cli.lesson_grade import grade_files, show_choices, show_grades
-    from app.course.homework.class_list import read_class_list
-    from app.course.homework.gradebook import add_marks
+    from app.cli.lesson_assign import read_list
+    from app.cli.lesson_grade import grade_files, mark_list, read_decisions, show_choices, show_grades
     from app.course.sets import build_set
 
     if students is None and (marks or column or points):
@@ -347,10 +343,10 @@ def grade_homework(
     for path in (target if is_asked else None, marks):
         if path is not None and path.exists() and not force:
             raise ExistingFile(f"{path} already exists. Use another name, or --force to overwrite it.")
-    known = read_class_list(students, encoding) if students else None
+    known = read_list(students, encoding) if students else None
     for text in known.notes if known else ():
         note(text)
-    report = grade_files(files, known, chosen, budgets)
+    report = grade_files(files, known, chosen, budgets, read_decisions(codes, matches, known, chosen))
     if str(marks) != STANDARD_STREAM:
         show_grades(report, target, force=force)
     if shows_choices:
@@ -358,7 +354,7 @@ def grade_homework(
     if students is None or known is None or (marks is None and str(target) == STANDARD_STREAM):
         return
     marks = marks or target.with_name(f"{students.stem}-marks{students.suffix or '.csv'}")
-    marked = add_marks(known, report.marks, column, points)
+    marked = mark_list(known, report, column, points)
     if not marked.notes:
         note(f"No student of the list has a mark, so {marks} was not written.")
     elif marks.exists() and not force:

@@ -1,7 +1,7 @@
 """The output of ``chainroom lesson grade``."""
 
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import closing, suppress
 from functools import partial
 from itertools import groupby
@@ -13,30 +13,55 @@ import click
 
 from app.base.storage.atomic import STANDARD_STREAM
 from app.cli.base import note, print_table, print_text, show_progress
+from app.course.homework.assignment import parse_code
 from app.course.homework.class_list import ClassList
+from app.course.homework.class_results import Decisions
+from app.course.homework.codes import find_code, list_codes_by_lesson
+from app.course.homework.gradebook import MarkedList, NoFullMark, add_marks
 from app.course.homework.grading import HomeworkGrade, grade_submission
 from app.course.homework.report import (
     GRADE_COLUMNS,
+    SET_COLUMNS,
     ClassReport,
     build_report,
     check_submissions,
-    list_cells,
+    list_rows,
     write_choices,
     write_grades,
 )
+from app.course.homework.roster import Roster
 from app.course.homework.submissions import Submission, find_submissions, name_files
 from app.course.sets import LessonSet
 from app.run.csv_export import write_csv
 from app.views.lab.batches import iter_results
+from chain.errors import InvalidInput
 from chain.work import UNLIMITED
 
 STEPS_PER_FILE: Final = 100
 
 
+def read_decisions(
+    codes: Sequence[str], matches: Sequence[str], class_list: ClassList | None, assigned: LessonSet | None
+) -> Decisions:
+    """Return what the options say, with the codes that this computer keeps. Raises ChainroomError."""
+    named = {parse_code(code).partition("-")[0] for code in codes} - {""}
+    if assigned and not named:
+        named = {find_code(assigned)} - {""}
+    roster = Roster(class_list.members if class_list else ())
+    students = {}
+    for match in matches:
+        hand_in, _, student = (part.strip() for part in match.rpartition("="))
+        found = [member for member in roster.members if member.label == student] or roster.list_called(student)
+        if not hand_in or len(found) != 1:
+            raise InvalidInput("match", match, "NAME=STUDENT, with the name or ID of one student of the class list")
+        students[hand_in] = found[0].label
+    return Decisions(named, {} if assigned else list_codes_by_lesson(), students)
+
+
 def grade_files(
-    files: tuple[Path, ...], class_list: ClassList | None, assigned: LessonSet | None, budgets: int
+    files: tuple[Path, ...], class_list: ClassList | None, assigned: LessonSet | None, budgets: int, decided: Decisions
 ) -> ClassReport:
-    """Return the results, and print the notes on them."""
+    """Return the results, and print their problems."""
     with TemporaryDirectory() as scratch:
         submissions = find_submissions(files, Path(scratch))
         check_submissions(submissions)
@@ -47,10 +72,23 @@ def grade_files(
             with suppress(KeyboardInterrupt):  # the other marks are not lost
                 for index in waiting:
                     [graded[index]] = _grade_all([submissions[index]], UNLIMITED)
-    report = build_report(submissions, graded, class_list, assigned)
-    for text in report.notes:
+    report = build_report(submissions, graded, class_list, assigned, decided)
+    asked = {problem.hand_in for problem in report.problems}
+    for hand_in in decided.matches.keys() - asked:
+        note(f"--match has no effect on {hand_in}, since no hand-in of that name is in doubt")
+    for text in (*(problem.text for problem in report.problems), *_iter_advice(report)):
         note(text)
     return report
+
+
+def _iter_advice(report: ClassReport) -> Iterator[str]:
+    """Yield the options that do what the desk has buttons for."""
+    if problem := next((problem for problem in report.problems if problem.hand_in), None):
+        yield f'To choose whose work it is, add --match "{problem.hand_in}=STUDENT", with a name or ID from the list'
+    if problem := next((problem for problem in report.problems if problem.code), None):
+        yield f"To count that work instead, add --code {problem.code}"
+    if any(grade.may_go_on for grade in report.grades):
+        yield "To judge it anyway, grade it with a larger --budget, such as 100"
 
 
 def _grade_all(submissions: Sequence[Submission], budgets: int) -> list[HomeworkGrade]:
@@ -80,15 +118,23 @@ def _ask_to_go_on(names: Sequence[str]) -> bool:
         return False
 
 
+def mark_list(class_list: ClassList, report: ClassReport, title: str, points: float | None) -> MarkedList:
+    """Return the class list with the marks. Raises StorageError."""
+    try:
+        return add_marks(class_list, report.columns, title, points)
+    except NoFullMark as error:
+        raise NoFullMark(f"{error} with --points") from None
+
+
 def show_grades(report: ClassReport, target: Path, *, force: bool) -> None:
     """Print the table of results, and write it."""
     if str(target) == STANDARD_STREAM:
         write_csv(target, "\ufeff" + write_grades(report))
         return
-    print_table([GRADE_COLUMNS, *(list_cells(grade, grade.result) for grade in (*report.grades, *report.totals))])
-    for grade in report.grades:
-        if grade.reason:
-            note(f"{grade.file} is {grade.describe_result()}")
+    rows = list_rows(report, has_reasons=False)
+    columns = zip((*GRADE_COLUMNS, *SET_COLUMNS), *rows, strict=True)
+    shown = [column for column in columns if column[0] in GRADE_COLUMNS or any(column[1:])]
+    print_table([*zip(*shown, strict=True)])
     _write_table(target, write_grades(report), "--csv FILE or --force", force=force)
 
 

@@ -24,37 +24,50 @@ from app.base.storage.errors import MissingFile
 from app.base.storage.file_names import remove_suffix
 from app.base.storage.texts import read_text
 from app.course.catalogue import MAX_BYTES, SUFFIX, adopt_text, find_lesson, is_known, list_exams
+from app.course.homework.assignment import parse_code
 from app.course.homework.class_list import ClassList, read_class_list
+from app.course.homework.class_results import Decisions
+from app.course.homework.codes import NO_CODE
 from app.course.homework.gradebook import MarkedList, add_links, add_marks
 from app.course.homework.grading import HomeworkGrade, begin_grading
 from app.course.homework.links import write_set_link
+from app.course.homework.members import describe_namesakes
 from app.course.homework.report import (
     ClassReport,
     build_report,
     check_submissions,
+    gather_set,
     write_choices,
     write_grades,
     write_title,
 )
 from app.course.homework.submissions import Finder, Submission
 from app.course.lesson import Lesson
-from app.course.sets import LessonSet, build_set, list_groups
+from app.course.sets import LessonSet, build_set
+from app.course.students import Student
+from app.web.desk_results import describe_report
 from app.web.scorm import build_package
 from chain.errors import ChainroomError, InvalidInput, TooMuchWork
 from chain.work import UNLIMITED, Job
 
 MAX_POINTS: Final = 10**6
 TOO_LARGE: Final = "it is too large for a browser. Unpack it, and use the folder"
-SKIPPED: Final = "it was skipped. To judge it, press “Go on” at the desk"
+SKIPPED: Final = "it was skipped"
 
 
-class Choices(msgspec.Struct, frozen=True):
+class Choices(msgspec.Struct, frozen=True, rename="camel"):
     """What the teacher has ticked and typed."""
 
     lessons: tuple[str, ...] = ()
     encoding: str = ""
     column: str = ""
     points: str = ""
+    code: str = ""
+    """Empty until the links are made. The hand-ins then say which code the assignment has."""
+    is_numbered: bool = False
+    """Whether namesakes without an ID may be told apart by their order."""
+    matches: dict[str, str] = {}
+    """The student that the teacher has chosen for a hand-in; empty for nobody."""
 
 
 class Desk:
@@ -187,27 +200,44 @@ class Desk:
         if not self.choices.lessons:
             return None
         chosen = build_set(self.choices.lessons, self._find_lesson)
-        names = tuple(lesson.name for lesson in chosen.lessons)
-        groups = (name for name, group in list_groups().items() if group.lessons == names)
-        group = None if self._own else next(groups, None)
-        return chosen._replace(names=(group,)) if group else chosen
+        gathered = gather_set(chosen.lessons, chosen.revision)
+        may_be_from_earlier_release = not any(lesson.exam_name in list_exams() for lesson in chosen.lessons)
+        return chosen if self._own or (may_be_from_earlier_release and len(gathered.names) > 1) else gathered
+
+    def _list_titles(self) -> dict[str, str]:
+        """Return the titles of what is chosen. A bookmark may name what the course no longer lists."""
+        return {name: write_title(build_set([name], self._find_lesson)) for name in self.choices.lessons}
+
+    def _read_code(self) -> str:
+        return parse_code(self.choices.code).partition("-")[0]
 
     def _read_list(self) -> ClassList | None:
         return read_class_list(self._list_path, self.choices.encoding) if self._list_path else None
 
     def _write_links(self, chosen: LessonSet, class_list: ClassList) -> dict[str, str]:
-        return {student: write_set_link(self._site, chosen, student) for student in class_list.students}
+        students = {member.label: member.assign(self._read_code()) for member in class_list.members}
+        return {label: write_set_link(self._site, chosen, student.write()) for label, student in students.items()}
+
+    def _describe_links(self, chosen: LessonSet, class_list: ClassList | None) -> dict[str, Any]:
+        """Return the links, or first the question about namesakes."""
+        if class_list and not self.choices.is_numbered and (doubt := describe_namesakes(class_list.members)):
+            return {"namesakes": to_sentence(doubt)}
+        if self._read_code() in ("", NO_CODE):
+            return {}
+        for_all = write_set_link(self._site, chosen, Student("", self._read_code()).write())
+        return {"classLink": for_all, "links": [*self._write_links(chosen, class_list).items()] if class_list else None}
 
     def _build_report(self, chosen: LessonSet | None, class_list: ClassList | None) -> ClassReport:
         check_submissions(self._submissions)
         graded = [self._graded[index] for index in range(len(self._submissions))]
-        return build_report(self._submissions, graded, class_list, chosen)
+        decisions = Decisions({self._read_code()} - {""}, matches=self.choices.matches)
+        return build_report(self._submissions, graded, class_list, chosen, decisions)
 
     def _add_marks(self, class_list: ClassList, report: ClassReport) -> MarkedList:
         points = self.choices.points.strip().replace(",", ".")
         if points and not (re.fullmatch(r"[0-9]+(\.[0-9]+)?", points) and 0 < float(points) <= MAX_POINTS):
             raise InvalidInput("full mark", points, "a number above 0")
-        return add_marks(class_list, report.marks, self.choices.column.strip(), float(points) if points else None)
+        return add_marks(class_list, report.columns, self.choices.column.strip(), float(points) if points else None)
 
     def build_file(self, kind: str) -> tuple[str, bytes]:
         """Return the name and content of ``scorm``, ``links``, ``marks``, ``grades`` or ``misconceptions``.
@@ -217,7 +247,7 @@ class Desk:
         with self._at_home():
             chosen = self._build_set()
             if kind == "scorm" and chosen:
-                return build_package(self._site, chosen)
+                return build_package(self._site, chosen, self._read_code())
             class_list = self._read_list()
             if self.is_grading and kind != "links":
                 raise MissingFile("wait until all files are graded")
@@ -246,12 +276,13 @@ class Desk:
         """Return what the page shows. Each section has its own problem, and the others go on without it."""
         problems: dict[str, str] = {}
         own = [{"name": lesson.name, "title": lesson.title} for lesson in self._own.values()]
-        view: dict[str, Any] = {"own": own, "problems": problems, "progress": self.describe_progress()}
+        view: dict[str, Any] = {"own": own, "titles": {}, "problems": problems, "progress": self.describe_progress()}
         chosen = None
         class_list = None
         with self._at_home():
             with _noting(problems, "lessons"):
                 chosen = self._build_set()
+                view["titles"] = self._list_titles()
             with _noting(problems, "list"):
                 class_list = self._read_list()
             if class_list and self._list_path:
@@ -261,16 +292,16 @@ class Desk:
                     "notes": class_list.notes,
                     "isGuessed": bool(class_list.table.notes),
                 }
-            if chosen and class_list:
+            if chosen:
                 with _noting(problems, "links"):
-                    view["links"] = [*self._write_links(chosen, class_list).items()]
+                    view |= self._describe_links(chosen, class_list)
             if self._submissions and not self.is_grading and "lessons" not in problems:
                 with _noting(problems, "files"):
                     report = self._build_report(chosen, class_list)
-                    view["results"] = _describe_report(report, chosen, class_list)
+                    view["results"] = describe_report(report, class_list, is_set=chosen is not None)
                     if class_list:
                         with _noting(problems, "marks"):
-                            view["marks"] = self._add_marks(class_list, report).notes
+                            view["marks"] = [*map(to_sentence, self._add_marks(class_list, report).notes)]
         return view
 
 
@@ -280,68 +311,3 @@ def _noting(problems: dict[str, str], section: str) -> Iterator[None]:
         yield
     except ChainroomError as error:
         problems[section] = str(error)
-
-
-def _describe_report(report: ClassReport, chosen: LessonSet | None, class_list: ClassList | None) -> dict[str, Any]:
-    """Return the results with a row for each student, and a column for each lesson and each set."""
-    titles = {lesson.name: _name_column(lesson) for lesson in report.lessons}
-    if not chosen:
-        titles = {grade.lesson: grade.title for grade in report.grades if grade.is_accepted}
-    heading = "Mark" if any(total.is_mark for total in report.totals) else "Completed"
-    sets = {total.lesson: heading if chosen else total.title for total in report.totals}
-    columns = sets | titles
-    cells = {(grade.student, grade.lesson): grade for grade in (*report.grades, *report.totals)}
-    students = dict.fromkeys((*(class_list.students if class_list else ()), *(student for student, _ in cells)))
-    rows = [
-        {"student": student, "cells": [_describe_cell(student, lesson, cells) for lesson in columns]}
-        for student in students
-        if student
-    ]
-    return {
-        "title": write_title(chosen) if chosen else "",
-        "columns": [{"title": title, "isTotal": name in sets} for name, title in columns.items()],
-        "rows": rows,
-        "accepted": len({grade.student for grade in report.marks if grade.percent is not None}),
-        "troubles": _list_troubles(report.grades),
-        "notes": report.notes,
-        "choices": [
-            {
-                "title": table.title,
-                "counts": [
-                    choice._asdict() | {"students": students, "of": answered}
-                    for choice, students, answered in table.counts
-                ],
-            }
-            for table in report.choices
-        ],
-    }
-
-
-def _name_column(lesson: Lesson) -> str:
-    if not lesson.is_task:
-        return lesson.title
-    return f"Task {list_exams(lesson.revision)[lesson.exam_name].task_names.index(lesson.name) + 1}"
-
-
-def _describe_cell(student: str, lesson: str, cells: dict[tuple[str, str], HomeworkGrade]) -> dict[str, object]:
-    grade = cells.get((student, lesson)) or cells.get((student, ""))
-    if grade is None or grade.percent is None:
-        return {"result": grade.result if grade else "missing", "percent": None, "label": "", "detail": ""}
-    percent = round(grade.percent)
-    steps = f"{grade.steps} steps" if grade.file else grade.steps
-    is_done = grade.result == "done" and bool(grade.help)
-    if grade.is_mark:
-        label = f"{percent} %"
-        detail = grade.help if is_done else steps
-    else:
-        label = "completed" if is_done else steps
-        detail = grade.help if is_done else ""
-    return {"result": grade.result, "percent": percent, "label": label, "detail": detail}
-
-
-def _list_troubles(grades: Sequence[HomeworkGrade]) -> list[dict[str, str]]:
-    return [
-        {"student": grade.student, "file": grade.file, "text": to_sentence(grade.describe_result())}
-        for grade in grades
-        if grade.reason
-    ]

@@ -316,6 +316,7 @@ KINDS: Final = {
     "--dask": Kind("tcp://127.0.0.1:8786"),
     "--student": Kind("Ana Ruiz"),
     "--code": Kind("k7m2qx"),
+    "--match": Kind("Anna=1001"),
     "--encoding": Kind("windows-1250"),
     "--column": Kind("Homework 1"),
     "--points": Kind("100"),

@@ -6,12 +6,14 @@ the columns that were used, every row that was left out, and the rows that were 
 """
 
 import re
+from collections.abc import Sequence
 from itertools import count
 from pathlib import Path
 from typing import Final, NamedTuple
 
 from app.base.storage.errors import StorageError
 from app.course.homework.list_table import ListRow, ListTable, read_table, to_plain_lines
+from app.course.homework.members import Member, list_members
 
 HEADINGS: Final = {
     "last": r"last|family|sur|famille|(sur|long|lang|nach|familien|zu)namen?|apellidos?|cognome|achternaam|efternamn|"
@@ -52,11 +54,21 @@ class ClassList(NamedTuple):
     heading: ListRow | None
     rows: tuple[ListRow, ...]
     """The row of each student."""
+    members: tuple[Member, ...]
+    """The students as homework knows them."""
+
+    def note_namesakes(self, labels: Sequence[str]) -> "ClassList":
+        """Return the list with a note on each student whose label is more than their name."""
+        pairs = zip((member.name for member in self.members), labels, strict=True)
+        renamed = ((name, label) for name, label in pairs if label != name)
+        notes = (f"{name} is listed more than once. One of them is called {label} here" for name, label in renamed)
+        return self._replace(notes=(*self.notes, *notes))
 
 
 def read_class_list(path: Path, encoding: str = "") -> ClassList:
     """Return the students in a file. Raises MissingFile, StorageError, and InvalidInput for an unknown encoding."""
-    return find_students(read_table(path, encoding), path.name)
+    known = find_students(read_table(path, encoding), path.name)
+    return known.note_namesakes([member.label for member in known.members])
 
 
 def find_students(table: ListTable, file_name: str) -> ClassList:
@@ -69,6 +81,7 @@ def find_students(table: ListTable, file_name: str) -> ClassList:
         details = "".join(f". {note}" for note in notes[:5])
         raise StorageError(f"{file_name} has no names. A class list needs one student per row{details}")
     students: dict[str, str] = {}
+    plain_names = []
     for _, listed in names:
         printed = "".join(letter if letter.isprintable() else " " for letter in listed)
         name = " ".join(printed.translate(SHELL_SIGNS).split())
@@ -77,13 +90,13 @@ def find_students(table: ListTable, file_name: str) -> ClassList:
         numbered = (f"{name} {number}" if number > 1 else name for number in count(1))
         student = next(free for free in numbered if free.casefold() not in students)
         students[student.casefold()] = student
-        if student != name:
-            notes.append(f"{name} is listed more than once. One of them is called {student} here")
+        plain_names.append(name)
     rows = [row for row, _ in names]
     if len({row.line for row in rows}) < len(rows):
         table = _give_own_lines(table, [*students.values()])
         rows = table.rows
-    return ClassList(tuple(students.values()), tuple(notes), table, heading, tuple(rows))
+    members = list_members(table, heading, rows, plain_names, [*students.values()])
+    return ClassList(tuple(students.values()), tuple(notes), table, heading, tuple(rows), members)
 
 
 def _give_own_lines(table: ListTable, students: list[str]) -> ListTable:

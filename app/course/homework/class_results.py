@@ -1,99 +1,151 @@
 """From graded files to one result for each student and lesson.
 
 A student's best save counts, so backups and second copies do no harm. One that is not judged may be the best, so only
-the full mark takes its place. A copy of someone else's work counts against the student who has uploaded it, and never
-against its author.
+the full mark takes its place. In an exam, a miss stays (tries.py). Only work under the assignment's code counts.
 """
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence, Set
 from typing import Final, NamedTuple
 
-from app.base.formatting import plural
+from app.base.text import clean
+from app.course.homework.codes import NO_CODE
 from app.course.homework.grading import NOT_JUDGED, HomeworkGrade
-from app.course.homework.roster import Roster
+from app.course.homework.members import Member
+from app.course.homework.owners import Owned, find_owners
+from app.course.homework.problems import Problem, group_by_student, iter_bad_files, name_work
 from app.course.homework.submissions import NO_SAVE, Submission, name_files
-from app.course.students import split_name
+from app.course.homework.tries import compute_joint_percent, is_taken_twice
 
 UNJUDGED_RANK: Final = math.nextafter(100, 0)
 """Above every mark but the full one."""
+MAX_CODE_LETTERS: Final = 32
+
+
+class Decisions(NamedTuple):
+    """What the teacher has settled about the hand-ins."""
+
+    codes: Set[str] = frozenset()
+    """The codes that count. Without any, it is those that are ``kept``, or else the one that most students have."""
+    kept: Mapping[str, Set[str]] = {}
+    """The codes of earlier assignments, by lesson."""
+    matches: Mapping[str, str] = {}
+    """The student for each ``Problem.hand_in``."""
 
 
 class ClassResults(NamedTuple):
     """The rows of the table, and what the teacher should know."""
 
     grades: list[HomeworkGrade]
-    notes: list[str]
+    problems: list[Problem]
 
 
 def compute_results(
     submissions: Sequence[Submission],
     graded: Sequence[HomeworkGrade],
-    listed: Mapping[str, Sequence[str]],
+    members: Sequence[Member],
+    decisions: Decisions,
     expected: Sequence[str] = (),
     *,
     is_closed: bool = False,
 ) -> ClassResults:
-    """Return the results. ``listed`` has the row of each student in the class list, if there is one.
+    """Return the results. ``members`` is the class list, if there is one.
 
     Students owe the ``expected`` lessons and, unless that list ``is_closed``, all that others have handed in.
     """
     grades = [grade._replace(file=name) for grade, name in zip(graded, name_files(submissions), strict=True)]
-    accepted = [grade for grade in grades if grade.is_accepted]
-    roster = Roster(listed or {grade.student: () for grade in accepted})
-    handed_in = [] if is_closed else [grade.lesson for grade in accepted]
+    handed_in = [] if is_closed else [grade.lesson for grade in grades if grade.is_accepted]
     lessons = [*dict.fromkeys((*expected, *handed_in))]
-    notes: list[str] = []
-    owned = list(_iter_owned(submissions, grades, roster, notes))
-    owned = [grade._replace(lesson=_guess_lesson(grade, lessons)) for grade in owned]
-    results = _choose_best(owned, lessons, notes)
-    missing = _list_missing(results, lessons, [*listed])
-    strangers = {grade.student: None for grade in results if grade.is_accepted and grade.student not in listed}
-    if listed and strangers:
-        notes.append(f"Not in the class list: {'; '.join(strangers)}")
-    if missing and (nameless := sum(not grade.student for grade in results)):
-        notes.append(f"{plural(nameless, 'file')} without a name may be from a student who is listed as missing")
-    return ClassResults(results + missing, notes)
+    owned = find_owners(submissions, grades, members, decisions.matches)
+    owned = [entry for entry in owned if entry.grade.student or entry.grade.reason != NO_SAVE]
+    for together in [lessons] if is_closed else _group_by_exam(grades):
+        owned = _check_codes(owned, together, decisions)
+    counted = [grade._replace(lesson=_guess_lesson(grade, lessons)) for grade, _ in owned]
+    results = _choose_best(counted, lessons)
+    bad = [grade for grade, (_, problem) in zip(counted, owned, strict=True) if _is_bad(grade, problem, results)]
+    problems = [*dict.fromkeys(problem for _, problem in owned if problem), *iter_bad_files(bad), *_iter_twice(results)]
+    missing = _list_missing(results, lessons, [member.label for member in members])
+    return ClassResults(results + missing, problems)
 
 
-def _iter_owned(
-    submissions: Sequence[Submission], grades: Sequence[HomeworkGrade], roster: Roster, notes: list[str]
-) -> Iterator[HomeworkGrade]:
-    """Yield each grade under the name of the student for whom it counts."""
-    senders = [roster.find_sender(submission.parts) for submission in submissions]
-    for submission, grade, sender in zip(submissions, grades, senders, strict=True):
-        author = roster.find(grade.student) or grade.student
-        mentioned = roster.find_mentioned(submission.parts)
-        if not grade.is_accepted:
-            student = sender or author or mentioned
-            if student or submission.problem != NO_SAVE:
-                yield grade._replace(student=student)
-        elif sender in ("", author):
-            if set(split_name(author)) != set(split_name(grade.student)):
-                notes.append(f"{grade.file} was done as {grade.student}, and counts for {author}")
-            yield grade._replace(student=author)
-            if not sender and mentioned not in ("", author):
-                yield _reject_copy(grade, mentioned)
-        else:
-            users = {user for user, other in zip(senders, grades, strict=True) if other.student == grade.student}
-            if users == {sender} and _may_be_called(roster, sender, grade.student):
-                notes.append(f"{grade.file} was done as {grade.student}, and counts for {sender}, who handed it in")
-                yield grade._replace(student=sender)
+def _is_bad(grade: HomeworkGrade, problem: Problem | None, results: Sequence[HomeworkGrade]) -> bool:
+    """Return whether a file needs a line of its own. A photo beside the homework doesn't."""
+    if grade.result == NOT_JUDGED or grade.reason == NO_SAVE:
+        return grade in results
+    return bool(grade.reason) and problem is None
+
+
+def _iter_twice(results: Sequence[HomeworkGrade]) -> Iterator[Problem]:
+    for student, own in group_by_student(grade for grade in results if grade.is_twice).items():
+        yield Problem(f"{student} has taken {name_work(own)} twice. What was missed in either try stays missed")
+
+
+# Codes ----------------------------------------------------------------------------------------------------------------
+
+
+def _group_by_exam(grades: Sequence[HomeworkGrade]) -> list[list[str]]:
+    """Return the lessons that have been handed in, each on its own, but the tasks of an exam together."""
+    groups: dict[str, list[str]] = {}
+    for grade in grades:
+        if grade.is_accepted:
+            groups.setdefault(grade.exam or grade.lesson, []).append(grade.lesson)
+    return [*groups.values()]
+
+
+def _get_code(grade: HomeworkGrade) -> str:
+    return clean(grade.author.code, MAX_CODE_LETTERS) or NO_CODE
+
+
+def _find_usual_code(grades: Sequence[HomeworkGrade]) -> set[str]:
+    """Return the code that most students have; nothing if two are equally common."""
+    students: dict[str, set[str]] = {}
+    for grade in grades:
+        if not grade.is_before_codes:
+            students.setdefault(_get_code(grade), set()).add(grade.student)
+    most = max(map(len, students.values()), default=0)
+    leading = {code for code, having in students.items() if len(having) == most}
+    coded = leading - {NO_CODE}
+    return set() if len(coded) > 1 else coded or {NO_CODE}
+
+
+def _check_codes(owned: Sequence[Owned], lessons: Sequence[str], decisions: Decisions) -> list[Owned]:
+    """Return the files, of which those for the lessons of one assignment count only with its code.
+
+    Homework from before there were codes counts, unless its student has done it again with the code.
+    """
+    grades = {index: grade for index, (grade, _) in enumerate(owned) if grade.is_accepted and grade.lesson in lessons}
+    kept = {code for lesson in lessons for code in decisions.kept.get(lesson, ())}
+    wanted = decisions.codes or kept or _find_usual_code([*grades.values()])
+    with_code = {grade.student for grade in grades.values() if _get_code(grade) in wanted}
+    groups: dict[tuple[str, bool], list[int]] = {}
+    for index, grade in grades.items():
+        if _get_code(grade) not in wanted:
+            is_spared = grade.is_before_codes and grade.student not in with_code
+            groups.setdefault((_get_code(grade), is_spared), []).append(index)
+    checked = list(owned)
+    for (code, is_spared), group in groups.items():
+        work = f"The work of {'; '.join(dict.fromkeys(grades[index].student for index in group))}"
+        reason = _explain_code(code, wanted)
+        for index in group:
+            grade, problem = owned[index]
+            if is_spared:
+                checked[index] = Owned(
+                    grade, problem or Problem(f"{work} counts, but is from an old link without a code")
+                )
             else:
-                yield _reject_copy(grade, sender)
+                problem = Problem(f"{work} doesn't count: {reason}", code=code)
+                checked[index] = Owned(grade.refuse("not counted", reason), problem)
+    return checked
 
 
-def _may_be_called(roster: Roster, student: str, name: str) -> bool:
-    """Return whether a name may be a student's although it isn't listed so: a namesake's, or a part of their own."""
-    namesakes = roster.list_namesakes(name)
-    if namesakes:
-        return student in namesakes
-    return not set(split_name(student)).isdisjoint(split_name(name))
+def _explain_code(code: str, wanted: Set[str]) -> str:
+    done = "it was done without a code" if code == NO_CODE else f"it was done with the code {code}"
+    if not wanted:
+        return f"{done}, and as many students have another"
+    return f"{done}, and this assignment has {' or '.join(sorted(wanted))}"
 
 
-def _reject_copy(grade: HomeworkGrade, student: str) -> HomeworkGrade:
-    reason = f"it is the homework of {grade.student}"
-    return HomeworkGrade(student, grade.lesson, steps="", result="rejected", file=grade.file, reason=reason)
+# One file for each student and lesson ---------------------------------------------------------------------------------
 
 
 def _guess_lesson(grade: HomeworkGrade, lessons: Sequence[str]) -> str:
@@ -104,30 +156,37 @@ def _guess_lesson(grade: HomeworkGrade, lessons: Sequence[str]) -> str:
     return max(named, key=len, default="")
 
 
-def _rank(grade: HomeworkGrade) -> tuple[float, int, bool, bool, int]:
+def _rank(grade: HomeworkGrade) -> tuple[float, int, int, bool, bool, int]:
     """Prefer more points, then a later state of the same run, then a save, then a name without “(1)” or “.bak”."""
     percent = -1 if grade.percent is None else grade.percent
     if grade.result == NOT_JUDGED:
         percent = UNJUDGED_RANK
-    return percent, grade.completed, grade.review != "not answered", grade.reason != NO_SAVE, -len(grade.file)
+    is_reviewed = grade.review != "not answered"
+    return percent, grade.completed, len(grade.choices), is_reviewed, grade.reason != NO_SAVE, -len(grade.file)
 
 
-def _choose_best(grades: Sequence[HomeworkGrade], lessons: Sequence[str], notes: list[str]) -> list[HomeworkGrade]:
-    """Return the best file for each student and lesson, and all that have no student."""
+def _choose(group: Sequence[HomeworkGrade]) -> HomeworkGrade:
+    """Return the file that counts among those of one student for one lesson."""
+    best = max(group, key=_rank)
+    tries = [grade.exam_try for grade in group if grade.exam_try]
+    if not tries or best.percent is None:
+        return best
+    percent = compute_joint_percent(tries)
+    alike = [grade for grade in group if grade.percent == percent]
+    return max(alike, key=_rank, default=best)._replace(percent=percent, is_twice=is_taken_twice(tries))
+
+
+def _choose_best(grades: Sequence[HomeworkGrade], lessons: Sequence[str]) -> list[HomeworkGrade]:
+    """Return one file for each student and lesson, and all that have no student."""
     groups: dict[tuple[str, str], list[HomeworkGrade]] = {}
     for grade in grades:
         if grade.student:
             groups.setdefault((grade.student, grade.lesson), []).append(grade)
-    results = []
-    for (student, lesson), group in groups.items():
-        best = max(group, key=_rank)
-        if lesson or not lessons or any((student, name) not in groups for name in lessons):
-            results.append(best)
-            group.remove(best)
-        saves = [grade for grade in group if grade.reason != NO_SAVE]
-        unused = [f"{grade.file} ({grade.steps or grade.describe_result()})" for grade in saves]
-        if unused:
-            notes.append(f"Not used for {student}, who has another file: {'; '.join(unused)}")
+    results = [
+        _choose(group)
+        for (student, lesson), group in groups.items()
+        if lesson or not lessons or any((student, name) not in groups for name in lessons)
+    ]
     return results + [grade for grade in grades if not grade.student]
 
 

@@ -17,6 +17,8 @@ from app.course.sets import LessonSet
 LETTERS: Final = "bcdfghjkmnpqrstvwxz23456789"
 """They spell no words, and none looks like another."""
 LENGTH: Final = 6
+NO_CODE: Final = "none"
+"""What a teacher names to count the work from links without a code."""
 LIMIT_BYTES: Final = 2**24
 
 
@@ -54,6 +56,15 @@ def read_codes() -> list[KeptCode]:
 def find_code(lesson_set: LessonSet) -> str:
     """Return the code that is kept for some lessons, in whatever order; else empty. Raises StorageError."""
     return next((kept.code for kept in read_codes() if kept.lessons == _list_names(lesson_set)), "")
+
+
+def list_codes_by_lesson() -> dict[str, set[str]]:
+    """Return the codes of all assignments that have a lesson. Raises StorageError."""
+    codes: dict[str, set[str]] = {}
+    for kept in read_codes():
+        for lesson in kept.lessons:
+            codes.setdefault(lesson, set()).add(kept.code)
+    return codes
 
 
 def keep_code(lesson_set: LessonSet, code: str) -> None:

@@ -12,7 +12,6 @@ from unicodedata import normalize
 from app.base.formatting import plural
 from app.base.storage.errors import StorageError
 from app.course.homework.class_list import ClassList
-from app.course.homework.grading import HomeworkGrade
 from app.course.homework.list_table import ListRow
 from app.run.csv_export import make_harmless
 
@@ -20,10 +19,25 @@ DEFAULT_POINTS: Final = 100
 NUMBER: Final = re.compile(r"\d+([.,]\d+)?")
 POINTS_ROW: Final = re.compile(r"(max(imum)? )?points( possible)?", re.IGNORECASE)
 """The label of the row in which a gradebook gives each column's maximum."""
-DECORATION: Final = re.compile(r"^[^:]+: | ?\((?!percentage|letter)[^()]+\)$", re.IGNORECASE)
-"""What platforms add to an assignment's name: ``Assignment: Forks (Real)``, ``Forks (1234)``."""
+ENDING: Final = re.compile(r" ?\((?!percentage|letter)[^()]+\)$", re.IGNORECASE)
+"""What platforms add to an assignment's name: ``Forks (Real)``, ``Forks (1234)``. Moodle puts its kind before it."""
 WORKSHEET_COLUMNS: Final = 7
 """The least number of columns in Moodle's grading worksheet."""
+
+
+class NoFullMark(StorageError):
+    """The list doesn't say what a column's marks are out of."""
+
+
+class MarkColumn(NamedTuple):
+    """What goes into one column of a gradebook."""
+
+    headings: tuple[str, ...]
+    """Under which the list may have it. A new column gets the first."""
+    percents: Mapping[str, float | None]
+    """By student; None for one who has no mark yet."""
+    lessons: int = 0
+    """If it counts completed lessons beside a mark: out of how many."""
 
 
 class MarkedList(NamedTuple):
@@ -39,7 +53,7 @@ class _Sheet:
     def __init__(self, class_list: ClassList) -> None:
         self._list = class_list
         self.titles = list(class_list.heading.cells) if class_list.heading else []
-        self.rows = dict(zip(class_list.students, class_list.rows, strict=True))
+        self.rows = {member.label: row for member, row in zip(class_list.members, class_list.rows, strict=True)}
         first = class_list.heading or class_list.rows[0]
         table = [row for row in class_list.table.rows if row.line >= first.line]
         self._lines = [row.line for row in table if len(row.cells) > 1 or row in (first, *class_list.rows)]
@@ -87,52 +101,60 @@ def add_links(class_list: ClassList, title: str, links: Mapping[str, str]) -> by
 
 
 def add_marks(
-    class_list: ClassList, grades: Sequence[HomeworkGrade], title: str = "", points: float | None = None
+    class_list: ClassList, columns: Sequence[MarkColumn], title: str = "", points: float | None = None
 ) -> MarkedList:
     """Return the list with the marks that there are. The cells of the other students stay as they are.
 
-    ``title`` names the column, and ``points`` is the full mark. Raises StorageError if they can't be numbers.
+    ``title`` names the mark's column, and ``points`` is the full mark. Raises StorageError if marks can't be numbers.
     """
     sheet = _Sheet(class_list)
-    by_lesson: dict[str, list[HomeworkGrade]] = {}
-    for grade in grades:
-        if grade.percent is not None and grade.student in sheet.rows:
-            by_lesson.setdefault(grade.lesson, []).append(grade)
-    lessons = sorted(by_lesson.values(), key=len, reverse=True)
+    filled = [column for column in columns if _list_marks(sheet, column)]
+    marks = sorted((column for column in filled if not column.lessons), key=lambda one: -len(_list_marks(sheet, one)))
     grade_column = None if title else _find_grade_column(sheet)
     notes = []
-    if title or grade_column is not None:
-        notes = [f"The marks for {other[0].lesson} are left out, since there is one column" for other in lessons[1:]]
-        notes += ["For one mark from several lessons, choose them as a set (in a terminal: --set)"] if notes else []
-        del lessons[1:]
-    for marked in lessons:
-        titles = [title] if title else [marked[0].title, marked[0].lesson]
-        column = _find_column(sheet, titles) if grade_column is None else grade_column
-        notes += _fill_column(sheet, marked, column, titles[0], points)
+    for counts in (column for column in filled if column.lessons):
+        index = _find_column(sheet, counts.headings)
+        has_maximum = index is not None and sheet.points_row is not None
+        notes += _fill_column(sheet, counts, index, None if has_maximum else counts.lessons)
+    if (title or grade_column is not None) and len(marks) > 1:
+        others = ", ".join(f"“{column.headings[0]}”" for column in marks[1:])
+        notes.append(
+            f"The marks for {others} are left out, since there is one column. For one mark, choose them as a set"
+        )
+        del marks[1:]
+    for column in marks:
+        headed = column._replace(headings=(title,)) if title else column
+        index = _find_column(sheet, headed.headings) if grade_column is None else grade_column
+        notes += _fill_column(sheet, headed, index, points)
     return MarkedList(sheet.write(), notes)
 
 
-def _fill_column(
-    sheet: _Sheet, grades: list[HomeworkGrade], column: int | None, title: str, points: float | None
-) -> list[str]:
-    """Write the marks for one lesson, without ``column`` into a new one. Return what the teacher should know."""
-    if column is None:
-        column = sheet.add_column(title)
+def _list_marks(sheet: _Sheet, column: MarkColumn) -> dict[str, float]:
+    """Return the percentages of the students who are in the list and have one."""
+    percents = column.percents.items()
+    return {student: percent for student, percent in percents if percent is not None and student in sheet.rows}
+
+
+def _fill_column(sheet: _Sheet, column: MarkColumn, index: int | None, points: float | None) -> list[str]:
+    """Write a column, without ``index`` as a new one. Return what the teacher should know."""
+    title = column.headings[0]
+    if index is None:
+        index = sheet.add_column(title)
         points = points or DEFAULT_POINTS
         if sheet.points_row:
-            sheet.set(sheet.points_row, column, sheet.format_number(points))
-        where = f"the new column “{title}”"
+            sheet.set(sheet.points_row, index, sheet.format_number(points))
+        where = f"The new column “{title}” has"
     else:
-        points = points or _find_points(sheet, column)
-        where = f"the column “{sheet.titles[column]}”"
-    notes = [f"The marks for {grades[0].lesson} are in {where}, out of {sheet.format_number(points)}"]
+        points = points or _find_points(sheet, index)
+        where = f"The column “{sheet.titles[index]}” has"
+    notes = [f"{where} {'the count' if column.lessons else 'the marks'}, out of {sheet.format_number(points)}"]
     replaced = []
-    for grade in grades:
-        row = sheet.rows[grade.student]
-        mark = round(points * (grade.percent or 0) / 100, 2)
-        sheet.set(row, column, sheet.format_number(mark))
-        if row.get(column) not in ("", "-") and _parse_number(row.get(column)) != mark:
-            replaced.append(f"{grade.student} had {row.get(column)}")
+    for student, percent in _list_marks(sheet, column).items():
+        row = sheet.rows[student]
+        mark = round(points * percent / 100, 2)
+        sheet.set(row, index, sheet.format_number(mark))
+        if row.get(index) not in ("", "-") and _parse_number(row.get(index)) != mark:
+            replaced.append(f"{student} had {row.get(index)}")
     if replaced:
         notes.append(f"This replaces {plural(len(replaced), 'mark')} in the list: {'; '.join(replaced)}")
     return notes
@@ -145,7 +167,8 @@ def _parse_number(text: str) -> float | None:
 def _find_column(sheet: _Sheet, titles: Sequence[str]) -> int | None:
     """Return the column with one of these titles. “Soft forks” is not “Forks”."""
     wanted = {title.casefold() for title in titles}
-    for headings in (sheet.titles, [DECORATION.sub("", normalize("NFKC", title)) for title in sheet.titles]):
+    plain = [ENDING.sub("", normalize("NFKC", title)) for title in sheet.titles]
+    for headings in (sheet.titles, plain, [title.partition(": ")[2] for title in plain]):
         for column, heading in enumerate(headings):
             if heading.casefold() in wanted:
                 return column
@@ -184,5 +207,4 @@ def _find_points(sheet: _Sheet, column: int) -> float:
         return DEFAULT_POINTS
     if points := _parse_number(cell):
         return points
-    advice = "Enter the full mark (in a terminal: --points)"
-    raise StorageError(f"The maximum of “{sheet.titles[column]}” is {cell or 'empty'}. {advice}")
+    raise NoFullMark(f"The maximum of “{sheet.titles[column]}” is {cell or 'empty'}. Enter the full mark")

@@ -18,12 +18,13 @@ from app.course.catalogue import find_last_revision, find_named_lesson
 from app.course.editions import MARKED_REVISIONS, get_edition
 from app.course.first_choices import FirstChoice, list_first_choices
 from app.course.homework.submissions import MAX_NAME_LETTERS, MAX_SAVE_BYTES, Submission
+from app.course.homework.tries import Try, read_try
 from app.course.lesson import Lesson
 from app.course.marks import compute_independence, grade_review
 from app.course.points import compute_percent
 from app.course.progress import Progress
 from app.course.runs import get_saved_revision, get_saved_student, parse_scenario_name, prepare_start
-from app.course.students import iter_seeds, list_endings
+from app.course.students import Student, iter_seeds, list_endings, read_student
 from app.run.lesson_marks import Mark, read_marks
 from chain.errors import ChainroomError, InvalidReplay, InvalidScenario, TooMuchWork
 from chain.replay import Replay, RunDocument, check_rules_version, read
@@ -38,14 +39,13 @@ RECORD_WORK: Final = WORK_PER_S // 10
 """The work that each event adds to the limit for judging: more than the seconds between two blocks of Bitcoin need."""
 SLICE_EVENTS: Final = 10
 SLICE_SECONDS: Final = 100
-TOO_MUCH: Final = (
-    "it needs far more computing than its events explain. "
-    "To judge it anyway, grade it with a larger --budget, such as 100, or press “Go on” at the desk"
-)
+TOO_MUCH: Final = "it needs far more computing than its events explain"
+FIRST_RULES_WITH_CODES: Final = 7
 NOT_JUDGED: Final = "not judged"
 TEXTS: Final = ("title", "description", "student")
 """Keys of a scenario that a release may reword or lack."""
 MAX_REASON_LETTERS: Final = 400
+Result = Literal["done", "not done", "not judged", "not counted", "missing", "rejected", "unreadable"]
 
 
 class HomeworkGrade(NamedTuple):
@@ -54,7 +54,7 @@ class HomeworkGrade(NamedTuple):
     student: str
     lesson: str
     steps: str
-    result: Literal["done", "not done", "not judged", "missing", "rejected", "unreadable"]
+    result: Result
     file: str
     help: str = ""
     """A value of ``Independence``, such as ``with hints``; empty for a save from before help was recorded."""
@@ -79,6 +79,17 @@ class HomeworkGrade(NamedTuple):
     """Whether it is not judged only because that would have taken more work."""
     is_mark: bool = True
     """Otherwise ``percent`` only says how much is complete."""
+    author: Student = Student("")
+    """Whose work the save says it is. ``student`` is the one for whom it counts."""
+    is_before_codes: bool = False
+    """Whether it has no code, and may be from a release that had none."""
+    exam_try: Try | None = None
+    is_twice: bool = False
+    """Whether the student has handed in two tries at this exam."""
+
+    def refuse(self, result: Result, reason: str) -> "HomeworkGrade":
+        """Return the row for a sound save that doesn't count."""
+        return HomeworkGrade(self.student, self.lesson, steps="", result=result, file=self.file, reason=reason)
 
     def describe_result(self) -> str:
         """Return the result with its reason."""
@@ -118,9 +129,10 @@ def begin_grading(submission: Submission, budgets: int = 1) -> Job[HomeworkGrade
         student = _find_claimed_student(document)
         result = yield from _grade_run(document, student, budgets)
     except Exception as error:
-        claimed = clean(student, MAX_NAME_LETTERS)
-        return HomeworkGrade(claimed, lesson="", steps="", result="rejected", file=path.name, reason=_explain(error))
-    return result._replace(student=student[:MAX_NAME_LETTERS], file=path.name)
+        result = HomeworkGrade("", lesson="", steps="", result="rejected", file="", reason=_explain(error))
+    author = read_student(student)
+    name = clean(author.name, MAX_NAME_LETTERS)
+    return result._replace(student=name, author=author._replace(name=name), file=path.name)
 
 
 def _build_unreadable(file: str, reason: str) -> HomeworkGrade:
@@ -155,6 +167,7 @@ def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[Homewo
         exam=lesson.exam_name,
         revision=lesson.revision,
         edition=(get_edition(saved.rules_version).rules, find_last_revision(lesson)),
+        is_before_codes=not read_student(student).code and saved.rules_version < FIRST_RULES_WITH_CODES,
     )
     try:
         start = yield from scale_job(prepare_start(lesson, saved.seed, student, saved.rules_version), 0, 0.1)
@@ -180,6 +193,7 @@ def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[Homewo
         is_mark=lesson.is_exam or lesson.revision in MARKED_REVISIONS,
         completed=len(progress.reached),
         choices=tuple(list_first_choices(progress, marks)),
+        exam_try=read_try(progress, marks, saved.seed) if lesson.is_exam and progress.has_points else None,
     )
 
 
@@ -192,7 +206,7 @@ def _identify(saved: RunDocument, student: str) -> Lesson:
     lesson = find_named_lesson(scenario_name, saved.rules_version, get_saved_revision(saved.scenario))
     is_name = student and student.encode(errors="replace").decode() == student
     if not is_name or saved.seed not in iter_seeds(lesson.name, student):
-        raise InvalidReplay(f"its seed is not that of {student or 'a student'}")
+        raise InvalidReplay(f"its seed is not that of {read_student(student).name or 'a student'}")
     return lesson
 
 

@@ -111,10 +111,10 @@ def _split_set(fields: dict[str, str]) -> list[str]:
     return re.findall(f"({'|'.join(forms)}),", f"{fields['set']},")
 
 
-def is_for_class(fragment: str) -> bool:
-    """Return whether a link is for a whole class, so that whoever opens it has to say who they are."""
+def find_class_code(fragment: str) -> str:
+    """Return the code of a link for a whole class, which has no student yet; empty for any other link."""
     fields = dict(parse_qsl(fragment))
-    return "code" in fields and not fields.get("student", "").strip()
+    return "" if fields.get("student", "").strip() else fields.get("code", "")
 
 
 def add_student(fragment: str, name: str) -> str:

@@ -14,7 +14,6 @@ from app.base.text import clean
 from app.course.homework.list_encoding import rank_encodings
 from chain.errors import InvalidInput
 
-OPTION: Final = "(in a terminal: --encoding)"
 LIMIT_BYTES: Final = 1024 * 1024
 DOCUMENTS: Final = b"PK\3\4", b"\xd0\xcf\x11\xe0", b"<", b"%PDF", b"{\\rtf", b"\x89PNG"
 """First bytes of workbooks and other documents. Some school software writes web pages that end with .xls."""
@@ -116,8 +115,8 @@ def _describe_guess(data: bytes, encodings: list[str], name: str) -> str:
     for other, other_cells in zip(encodings[1:], readings, strict=True):
         for cell, other_cell in zip(cells, other_cells, strict=False):
             if cell != other_cell:
-                return f"{note}{cell}. If that should be {other_cell}, choose the encoding {other} {OPTION}"
-    return f"{note}{cells[-1]}. If they are wrong, choose another encoding {OPTION}"
+                return f"{note}{cell}. If that should be {other_cell}, choose the encoding {other}"
+    return f"{note}{cells[-1]}. If they are wrong, choose another encoding"
 
 
 def _decode(data: bytes, encoding: str, name: str) -> str:
@@ -126,7 +125,7 @@ def _decode(data: bytes, encoding: str, name: str) -> str:
     except LookupError:
         raise InvalidInput("encoding", encoding, "a name such as windows-1250, gbk or shift-jis") from None
     except UnicodeError:
-        raise StorageError(f"{name} is not in {encoding}. Choose another encoding, or none {OPTION}") from None
+        raise StorageError(f"{name} is not in {encoding}. Choose another encoding, or none") from None
 
 
 def _list_foreign_cells(text: str) -> list[str]:

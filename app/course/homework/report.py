@@ -1,25 +1,31 @@
 """What a teacher gets for a class's hand-ins. The command line and the desk only lay it out.
 
-A set has one mark: the share of its exams' points or, without an exam, how much of its lessons is complete. If one of
-its saves is not judged, it has no mark. Each student's set has the lessons and points of the revision of the course in
-which they began it.
+A set has two numbers: its completed lessons, and the mark of its exam. If one of its saves is not judged, it has
+neither. Each student's set has the lessons and points of the revision of the course in which they began it.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from app.base.storage.errors import MissingFile, StorageError
+from app.course.editions import MARKED_REVISIONS
 from app.course.first_choices import ChoiceCount, count_first_choices
 from app.course.homework.class_list import ClassList
-from app.course.homework.class_results import compute_results
+from app.course.homework.class_results import Decisions, compute_results
+from app.course.homework.gradebook import MarkColumn
 from app.course.homework.grading import NOT_JUDGED, HomeworkGrade
+from app.course.homework.outcome import Outcome, compute_outcome
+from app.course.homework.problems import Problem, group_by_student, name_work
 from app.course.homework.submissions import NO_SAVE, Submission
 from app.course.lesson import Lesson
-from app.course.points import list_points
+from app.course.points import count_points
 from app.course.sets import LessonSet, build_set, choose_begun, find_groups, list_revised
 from app.run.csv_export import build_csv, make_harmless
 
 GRADE_COLUMNS: Final = ("STUDENT", "LESSON", "STEPS", "RESULT", "FILE", "HELP", "REVIEW", "PERCENT")
+SET_COLUMNS: Final = ("LESSONS COMPLETED", "EXAM", "REMARK")
+"""They follow ``GRADE_COLUMNS``."""
+TWICE: Final = "taken twice"
 CHOICE_COLUMNS: Final = ("LESSON", "PART", "QUESTION", "STUDENTS", "OF", "VERDICT", "FIRST CHOICE", "NOTE")
 MAX_TITLES: Final = 3
 """How many lessons the heading of a set's column names at most."""
@@ -33,17 +39,27 @@ class LessonChoices(NamedTuple):
     counts: list[ChoiceCount]
 
 
+class Total(NamedTuple):
+    """A student's result in a set."""
+
+    grade: HomeworkGrade
+    lesson_set: LessonSet
+    """As the student has begun it."""
+    outcome: Outcome | None = None
+    """None while one of its saves is not judged."""
+    exam_percent: float | None = None
+
+
 class ClassReport(NamedTuple):
     """The results of a class."""
 
     grades: list[HomeworkGrade]
     """The grade of each student in each lesson, and of each file without a student."""
-    totals: list[HomeworkGrade]
-    """The mark of each student in each set."""
-    marks: list[HomeworkGrade]
-    """What goes into the gradebook: the totals, and the lessons that are marked on their own. Some may have no mark."""
+    totals: list[Total]
+    columns: list[MarkColumn]
+    """What goes into the gradebook: the totals, and the lessons that are marked on their own."""
     choices: list[LessonChoices]
-    notes: list[str]
+    problems: list[Problem]
     lessons: list[Lesson]
     """The lessons of the sets, including those that only an earlier revision has."""
 
@@ -63,39 +79,35 @@ def build_report(
     graded: Sequence[HomeworkGrade],
     class_list: ClassList | None,
     assigned: LessonSet | None,
+    decisions: Decisions,
 ) -> ClassReport:
     """Return the results. Without ``assigned``, each lesson and each exam that was handed in has its own mark."""
-    listed = dict(zip(class_list.students, (row.cells for row in class_list.rows), strict=True)) if class_list else {}
+    members = class_list.members if class_list else ()
     exams = dict.fromkeys(grade.exam for grade in graded if grade.exam)
     chosen = [assigned] if assigned else [build_set([exam]) for exam in exams]
     sets = [list_revised(lesson_set, {grade.revision for grade in graded}) for lesson_set in chosen]
     lessons = _list_expected(sets, graded)
     expected = [*lessons]
-    grades, notes = compute_results(submissions, graded, listed, expected, is_closed=assigned is not None)
-    owed = {student: _list_owed(sets, own) for student, own in _group_by_student(grades).items()}
+    grades, problems = compute_results(submissions, graded, members, decisions, expected, is_closed=bool(assigned))
+    owed = {student: _list_owed(sets, own) for student, own in group_by_student(grades).items()}
     spared = {(student, name) for student in owed for name in expected if name not in owed[student]}
     grades = [grade for grade in grades if grade.result != "missing" or (grade.student, grade.lesson) not in spared]
     totals = [total for revised in sets if not revised[-1].is_single for total in _iter_totals(revised, grades)]
     accepted = [grade for grade in grades if grade.is_accepted]
     others = [grade for grade in accepted if grade.lesson not in owed[grade.student]]
     if assigned is None:
-        marks = totals + others
+        alone = others
     else:
-        marks = [grade for grade in accepted if grade.lesson in expected] if assigned.is_single else totals
-        notes += [f"{grade.file} doesn't count, since {grade.lesson} was not assigned" for grade in others]
+        alone = [grade for grade in accepted if grade.lesson in expected] if assigned.is_single else []
+        for student, own in group_by_student(others).items():
+            problems.append(
+                Problem(f"{student} has also handed in {name_work(own)}, which is not part of this assignment")
+            )
+    listed = {member.label for member in members}
     counted = [grade for grade in accepted if grade.student in listed or not listed]
-    unmarked = (mark for mark in marks if mark.percent is None)
-    notes += [f"{mark.student} gets no mark for {mark.lesson} until it is judged" for mark in unmarked]
-    notes += _note_editions(counted)
-    choices = _count_choices(counted, expected)
-    return ClassReport(grades, totals, marks, choices, notes, lessons=[*lessons.values()])
-
-
-def _group_by_student(grades: Iterable[HomeworkGrade]) -> dict[str, list[HomeworkGrade]]:
-    by_student: dict[str, list[HomeworkGrade]] = {}
-    for grade in grades:
-        by_student.setdefault(grade.student, []).append(grade)
-    return by_student
+    problems += _note_editions(counted)
+    columns = [*_iter_set_columns(totals), *_iter_lesson_columns(alone)]
+    return ClassReport(grades, totals, columns, _count_choices(counted, expected), problems, [*lessons.values()])
 
 
 def _choose_own(revised: Sequence[LessonSet], own: Sequence[HomeworkGrade]) -> LessonSet:
@@ -111,7 +123,7 @@ def _list_owed(sets: Sequence[Sequence[LessonSet]], own: Sequence[HomeworkGrade]
 def _list_expected(sets: Sequence[Sequence[LessonSet]], graded: Sequence[HomeworkGrade]) -> dict[str, Lesson]:
     """Return the lessons that any of the students owes, by name."""
     lessons: dict[str, Lesson] = {}
-    for own in _group_by_student(grade for grade in graded if grade.is_accepted).values():
+    for own in group_by_student(grade for grade in graded if grade.is_accepted).values():
         lessons |= _list_owed(sets, own)
     return lessons or _list_owed(sets, ())
 
@@ -127,42 +139,99 @@ def write_title(lesson_set: LessonSet) -> str:
     return " + ".join(named) if len(named) <= MAX_TITLES else f"{named[0]} + {len(named) - 1} more"
 
 
-def _iter_totals(revised: Sequence[LessonSet], grades: Sequence[HomeworkGrade]) -> Iterator[HomeworkGrade]:
-    """Yield the mark of each student who has an accepted save for one of a set's lessons."""
-    lesson_set = revised[-1]
-    for student, accepted in _group_by_student(grade for grade in grades if grade.is_accepted).items():
+def _iter_totals(revised: Sequence[LessonSet], grades: Sequence[HomeworkGrade]) -> Iterator[Total]:
+    """Yield the result of each student who has an accepted save for one of a set's lessons."""
+    name = ",".join(revised[-1].names)
+    for student, accepted in group_by_student(grade for grade in grades if grade.is_accepted).items():
         begun = _choose_own(revised, accepted)
-        title = write_title(begun)  # a gradebook may have its column already
         names = {lesson.name for lesson in begun.lessons}
         own = [grade for grade in accepted if grade.lesson in names]
-        total = HomeworkGrade(student, ",".join(lesson_set.names), steps="", result=NOT_JUDGED, file="", title=title)
+        total = HomeworkGrade(student, name, steps="", result=NOT_JUDGED, file="", title=write_title(begun))
         if unjudged := [grade.lesson for grade in own if grade.result == NOT_JUDGED]:
-            yield total._replace(reason=f"it includes {', '.join(unjudged)}, which has to be judged first")
+            yield Total(
+                total._replace(reason=f"it includes {', '.join(unjudged)}, which has to be judged first"), begun
+            )
         elif own:
             yield _add_up(total, own, begun)
 
 
-def _add_up(total: HomeworkGrade, own: Sequence[HomeworkGrade], lesson_set: LessonSet) -> HomeworkGrade:
+def _add_up(total: HomeworkGrade, own: Sequence[HomeworkGrade], lesson_set: LessonSet) -> Total:
+    done = {grade.lesson for grade in own if grade.result == "done"}
+    percents = {grade.lesson: grade.percent or 0 for grade in own}
+    points = {lesson.name: count_points(lesson) * percents.get(lesson.name, 0) / 100 for lesson in lesson_set.lessons}
+    outcome = compute_outcome(lesson_set, done, points)
+    exams = lesson_set._replace(lessons=tuple(lesson for lesson in lesson_set.lessons if lesson.is_exam))
     count = len(lesson_set.lessons)
-    done = sum(grade.result == "done" for grade in own)
-    total = total._replace(result="done" if done == count else "not done")
-    weights = list_points(lesson_set.lessons, lesson_set.revision)
-    possible = sum(weights.values())
-    if not possible:
-        percent = sum(grade.percent or 0 for grade in own) / count
-        return total._replace(steps=f"{done} of {count} lessons", percent=percent, is_mark=False)
-    points = sum(weights.get(grade.lesson, 0) * (grade.percent or 0) / 100 for grade in own)
-    return total._replace(steps=f"{round(points, 1):g} of {possible} points", percent=100 * points / possible)
+    total = total._replace(
+        result="done" if len(done) == count else "not done",
+        steps=outcome.describe_points() if outcome.possible else outcome.describe_lessons(),
+        percent=outcome.mark if outcome.possible else sum(percents.values()) / count,
+        is_mark=bool(outcome.possible),
+        is_twice=any(grade.is_twice for grade in own),
+    )
+    return Total(total, lesson_set, outcome, compute_outcome(exams, done, points).mark)
 
 
-def _note_editions(grades: Sequence[HomeworkGrade]) -> Iterator[str]:
-    """Yield a note on each student who has done an earlier form of a lesson than their classmates."""
+def _note_editions(grades: Sequence[HomeworkGrade]) -> Iterator[Problem]:
+    """Yield a line on each student who has done an earlier form of a lesson than their classmates."""
     latest: dict[str, tuple[int, int]] = {}
     for grade in grades:
         latest[grade.lesson] = max(grade.edition, latest.get(grade.lesson, grade.edition))
-    for grade in grades:
-        if grade.edition < latest[grade.lesson]:
-            yield f"{grade.student} has done {grade.lesson} as an earlier release had it, and is marked by its rules"
+    for student, own in group_by_student(grade for grade in grades if grade.edition < latest[grade.lesson]).items():
+        yield Problem(f"{student} has done {name_work(own)} as an earlier release had it, and is marked by its rules")
+
+
+# The columns of the gradebook -----------------------------------------------------------------------------------------
+
+
+def _iter_lesson_columns(grades: Sequence[HomeworkGrade]) -> Iterator[MarkColumn]:
+    titles = {grade.lesson: grade.title for grade in reversed(grades)}
+    for lesson in dict.fromkeys(grade.lesson for grade in grades):
+        own = (grade for grade in grades if grade.lesson == lesson)
+        yield MarkColumn((titles[lesson], lesson), {grade.student: grade.percent for grade in own})
+
+
+def _iter_set_columns(totals: Sequence[Total]) -> Iterator[MarkColumn]:
+    """Yield a column for each set. If it has both lessons and an exam, one for each of the two."""
+    for name in dict.fromkeys(total.grade.lesson for total in totals):
+        own = [total for total in totals if total.grade.lesson == name]
+        headings = (*(total.grade.title for total in own), name)  # a gradebook may have its column already
+        split = [total for total in own if _has_two_numbers(total.lesson_set)]
+        if split:
+            lessons, exams = _split_set(split[0].lesson_set)
+            counts = {total.grade.student: total.outcome.completed for total in split if total.outcome}
+            percents = {student: 100 * count / len(lessons.lessons) for student, count in counts.items()}
+            yield MarkColumn((f"Lessons completed in {write_title(lessons)}",), percents, len(lessons.lessons))
+            headings = (write_title(exams), *headings)
+        yield MarkColumn(headings, {total.grade.student: total.grade.percent for total in own})
+
+
+def _has_two_numbers(lesson_set: LessonSet) -> bool:
+    kinds = {lesson.is_exam for lesson in lesson_set.lessons}
+    return len(kinds) > 1 and lesson_set.revision not in MARKED_REVISIONS
+
+
+def _split_set(lesson_set: LessonSet) -> tuple[LessonSet, LessonSet]:
+    """Return the lessons of a set, and its exams."""
+    lessons = tuple(lesson for lesson in lesson_set.lessons if not lesson.is_exam)
+    exams = tuple(lesson for lesson in lesson_set.lessons if lesson.is_exam)
+    return gather_set(lessons, lesson_set.revision), gather_set(exams, lesson_set.revision)
+
+
+def gather_set(lessons: tuple[Lesson, ...], revision: int) -> LessonSet:
+    """Return the set of some lessons, in which a whole unit or exam goes by its name."""
+    exams = {lesson.exam_name for lesson in lessons}
+    known = find_groups(revision).items()
+    groups = [(name, group.lessons) for name, group in known if group.revision == revision or name in exams]
+    longest_first = sorted(groups, key=lambda group: -len(group[1]))
+    left = tuple(lesson.name for lesson in lessons)
+    names = []
+    while left:
+        whole = (group for group in longest_first if left[: len(group[1])] == group[1])
+        name, members = next(whole, (left[0], left[:1]))
+        names.append(name)
+        left = left[len(members) :]
+    return LessonSet(tuple(names), lessons, revision)
 
 
 # Misconceptions -------------------------------------------------------------------------------------------------------
@@ -184,16 +253,25 @@ def _count_choices(grades: Sequence[HomeworkGrade], order: Sequence[str]) -> lis
 # Tables ---------------------------------------------------------------------------------------------------------------
 
 
-def list_cells(grade: HomeworkGrade, result: str) -> list[str]:
-    """Return a row for ``GRADE_COLUMNS``."""
-    percent = "" if grade.percent is None else f"{grade.percent:.0f}"
-    return [grade.student, grade.lesson, grade.steps, result, grade.file, grade.help, grade.review, percent]
+def list_rows(report: ClassReport, *, has_reasons: bool) -> list[list[str]]:
+    """Return the rows for ``GRADE_COLUMNS`` and ``SET_COLUMNS``."""
+    rows = [_list_cells(grade, "", None, has_reasons) for grade in report.grades]
+    for grade, _, outcome, exam_percent in report.totals:
+        completed = f"{outcome.completed} of {outcome.lessons}" if outcome and outcome.lessons else ""
+        rows.append(_list_cells(grade, completed, exam_percent, has_reasons))
+    return rows
+
+
+def _list_cells(grade: HomeworkGrade, completed: str, exam_percent: float | None, has_reason: bool) -> list[str]:
+    result = grade.describe_result() if has_reason else grade.result
+    percent, exam = ("" if number is None else f"{number:.0f}" for number in (grade.percent, exam_percent))
+    cells = [grade.student, grade.lesson, grade.steps, result, grade.file, grade.help, grade.review, percent]
+    return [*cells, completed, exam, TWICE if grade.is_twice else ""]
 
 
 def write_grades(report: ClassReport) -> str:
     """Return the results as CSV."""
-    grades = [*report.grades, *report.totals]
-    return _write_csv(GRADE_COLUMNS, (list_cells(grade, grade.describe_result()) for grade in grades))
+    return _write_csv((*GRADE_COLUMNS, *SET_COLUMNS), list_rows(report, has_reasons=True))
 
 
 def write_choices(report: ClassReport) -> str:

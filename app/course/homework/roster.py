@@ -1,18 +1,13 @@
-"""Finding a student of the class by a name in another order or spelling, or by the name of a file.
-
-Sources for the names of downloads: Moodle's mod/assign/classes/downloader.php, Canvas's lib/content_zipper.rb.
-"""
+"""Finding a student of the class by what a hand-in or a platform calls them. All who fit are returned."""
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from typing import Final
 
-from app.course.students import Words, split_name
+from app.course.homework.members import Member, compute_tag, fold_id
+from app.course.homework.senders import Sender, iter_senders
+from app.course.students import Student, Words, split_name
 
-MOODLE: Final = re.compile(r"([^_]+)_(\d+)_assignsubmission_")
-"""``Ana Ruiz_101_assignsubmission_file``, a folder or the beginning of a file's name."""
-CANVAS: Final = re.compile(r"([^\W_]+)_(?:late_)?(\d+)_\d+_", re.IGNORECASE)
-"""``ruizana_LATE_17_905_forks.json``, with the student's ID first."""
 FULL_NAME_WORDS: Final = 2
 
 
@@ -22,7 +17,11 @@ def _drop_numbers(words: Words) -> Words:
 
 def _is_reordered(one: Words, other: Words) -> bool:
     """Return whether two names differ only in spaces, and in which part comes first."""
-    return any("".join(one[start:] + one[:start]) == "".join(other) for start in range(len(one)))
+    return "".join(other) in _list_rotations(one) or "".join(one) in _list_rotations(other)
+
+
+def _list_rotations(words: Words) -> list[str]:
+    return ["".join(words[start:] + words[:start]) for start in range(len(words))]
 
 
 def _is_shortened(one: Words, other: Words) -> bool:
@@ -33,64 +32,91 @@ def _is_shortened(one: Words, other: Words) -> bool:
 
 _COMPARISONS: Final[tuple[Callable[[Words, Words], bool], ...]] = (
     lambda one, other: one == other,
-    lambda one, other: _is_reordered(one, other) or _is_reordered(other, one),
+    _is_reordered,
     _is_shortened,
 )
 
 
+def is_same_name(one: str, other: str) -> bool:
+    """Return whether two names differ at most in order, accents, spaces and numbers."""
+    return _is_reordered(_drop_numbers(split_name(one)), _drop_numbers(split_name(other)))
+
+
 class Roster:
-    """The students of a class, each with the cells of their row, which may include a platform's ID."""
+    """The students of a class."""
 
-    def __init__(self, cells: Mapping[str, Sequence[str]]) -> None:
-        self._cells = cells
-        self._words = {student: split_name(student) for student in cells}
+    def __init__(self, members: Sequence[Member]) -> None:
+        self.members = members
+        self._words = {member: _drop_numbers(split_name(member.name)) for member in members}
+        self._ids = {member: {*map(fold_id, member.ids)} for member in members}
 
-    def list_namesakes(self, name: str) -> list[str]:
-        """Return the students who fit a name best, whatever number tells them apart."""
+    def list_namesakes(self, name: str) -> list[Member]:
+        """Return the students who fit a name best, whatever numbers it has."""
         words = _drop_numbers(split_name(name))
         for is_same in _COMPARISONS:
-            found = [student for student, own in self._words.items() if words and is_same(_drop_numbers(own), words)]
-            if found:
+            if found := [member for member, own in self._words.items() if words and is_same(own, words)]:
                 return found
         return []
 
-    def find(self, name: str) -> str:
-        """Return the student with a name; empty if there is none, or it may mean several."""
-        exact = [student for student in self._cells if student.casefold() == name.casefold()]
-        found = exact or self.list_namesakes(name)
-        if len(found) > 1:
-            numbers = re.findall(r"\d+", name)
-            found = [student for student in found if re.findall(r"\d+", student) == numbers]
-        return found[0] if len(found) == 1 else ""
+    def list_identified(self, text: str) -> list[Member]:
+        """Return the students with this ID or email address."""
+        folded = fold_id(text)
+        return [member for member, ids in self._ids.items() if folded in ids]
 
-    def find_sender(self, path: Sequence[str]) -> str:
-        """Return the student who has uploaded a file, if a platform has written that into its path; else empty."""
-        for part in path:
-            if match := MOODLE.match(part) or CANVAS.match(part):
-                name, number = match.groups()
-                found = self.list_namesakes(name)
-                if len(found) > 1:
-                    found = [student for student in found if self._has_id(student, number)]
-                elif not found:  # anonymous submissions are named as in the worksheet: Participant 101
-                    identifier = f"{name}{number}".replace(" ", "")
-                    found = [student for student in self._cells if identifier in self._list_ids(student)]
-                if len(found) == 1:
-                    return found[0]
-        return ""
+    def list_called(self, typed: str) -> list[Member]:
+        """Return the students whom a name, an ID, or both together may mean."""
+        exact = [member for member in self.members if member.name.casefold() == typed.casefold()]
+        if found := exact or self.list_identified(typed):
+            return found
+        ids = [word for word in re.split(r"[\s(),;/]+", typed) if re.search(r"[\d@]", word)]
+        name = " ".join(word for word in re.split(r"[\s();/]+", typed) if word.strip(",") not in ids).strip(" ,")
+        wanted = {*map(fold_id, ids)}
+        return [member for member in self.list_namesakes(name) if wanted <= self._ids[member] or not member.ids]
 
-    def _list_ids(self, student: str) -> list[str]:
-        return [cell.replace(" ", "") for cell in self._cells[student][:3]]
+    def list_authors(self, author: Student) -> list[Member]:
+        """Return the students whose homework a run may be."""
+        if author.tags:
+            return self._list_tagged(author)
+        if author.code:
+            return self.list_called(author.name)
+        numbered = self.find_numbered(author.name)
+        namesakes = self.list_namesakes(author.name)
+        if numbered is None:
+            return namesakes or self.list_identified(author.name)
+        return [member for member in self.members if member.name.casefold() == numbered.name.casefold()]
 
-    def _has_id(self, student: str, number: str) -> bool:
-        return any(re.fullmatch(rf"\D*{number}", cell) for cell in self._list_ids(student))
+    def find_numbered(self, name: str) -> Member | None:
+        """Return the student to whom 0.5.0 gave this name in a link, if the list is still in the same order."""
+        return next((member for member in self.members if member.numbered.casefold() == name.casefold()), None)
 
-    def find_mentioned(self, path: Sequence[str]) -> str:
-        """Return the student whose name is in a path, in the outermost part with a full name; else empty."""
-        ranks: dict[str, tuple[int, int, int]] = {}
-        for depth, part in enumerate(path):
-            words = set(split_name(re.sub(r"\(\d+\)", "", part)))
-            for student, own in self._words.items():
-                if own and set(own) <= words:
-                    ranks.setdefault(student, (min(len(own), FULL_NAME_WORDS), -depth, len(own)))
-        best = [student for student, rank in ranks.items() if rank == max(ranks.values())]
-        return best[0] if len(best) == 1 else ""
+    def _list_tagged(self, author: Student) -> list[Member]:
+        """Another export of the class may have only one of a student's keys, or none. The name then has to fit too."""
+        tags = {member: {compute_tag(author.code, key) for key in member.ids} for member in self.members}
+        named = self.list_namesakes(author.name)
+        whole = [member for member in self.members if tags[member] >= {*author.tags}]
+        partly = [member for member in named if tags[member] & {*author.tags}]
+        if len(whole) > 1:
+            return [member for member in whole if member in named] or whole
+        return whole or partly or [member for member in named if not member.ids]
+
+    def find_sender(self, path: Sequence[str]) -> Member | None:
+        """Return the student who has uploaded a file, if a platform has named exactly one."""
+        for sender in iter_senders(path):
+            if found := self._list_senders(sender):  # what is further inside was named by the student
+                return found[0] if len(found) == 1 else None
+        return None
+
+    def _list_senders(self, sender: Sender) -> list[Member]:
+        if not sender.name:
+            return [member for member in self.members if self._has_login(member, sender.number)]
+        found = self.list_namesakes(sender.name)
+        if not found:  # anonymous submissions are named as in Moodle's worksheet: Participant 101
+            return self.list_identified(f"{sender.name}{sender.number}")
+        return [member for member in found if self._has_number(member, sender.number)] or found
+
+    def _has_login(self, member: Member, login: str) -> bool:
+        return fold_id(login) in {fold_id(key.partition("@")[0]) for key in member.ids}
+
+    def _has_number(self, member: Member, number: str) -> bool:
+        own = () if member.is_by_position else self._ids[member]
+        return bool(number) and any(re.fullmatch(rf"\D*{number}", key) for key in own)

@@ -130,7 +130,7 @@ async def set_class_list(
     settings.class_list, notes = fit_names(found.students, room.host.world.setup.rules_version)
     settings.naming = "listed"
     await room.host.store()
-    return [*found.notes, *notes]
+    return [*found.note_namesakes(found.students).notes, *notes]
 
 
 @controls.post("/approvals", dependencies=is_teacher)

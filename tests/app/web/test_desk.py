@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from app.course.catalogue import adopt_text, get_own, read_units
+from app.course.catalogue import adopt_text, get_own, list_exams
 from app.course.homework.assignment import Assignment
 from app.web.desk import Choices, Desk
 from chain.replay import record
@@ -34,7 +34,7 @@ def finish(desk: Desk) -> dict:
 
 
 def test_writes_the_same_files_as_the_command_line(desk: Desk) -> None:
-    files = {"a.json": play_homework("Ana", "merkle", is_careless=True), "Ben.json": b"{"}
+    files = {"a.json": play_homework("Ana", "merkle", is_careless=True), "ben_1_2_a.json": b"{"}
     desk.choices = Choices(("merkle", "forks"))
     for _ in range(2):
         desk.add_hand_in(("all.zip",), pack(files))
@@ -48,15 +48,25 @@ def test_writes_the_same_files_as_the_command_line(desk: Desk) -> None:
 
 
 def test_a_whole_unit_goes_by_its_name(desk: Desk) -> None:
-    unit = next(unit for unit in read_units() if unit.exam)
-    desk.choices = Choices((*unit.lessons, unit.exam_name))
-    assert desk.describe()["links"][0] == ("Ana", f"https://example.org/#set=unit-{unit.key}&student=Ana")
+    exam = list_exams()["exam-ledger"]
+    desk.choices = Choices((*exam.units[0].lessons, exam.name), code="k7")
+    assert desk.describe()["links"][0] == ("Ana", "https://example.org/#set=unit-ledger&code=k7&student=Ana")
+
+
+def test_asks_about_namesakes_before_it_makes_links(desk: Desk) -> None:
+    desk.set_list("class.csv", b"No.,Name\n1,Ana Ruiz\n2,Ana Ruiz\n")
+    desk.choices = Choices(("merkle",), code="k7")
+    view = desk.describe()
+    assert "More than one student is called Ana Ruiz" in view["namesakes"]
+    assert view.keys().isdisjoint({"links", "classLink"})
+    desk.choices = Choices(("merkle",), code="k7", is_numbered=True)
+    assert [student for student, _ in desk.describe()["links"]] == ["Ana Ruiz", "Ana Ruiz 2"]
 
 
 def test_an_own_lesson_counts_only_once_the_teacher_adds_it(desk: Desk) -> None:
     start = Assignment(adopt_text("mine", LESSON), "Ana").build_start()  # a link has left it among the visitor's files
     desk.add_hand_in(("mine.json",), write_save(record(start)))
-    assert "Add its file" in finish(desk)["results"]["troubles"][0]["text"]
+    assert "Add its file" in finish(desk)["results"]["problems"][0]["text"]
     desk.add_lesson("mine.toml", LESSON.encode())
     assert finish(desk)["results"]["rows"][0]["cells"][0]["percent"] == 0
     desk.add_lesson("other.toml", LESSON.encode())
@@ -77,7 +87,7 @@ def test_a_problem_stays_in_its_section(desk: Desk) -> None:
 
 def test_reads_an_old_encoding_without_statistics(desk: Desk, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(sys.modules, "chardet", None)
-    desk.choices = Choices(("merkle",))
+    desk.choices = Choices(("merkle",), code="k7")
     desk.set_list("class.csv", "Name\nZoë Müller\n".encode("cp1252"))
     view = desk.describe()
     assert view["links"][0][0] == "Zoë Müller"

@@ -1,5 +1,8 @@
 // The tables of the teacher's desk.
 import { classes, h, plural } from "../components/dom.js";
+import { Button } from "./desk-parts.js";
+import { chooseAtDesk } from "./engine.js";
+import { store } from "./state.js";
 
 const PARTS = { guess: "The guess", review: "The last question" };
 const VERDICTS = { right: "✓", wrong: "✗", shown: "?" };
@@ -20,24 +23,48 @@ function Cell({ result, percent, label, detail }, { isTotal }) {
   );
 }
 
-export function Results({ columns, rows, troubles, notes }) {
-  const drawRow = ({ student, cells }) =>
+function Owner(handIn, student, students) {
+  const onchange = ({ target }) =>
+    chooseAtDesk({ matches: { ...store.state.desk.choices.matches, [handIn]: target.value } });
+  const options = students.map((name) => h("option", { key: name, value: name, translate: "no" }, name));
+  return h(
+    "select",
+    { value: student, onchange, "aria-label": `Whose work is that done as ${handIn}?` },
+    h("option", { value: "" }, student ? "Nobody's" : "Whose is it?"),
+    options,
+  );
+}
+
+export function Problems({ problems, students }) {
+  const drawProblem = ({ text, hand_in: handIn, student, code }) =>
+    h(
+      "li",
+      { key: handIn || text },
+      h("span", null, text),
+      handIn && students.length > 0 && Owner(handIn, student, students),
+      code && Button("Count this instead", () => chooseAtDesk({ code })),
+    );
+  return (
+    problems.length > 0 && [
+      h("h3", null, `${plural(problems.length, "thing")} to look at`),
+      h("ul", { id: "desk-problems" }, problems.map(drawProblem)),
+    ]
+  );
+}
+
+export function Results({ columns, rows }) {
+  const drawRow = ({ student, remark, cells }) =>
     h(
       "tr",
       { key: student },
-      h("th", { scope: "row", translate: "no" }, student),
+      h("th", { scope: "row" }, h("bdi", { translate: "no" }, student), remark && [" ", h("small", null, remark)]),
       cells.map((cell, index) => Cell(cell, columns[index])),
     );
   const headings = ["Student", ...columns.map((column) => column.title)].map((title) =>
     h("th", { scope: "col" }, title),
   );
   const table = h("table", null, h("thead", null, h("tr", null, headings)), h("tbody", null, rows.map(drawRow)));
-  const drawTrouble = ({ student, file, text }) => [h("b", null, student ? `${student}, ${file}` : file), ` ${text}`];
-  return [
-    h("div", { class: "desk-table", role: "region", "aria-label": "Results", tabindex: 0 }, table),
-    Notes(`${plural(troubles.length, "file")} to look at`, troubles.map(drawTrouble), true),
-    Notes(plural(notes.length, "note"), notes),
-  ];
+  return h("div", { class: "desk-table", role: "region", "aria-label": "Results", tabindex: 0 }, table);
 }
 
 function Part(counts) {

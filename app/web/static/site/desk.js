@@ -3,7 +3,9 @@ import story from "OURS/story.js";
 import { h, plural } from "../components/dom.js";
 import { SHORT_PATH } from "./course.js";
 import { DropZone, FileButton } from "./desk-files.js";
-import { Misconceptions, Notes, Results } from "./desk-results.js";
+import { Links, Scorm } from "./desk-links.js";
+import { Button, download, Problem, Step } from "./desk-parts.js";
+import { Misconceptions, Notes, Problems, Results } from "./desk-results.js";
 import { call, chooseAtDesk } from "./engine.js";
 import { Loading } from "./parts.js";
 import { NEW_DESK, showNotice, store, updateDesk } from "./state.js";
@@ -14,6 +16,8 @@ import { NEW_DESK, showNotice, store, updateDesk } from "./state.js";
 export const DESK_TITLE = "The teacher's desk";
 const MAX_FILE_BYTES = 500 * 2 ** 20;
 const MAX_LIST_BYTES = 2 ** 20 + 1;
+/** The answers that belong to one class list. */
+const NEW_LIST = { encoding: "", isNumbered: false, matches: {} };
 const TYPING_MS = 300;
 const ENCODINGS = [
   ...[1252, 1250, 1251, 1253, 1254, 1255, 1256, 1257].map((page) => `windows-${page}`),
@@ -23,21 +27,9 @@ const ENCODINGS = [
 const PRIVATE = { autocomplete: "off", spellcheck: "false", translate: "no" };
 
 const listNames = ({ lessons, exam }) => [...lessons, ...(exam ? [exam] : [])].map((lesson) => lesson.name);
-const COURSE = story.units.flatMap(listNames);
+const UNITS = [{ ...story.shortPath, lessons: SHORT_PATH }, ...story.units];
+const COURSE = UNITS.flatMap(listNames);
 const readBytes = async (/** @type {Blob} */ file) => new Uint8Array(await file.arrayBuffer());
-const download = (kind) => () => call("at_desk", "download", kind);
-const Problem = (text) => text && h("p", { class: "problem", role: "alert" }, text);
-const Button = (label, onclick, props = {}) => h("button", { type: "button", onclick, ...props }, label);
-
-function Step(id, number, title, summary, ...content) {
-  const heading = h("h2", { id: `${id}-title` }, h("span", { class: "number" }, number), title);
-  return h(
-    "section",
-    { id, class: summary ? "desk-step ready" : "desk-step", "aria-labelledby": `${id}-title` },
-    h("div", { class: "desk-heading" }, heading, h("span", { class: "weak", role: "status" }, summary)),
-    content,
-  );
-}
 
 // 1. Lessons
 
@@ -73,26 +65,11 @@ async function addLessons(files) {
     call("at_desk", "add_lesson", file.name, await readBytes(file.slice(0, MAX_LIST_BYTES)));
 }
 
-function Scorm() {
-  return h(
-    "details",
-    null,
-    h("summary", null, "Or put them into your platform, without links or hand-ins"),
-    h(
-      "p",
-      null,
-      "The score is reported by the student's browser, and is not verified. ",
-      h("a", { href: "manual/embedding.html#scorm", target: "_blank" }, "How it works"),
-    ),
-    h("div", { class: "row" }, Button("Download a SCORM package", download("scorm"))),
-  );
-}
-
 /** @param {State["desk"]} desk */
 function Lessons({ choices: { lessons: chosen }, view, lessonProblem }) {
   const own = view?.own ?? [];
   const known = [...COURSE, ...own.map((lesson) => lesson.name)];
-  const lacking = chosen.filter((name) => !known.includes(name)).map((name) => ({ name, title: name }));
+  const lacking = chosen.filter((name) => !known.includes(name));
   return Step(
     "desk-lessons",
     1,
@@ -101,14 +78,15 @@ function Lessons({ choices: { lessons: chosen }, view, lessonProblem }) {
     h(
       "p",
       { class: "weak" },
-      "Students do them in the order that you tick, for one mark. A bookmark keeps your choice.",
+      "Students do them in the order that you tick. Only an exam gives a mark. A bookmark keeps your choice.",
     ),
     h(
       "div",
       { class: "desk-units" },
-      [{ title: story.shortPath.title, lessons: SHORT_PATH }, ...story.units].map((unit) => Unit(chosen, unit)),
+      UNITS.map((unit) => Unit(chosen, unit)),
     ),
-    [...own, ...lacking].map(({ name, title }) => Tick(chosen, [name], title, "Your own")),
+    own.map(({ name, title }) => Tick(chosen, [name], title, "Your own")),
+    lacking.map((name) => Tick(chosen, [name], view?.titles[name] ?? name, "From your bookmark")),
     view && FileButton("desk-own", "Add a lesson of your own…", addLessons, { accept: ".toml,.txt" }),
     Problem(lessonProblem || view?.problems.lessons),
     view && chosen.length > 0 && Scorm(),
@@ -123,7 +101,7 @@ function typeList(/** @type {string} */ pasted) {
   updateDesk({ pasted });
   clearTimeout(typingTimer);
   typingTimer = setTimeout(() => {
-    chooseAtDesk({ encoding: "" });
+    chooseAtDesk(NEW_LIST);
     call("at_desk", "set_list", "class.csv", new TextEncoder().encode(pasted && `\ufeff${pasted}`)); // for Excel
   }, TYPING_MS);
 }
@@ -132,7 +110,7 @@ function typeList(/** @type {string} */ pasted) {
 async function takeList([{ file }]) {
   clearTimeout(typingTimer);
   updateDesk({ pasted: "" });
-  chooseAtDesk({ encoding: "" });
+  chooseAtDesk(NEW_LIST);
   call("at_desk", "set_list", file.name, await readBytes(file.slice(0, MAX_LIST_BYTES)));
 }
 
@@ -166,49 +144,6 @@ function ClassList({ pasted, choices, view: { list, problems } }) {
     list && Notes("How the list was read", list.notes, isGuessed),
     isGuessed && Encoding(choices.encoding),
   );
-}
-
-// 3. Links
-
-async function copy(title, text) {
-  try {
-    await navigator.clipboard.writeText(text);
-    showNotice(`Copied: ${title}`);
-  } catch {
-    store.update({ link: { title, url: text, isText: true } }); // only secure pages have a clipboard
-  }
-}
-
-function Links({ links, problems }) {
-  const drawLink = ([student, link]) =>
-    h(
-      "li",
-      { key: student },
-      h("b", { translate: "no" }, student),
-      h("code", null, link),
-      Button("Copy", () => copy(`the link of ${student}`, link), { "aria-label": `Copy the link of ${student}` }),
-    );
-  const copyAll = () => copy("all names and links", links.map((pair) => pair.join("\t")).join("\n"));
-  const isLocal = /^(localhost|127\.|\[::1\])/.test(location.hostname);
-  const content = links && [
-    h("p", { class: "weak" }, "Each student has their own link, with their own numbers, and hands in one file."),
-    isLocal && h("p", { class: "caution" }, "These links work only on this computer."),
-    h(
-      "div",
-      { class: "row" },
-      Button("Download the list with links", download("links"), { class: "main" }),
-      Button("Copy all", copyAll),
-    ),
-    h(
-      "details",
-      null,
-      h("summary", null, "Each student's link"),
-      h("ul", { class: "desk-links" }, links.map(drawLink)),
-    ),
-  ];
-  const waiting = h("p", { class: "weak" }, "They appear once you have lessons and a class.");
-  const summary = links && plural(links.length, "link");
-  return Step("desk-links", 3, "Send the links", summary, content || Problem(problems.links) || waiting);
 }
 
 // 4. Hand-ins
@@ -282,7 +217,7 @@ function Marks({ choices, view: { results, list, marks, problems } }) {
       h(
         "div",
         { class: "row" },
-        Field("Heading of the column", "column", choices, { placeholder: results.title }),
+        Field("Heading of the mark's column", "column", choices, { placeholder: "the title of the homework" }),
         Field("Full mark", "points", choices, { inputmode: "decimal", placeholder: "from the list, or 100" }),
       ),
     ),
@@ -291,7 +226,9 @@ function Marks({ choices, view: { results, list, marks, problems } }) {
     "desk-marks",
     5,
     "Get the marks",
-    `${results.accepted} of ${plural(results.rows.length, "student")} marked`,
+    `${results.accepted} of ${plural(list?.students ?? results.rows.length, "student")} marked`,
+    Problems(results),
+    Results(results),
     gradebook || h("p", null, "Add your class above to get the marks in a file for your gradebook."),
     h(
       "div",
@@ -299,12 +236,11 @@ function Marks({ choices, view: { results, list, marks, problems } }) {
       Button("Download the marks", download("marks"), { class: "main", disabled: !marks?.length }),
       Button("Download all results", download("grades")),
     ),
-    Results(results),
     h(
       "p",
       { class: "weak" },
-      "The runs are proved. First answers and hints are only recorded, and a student can edit them out. ",
-      h("a", { href: "manual/homework.html#what-a-hand-in-proves", target: "_blank" }, "What a hand-in proves"),
+      "The runs are proved. But a second try shows only if both are handed in, so supervise an exam that matters. ",
+      h("a", { href: "manual/homework.html#what-a-mark-rests-on", target: "_blank" }, "What a mark rests on"),
     ),
   );
 }
@@ -349,7 +285,7 @@ export function DeskPage({ desk, engine }) {
       "div",
       { class: "desk-columns" },
       Lessons(desk),
-      h("div", null, view ? [ClassList(desk), Links(view), HandIns(view)] : Loading(engine)),
+      h("div", null, view ? [ClassList(desk), Links(desk), HandIns(view)] : Loading(engine)),
     ),
     results && Marks(desk),
     results?.choices?.length > 0 && FirstChoices(results),

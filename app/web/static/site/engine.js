@@ -3,6 +3,7 @@ import { COMMIT, enqueue } from "../components/figures/gestures.js";
 import { revealMessage } from "../components/form.js";
 import { Run } from "../components/life-cycle.js";
 import { createWorker } from "./create-worker.js";
+import { listCodes } from "./desk-codes.js";
 import { parseLesson, remember, SITE } from "./routes.js";
 import { keepVisits, NEW_PAGE, NEW_PROGRAM, showNotice, store, updateDesk } from "./state.js";
 import { getTerminal, loadTerminal } from "./terminal.js";
@@ -54,11 +55,14 @@ function sendGesture() {
   else act(FIGURE, "touch", { control: id, value });
 }
 
-/** Pass on what the teacher has ticked or typed. The address names the lessons, so that it can be bookmarked. */
+/** Pass on what the teacher has ticked or typed. The address names the assignment, so that it can be bookmarked. */
 export function chooseAtDesk(changes) {
-  const choices = { ...store.state.desk.choices, ...changes };
+  const before = store.state.desk.choices;
+  const code = changes.code ?? (changes.lessons ? (listCodes(changes.lessons).at(-1) ?? "") : before.code);
+  const choices = { ...before, matches: code === before.code ? before.matches : {}, ...changes, code };
   const names = choices.lessons.map(encodeURIComponent).join(",");
-  if (store.state.route.kind === "desk") remember({}, names ? `#desk=${names}` : "#desk");
+  const target = `desk=${names}${code && `&code=${encodeURIComponent(code)}`}`;
+  if (store.state.route.kind === "desk") remember({}, names ? `#${target}` : "#desk");
   updateDesk({ choices });
   if (store.state.engine.phase === "ready") call("at_desk", "choose", JSON.stringify(choices));
 }
@@ -269,7 +273,8 @@ let deskRoute = null;
 function followDesk(route, hasStarted) {
   const isNew = route !== deskRoute;
   deskRoute = route;
-  if (isNew || hasStarted) chooseAtDesk(isNew && route.lessons.length > 0 ? { lessons: route.lessons } : {});
+  const { lessons, code } = route;
+  if (isNew || hasStarted) chooseAtDesk(isNew && lessons.length > 0 ? { lessons, code } : {});
 }
 
 /**

@@ -17,6 +17,7 @@ import { getSetTitle, SetPage } from "./set.js";
 import { ShareDialog } from "./share.js";
 import { NEW_PAGE, store } from "./state.js";
 import { getTerminal } from "./terminal.js";
+import { WHO_TITLE, WhoPage } from "./who.js";
 
 /** @import {State} from "./state.js" */
 
@@ -29,6 +30,7 @@ function buildContent(state) {
   const { route, visits } = state;
   if (route.kind === "lesson") return LessonPage(state, route);
   if (route.kind === "set") return SetPage(state, route);
+  if (route.kind === "who") return WhoPage(state, route);
   if (route.kind === "desk") return DeskPage(state);
   if (route.kind === "network") return LiveNetwork(state, route.isShared);
   if (route.kind === "front") return [Story(state, route.scene), Course(visits, { isOnFront: true }), Doors()];
@@ -61,6 +63,7 @@ function WebPage(state) {
 function getTitle({ route, page, program }) {
   if (route.kind === "lesson") return getLessonTitle(route.name, page.view);
   if (route.kind === "set") return getSetTitle(page.view);
+  if (route.kind === "who") return WHO_TITLE;
   const titles = { front: QUESTION, course: "The course", desk: DESK_TITLE, network: "Break a blockchain network" };
   return titles[route.kind] ?? (program.payment || "The program");
 }
@@ -140,6 +143,7 @@ function followAddress() {
     page,
     isRevisit,
     link: null,
+    who: null,
     scene: route.kind === "front" ? route.scene : store.state.scene,
     guess: history.state.guess ?? store.state.guess,
     earlyGuess: history.state.earlyGuess ?? null,

@@ -10,7 +10,7 @@ import { giveUpLesson, trustLesson, tryAgain } from "./engine.js";
 export const VERIFIED = "✓ Recomputed on your device: it matches the sender's digest.";
 
 export const LinkButton = (href, label, props = {}) => h("a", { class: "button", href, ...props }, label);
-export const MainLink = (href, label) => LinkButton(href, label, { class: "button main" });
+export const MainLink = (href, label, props = {}) => LinkButton(href, label, { class: "button main", ...props });
 
 export function Header(...links) {
   return h(

@@ -4,7 +4,8 @@ import story from "OURS/story.js";
 /**
  * @typedef {{kind: "front", scene: number} | {kind: "course"} | {kind: "lesson", name: string, student: string, target: string}
  *   | {kind: "set", student: string, target: string} | {kind: "network", line: string, isShared: boolean}
- *   | {kind: "desk", lessons: string[]} | {kind: "program", target: string}} Route
+ *   | {kind: "desk", lessons: string[], code: string | null} | {kind: "who", code: string, target: string}
+ *   | {kind: "program", target: string}} Route
  */
 
 export const LAST_SCENE = story.scenes.length - 1;
@@ -46,11 +47,14 @@ export function parseRoute(hash, remembered, lastScene = 0) {
   const scene = story.scenes.findIndex((_, index) => hash === linkToScene(index));
   if (!target || scene >= 0) return { kind: "front", scene: remembered?.scene ?? (target ? scene : lastScene) };
   if (target === "course") return { kind: "course" };
+  const fields = new URLSearchParams(target);
+  const code = fields.get("code");
   if (/^desk(=|$)/.test(target))
-    return { kind: "desk", lessons: new URLSearchParams(target).get("desk")?.split(",").filter(Boolean) ?? [] };
+    return { kind: "desk", lessons: fields.get("desk")?.split(",").filter(Boolean) ?? [], code };
+  if (/^(lesson|set)=/.test(target) && code && !fields.get("student")?.trim())
+    return { kind: "who", code, target: target.replace(/&student=[^&]*/g, "") };
   if (lesson) return { kind: "lesson", ...lesson };
-  if (target.startsWith("set="))
-    return { kind: "set", student: new URLSearchParams(target).get("student") ?? "", target };
+  if (target.startsWith("set=")) return { kind: "set", student: fields.get("student") ?? "", target };
   if (shared) return { kind: "network", line: remembered?.line ?? shared, isShared: !remembered?.line };
   if (target !== "network") return { kind: "program", target };
   return { kind: "network", line: remembered?.line ?? story.scenes[LAST_SCENE].line, isShared: false };

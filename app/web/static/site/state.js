@@ -38,7 +38,15 @@ export const NEW_PAGE = { geography: null, view: null, problem: "", share: null,
 
 /** The teacher's desk. `choices` and `view` are those of app/web/desk.py. It is never stored. */
 export const NEW_DESK = {
-  choices: { lessons: /** @type {string[]} */ ([]), encoding: "", column: "", points: "" },
+  choices: {
+    lessons: /** @type {string[]} */ ([]),
+    code: "",
+    encoding: "",
+    isNumbered: false,
+    matches: /** @type {Record<string, string>} */ ({}),
+    column: "",
+    points: "",
+  },
   pasted: "",
   lessonProblem: "",
   /** @type {any} */
@@ -81,6 +89,8 @@ export const store = createStore({
   page: NEW_PAGE,
   program: NEW_PROGRAM,
   desk: NEW_DESK,
+  /** @type {{name: string, isEntered: boolean} | null} What a student has typed after opening a class's link. */
+  who: null,
   isCaptionClosed: false,
   /** The progress in the course; app/web/history.py. */
   visits: recallVisits(),

@@ -86,7 +86,7 @@ def test_skips_rows_without_a_student(tmp_path: Path, heading: str) -> None:
 def test_does_not_merge_different_students(tmp_path: Path) -> None:
     found = read_class_list(write(tmp_path, "Name;Class\nAna Ruiz;7a\nBen;7a\nana ruiz;7b"))
     assert found.students == ("Ana Ruiz", "Ben", "ana ruiz 2")
-    assert "called ana ruiz 2 here" in found.notes[-1]
+    assert "called ana ruiz (7b) here" in found.notes[-1]
 
 
 @pytest.mark.parametrize(
@@ -172,6 +172,6 @@ def test_rejects_a_huge_cell_with_a_short_message(tmp_path: Path) -> None:
 def test_assigned_commands_use_portable_quotes(tmp_path: Path) -> None:
     result = assign(write(tmp_path, 'Name\nSeán O\'Brien\nRobert "Bob" Smith\nKe$ha\x1b %PATH% & Co'))
     for row in json.loads(result.stdout):
-        assert re.fullmatch(r'chainroom lesson start forks --student "[^"$%\x1b]+"', row["command"])
+        assert re.fullmatch(r'chainroom lesson start forks --code [\w-]+ --student "[^"$%\x1b]+"', row["command"])
         assert shlex.split(row["command"])[-1] == row["student"]
     assert "is called Robert 'Bob' Smith here" in result.stderr

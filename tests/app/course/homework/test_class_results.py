@@ -26,7 +26,7 @@ def test_backups_copies_nested_archives_and_litter_do_no_harm(class_list: str, i
     files = {
         "forks Ana Ruiz.json": do_homework(ANA, steps=1),
         "forks Ana Ruiz (1).json": do_homework(ANA),
-        "forks Ana Ruiz (2).json": do_homework(ANA)[:100],
+        "Ana Ruiz_101_assignsubmission_file/forks Ana Ruiz.json": do_homework(ANA)[:100],
         "forks Ana Ruiz.json.bak": do_homework(ANA, steps=0),
         "__MACOSX/._forks Ana Ruiz.json": b"\0\5\x16\7",
         ".DS_Store": b"\0",
@@ -35,7 +35,8 @@ def test_backups_copies_nested_archives_and_litter_do_no_harm(class_list: str, i
     }
     result = run_grade(files, class_list, is_zipped=is_zipped)
     assert read_results() == [(ANA, "done"), (BEN, "done")]
-    assert "forks Ana Ruiz.json.bak (0 of 2)" in result.stderr
+    assert "A file for Ana Ruiz is unreadable: it is cut off" in result.stderr
+    assert ".bak" not in result.stderr
 
 
 @pytest.mark.parametrize(
@@ -57,7 +58,7 @@ def test_does_not_guess_between_similar_names() -> None:
     files = {"one.json": do_homework("Lee, Kim"), "two.json": do_homework(ANA)}
     result = run_grade(files, "Name\nLee Kim\nKim Lee\nAna María Ruiz\nAna Sofía Ruiz")
     assert [student for student, found in read_results() if found == "done"] == [ANA, "Kim Lee"]
-    assert "Not in the class list: Ana Ruiz" in result.stderr
+    assert "may be that of Ana María Ruiz or Ana Sofía Ruiz" in result.stderr
 
 
 @pytest.mark.parametrize(
@@ -70,7 +71,8 @@ def test_does_not_guess_between_similar_names() -> None:
         (f"{IN_MOODLE}work.zip", pack({"a.zip": pack({"b.zip": pack({"c.zip": pack({})})})}), "inside 4 others"),
         (f"{IN_MOODLE}work.zip", pack({"forks.json": b" " * 2**17}), "too large"),
         ("okaforben_LATE_18_905_forks.json", b'{"chainroom":', "cut off"),
-        ("Okafor, Ben/forks.json", b"Dear teacher", "not JSON"),
+        ("4711-90210 - Ben Okafor - Oct 1, 2026 930 AM/forks.json", b"Dear teacher", "not JSON"),
+        ("Submitted files/Okafor, Ben/Week 3/Version 1/forks.json", b"", "is empty"),
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )
@@ -83,27 +85,29 @@ def test_unreadable_work_is_not_missing(name: str, content: bytes, reason: str, 
     assert reason in result
 
 
-def test_warns_that_a_nameless_file_may_be_a_missing_students() -> None:
-    result = run_grade({"1.json": do_homework(ANA), "2.json": b""}, CLASS)
-    assert "1 file without a name may be from a student who is listed as missing" in result.stderr
+@pytest.mark.parametrize("name", ["2.json", "Ben Okafor.json", "Okafor, Ben/forks Ben Okafor.json"])
+def test_the_name_of_a_file_alone_accuses_nobody(name: str) -> None:
+    result = run_grade({name: do_homework(ANA), f"more/{name}": b""}, CLASS)
+    assert read_results() == [("", "unreadable: it is empty"), (ANA, "done"), (BEN, "missing")]
+    assert "names no student" in result.stderr
 
 
-@pytest.mark.parametrize("copy", [f"{IN_MOODLE}forks Ana Ruiz.json", "okaforben_18_905_x.json", "Ben Okafor.json"])
+@pytest.mark.parametrize("copy", [f"{IN_MOODLE}forks Ana Ruiz.json", "okaforben_18_905_x.json"])
 def test_a_copy_counts_against_its_sender_and_not_its_author(copy: str) -> None:
     run_grade({"forks Ana Ruiz.json": do_homework(ANA), copy: do_homework(ANA)}, CLASS)
     assert read_results() == [(ANA, "done"), (BEN, "rejected: it is the homework of Ana Ruiz")]
 
 
-@pytest.mark.parametrize(("typed", "result"), [("Ben", "done"), ("Kim Lee", "rejected: it is the homework of Kim Lee")])
+@pytest.mark.parametrize(("typed", "result"), [("Ben", "done"), ("Kim Lee", "missing")])
 def test_a_platform_vouches_for_a_short_name_but_not_for_a_strangers(typed: str, result: str) -> None:
     run_grade({f"{IN_MOODLE}forks.json": do_homework(typed)}, CLASS)
-    assert read_results() == [(ANA, "missing"), (BEN, result)]
+    assert read_results()[:2] == [(ANA, "missing"), (BEN, result)]
 
 
 def test_ids_distinguish_namesakes() -> None:
     files = {"Ana Ruiz_7_assignsubmission_file/forks.json": do_homework(ANA)}  # the list has been sorted since
     run_grade(files, "Identifier,Full name\nParticipant 17,Ana Ruiz\nParticipant 7,Ana Ruiz")
-    assert read_results() == [(ANA, "missing"), ("Ana Ruiz 2", "done")]
+    assert read_results() == [(f"{ANA} (Participant 17)", "missing"), (f"{ANA} (Participant 7)", "done")]
 
 
 def test_says_why_the_only_zip_file_cannot_be_graded(monkeypatch: pytest.MonkeyPatch) -> None:

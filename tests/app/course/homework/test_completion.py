@@ -14,7 +14,7 @@ from app.web.web_lesson import WebLesson
 from tests.app.course.homework.homework_files import run_grade
 from tests.app.course.homework.test_sets import answer, begin, finish
 
-EXAM = "exam-ledger"
+EXAM = "exam-consensus"
 
 
 @pytest.fixture
@@ -63,7 +63,9 @@ def test_only_the_exam_makes_the_mark_of_a_set(saves: Saves) -> None:
     finish(begin("merkle&student=Ana", saves))
     assert grade(saves, names)[names]["STEPS"] == f"0 of {len(tasks)} points"
     answer(WebLesson(f"{tasks[0]}&student=Ana", saves))
-    assert grade(saves, names)[names]["STEPS"] == f"1 of {len(tasks)} points"
+    total = grade(saves, names)[names]
+    assert (total["STEPS"], total["LESSONS COMPLETED"]) == (f"1 of {len(tasks)} points", "1 of 1")
+    assert total["EXAM"] == total["PERCENT"] == f"{100 / len(tasks):.0f}"
 
 
 def test_a_platform_learns_how_much_is_complete(saves: Saves) -> None:

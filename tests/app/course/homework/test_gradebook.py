@@ -6,6 +6,7 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
+from app.course.homework.members import compute_tag
 from tests.app.course.homework.homework_files import do_homework, run_grade
 
 pytestmark = pytest.mark.usefixtures("third_edition")
@@ -100,7 +101,7 @@ def test_each_lesson_has_a_column_unless_the_list_has_only_one() -> None:
     )
     result = run_grade(files, "Name,Grade,Maximum grade\nAna Ruiz,,6\nBen Okafor,,6\n", "--force")
     assert Path("class-marks.csv").read_text("utf-8") == "Name,Grade,Maximum grade\nAna Ruiz,6,6\nBen Okafor,6,6\n"
-    assert "The marks for partition are left out" in result.stderr
+    assert "The marks for “Network partitions” are left out" in result.stderr
 
 
 def test_refuses_a_worksheet_with_a_scale() -> None:
@@ -117,6 +118,6 @@ def test_does_not_guess_a_maximum_that_the_list_should_have() -> None:
 
 def test_links_come_back_in_the_list() -> None:
     Path("class.csv").write_text("Name;Mail\nAna Ruiz;a@example.org\n", encoding="utf-8")
-    CliRunner().invoke(cli, "lesson assign forks --class class.csv --site https://example.org/x --csv links.csv")
-    link = "https://example.org/x/#lesson=forks&student=Ana%20Ruiz"
+    CliRunner().invoke(cli, "lesson assign forks --class class.csv --site https://a.org/x --csv links.csv --code k7")
+    link = f"https://a.org/x/#lesson=forks&code=k7-{compute_tag('k7', 'a@example.org')}&student=Ana%20Ruiz"
     assert Path("links.csv").read_text("utf-8") == f"Name;Mail;Link\nAna Ruiz;a@example.org;{link}\n"

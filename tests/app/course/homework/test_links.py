@@ -11,6 +11,7 @@ from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.course.homework.links import prepare_link
 from app.course.runs import get_student
+from app.course.students import Student, read_student
 from app.run.sharing import read_line
 from chain.work import finish
 from tests.web_lessons import LESSON
@@ -38,12 +39,17 @@ def test_a_link_has_the_students_name_and_seed(saves: Saves, lesson: str, monkey
     for row in rows:
         assert row["link"].startswith(f"{SITE}#lesson=")
         run = read_line(finish(prepare_link(row["link"], saves))[0]).simulation
-        assert (get_student(run), run.seed) == (row["student"], row["seed"])
+        assert (read_student(get_student(run)), run.seed) == (Student(row["student"], row["code"]), row["seed"])
 
 
 def test_refuses_a_link_that_is_cut_off_or_names_a_path(saves: Saves) -> None:
     link = json.loads(assign("Übung 1.toml", "--site", SITE, "--json").stdout)[0]["link"]
-    for damaged in (link[:-20], link.replace("lesson=", "lesson=..%2F"), "#lesson=forks&student=Zo%C3"):
+    for damaged in (
+        link[:-20],
+        link.replace("lesson=", "lesson=..%2F"),
+        "#lesson=forks&student=Zo%C3",
+        "#lesson=forks&code=k7",
+    ):
         with pytest.raises(MissingFile):
             finish(prepare_link(damaged, saves))
 

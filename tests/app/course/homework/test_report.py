@@ -37,14 +37,14 @@ def test_a_set_has_one_mark_in_which_a_missing_lesson_earns_nothing() -> None:
 def test_a_lesson_that_was_not_assigned_earns_nothing() -> None:
     result = run_grade({"a.zip": hand_in("Ana", "forks", "merkle")}, CLASS, "--set", "merkle")
     assert read_marks()[:2] == ["Name,Merkle trees", "Ana,100"]
-    assert "forks was not assigned" in result.stderr
+    assert "“Forks”, which is not part of this assignment" in result.stderr
 
 
 def test_an_exam_has_one_mark_without_being_named() -> None:
     first, second, *_ = tasks = list_exams()["exam-keys"].task_names
     files = {"a.zip": hand_in("Ana", first), "again.zip": hand_in("Ana", second, is_careless=True)}
     run_grade(files, CLASS, "--points", str(len(tasks)))
-    assert read_marks()[:2] == [f"Name,{list_exams()['exam-keys'].exam_title}", "Ana,1"]
+    assert read_marks()[:2] == [f"Name,{list_exams()['exam-keys'].title}", "Ana,1"]
 
 
 def test_misconceptions_count_each_student_once_with_the_lessons_note() -> None:

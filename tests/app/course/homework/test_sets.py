@@ -36,7 +36,8 @@ def saves(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Saves:
 def assign(*names: str) -> str:
     """Return the part after ``#`` of Ana's link."""
     Path("class.csv").write_text("Ana Ruiz\nBen Okafor\n", encoding="utf-8")
-    result = CliRunner().invoke(cli, ["lesson", "assign", *names, "--class", "class.csv", "--site", SITE, "--json"])
+    options = ["--class", "class.csv", "--site", SITE, "--code", "k7", "--json"]
+    result = CliRunner().invoke(cli, ["lesson", "assign", *names, *options])
     assert result.exit_code == 0, result.output
     return json.loads(result.stdout)[0]["link"].removeprefix(f"{SITE}#")
 
@@ -72,7 +73,7 @@ def list_states(target: str, saves: Saves) -> list[str]:
 
 def test_a_set_goes_from_one_link_to_one_file_and_its_marks(saves: Saves) -> None:
     target = assign("merkle", "coins", "tampering")
-    assert target == "set=merkle,coins,tampering&student=Ana%20Ruiz"
+    assert target == "set=merkle,coins,tampering&code=k7&student=Ana%20Ruiz"
     with pytest.raises(ChainroomError, match="none of these"):
         build_set_hand_in(saves, *read_set(target))
     first = begin(f"merkle&{target}", saves)
@@ -81,8 +82,9 @@ def test_a_set_goes_from_one_link_to_one_file_and_its_marks(saves: Saves) -> Non
     answer(begin(f"coins&{target}", saves))
     assert list_states(target, saves) == ["done", "begun", "open"]
     assert list_states(target.replace("Ana", "Ben"), saves) == ["open"] * 3
+    assert list_states(target.replace("k7", "resit"), saves) == ["open"] * 3
     name, content = build_set_hand_in(saves, *read_set(target))
-    assert name == "merkle and 2 more Ana Ruiz.zip"
+    assert name == "merkle and 2 more Ana Ruiz k7.zip"
     assert run_grade({name: content}, "").exit_code == 0
     with Path("grades.csv").open(encoding="utf-8-sig", newline="") as file:
         results = {(row["LESSON"], row["RESULT"]) for row in csv.DictReader(file)}
@@ -93,11 +95,11 @@ def test_a_name_stands_for_a_unit_its_exam_or_the_short_path(saves: Saves) -> No
     def expand(*names: str) -> tuple[str, ...]:
         return tuple(lesson.name for lesson in read_set(assign(*names))[0].lessons)
 
-    unit = list_exams()["exam-ledger"]
+    exam = list_exams()["exam-ledger"]
     assert expand("short-path") == read_short_path().lessons
-    assert expand("unit-ledger") == (*unit.lessons, *unit.task_names)
-    assert expand("exam-ledger", "keys", "exam-ledger") == (*unit.task_names, "keys")
-    assert assign("keys") == "lesson=keys&student=Ana%20Ruiz"
+    assert expand("unit-ledger") == (*exam.units[0].lessons, *exam.task_names)
+    assert expand("exam-ledger", "keys", "exam-ledger") == (*exam.task_names, "keys")
+    assert assign("keys") == "lesson=keys&code=k7&student=Ana%20Ruiz"
 
 
 def test_a_teachers_own_lesson_travels_in_the_link_of_a_set(saves: Saves) -> None:

@@ -74,8 +74,8 @@ def test_each_event_allows_more_seconds(monkeypatch):
 def test_the_gradebook_keeps_its_cell_until_a_larger_budget_judges_the_run():
     files = {"a.json": play("Ana", LONG_S), "b.json": play("Ben", 1)}
     output = run_grade(files, CLASS).output
-    assert f"a.json is not judged: {TOO_MUCH}" in output
-    assert "Ana gets no mark for start" in output
+    assert f"Ana gets no mark while “Start” is not judged: {TOO_MUCH}" in output
+    assert "--budget" in output
     assert Path("class-marks.csv").read_text() == "Name,Start\nAna,55\nBen,100\n"
     run_grade(files, CLASS, "--budget", "2", "--force")
     assert Path("class-marks.csv").read_text() == "Name,Start\nAna,100\nBen,100\n"
@@ -93,7 +93,7 @@ def test_a_set_with_such_a_run_has_no_total(monkeypatch):
 def test_only_another_save_with_the_full_mark_counts_instead(is_solved, row):
     output = run_grade({"long.json": play("Ana", LONG_S), "b.json": play("Ana", 1, is_solved=is_solved)}, "").output
     assert read_marks() == [("start", *row)]
-    assert "not judged" in next(line for line in output.splitlines() if "long.json" in line)
+    assert ("Ana gets no mark" in output) != is_solved
 
 
 @pytest.mark.parametrize(

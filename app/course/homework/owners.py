@@ -1,0 +1,162 @@
+"""For whom each hand-in counts. Where that would be a guess, the teacher is asked.
+
+A copy of someone else's work counts against the student who has uploaded it, and never against its author. It takes a
+platform's word for who that is, and no doubt about the author.
+"""
+
+from collections import Counter
+from collections.abc import Hashable, Mapping, Sequence
+from itertools import count
+from typing import NamedTuple
+
+from app.course.homework.grading import HomeworkGrade
+from app.course.homework.members import Member
+from app.course.homework.problems import Problem
+from app.course.homework.roster import Roster, is_same_name
+from app.course.homework.submissions import Submission
+from app.course.students import Student, split_name
+
+
+class Owned(NamedTuple):
+    """A grade under the name of the student for whom it counts."""
+
+    grade: HomeworkGrade
+    problem: Problem | None = None
+    """All files of a hand-in have the same one."""
+
+
+class _File(NamedTuple):
+    grade: HomeworkGrade
+    sender: Member | None
+    folder: tuple[str, ...]
+
+
+def _identify(author: Student) -> Hashable:
+    """Return what the files of one person have in common."""
+    if not author.code:
+        return author.name
+    return author.code, author.tags or "".join(split_name(author.name))
+
+
+class _Labels:
+    """Gives names to those whom the class list doesn't, and never a name that is taken."""
+
+    def __init__(self, taken: Sequence[str]) -> None:
+        self._taken = set(taken)
+        self._given: dict[Hashable, str] = {}
+
+    def give(self, key: Hashable, name: str) -> str:
+        if key not in self._given:
+            labels = (f"{name} [{number}]" if number > 1 else name for number in count(1))
+            self._given[key] = next(label for label in labels if label not in self._taken)
+            self._taken.add(self._given[key])
+        return self._given[key]
+
+
+def find_owners(
+    submissions: Sequence[Submission],
+    grades: Sequence[HomeworkGrade],
+    members: Sequence[Member],
+    matches: Mapping[str, str],
+) -> list[Owned]:
+    """Return each grade with its student. ``matches`` has the teacher's answers: a student for a hand-in's name."""
+    judge = _Judge(members, grades, matches)
+    files = [
+        _File(grade, judge.roster.find_sender(submission.parts), submission.parts[:-1])
+        for submission, grade in zip(submissions, grades, strict=True)
+    ]
+    senders: dict[Hashable, set[Member | None]] = {}
+    for file in files:
+        senders.setdefault(_identify(file.grade.author), set()).add(file.sender)
+    return [judge.decide(file, len(senders[_identify(file.grade.author)]) == 1) for file in files]
+
+
+class _Judge:
+    def __init__(self, members: Sequence[Member], grades: Sequence[HomeworkGrade], matches: Mapping[str, str]) -> None:
+        listed = [member.label for member in members]
+        self._labels = _Labels(listed)
+        self._matches = {name: student for name, student in matches.items() if student in ("", *listed)}
+        self._copies: Counter[Hashable] = Counter()
+        self._authors: dict[Hashable, Member] = {}
+        """Without a class list, the class is those who have handed in."""
+        for author in () if members else (grade.author for grade in grades if grade.is_accepted):
+            label = self._labels.give(_identify(author), author.name)
+            self._authors.setdefault(_identify(author), Member(label, author.name, label))
+        self.roster = Roster(members or [*dict.fromkeys(self._authors.values())])
+
+    def _list_authors(self, author: Student) -> list[Member]:
+        known = self._authors.get(_identify(author))
+        return [known] if known else self.roster.list_authors(author)
+
+    def decide(self, file: _File, has_one_sender: bool) -> Owned:
+        grade, sender, _ = file
+        author = grade.author
+        found = self._list_authors(author)
+        owner = found[0] if len(found) == 1 else None
+        if not grade.is_accepted:
+            member = sender or owner
+            stranger = "" if found or author.tags else author.name
+            return Owned(grade._replace(student=member.label if member else stranger))
+        if sender and sender in found and (sender == owner or author.code or has_one_sender):
+            return Owned(grade._replace(student=sender.label))
+        if sender and not author.tags and _may_be_called(sender, author.name, found):
+            return self._ask(file, found, sender if has_one_sender else None)
+        if owner is None:
+            return self._ask(file, found, None if author.code else self.roster.find_numbered(author.name))
+        is_certain = bool(author.tags) or is_same_name(owner.name, author.name)
+        if sender and not is_same_name(sender.name, owner.name):
+            may_be_mistyped = has_one_sender and not is_certain  # an ID may differ from a classmate's in one digit
+            return self._ask(file, found, None) if may_be_mistyped else _reject_copy(grade, sender, owner)
+        is_shortened = not is_certain and owner in self.roster.list_namesakes(author.name)
+        return self._ask(file, found, owner) if is_shortened else Owned(grade._replace(student=owner.label))
+
+    def _ask(self, file: _File, found: Sequence[Member], likely: Member | None) -> Owned:
+        """Let a file count for the student that the teacher has chosen, or else for the likely one, if any."""
+        grade, sender, folder = file
+        key: Hashable = _identify(grade.author), sender
+        is_shared = len(found) > 1 and likely is None  # each of the namesakes may have typed this name
+        if is_shared:
+            self._copies[key, folder, grade.lesson] += 1
+            key = key, folder, self._copies[key, folder, grade.lesson]
+        name = self._labels.give(key, grade.author.name)
+        student = self._matches.get(name, likely.label if likely else "")
+        if name in self._matches:
+            text = f"The work done as {name} counts for {student or 'nobody'}, as you have chosen"
+        else:
+            text = _write_question(name, file, found, likely)
+        return Owned(grade._replace(student=student or name), Problem(text, hand_in=name, student=student))
+
+
+def _may_be_called(sender: Member, name: str, found: Sequence[Member]) -> bool:
+    """Return whether a name is part of a student's own or, if it is nobody's, has a word in common with it."""
+    own, words = set(split_name(sender.name)), set(split_name(name))
+    return words < own if found else not words.isdisjoint(own)
+
+
+def _write_question(name: str, file: _File, found: Sequence[Member], likely: Member | None) -> str:
+    work = f"The work done as {name}"
+    if likely and likely == file.sender:
+        return f"{work} counts for {likely.label}, who has handed it in"
+    if likely and len(found) > 1:
+        return f"{work} counts for {likely.label} by the order of the list, as its old link has no ID. Check that"
+    if likely:
+        return f"{work} counts for {likely.label}, the only such name in the list"
+    if file.sender:
+        return f"{work} was handed in by {file.sender.label}. It counts for nobody until you choose"
+    if found:
+        choices = " or ".join(member.label for member in found)
+        return f"{work}, in {_name_upload(file)}, may be that of {choices}. It counts for nobody until you choose"
+    if file.grade.author.tags:
+        return f"{work} counts for nobody, since no student of this list has the ID that its link was made for"
+    return f"{work} counts for nobody, since that name or ID is not in the class list"
+
+
+def _name_upload(file: _File) -> str:
+    is_packed = bool(file.folder) and file.folder[-1].casefold().endswith(".zip")
+    return f"“{file.folder[-1] if is_packed else file.grade.file}”"
+
+
+def _reject_copy(grade: HomeworkGrade, sender: Member, owner: Member) -> Owned:
+    reason = f"it is the homework of {owner.label}"
+    text = f"{sender.label} has handed in the homework of {owner.label}. That copy doesn't count"
+    return Owned(grade.refuse("rejected", reason)._replace(student=sender.label), Problem(text))

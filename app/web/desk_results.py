@@ -1,0 +1,104 @@
+"""The results at the teacher's desk, with a row for each student. site/desk-results.js draws them."""
+
+from typing import Any, Final
+
+from app.base.formatting import to_sentence
+from app.course.catalogue import list_exams
+from app.course.editions import MARKED_REVISIONS
+from app.course.homework.class_list import ClassList
+from app.course.homework.grading import HomeworkGrade
+from app.course.homework.report import TWICE, ClassReport, Total
+from app.course.lesson import Lesson
+
+Cell = dict[str, object]
+MISSING: Final = HomeworkGrade("", "", steps="", result="missing", file="")
+
+
+def describe_report(report: ClassReport, class_list: ClassList | None, *, is_set: bool) -> dict[str, Any]:
+    """Return the table, the problems and the first choices. The totals come first, and then each lesson and task."""
+    listed = [member.label for member in class_list.members] if class_list else []
+    students = [student for student in dict.fromkeys((*listed, *(grade.student for grade in report.grades))) if student]
+    titles = {lesson.name: _name_column(lesson) for lesson in report.lessons}
+    if not is_set:
+        titles = {grade.lesson: grade.title for grade in report.grades if grade.is_accepted} | titles
+    grades = {(grade.student, grade.lesson): grade for grade in report.grades}
+    totals = _list_total_columns(report, is_set)
+    rows = []
+    for student in students:
+        own = [grades.get((student, lesson)) or grades.get((student, ""), MISSING) for lesson in titles]
+        excuse = _describe_grade(next((grade for grade in own if grade.reason), MISSING))
+        cells = [*(column.get(student, excuse) for column in totals.values()), *map(_describe_grade, own)]
+        remark = TWICE if any(grade.is_twice for grade in own) else ""
+        if listed and student not in listed:
+            remark = "not in the list"
+        rows.append({"student": student, "remark": remark, "cells": cells})
+    marked = {name for column in report.columns for name, percent in column.percents.items() if percent is not None}
+    return {
+        "columns": [
+            *({"title": title, "isTotal": True} for title in totals),
+            *({"title": title, "isTotal": False} for title in titles.values()),
+        ],
+        "rows": rows,
+        "students": listed,
+        "accepted": len(marked & {*(listed or students)}),
+        "problems": [problem._asdict() | {"text": to_sentence(problem.text)} for problem in report.problems],
+        "choices": [
+            {
+                "title": table.title,
+                "counts": [
+                    choice._asdict() | {"students": learners, "of": answered}
+                    for choice, learners, answered in table.counts
+                ],
+            }
+            for table in report.choices
+        ],
+    }
+
+
+def _name_column(lesson: Lesson) -> str:
+    if not lesson.is_task:
+        return lesson.title
+    return f"Task {list_exams(lesson.revision)[lesson.exam_name].task_names.index(lesson.name) + 1}"
+
+
+def _list_total_columns(report: ClassReport, is_set: bool) -> dict[str, dict[str, Cell]]:
+    """Return the cells of the students who have a total, by the column's heading."""
+    completed = {}
+    marks: dict[str, dict[str, Cell]] = {}
+    for total in report.totals:
+        grade, _, outcome, _ = total
+        if outcome and outcome.lessons:
+            label = f"{outcome.completed} of {outcome.lessons}"
+            completed[grade.student] = _build_cell(grade, 100 * outcome.completed / outcome.lessons, label)
+        if outcome and outcome.mark is not None:
+            cell = _build_cell(grade, outcome.mark, f"{outcome.mark:.0f} %", outcome.describe_points())
+            marks.setdefault(_name_mark(total) if is_set else grade.title, {})[grade.student] = cell
+    return {"Lessons completed": completed} | marks if completed else marks
+
+
+def _name_mark(total: Total) -> str:
+    has_marked_lessons = total.lesson_set.revision in MARKED_REVISIONS and total.outcome and total.outcome.lessons
+    return "Mark" if has_marked_lessons else "Exam"
+
+
+def _build_cell(grade: HomeworkGrade, percent: float | None, label: str = "", detail: str = "") -> Cell:
+    rounded = None if percent is None else round(percent)
+    return {"result": grade.result, "percent": rounded, "label": label, "detail": detail}
+
+
+def _describe_grade(grade: HomeworkGrade) -> Cell:
+    if grade.percent is None:
+        return _build_cell(grade, None)
+    if grade.exam:
+        return _build_cell(grade, grade.percent, _describe_task(grade))
+    progress = grade.help if grade.result == "done" else f"{grade.steps} steps"
+    if grade.is_mark:
+        return _build_cell(grade, grade.percent, f"{grade.percent:.0f} %", progress)
+    return _build_cell(grade, grade.percent, "completed" if grade.result == "done" else "begun", progress)
+
+
+def _describe_task(grade: HomeworkGrade) -> str:
+    if grade.percent:
+        return "✓ right"
+    answers = grade.exam_try.answers if grade.exam_try else ()
+    return "✗ wrong" if any(answer.points is not None for answer in answers) else "not answered"

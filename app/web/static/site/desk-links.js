@@ -1,0 +1,128 @@
+// The desk's third step: the code of the assignment, and its links.
+import { h, plural } from "../components/dom.js";
+import { listCodes, makeCode, NO_CODE } from "./desk-codes.js";
+import { Button, download, Problem, Step } from "./desk-parts.js";
+import { chooseAtDesk } from "./engine.js";
+import { showNotice, store } from "./state.js";
+
+/** @import {State} from "./state.js" */
+
+const Row = (...buttons) => h("div", { class: "row" }, buttons);
+
+async function copy(title, text) {
+  try {
+    await navigator.clipboard.writeText(text);
+    showNotice(`Copied: ${title}`);
+  } catch {
+    store.update({ link: { title, url: text, isText: true } }); // only secure pages have a clipboard
+  }
+}
+
+function renewCode() {
+  const { lessons, code } = store.state.desk.choices;
+  chooseAtDesk({ code: makeCode(lessons, code) });
+}
+
+function Link(student, link, title = `the link of ${student}`) {
+  return h(
+    "li",
+    { key: student },
+    h("b", { translate: "no" }, student),
+    h("code", null, link),
+    Button("Copy", () => copy(title, link), { "aria-label": `Copy ${title}` }),
+  );
+}
+
+function Namesakes(sentence) {
+  return [
+    h("p", { class: "caution", role: "alert" }, sentence),
+    h("p", null, "Add their IDs, email addresses or middle names to your list. Or number them, and keep their order."),
+    Row(Button("Number them", () => chooseAtDesk({ isNumbered: true }))),
+  ];
+}
+
+function PersonalLinks(links) {
+  const copyAll = () => copy("all names and links", links.map((pair) => pair.join("\t")).join("\n"));
+  const items = links.map(([student, link]) => Link(student, link));
+  return [
+    h("p", { class: "weak" }, "Or send each student their own link, with nothing to enter."),
+    Row(Button("Download the list with links", download("links")), Button("Copy all", copyAll)),
+    h("details", null, h("summary", null, "Each student's link"), h("ul", { class: "desk-links" }, items)),
+  ];
+}
+
+/** @param {State["desk"]["choices"]} choices */
+function Sittings({ lessons, code }) {
+  const kept = listCodes(lessons);
+  const drawOption = (own) => {
+    const index = kept.indexOf(own);
+    const sitting = index > 0 ? `Resit ${index}` : "First sitting";
+    return h("option", { key: own, value: own }, `${index < 0 ? "Other links" : sitting} (code: ${own})`);
+  };
+  const options = [...new Set([...kept, code])].map(drawOption);
+  const onchange = (event) => chooseAtDesk({ code: event.target.value });
+  const label = "The links and the marks are those of";
+  return options.length > 1 && h("label", null, label, h("select", { value: code, onchange }, options));
+}
+
+function Resit(code) {
+  const onclick = () => {
+    renewCode();
+    showNotice("These are new links. Send them to those who resit.");
+  };
+  return h(
+    "details",
+    { key: "resit" },
+    h("summary", null, "A resit, or another class"),
+    h("p", null, `These links have the code ${code}. A new code gives everyone new numbers and a fresh start.`),
+    Row(Button("Make new links", onclick)),
+  );
+}
+
+/** @param {State["desk"]} desk */
+function buildContent({ choices, view: { classLink, links, namesakes, problems } }) {
+  if (choices.lessons.length === 0) return h("p", { class: "weak" }, "Choose lessons first.");
+  if (problems.links) return Problem(problems.links);
+  if (namesakes) return Namesakes(namesakes);
+  if (!classLink)
+    return [
+      h("p", { class: "weak" }, "If you have sent links already, go on to the hand-ins."),
+      Sittings(choices),
+      Row(Button("Make the links", renewCode, { class: "main" })),
+    ];
+  const isLocal = /^(localhost|127\.|\[::1\])/.test(location.hostname);
+  return [
+    Sittings(choices),
+    h("p", { class: "weak" }, "Post one link. Each student enters a name or ID, and gets their own numbers."),
+    isLocal && h("p", { class: "caution" }, "These links work only on this computer."),
+    h("ul", { id: "class-link", class: "desk-links" }, Link("The whole class", classLink, "the link for the class")),
+    links && PersonalLinks(links),
+    Resit(choices.code),
+  ];
+}
+
+/** @param {State["desk"]} desk */
+export function Links(desk) {
+  const { classLink, links } = desk.view;
+  const summary = links ? plural(links.length, "link") : classLink && "1 link";
+  return Step("desk-links", 3, "Send the links", summary, buildContent(desk));
+}
+
+export function Scorm() {
+  const onclick = () => {
+    if (["", NO_CODE].includes(store.state.desk.choices.code)) renewCode();
+    download("scorm")();
+  };
+  return h(
+    "details",
+    null,
+    h("summary", null, "Or put them into your platform, without links or hand-ins"),
+    h(
+      "p",
+      null,
+      "The score is reported by the student's browser, and is not verified. ",
+      h("a", { href: "manual/embedding.html#scorm", target: "_blank" }, "How it works"),
+    ),
+    Row(Button("Download a SCORM package", onclick)),
+  );
+}
