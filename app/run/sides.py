@@ -5,7 +5,6 @@ may lose their stake there. tests/app/run/test_sides.py holds all this against t
 """
 
 from collections.abc import Collection, Mapping, Sequence
-from math import comb
 from typing import Final, Literal, NamedTuple
 
 from app.run.heads import get_canonical
@@ -48,8 +47,6 @@ GOING: Final[tuple[Course, ...]] = ("finalising", "mining", "manual", "unknown")
 FINAL_ROUNDS: Final = 2
 FINAL_EPOCHS: Final = 4
 """Rounds of turns, or epochs, within which a block is final if the quorum takes part."""
-LEAST_CHANCE: Final = 0.002
-"""A series of polls that succeeds less often than this takes minutes to come."""
 _FORESEEABLE: Final = (c.Partition, c.Eclipse, c.Stop, c.Collude)
 """Faults that decide at once who reaches whom."""
 
@@ -148,7 +145,7 @@ def _find_course(world: World, at_us: TimeUs, side: Side) -> Course:
         if not needs_quorum:
             return "unfinal"
         return "running out" if _may_sign(world, side.head, side.voters) else "waiting"
-    if isinstance(rules, SnowmanRules) and _compute_chance(rules, turnout) < LEAST_CHANCE:
+    if isinstance(rules, SnowmanRules) and not rules.may_decide(turnout.present / turnout.total):
         return "marginal"
     return _find_delay(world, at_us, side, needs_quorum=needs_quorum) or "finalising"
 
@@ -169,15 +166,6 @@ def _find_delay(world: World, at_us: TimeUs, side: Side, *, needs_quorum: bool) 
     if isinstance(rules, GasperRules):
         usual = FINAL_EPOCHS * rules.constants.slots_per_epoch
     return "late" if final_age > usual + HALTED_INTERVALS * repetitions else None
-
-
-def _compute_chance(rules: SnowmanRules, turnout: Turnout) -> float:
-    """Return the chance that enough polls in a row find enough peers who answer."""
-    size = rules.parameters.sample_size
-    share = turnout.present / turnout.total
-    answers = range(rules.parameters.alpha, size + 1)
-    success = sum(comb(size, count) * share**count * (1 - share) ** (size - count) for count in answers)
-    return float(success**rules.parameters.beta)
 
 
 def _may_sign(world: World, head: BlockRecord, signers: Collection[int]) -> bool:

@@ -13,12 +13,14 @@ from msgspec.structs import replace
 
 from chain.analytics.metrics import METRICS
 from chain.analytics.reader import BranchReader
+from chain.analytics.thresholds import find_what_stops
 from chain.analytics.view import Array, BlockWindow, Missing, get_recent_span_us
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
 from chain.schema import suggest
 from chain.simulation.facts import find_rivals
 from chain.simulation.simulation import Simulation
+from chain.simulation.world import World
 from chain.units import DAY, NEVER, TimeUs
 
 NOTHING: Final = "there were no such events in the window"
@@ -40,6 +42,10 @@ class Metric(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
     finding_for_zero: str = ""
     brief: str = ""
     """The finding in about 16 characters."""
+    breakdown: str = ""
+    """What has broken down if it makes a grade F."""
+    without_quorum: dict[str, dict[str, str]] = {}
+    """Other words for protocols with a quorum, by whether ``blocks`` or ``finality`` stop without it."""
 
 
 Value = float | str
@@ -68,12 +74,18 @@ def find_metrics(names: Iterable[str] = ()) -> dict[str, Metric]:
     return chosen or metrics
 
 
+def _fit_words(metrics: dict[str, Metric], world: World) -> dict[str, Metric]:
+    rules = world.consensus.rules
+    stopping = find_what_stops(rules, rules.get_holdings(world.tree.records[0].state, world.consensus.agents)) or ""
+    return {name: replace(metric, **metric.without_quorum.get(stopping, {})) for name, metric in metrics.items()}
+
+
 class Analysis:
     """Metrics of a run. ``update`` adds new blocks, at a cost that does not depend on the length of the run."""
 
     def __init__(self, simulation: Simulation, names: Iterable[str] = (), *, is_read: bool = True) -> None:
         self.simulation = simulation
-        self.metrics = find_metrics(names)
+        self.metrics = _fit_words(find_metrics(names), simulation.world)
         self.before = dict[str, Value]()
         """``before`` has the values before the latest reorg, if there was one."""
         world = simulation.world

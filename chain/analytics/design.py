@@ -12,7 +12,6 @@ from chain.analytics.reader import BranchReader
 from chain.analytics.view import BlockWindow, Missing
 from chain.consensus.validators import Holdings
 from chain.simulation.world import World
-from chain.units import COIN
 
 BY_DESIGN: Final = "by design"
 QUIET: Final = "quiet"
@@ -26,7 +25,8 @@ class _EqualShares(BlockWindow):
 
     def get_power(self, resource: str = "") -> Holdings:
         power = super().get_power(resource)
-        return replace(power, amounts=tuple(COIN if amount else 0 for amount in power.amounts))
+        share = sum(power.amounts) // max(1, sum(map(bool, power.amounts)))  # a file's quorum may be a fixed amount
+        return replace(power, amounts=tuple(share if amount else 0 for amount in power.amounts))
 
     @cached_property
     def running_power(self) -> Holdings:

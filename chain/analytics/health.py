@@ -3,22 +3,19 @@
 Each uses only what had happened by the moment of its window, so it has the same value whenever it is computed.
 """
 
-from dataclasses import replace
-from itertools import accumulate
 from math import sqrt
 from typing import Final
 
 import numpy as np
 
+from chain.analytics.thresholds import find_quorum
 from chain.analytics.view import BlockWindow, Missing, is_on_demand
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.delegated_proof_of_stake import DelegatedRules
 from chain.consensus.gasper import GasperRules
 from chain.consensus.proof_of_authority import CliqueRules
-from chain.consensus.tendermint_rules import TendermintRules
 from chain.consensus.validators import Holdings
-from chain.lab.attack_cost import compute_nakamoto_coefficient
 from chain.simulation.facts import is_never_final
 from chain.simulation.fault_base import read_span
 from chain.simulation.fault_kinds import ClockSkew
@@ -274,50 +271,13 @@ def _sum_synced(view: BlockWindow, power: Holdings) -> int:
 def measure_quorum_margin(view: BlockWindow) -> float:
     """Return how many more percent of the power can drop out before blocks stop becoming final."""
     power = view.get_power()
-    taking_part = _to_percent(_sum_synced(view, view.running_power), sum(power.amounts))
-    if power.resource == "hash rate":
-        raise Missing("mining needs no quorum")
-    margin = round(taking_part - 100 + 100 * power.numerator / power.denominator, 9) + 0.0
+    quorum = find_quorum(view)
+    if quorum is None:
+        raise Missing("mining needs no quorum" if power.resource == "hash rate" else "this protocol needs no quorum")
+    margin = _to_percent(_sum_synced(view, view.running_power) - quorum, sum(power.amounts))
     if margin < 0 and view.world.consensus.rules.finality is not Finality.DEPTH and count_conflicting_nodes(view):
         return 0  # validators that vote on both branches give each a quorum
     return margin
-
-
-def count_undoers(view: BlockWindow) -> int:
-    """Return the minimum number of running holders that can undo a final payment."""
-    running = view.running_power
-    rules = view.world.consensus.rules
-    if isinstance(rules, TendermintRules | GasperRules | DelegatedRules):
-        amounts = view.get_power().amounts  # stopping a validator makes nothing safer, since it may return
-        count = _count_double_voters(amounts, rules.get_quorum(sum(amounts)).amount)
-        return min(count, len(running.amounts))
-    if running.resource != "hash rate" and any(running.amounts):  # a quorum refers to all members, running or not
-        total = sum(view.get_power().amounts)
-        running = replace(
-            running, numerator=running.numerator * total, denominator=running.denominator * sum(running.amounts)
-        )
-    count = compute_nakamoto_coefficient(running) or sum(amount > 0 for amount in running.amounts)
-    return count if rules.tolerates_liars else min(1, count)
-
-
-def _count_double_voters(amounts: tuple[int, ...], quorum: int) -> int:
-    """Return how many of the largest holders must vote on both sides of a split to give each side a quorum.
-
-    They need the overlap of two quorums, and more if the others can't be divided evenly.
-    """
-    holders = sorted((amount for amount in amounts if amount), reverse=True)
-    overlap = 2 * quorum - sum(holders)
-    for count, held in enumerate(accumulate(holders), 1):
-        if held >= overlap and held + _weigh_lighter_side(holders[count:]) >= quorum:
-            return count
-    return len(holders)
-
-
-def _weigh_lighter_side(descending: list[int]) -> int:
-    sides = [0, 0]
-    for amount in descending:
-        sides = sorted((sides[0] + amount, sides[1]))
-    return sides[0]
 
 
 def _to_percent(part: float, whole: float) -> float:

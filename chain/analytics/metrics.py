@@ -9,7 +9,7 @@ from typing import Final
 
 import numpy as np
 
-from chain.analytics import health, unserved
+from chain.analytics import health, thresholds, unserved
 from chain.analytics.reader import KINDS
 from chain.analytics.view import Array, BlockWindow, Rows, select
 from chain.consensus.validators import Holdings
@@ -222,14 +222,15 @@ METRICS: Final[dict[str, Callable[[BlockWindow], float]]] = {
     "conflicting_nodes": health.count_conflicting_nodes,
     "running_power": health.measure_running_power,
     "synced_power": health.measure_synced_power,
-    "undo_nakamoto": health.count_undoers,
+    "undo_nakamoto": thresholds.count_undoers,
     "double_spend_nakamoto": lambda window: _risk(window, compute_nakamoto),
     "double_spend_rosenfeld": lambda window: _risk(window, compute_double_spend),
     "security_budget": lambda window: window.blocks.coins("subsidy") + window.blocks.coins("tips"),
     "security_budget_value": lambda window: get(window, "thermocap"),
     "hash_rate_majority_cost": lambda window: compute_majority_cost(window.get_power("hash rate"))["amount"],
-    "stake_majority_cost": lambda window: compute_majority_cost(window.get_power("stake"))["amount"],
-    "power_nakamoto": lambda window: compute_nakamoto_coefficient(window.running_power),
+    "stake_majority_cost": thresholds.measure_halting_stake,
+    "power_nakamoto": thresholds.count_breakers,
+    "control_nakamoto": thresholds.count_controllers,
     "power_hhi": lambda window: _compute_hhi(window.running_power.amounts),
     "power_gini": lambda window: _compute_gini(window.running_power.amounts),
     "power_entropy": lambda window: _compute_entropy(window.running_power.amounts),

@@ -32,6 +32,7 @@ Simplifications:
 """
 
 from itertools import accumulate
+from math import comb
 from typing import Annotated, Final
 
 import msgspec
@@ -51,6 +52,8 @@ from chain.ledger.context import StakeChange
 from chain.randomness import draw_weighted
 from chain.units import SECOND, NodeId, Span, TimeUs
 
+LEAST_CHANCE: Final = 0.002
+"""A series of polls that succeeds less often than this takes minutes to come."""
 SEAL_DOMAIN: Final = "snowman-seal"
 LOOKAHEAD: Final = 8
 """Number of windows whose proposers a new block wakes. Later proposers check periodically."""
@@ -171,6 +174,13 @@ class SnowmanRules(Rules[SnowmanState]):
     def get_quorum(self, total: int) -> Quorum:
         """Return the stake that answers ``alpha`` times in an average poll. Without it, proposals soon stop."""
         return Quorum(-(-total * self.parameters.alpha // self.parameters.sample_size), is_needed_for_blocks=True)
+
+    def may_decide(self, share: float) -> bool:
+        """Return whether enough polls in a row succeed soon, if a share of the stake answers. No run depends on it."""
+        size = self.parameters.sample_size
+        answers = range(self.parameters.alpha, size + 1)
+        success = sum(comb(size, count) * share**count * (1 - share) ** (size - count) for count in answers)
+        return bool(success**self.parameters.beta >= LEAST_CHANCE)
 
     def weight(self, state: SnowmanState) -> int:
         return state.height
