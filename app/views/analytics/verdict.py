@@ -13,12 +13,6 @@ from chain.consensus.block_tree import BlockRecord
 from chain.consensus.protocol_file import find_file_name
 from chain.units import Hash
 
-BREAKDOWNS: Final = {
-    "conflicting_nodes": "Final blocks conflict",
-    "time_since_block": "The chain has halted",
-    "finality_overdue": "Finality is stuck",
-    "quorum_margin": "Finality is stuck",
-}
 TONES: Final[dict[str, Tone]] = {"A": "good", "B": "good", "C": "warning", "D": "bad", "F": "bad"}
 
 
@@ -90,9 +84,10 @@ def build_verdict(readings: Readings, node: int | None = None) -> NetworkVerdict
     diagnosed = _list_diagnosed(readings, diagnosis) if is_answered else []
     is_file = find_file_name(readings.analysis.simulation.world.consensus.name) is not None
     unanswered = [] if is_answered or is_file else [Finding(diagnosis.sentence)]
+    warnings = _list_warnings(readings)
     is_healthy = diagnosis.cause == HEALTHY
     tone: Tone = "bad" if any(TONES[grade.letter] == "bad" for grade in troubles) else "warning"
-    if is_answered and not is_healthy and not any(map(_is_breakdown, troubles)):
+    if is_answered and not is_healthy and not any(_name_breakdown(readings, grade) for grade in troubles):
         findings = diagnosed + (graded or [UNHARMED])
     elif is_healthy and all(grade.letter == "B" for grade in troubles):
         findings = diagnosed + graded
@@ -102,10 +97,13 @@ def build_verdict(readings: Readings, node: int | None = None) -> NetworkVerdict
         findings = [*graded, Finding(unaware)]
     elif troubles:
         findings = [graded[0], *diagnosed, *graded[1:]]
+    elif warnings:
+        findings = []
     else:
         lead = "The network works as designed." if designed else "Security and service are good."
         findings = [Finding(lead)]
         tone = "good"
+    findings += warnings
     return NetworkVerdict(findings[0], tone, (*findings[1:], *designed, *unanswered))
 
 
@@ -134,18 +132,27 @@ def _list_troubles(readings: Readings) -> list[Grade]:
     """
     grades = [*readings.design.list_troubles(readings.now, read_weights()), *readings.troubles.values()]
     troubles = dict[str, Grade]()
-    for grade in sorted(grades, key=lambda grade: (not _is_breakdown(grade), grade.points)):
+    for grade in sorted(grades, key=lambda grade: (not _name_breakdown(readings, grade), grade.points)):
         troubles.setdefault(grade.name, grade)
     return list(troubles.values())
 
 
-def _is_breakdown(grade: Grade) -> bool:
-    return grade.letter == "F" and grade.weakest in BREAKDOWNS
+def _name_breakdown(readings: Readings, grade: Grade) -> str:
+    return readings.analysis.metrics[grade.weakest].breakdown if grade.letter == "F" and grade.weakest else ""
+
+
+def _list_warnings(readings: Readings) -> list[Finding]:
+    """Return a warning if validators are off, and the quorum has none to spare."""
+    now = readings.now
+    if isinstance(now["quorum_margin"], str) or now["power_nakamoto"] != 1 or now["running_power"] == 100:
+        return []
+    reason = readings.analysis.metrics["power_nakamoto"].finding.format(1)
+    return [Finding(f"With {format_roughly(100 - float(now['running_power']))} % of the power off, {reason}.")]
 
 
 def _explain(readings: Readings, grade: Grade) -> Finding:
-    if _is_breakdown(grade):
-        lead = BREAKDOWNS[grade.weakest]
+    if breakdown := _name_breakdown(readings, grade):
+        lead = breakdown
     elif readings.troubles.get(grade.name) != grade:
         lead = f"By the default weights, {grade.name} is {grade.letter}"
     elif readings.grades[grade.name].weakest == grade.weakest:

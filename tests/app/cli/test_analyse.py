@@ -113,6 +113,21 @@ def test_the_verdict_is_the_diagnosis_unless_the_grades_know_better(chainroom: C
     assert "0 to 11" in chainroom("analyse", "censored", "--node", 12).stderr
 
 
+@pytest.mark.parametrize(
+    ("off", "words"),
+    [
+        ("n01 n02", "With 29 % of the power off, it takes 1 of the running nodes to halt the chain."),
+        ("n01 n02 n03", "The chain has halted"),
+    ],
+)
+def test_tells_a_halt_from_control(chainroom: Chainroom, off: str, words: str) -> None:
+    setup = ("classroom", "--set", "consensus.protocol=tendermint", "--set", "network.nodes=7", "--until", "80s")
+    assert chainroom("run", *setup, "--fault", f"30s stop {off}", "--save", "off").exit_code == 0
+    text = chainroom("analyse", "off").stdout
+    assert words in text
+    assert "control the chain" not in text
+
+
 def test_rates_tokens_and_tests_portfolios(chainroom: Chainroom) -> None:
     assert chainroom("run", "token-market", "--until", "16m", "--save", "market").exit_code == 0
     text = chainroom("analyse", "market").stdout
