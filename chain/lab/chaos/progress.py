@@ -59,7 +59,7 @@ def find_stuck_payment(simulation: Simulation, before_us: int) -> Hash | None:
         return None
     head = world.get_canonical()
     state = world.ledger.state(head.hash)
-    for record in world.transactions.get_recent(0, TimeUs(before_us)):
+    for record in world.transactions.get_recent(world.now_us - world.setup.ledger.expiry_us, TimeUs(before_us)):
         transaction = record.signed.transaction
         account = state.get_account(record.signed.sender)
         is_covered = transaction.compute_max_cost() <= account.balance
