@@ -19,12 +19,12 @@ class Contents(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Subject(Comparison, frozen=True, kw_only=True):
-    """A chain of up to seven blocks, of which the learner picks some. Their names are their heights, from 1.
+    """A chain of up to six blocks, of which the learner picks some. Their names are their heights, from 1.
 
     It needs nothing from the run. Each block's hash is made from its content and its parent's hash.
     """
 
-    blocks: Annotated[tuple[Contents, ...], Meta(min_length=2, max_length=7)]
+    blocks: Annotated[tuple[Contents, ...], Meta(min_length=2, max_length=6)]
     """Each has a `content` of a few words, and perhaps a `note` of up to ten letters."""
 
     def build(self, moment: Moment) -> BlocksFigure:
@@ -42,7 +42,7 @@ class Subject(Comparison, frozen=True, kw_only=True):
                 hash=abbreviate(own),
                 original="",
                 is_coupled=True,
-                content=block.content,
+                content=f"◆ {block.content}" if self.is_picked(moment, name) else block.content,
                 verdict=block.note,
             )
             wagons.append(wagon)
