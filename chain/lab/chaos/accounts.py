@@ -14,6 +14,7 @@ from chain.lab.chaos.transactions import CONTRACT, INITCODE
 from chain.lab.chaos.violation import Violation, check_equal, name_block
 from chain.ledger.actions import Action, Batch, Call, Create, SetBalance, Transfer
 from chain.ledger.block import Header, Receipt
+from chain.ledger.multisig import Policy
 from chain.ledger.state import State
 from chain.ledger.transaction import SignedTransaction
 from chain.simulation import commands as c
@@ -79,7 +80,9 @@ class _Books:
         self._sent[sender] += 1
         if not isinstance(action, Create | Call):
             further = len(action.transfers) - 1 if isinstance(action, Batch) else 0
-            self.expect("a transaction's gas", receipt.gas_used, 21_000 + 9_000 * further + 16 * action.payload_size)
+            cosigners = transaction.authority.threshold - 1 if isinstance(transaction.authority, Policy) else 0
+            gas = 21_000 + 9_000 * further + 3_000 * cosigners + 16 * action.payload_size
+            self.expect("a transaction's gas", receipt.gas_used, gas)
         price = min(transaction.max_fee_per_gas, header.base_fee_per_gas + transaction.max_tip_per_gas)
         if price < header.base_fee_per_gas or not 21_000 <= receipt.gas_used <= transaction.gas_limit:
             raise Violation("supply", f"{name_block(self._block)} sells {receipt.gas_used} gas at {price}")

@@ -4,7 +4,9 @@ from chain.lab.chaos.accounts import check_accounts
 from chain.lab.chaos.audits.registry import build_audit
 from chain.lab.chaos.finality import FinalityChecker, find_traitors
 from chain.lab.chaos.forgeries import check_forgeries
-from chain.lab.chaos.network import check_network
+from chain.lab.chaos.network import NetworkChecker
+from chain.lab.chaos.nodes import NodeChecker
+from chain.lab.chaos.steps import INTERVAL_US
 from chain.lab.chaos.violation import Violation, check_equal
 from chain.simulation import commands as c
 from chain.simulation.report import compute_report
@@ -18,7 +20,10 @@ class Checkers:
         self.finality = FinalityChecker(simulation)
         self._simulation = simulation
         self._audit = build_audit(simulation)
+        self._network = NetworkChecker(self._audit)
+        self._nodes = NodeChecker(self._audit)
         self._checked_blocks = 0
+        self._surveyed_us = 0
 
     def check_news(self) -> None:
         """Check what has happened since the last call. Protocols forget old messages, so call it every few blocks."""
@@ -39,13 +44,22 @@ class Checkers:
             if node not in audit.traitors:
                 audit.check_view(world.view(node))
         self._check_honest_items()
+        if world.now_us >= self._surveyed_us + INTERVAL_US:
+            self._survey()
 
     def check_end(self) -> None:
         """Check what needs to be looked at only once."""
         self.check_news()
-        check_network(self._audit)
+        self._survey()
+        self._network.check_end()
         check_forgeries(self._audit)
         compute_report(self._simulation)
+
+    def _survey(self) -> None:
+        """Call the checkers that go through all transactions or messages, which takes too long for every step."""
+        self._surveyed_us = self._simulation.now_us
+        self._network.check_news()
+        self._nodes.check_news()
 
     def _check_honest_items(self) -> None:
         """Check that nothing invalid is sent while all nodes have their own keys, clocks, accounts and rights."""

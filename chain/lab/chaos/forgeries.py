@@ -9,10 +9,13 @@ from msgspec.structs import replace
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import ChainroomError
 from chain.lab.chaos.audits.base import Audit
-from chain.lab.chaos.transactions import Payer
+from chain.lab.chaos.transactions import GAS_LIMIT, STRANGER, LockedPayer, Payer
 from chain.lab.chaos.violation import Violation
-from chain.ledger.block import Block
+from chain.ledger.actions import Transfer
+from chain.ledger.block import Block, compute_transactions_root
 from chain.ledger.execution import execute, execute_block
+from chain.ledger.state_changes import StateChanges
+from chain.ledger.transaction import SignedTransaction
 from chain.simulation.world import World
 
 COMMITMENTS: Final = (
@@ -32,6 +35,7 @@ def check_forgeries(audit: Audit) -> None:
     world = audit.world
     rules = world.consensus.rules
     _forge_transactions(world)
+    _forge_policies(world)
     for block in (world.tree.records[:2][-1], world.tree.records[-1]):
         if block.parent is not None:
             _forge_header(world, block.parent, block)
@@ -53,6 +57,36 @@ def _forge_transactions(world: World) -> None:
     context = ledger.build_next_context(head.hash, world.now_us)
     for flaw, body in payer.build_invalid(state.get_account(payer.address), context.base_fee_per_gas).items():
         _expect_refusal(f"a block with {flaw}", partial(execute, state, context, body))
+
+
+def _forge_policies(world: World) -> None:
+    """Spend all that a locked account has: as soon and as cheaply as possible, a moment too soon, and with one key."""
+    ledger = world.ledger
+    head = world.get_canonical()
+    context = ledger.build_next_context(head.hash, world.now_us)
+    fee = context.base_fee_per_gas
+    payers = [LockedPayer(world.setup.seed, ledger.parameters, world.now_us + wait_us) for wait_us in (0, 1)]
+    changes = StateChanges(ledger.state(head.hash))
+    for payer in payers:
+        changes.credit(payer.address, GAS_LIMIT * fee + 1)
+    offer = partial(execute, changes.build_state(), context)
+    valid, early = (payer.sign(0, Transfer(STRANGER, 1), max_fee_per_gas=fee) for payer in payers)
+    try:
+        offer((valid,))
+    except ChainroomError as error:
+        raise Violation("validity", f"a payment that just keeps the rules is refused: {error}") from None
+    first: Any = valid.signature[0]
+    forged = {
+        "a payment from an account that is still locked": early,
+        "one signature where two are needed": SignedTransaction(valid.transaction, (first,)),
+        "one signature twice": SignedTransaction(valid.transaction, (first, first)),
+        "signatures for another payment": SignedTransaction(valid.transaction, early.signature),
+    }
+    for flaw, signed in forged.items():
+        _expect_refusal(f"a block with {flaw}", partial(offer, (signed,)))
+    bodies = [(valid,), (early,), (valid, early), (early, valid), (valid, early, valid), (valid, early, early)]
+    if len(set(map(compute_transactions_root, bodies))) < len(bodies):
+        raise Violation("validity", "different lists of transactions have the same Merkle root")
 
 
 def _forge_header(world: World, parent: BlockRecord, block: BlockRecord) -> None:

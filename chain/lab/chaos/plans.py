@@ -17,6 +17,7 @@ from chain.economy.applications import APPLICATIONS
 from chain.encoding import encode
 from chain.lab.chaos.edges import HOP_US, EdgeSchedule
 from chain.lab.chaos.random_commands import RandomCommands, get_fields
+from chain.lab.chaos.rush import Rush
 from chain.lab.chaos.steps import DISTURBED_US, HASH_RATE_PER_S, INTERVAL_US, Dice, TimedCommand
 from chain.lab.chaos.transactions import Payer
 from chain.ledger.parameters import LedgerParameters
@@ -25,7 +26,7 @@ from chain.randomness import draw_below
 from chain.scenario import MAX_SEED, build, convert_scenario
 from chain.simulation import commands as c
 from chain.simulation.world import World
-from chain.units import SECOND, TimeUs
+from chain.units import HOUR, SECOND, TimeUs
 
 MAX_COMMANDS: Final = 10
 PEOPLE: Final = 8
@@ -95,19 +96,20 @@ def draw_plan(seed: int, number: int, protocol: str = "") -> Plan:
     table = draw_scenario(dice, protocols[position])
     is_edge = turn % 2 == 1
     table |= draw_edge_setting(dice) if is_edge else _draw_mixed_setting(dice)
+    rush = _add_payments(Dice(dice.seed + 1), table, is_edge)
     try:
         world = build(convert_scenario(table)).world
     except Exception:  # the trial will run into it again, and report it
         return Plan(table, ())
     if is_edge:
-        return Plan(
-            table, tuple(EdgeSchedule(dice, world).draw(turn // 2)), replay="here" if dice.is_one_in(8) else "never"
-        )
+        schedule = tuple(EdgeSchedule(dice, world).draw(turn // 2))
+        return Plan(table, schedule, replay="here" if dice.is_one_in(8) else "never", checks_refusals=False)
     commands = RandomCommands(dice, world.node_count, world.setup.ledger)
     kinds = get_args(c.Command)
     featured = kinds[(seed + turn // 2 * len(protocols) + position) % len(kinds)]  # each kind has its turn
     given = [*commands.draw_series(featured), *(commands.draw() for _ in range(dice.below(MAX_COMMANDS)))]
     steps = [*spread(dice, given, DISTURBED_US), *spread(dice, _iter_business(dice, world), DISTURBED_US // 2)]
+    steps += rush
     tried = [command for _ in range(3) for command in commands.draw_series(dice.choose(kinds))]
     others = [other for other in protocols if other != protocols[position]]
     return Plan(
@@ -117,6 +119,19 @@ def draw_plan(seed: int, number: int, protocol: str = "") -> Plan:
         replay="elsewhere",
         switch_to=dice.choose(others) if others and dice.is_one_in(12) else "",
     )
+
+
+def _add_payments(dice: Dice, table: dict[str, Any], is_edge: bool) -> list[TimedCommand]:
+    """Give a scenario payments that forks can undo, or a rush that may overflow its mempools; return the rush."""
+    if is_edge:
+        table["traffic"] = {"rate_per_s": 0.1, "people": table["network"]["nodes"]}
+        return []
+    if "application" in table or dice.is_one_in(3):
+        return []
+    table["ledger"] |= {"max_transactions": dice.choose((5, 5120)), "expiry_us": dice.choose((10 * SECOND, HOUR))}
+    rush = Rush(dice, LedgerParameters(**table["ledger"]))
+    table["account"] += rush.list_accounts()
+    return list(rush.iter_steps(table["network"]["nodes"]))
 
 
 def spread(dice: Dice, commands: Iterable[c.Command], until_us: int) -> list[TimedCommand]:

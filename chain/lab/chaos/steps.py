@@ -5,6 +5,7 @@ from typing import Final, NamedTuple, TypeVar
 
 from chain.randomness import draw_below
 from chain.simulation import commands as c
+from chain.simulation.world import World
 from chain.units import SECOND, TimeUs
 
 T = TypeVar("T")
@@ -22,6 +23,21 @@ class TimedCommand(NamedTuple):
     command: c.Command
     awaits_block: bool = False
     """Whether it waits for the next block, which begins a round under any protocol. Later commands are put off too."""
+
+
+class Given(NamedTuple):
+    """A command that a run has accepted, or the end of a fault whose time was up."""
+
+    at_us: TimeUs
+    command: c.Command
+    record: int
+    """Its place in the history."""
+
+
+def list_given(world: World) -> list[Given]:
+    """Return the commands in a run's history."""
+    history = world.history
+    return [Given(history.records[index].time_us, command, index) for index, command in history.commands.items()]
 
 
 def name_nodes(nodes: Iterable[int]) -> str:

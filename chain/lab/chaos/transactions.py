@@ -9,13 +9,13 @@ from chain.contracts.addresses import compute_create_address
 from chain.crypto.signatures import get_public_key
 from chain.lab.chaos.steps import Dice
 from chain.ledger.actions import Action, Batch, Call, Create, Deposit, Exit, Transfer, Vote
+from chain.ledger.multisig import Policy, build_policy, get_address
 from chain.ledger.parameters import TRANSFER_GAS, LedgerParameters
-from chain.ledger.signing import sign_transaction
+from chain.ledger.signing import join_signatures, sign_for_policy, sign_transaction
 from chain.ledger.state import AccountState
 from chain.ledger.transaction import SignedTransaction, Transaction
 from chain.randomness import draw_bytes
 from chain.units import Address
-from chain.wallet.address import compute_address
 
 STRANGER: Final = Address(bytes([1]) * 20)
 CONTRACT: Final = bytes.fromhex(
@@ -32,25 +32,33 @@ GAS_LIMIT: Final = 100_000
 
 
 class Payer:
-    """An account that every plan has in its genesis block."""
+    """An account of plans. The first one is in every plan's genesis block."""
 
-    def __init__(self, seed: int, ledger: LedgerParameters) -> None:
-        self._key = draw_bytes(seed, 32, "chaos-payer")
+    def __init__(self, seed: int, ledger: LedgerParameters, *number: int) -> None:
+        self._key = draw_bytes(seed, 32, "chaos-payer", *number)
         self._ledger = ledger
-        self.address = compute_address(get_public_key(self._key))
+        self._authority: bytes | Policy = get_public_key(self._key)
+
+    @property
+    def address(self) -> Address:
+        """The account's address."""
+        return get_address(self._authority)
 
     def sign(self, nonce: int, action: Action, **changes: Any) -> SignedTransaction:
         """Return a transaction with ample gas and fees, unless ``changes`` set these fields."""
         transaction = Transaction(
             chain_id=self._ledger.chain_id,
-            authority=get_public_key(self._key),
+            authority=self._authority,
             nonce=nonce,
             gas_limit=GAS_LIMIT,
             max_fee_per_gas=3000 * self._ledger.price_step,
             max_tip_per_gas=0,
             action=action,
         )
-        return sign_transaction(replace(transaction, **changes), self._key)
+        return self._add_signature(replace(transaction, **changes))
+
+    def _add_signature(self, transaction: Transaction) -> SignedTransaction:
+        return sign_transaction(transaction, self._key)
 
     def iter_valid(self, dice: Dice, validators: tuple[Address, ...]) -> Iterator[SignedTransaction]:
         """Yield the deployment of ``CONTRACT``, and then other transactions in order of their nonces."""
@@ -93,3 +101,16 @@ class Payer:
             "too little gas for a payment": (self.sign(nonce, payment, gas_limit=TRANSFER_GAS - 1),),
             "more gas than its limit": (valid, self.sign(nonce + 1, payment, gas_limit=too_much_gas)),
         }
+
+
+class LockedPayer(Payer):
+    """An account that needs two of three keys, and may not pay before a time."""
+
+    def __init__(self, seed: int, ledger: LedgerParameters, not_before_us: int) -> None:
+        super().__init__(seed, ledger)
+        self.not_before_us = not_before_us
+        self._keys = [draw_bytes(seed, 32, "chaos-policy", number) for number in range(3)]
+        self._authority = build_policy(2, tuple(map(get_public_key, self._keys)), not_before_us)
+
+    def _add_signature(self, transaction: Transaction) -> SignedTransaction:
+        return join_signatures(transaction, [sign_for_policy(transaction, key) for key in self._keys[:2]])

@@ -51,8 +51,16 @@ class CliqueAudit(Audit):
         is_right = list(block.state.snapshot.signers) == sorted(signers)
         require(is_right, f"the signers after {name_block(block)} are not those that were voted for")
 
+    def _weigh(self, block: BlockRecord) -> tuple[int, ...]:
+        """Return the total difficulty, and then what EIP-3436 adds: a low height, a recent turn, a low hash."""
+        if self.parameters.fork_choice == "first-seen" or block.parent is None:
+            return (self._difficulty[block.hash],)
+        signers = block.parent.state.snapshot.signers
+        since_turn = (block.height - signers.index(block.block.header.proposer)) % len(signers)
+        return self._difficulty[block.hash], -block.height, -since_turn, -int.from_bytes(block.hash)
+
     def check_view(self, view: NodeView) -> None:
-        self.check_heaviest(view, lambda block: self._difficulty[block.hash])
+        self.check_heaviest(view, self._weigh)
         check_final_height(view, view.get_head().height + 1 - self.parameters.confirmations)
 
     def iter_forgeries(self, parent: BlockRecord, block: BlockRecord) -> Forgeries:

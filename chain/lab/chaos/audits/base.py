@@ -5,7 +5,7 @@ none: without one, only its declared rewards are taken on trust.
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any
+from typing import Any, NoReturn
 
 from msgspec.structs import replace
 
@@ -16,6 +16,7 @@ from chain.ledger.block import Block
 from chain.node.message_records import MessageRecord
 from chain.node.view import NodeView
 from chain.scenario import Scenario, get_consensus_parameters
+from chain.simulation.commands import CommandEntry
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import COIN, Address
@@ -51,13 +52,18 @@ class Audit:
         return self._simulation.world
 
     @property
+    def log(self) -> list[CommandEntry]:
+        """The commands that the run has accepted."""
+        return self._simulation.log
+
+    @property
     def has_all_messages(self) -> bool:
         """Whether no message was forgotten before the audit could read it."""
         return len(self.messages) == self.world.messages.count
 
     def was_given(self, *kinds: type) -> bool:
         """Return whether the run has accepted a command of one of these kinds."""
-        return any(isinstance(entry.command, kinds) for entry in self._simulation.log)
+        return any(isinstance(entry.command, kinds) for entry in self.log)
 
     def read_messages(self) -> None:
         """Pass the new messages to ``check_message``."""
@@ -92,11 +98,23 @@ class Audit:
     # What audits share -------------------------------------------------------------------------------------------
 
     def check_heaviest(self, view: NodeView, weigh: Callable[[BlockRecord], Any]) -> None:
-        """Check that a node builds on a block that it knows, and knows no heavier one."""
+        """Check that a node builds on the heaviest block that it knows, and of equals on the first that it got."""
+        ranks = {block.hash: (weigh(block), -block.known_us.item(view.node)) for block in self.list_known(view)}
+        best = max(ranks, key=ranks.__getitem__)
+        if ranks.get(view.get_head().hash) != ranks[best]:
+            reject_head(view, self.world.tree[best])
+
+    def check_head_is_final(self, view: NodeView) -> None:
+        """Check that a node builds on the highest block that it has finalised."""
+        finals = [
+            block
+            for block in self.world.tree.records
+            if block.parent is None or (block.final_us is not None and block.final_us.item(view.node) <= view.now_us)
+        ]
+        highest = max(finals, key=lambda block: block.height)
         head = view.get_head()
-        best = max(self.list_known(view), key=weigh)
-        is_right = head.known_us[view.node] <= view.now_us and weigh(head) == weigh(best)
-        require(is_right, f"n{view.node:02d} builds on {name_block(head)} instead of {name_block(best)}")
+        if not any(head is block for block in finals if block.height == highest.height):
+            reject_head(view, highest)
 
     def list_known(self, view: NodeView) -> list[BlockRecord]:
         """Return the blocks that a node knows, parents first."""
@@ -124,6 +142,12 @@ def require(holds: object, otherwise: str) -> None:
         raise Violation("protocol", otherwise)
 
 
+def reject_head(view: NodeView, due: BlockRecord) -> NoReturn:
+    """Raise a Violation because a node's head is not the one that the fork choice leads to."""
+    head = view.get_head()
+    raise Violation("protocol", f"n{view.node:02d} builds on {name_block(head)} instead of {name_block(due)}")
+
+
 def expect(block: BlockRecord, subject: str, found: object, expected: object) -> None:
     """Raise a Violation unless a value of a block is the one that the audit has computed."""
     check_equal("protocol", f"{name_block(block)}, {subject}", found, expected)
@@ -132,4 +156,6 @@ def expect(block: BlockRecord, subject: str, found: object, expected: object) ->
 def check_final_height(view: NodeView, height: int) -> None:
     """Check that a node's final block is its head's ancestor at a height."""
     head = view.get_head()
-    expect(head, "last final block", name_block(view.get_finalized()), name_block(head.get_ancestor(height)))
+    final = view.get_finalized()
+    if final is not (due := head.get_ancestor(height)):
+        expect(head, "last final block", name_block(final), name_block(due))

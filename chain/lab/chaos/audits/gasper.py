@@ -11,6 +11,7 @@ from chain.consensus.gasper import BLOCK_DOMAIN, Seal
 from chain.encoding import decode, encode
 from chain.lab.chaos.audits.base import Audit, Forgeries, Payments, expect, require
 from chain.lab.chaos.audits.gasper_balances import compute_block_balances, compute_epoch_balances, find_withdrawals
+from chain.lab.chaos.audits.gasper_head import check_head
 from chain.lab.chaos.violation import check_equal, name_block
 from chain.ledger.actions import Deposit
 from chain.ledger.block import Block
@@ -19,7 +20,7 @@ from chain.node.view import NodeView
 
 
 class GasperAudit(Audit):
-    """Casper FFG as in arXiv:1710.09437 and arXiv:2003.03052. The fork choice is judged only by progress."""
+    """Casper FFG as in arXiv:1710.09437 and arXiv:2003.03052."""
 
     def begin(self) -> None:
         self._votes = defaultdict[int, list[CheckpointVote]](list)
@@ -96,6 +97,7 @@ class GasperAudit(Audit):
         return next(iter(votes.values())) if stake and 3 * stake >= 2 * total else None
 
     def check_view(self, view: NodeView) -> None:
+        check_head(self, view)
         final = view.get_finalized()
         for tip in reversed(self.list_known(view)):  # a node ends an epoch before any block does
             if final.hash in self._finalized:

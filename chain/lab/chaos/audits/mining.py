@@ -38,7 +38,7 @@ class WorkAudit(Audit):
         require(is_rounded, f"{name_block(block)} has the target {target:.5g}, not {due:.5g}")
 
     def check_view(self, view: NodeView) -> None:
-        self.check_heaviest(view, lambda block: (self._work[block.hash], -block.known_us.item(view.node)))
+        self.check_heaviest(view, lambda block: self._work[block.hash])
         check_final_height(view, view.get_head().height + 1 - self.parameters.confirmations)
 
     def iter_forgeries(self, parent: BlockRecord, block: BlockRecord) -> Forgeries:
@@ -92,6 +92,8 @@ class GhostAudit(Audit):
         subtrees = {block.hash: block.state.difficulty for block in known}
         for block in reversed(known[1:]):
             subtrees[block.block.header.parent] += subtrees[block.hash]
+        if head.hash not in subtrees:
+            require(False, f"n{view.node:02d} builds on {name_block(head)}, which has not reached it")
         chosen = {block.block.header.parent: subtrees[block.hash] for block in self.world.tree.iter_branch(head)}
         chosen[head.hash] = 0
         for block in known:

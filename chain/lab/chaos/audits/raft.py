@@ -68,6 +68,7 @@ class RaftAudit(Audit):
         self._last[node] = entry if entry in self._entries else (0, 0)  # a new leader may have cut its log short
 
     def check_view(self, view: NodeView) -> None:
+        self.check_head_is_final(view)
         final = self.world.get_finalized()  # a leader has committed this very entry, and not just a later one
         if final.height and not self.traitors and self.has_all_messages:  # §5.4.2
             holders = [member for member in self._members if self._stored[final.state.term, member] >= final.height]

@@ -68,6 +68,7 @@ class TendermintAudit(BondAudit):
             require(any(lock.round <= polka < vote.round for polka in polkas), f"{name} breaks its lock")
 
     def check_view(self, view: NodeView) -> None:
+        self.check_head_is_final(view)
         final = view.get_finalized()
         if final.final_us is not None and self.has_all_messages and not self.was_given(c.LongRange):  # line 49
             commits = self._find_quorums(PRECOMMIT, final.hash, view.node, final.final_us.item(view.node))
