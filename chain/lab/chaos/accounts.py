@@ -1,9 +1,11 @@
 """A second ledger: what each block must do to each account, from its transactions and the published rules.
 
-It shares no arithmetic with chain/ledger. Only the gas and the success of contract code are taken from receipts.
-Unknown contracts may pay anyone, so after them only the total of the balances is compared.
+It shares no arithmetic with chain/ledger. The gas and the success of contract code are taken from receipts,
+except in calls of the plans' own contract. Unknown contracts may pay anyone, so after them only the total of the
+balances is compared.
 
-Sources: EIP-1559 (base fee, tip, burning); EIP-2028 and Yellow Paper, appendix G (gas); Bitcoin's halving.
+Sources: EIP-1559 (base fee, tip, burning); EIP-2028, 2929, 3529 and Yellow Paper, appendix G (gas);
+Bitcoin's halving.
 """
 
 from collections import Counter
@@ -56,6 +58,21 @@ def _compute_base_fee(parent: Header) -> int:
     return fee - fee * (target - parent.gas_used) // (8 * target)
 
 
+def _compute_call_gas(call: Call, stored: int, gas_limit: int) -> int:
+    """Return the gas of a call of ``CONTRACT``, given the value in its slot."""
+    if len(call.data) > 1:
+        return gas_limit
+    gas = 21_000 + sum(16 if byte else 4 for byte in call.data)
+    gas += 19 + 2_100  # up to the first jump, with the cold slot
+    if call.amount == stored:
+        gas += 100
+    else:
+        gas += 2_900 if stored else 20_000
+    if call.data:
+        return gas + 27  # from there to the revert
+    return gas - min(4_800, gas // 5) if stored and not call.amount else gas
+
+
 class _Books:
     """The changes that a block should make."""
 
@@ -83,6 +100,10 @@ class _Books:
             cosigners = transaction.authority.threshold - 1 if isinstance(transaction.authority, Policy) else 0
             gas = 21_000 + 9_000 * further + 3_000 * cosigners + 16 * action.payload_size
             self.expect("a transaction's gas", receipt.gas_used, gas)
+        if isinstance(action, Call) and self._is_own(action.contract) and not self._has_unknown_code:
+            stored = self._stored.get(action.contract, self._before.get_storage(action.contract, 0))
+            gas = _compute_call_gas(action, stored, transaction.gas_limit)
+            self.expect("a call's gas and success", (receipt.gas_used, receipt.is_success), (gas, not action.data))
         price = min(transaction.max_fee_per_gas, header.base_fee_per_gas + transaction.max_tip_per_gas)
         if price < header.base_fee_per_gas or not 21_000 <= receipt.gas_used <= transaction.gas_limit:
             raise Violation("supply", f"{name_block(self._block)} sells {receipt.gas_used} gas at {price}")
@@ -109,8 +130,11 @@ class _Books:
                 self._has_unknown_code |= code != INITCODE
             case Call(contract, amount):
                 self.gains[contract] += amount
-                self._has_unknown_code |= contract not in self._stored and self._before.get_code(contract) != CONTRACT
+                self._has_unknown_code |= not self._is_own(contract)
                 self._stored[contract] = amount
+
+    def _is_own(self, contract: Address) -> bool:
+        return contract in self._stored or self._before.get_code(contract) == CONTRACT
 
     def _get_nonce(self, address: Address) -> int:
         return self._before.get_account(address).nonce + self._sent[address]

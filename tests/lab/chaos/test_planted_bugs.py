@@ -6,7 +6,7 @@ from ast import parse
 import pytest
 
 from chain.consensus.registry import PROTOCOLS
-from tests.lab.chaos.planted_bugs import BUGS, find_failure, plant
+from tests.lab.chaos.planted_bugs import BUGS, ENGINE, find_failure, plant
 
 SEED = 4242
 
@@ -22,6 +22,11 @@ def test_there_are_bugs_in_every_protocol() -> None:
     assert {bug.get("protocol") for bug in BUGS.values()} == {None, *PROTOCOLS}
 
 
+def test_there_are_bugs_in_every_package() -> None:
+    packages = {path.parent.name for path in ENGINE.glob("*/__init__.py")}
+    assert {bug["file"].split("/")[0] for bug in BUGS.values()} >= packages
+
+
 @pytest.mark.statistics
 def test_the_other_process_has_its_own_hash_seed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PYTHONHASHSEED", "1")
@@ -32,5 +37,6 @@ def test_the_other_process_has_its_own_hash_seed(monkeypatch: pytest.MonkeyPatch
 @pytest.mark.skipif(not os.environ.get("CHAINROOM_FULL"), reason="takes minutes: set CHAINROOM_FULL=1")
 def test_finds_nine_bugs_in_ten_and_none_in_the_engine_as_it_is() -> None:
     assert find_failure(SEED) == ""
-    missed = [name for name in BUGS if not find_failure(SEED, name)]
-    assert len(missed) <= len(BUGS) // 10, missed
+    checked = [name for name, bug in BUGS.items() if not bug.get("is_unchecked")]
+    missed = [name for name in checked if not find_failure(SEED, name)]
+    assert len(missed) <= len(checked) // 10, missed
