@@ -27,8 +27,8 @@ class NetworkChecker:
 
     def __init__(self, audit: Audit) -> None:
         self._audit = audit
-        self._seen: dict[bytes, tuple[Spread, int]] = {}
-        """By key, each item as it was last seen, and when. Later arrivals were only foreseen."""
+        self._seen: dict[tuple[bytes, int], tuple[Spread, int]] = {}
+        """By key and start, each item as it was last seen, and when. Later arrivals were only foreseen."""
         self._probed: set[int] = set()
 
     def check_news(self) -> None:
@@ -36,8 +36,9 @@ class NetworkChecker:
         world = self._audit.world
         now_us = world.now_us
         for spread, _ in _iter_items(world):
-            before, seen_us = self._seen.get(spread.key, (spread, now_us))
-            self._seen[spread.key] = spread, now_us
+            key = spread.key, spread.start_us  # a forgotten message can be sent again
+            before, seen_us = self._seen.get(key, (spread, now_us))
+            self._seen[key] = spread, now_us
             if before is not spread and (before.arrival.clip(max=seen_us) != spread.arrival.clip(max=seen_us)).any():
                 raise Violation("network", f"{name_item(spread)} has changed its past")
         self._check_loss()

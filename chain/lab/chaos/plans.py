@@ -15,7 +15,7 @@ from chain.consensus import registry
 from chain.consensus.proof_of_authority import CliqueRules
 from chain.economy.applications import APPLICATIONS
 from chain.encoding import encode
-from chain.lab.chaos.edges import HOP_US, EdgeSchedule
+from chain.lab.chaos.edges import HOP_US, LAG_US, EdgeSchedule
 from chain.lab.chaos.random_commands import RandomCommands, get_fields
 from chain.lab.chaos.rush import Rush
 from chain.lab.chaos.steps import DISTURBED_US, HASH_RATE_PER_S, INTERVAL_US, Dice, TimedCommand
@@ -96,7 +96,8 @@ def draw_plan(seed: int, number: int, protocol: str = "") -> Plan:
     table = draw_scenario(dice, protocols[position])
     is_edge = turn % 2 == 1
     table |= draw_edge_setting(dice) if is_edge else _draw_mixed_setting(dice)
-    rush = _add_payments(Dice(dice.seed + 1), table, is_edge)
+    side_dice = Dice(dice.seed + 1)
+    rush = _add_payments(side_dice, table, is_edge)
     try:
         world = build(convert_scenario(table)).world
     except Exception:  # the trial will run into it again, and report it
@@ -109,7 +110,7 @@ def draw_plan(seed: int, number: int, protocol: str = "") -> Plan:
     featured = kinds[(seed + turn // 2 * len(protocols) + position) % len(kinds)]  # each kind has its turn
     given = [*commands.draw_series(featured), *(commands.draw() for _ in range(dice.below(MAX_COMMANDS)))]
     steps = [*spread(dice, given, DISTURBED_US), *spread(dice, _iter_business(dice, world), DISTURBED_US // 2)]
-    steps += rush
+    steps += [*rush, *spread(side_dice, [_draw_delay(side_dice, world)], DISTURBED_US // 2)]
     tried = [command for _ in range(3) for command in commands.draw_series(dice.choose(kinds))]
     others = [other for other in protocols if other != protocols[position]]
     return Plan(
@@ -124,7 +125,7 @@ def draw_plan(seed: int, number: int, protocol: str = "") -> Plan:
 def _add_payments(dice: Dice, table: dict[str, Any], is_edge: bool) -> list[TimedCommand]:
     """Give a scenario payments that forks can undo, or a rush that may overflow its mempools; return the rush."""
     if is_edge:
-        table["traffic"] = {"rate_per_s": 0.1, "people": table["network"]["nodes"]}
+        table["traffic"] = {"rate_per_s": 0.2, "people": table["network"]["nodes"]}
         return []
     if "application" in table or dice.is_one_in(3):
         return []
@@ -132,6 +133,19 @@ def _add_payments(dice: Dice, table: dict[str, Any], is_edge: bool) -> list[Time
     rush = Rush(dice, LedgerParameters(**table["ledger"]))
     table["account"] += rush.list_accounts()
     return list(rush.iter_steps(table["network"]["nodes"]))
+
+
+def _draw_delay(dice: Dice, world: World) -> c.Command:
+    """Return a delay that takes effect. Among all commands they are rare, and most name no link or last no time."""
+    one, other = dice.choose(world.network.topology.links)
+    everyone = tuple(range(world.node_count))
+    delays = (
+        c.SetLinkLag(one, other, LAG_US),
+        c.Lag(where=f"n{one:02d}-n{other:02d}", by=f"{LAG_US}us", duration="15s"),
+        c.Loss(where=f"n{one:02d}", duration="5s"),
+        c.HoldMessages(everyone, (one,), span_us=2 * INTERVAL_US, release_us=3 * INTERVAL_US),
+    )
+    return dice.choose(delays)
 
 
 def spread(dice: Dice, commands: Iterable[c.Command], until_us: int) -> list[TimedCommand]:
