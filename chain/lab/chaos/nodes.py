@@ -58,14 +58,19 @@ class NodeChecker:
         self._checked_us = until_us
 
     def _check_admissions(self, given: list[Given], until_us: int) -> None:
-        world = self._audit.world
-        moments = Counter(time_us for time_us, _, _ in given)
+        """Check the answers to new transactions, and the mempool after the last of them, when it is fullest."""
         if self._audit.was_given(c.SetNextBlock):  # it changes base fees in hindsight
             return
+        world = self._audit.world
+        moments = Counter(time_us for time_us, _, _ in given)
+        answer = None
         for time_us, command, index in given:
             is_new = self._checked_us < time_us <= until_us
             if is_new and isinstance(command, c.SubmitTransaction) and moments[time_us] == 1:
-                check_admission(world, decode_transaction(command.transaction), world.history.records[index + 1])
+                answer = world.history.records[index + 1]
+                check_admission(world, decode_transaction(command.transaction), answer)
+        if answer is not None:
+            check_mempool(world, world.view(answer.node, TimeUs(answer.time_us + 1)))
 
     def _look_back(self, has_mempools: bool) -> None:
         """Check that the view of the last check still shows the same."""
