@@ -38,7 +38,7 @@ class Rush:
     def iter_steps(self, nodes: int) -> Iterator[TimedCommand]:
         """Yield the commands, in no order."""
         dice = self._dice
-        saving = encode(self._pay(self._locked, 0))
+        saving = encode(self._locked.sign(0, Transfer(STRANGER, 1)))
         for at_us in (self._start_us - 1, self._start_us):
             yield TimedCommand(TimeUs(at_us), c.SubmitTransaction(dice.below(nodes), saving))
         for payer in self._payers:

@@ -48,7 +48,7 @@ def draw_rush() -> Plan:
 
 
 def test_an_undone_payment_must_return(monkeypatch: pytest.MonkeyPatch) -> None:
-    blocks = {20: c.MineBlock(0), 21: c.MineBlock(3), 22: c.MineBlock(3)}
+    blocks = {20: c.MineBlock(0), 21: c.MineBlock(3), 22: c.MineBlock(3), 23: c.MineBlock(3)}
     plan = build_plan({1: c.Partition(groups=((0, 1),))} | blocks, mining="manual")
     assert find_failure(plan) == ""
     follow = TransactionTable._follow
