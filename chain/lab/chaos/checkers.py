@@ -35,6 +35,7 @@ class Checkers:
             if block.parent is None:
                 total = world.ledger.state(block.hash).compute_total_balance()
                 check_equal("supply", "units at genesis", total, sum(world.setup.allocations.values()))
+                check_equal("supply", "accounts of nodes", len(set(world.setup.proposers)), world.node_count)
             else:
                 audit.check_block(block.parent, block)
                 check_accounts(audit, block.parent, block)
