@@ -53,6 +53,11 @@ class Echoes:
         self._sent[key] = _Sent(number, now_us)
         return heard.exchange
 
+    def forget(self, record: MessageRecord) -> None:
+        """Drop what is known of a message, so that this table grows no more than that of the messages."""
+        for is_from_twin in (False, True):
+            self._sent.pop((record.exchange, (record.origin, is_from_twin, record.target, record.content)), None)
+
     def copy(self) -> "Echoes":
         """Return an independent copy."""
         return Echoes(self._heard.copy(), self._sent.copy())

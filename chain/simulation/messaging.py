@@ -27,7 +27,7 @@ from chain.node.view import NodeView
 from chain.simulation.admission import is_active
 from chain.simulation.event_queue import LANE_ARRIVAL, ScheduledEvent
 from chain.simulation.publishing import publish_block, send_invalid
-from chain.simulation.world_base import WorldBase
+from chain.simulation.world_base import MissedCall, WorldBase
 from chain.units import NEVER, Hash, NodeId
 
 
@@ -131,7 +131,7 @@ def on_message(world: WorldBase, event: ScheduledEvent) -> None:
     messages = world.tables.messages
     if not is_active(world, node):
         if message.target in (None, node):
-            world.call_after_restart(node, lambda agent, view: agent.on_message(view, messages.read(message)))
+            world.call_after_restart(node, MissedCall("on_message", message.message))
         return
     if messages.echoes is not None:
         messages.echoes.hear(node, message, time_us)
@@ -178,7 +178,7 @@ def on_quorum(world: WorldBase, event: ScheduledEvent) -> None:
         elif is_active(world, node):
             world.apply_effects(node, world.consensus.agents[node].on_quorum(world.view(node), awaited))
         else:
-            world.call_after_restart(node, lambda agent, view: agent.on_quorum(view, awaited))
+            world.call_after_restart(node, MissedCall("on_quorum", awaited))
     if watch.number in world.messages.watches:
         _schedule_quorum(world, watch)
 

@@ -18,7 +18,7 @@ from chain.ledger.block import Block
 from chain.network.propagation import Spread
 from chain.simulation.admission import is_active
 from chain.simulation.event_queue import ALL_NODES, LANE_ARRIVAL, ScheduledEvent
-from chain.simulation.world_base import InvalidItem, WorldBase
+from chain.simulation.world_base import InvalidItem, MissedCall, WorldBase
 from chain.units import NEVER, Hash, NodeId
 
 
@@ -112,8 +112,8 @@ def wake_with(world: WorldBase, node: NodeId, record: BlockRecord) -> None:
     """Pass a block to a node's agent if it is active."""
     if is_active(world, node):
         world.apply_effects(node, world.consensus.agents[node].on_block(world.view(node), record))
-    else:  # a copy of the run has records of its own
-        world.call_after_restart(node, lambda agent, view: agent.on_block(view, view.get_known(record.hash) or record))
+    else:
+        world.call_after_restart(node, MissedCall("on_block", record.hash))
 
 
 def refresh_blocks(world: WorldBase, changed: list[Spread]) -> None:

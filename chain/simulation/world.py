@@ -32,6 +32,7 @@ from chain.consensus.base import (
     Wake,
 )
 from chain.consensus.block_tree import BlockRecord, BlockTree
+from chain.consensus.file_messages import copy_message
 from chain.consensus.protocol_file import find_file_name
 from chain.encoding import encode
 from chain.errors import InvalidTransaction, RuleBroken
@@ -215,8 +216,9 @@ class World(WorldBase):
         """Start a node's agent, at the start of the run or when it comes back online."""
         self.apply_effects(node, self.consensus.agents[node].start(self.view(node)))
         self.resume(node)
-        for handle in self.missed.pop(node, ()):
-            self.apply_effects(node, handle(self.consensus.agents[node], self.view(node)))
+        for handler, subject in self.missed.pop(node, ()):
+            argument = self.tree[subject] if handler == "on_block" else copy_message(subject)
+            self.apply_effects(node, getattr(self.consensus.agents[node], handler)(self.view(node), argument))
         if self.consensus.ensemble is not None:
             self.apply_effects(ALL_NODES, self.consensus.ensemble.on_start(self.stage(), node))
 

@@ -8,7 +8,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from operator import attrgetter
-from typing import Any
+from typing import Any, Literal, NamedTuple
 
 from chain.access import Access
 from chain.consensus.base import (
@@ -62,6 +62,14 @@ class Refusals:
         return Refusals([replace(item) for item in self.items], self.index.copy(), self.blocks.copy())
 
 
+class MissedCall(NamedTuple):
+    """Something that reached a node while it was off."""
+
+    handler: Literal["on_block", "on_message", "on_quorum"]
+    subject: Any
+    """The block's hash, the message, or the ``Await``."""
+
+
 def forward(path: str) -> Any:
     """Return a property with the value of an attribute's attribute, such as ``tables.tree``."""
     return property(attrgetter(path))
@@ -90,7 +98,7 @@ class WorldBase(ABC):
         """Nodes whose agents are woken by every block, regardless of the rules."""
         self.twins: dict[int, Twin] = {}
         """Twins by their hosts."""
-        self.missed: dict[int, tuple[Callable[[Agent, LocalView], Effects], ...]] = {}
+        self.missed: dict[int, tuple[MissedCall, ...]] = {}
         """By node, the calls that await its restart."""
         self.is_mesh = network.parameters.topology == "complete"
         """Whether all nodes are directly connected, so that nothing is relayed."""
@@ -141,10 +149,10 @@ class WorldBase(ABC):
         if twin := self.twins.get(host):
             self.apply_effects(host, twin.act(self.tables, self.now_us, handle))
 
-    def call_after_restart(self, node: NodeId, handle: Callable[[Agent, LocalView], Effects]) -> None:
+    def call_after_restart(self, node: NodeId, call: MissedCall) -> None:
         """Keep a call for a node that is off, as when a hold ends meanwhile. Shipped protocols need none."""
         if self.messages.echoes is not None:
-            self.missed[node] = (*self.missed.get(node, ()), handle)
+            self.missed[node] = (*self.missed.get(node, ()), call)
 
     def report_refusal(self, node: NodeId, block: Block) -> None:
         """Tell the agent that has sent a block from a node that it is invalid."""
