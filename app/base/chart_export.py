@@ -1,18 +1,24 @@
 """Export of charts as SVG and CSV."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from html import escape
 from math import ceil, floor, log10
 from typing import Final, NamedTuple
 
-WIDTH = 720
-HEIGHT = 440
-LEFT = 70
-TOP = 50
-RIGHT = 20
-BOTTOM = 50
+WIDTH: Final = 720
+HEIGHT: Final = 440
+"""Without the legend, which is below the plot."""
+TOP: Final = 54
+RIGHT: Final = 36
+BOTTOM: Final = 50
+LETTER: Final = 7.4
+ROW: Final = 20
+"""The mean width of a letter, and the height of a row of the legend."""
 COLOURS: Final = ("#1f5fa8", "#b5480f", "#22783c", "#7a3fa0", "#8a6d00", "#555555")
+DASHES: Final = ("none", "7 4", "2 3", "9 3 2 3")
+SHAPES: Final = ("circle", "m-4 -4h8v8h-8z", "m0 -5l5 9h-10z", "m0 -5l5 5l-5 5l-5 -5z")
+"""Dashes and shapes tell the series apart in black and white."""
 MAX_STEPS: Final = 6
 """Maximum number of steps on an axis."""
 _UNITS: Final = {"seconds": "s", "kwh": "kWh", "per_s": "payments per second"}
@@ -53,52 +59,106 @@ def build_csv(x: str, series: Sequence[DataSeries]) -> str:
     return "\n".join([f"series,{x.replace(',', ';')},value,low,high", *rows, ""])
 
 
-def build_svg(title: str, x: str, y: str, series: Sequence[DataSeries]) -> str:
-    """Return a chart whose axes start at zero, with one colour per series."""
+class _Frame(NamedTuple):
+    """The area of the plot, and the values at its edges."""
+
+    left: float
+    x_range: tuple[float, float]
+    y_most: float
+
+    def place(self, x: float, y: float) -> tuple[float, float]:
+        least, most = self.x_range
+        across = (x - least) / (most - least) * (WIDTH - self.left - RIGHT)
+        return self.left + across, HEIGHT - BOTTOM - y / self.y_most * (HEIGHT - TOP - BOTTOM)
+
+
+def build_svg(
+    title: str, x: str, y: str, series: Sequence[DataSeries], *, words: Sequence[str] = (), note: str = ""
+) -> str:
+    """Return a chart whose axes start at zero. With ``words``, the x axis shows these at 0, 1, 2 and so on."""
     marks = [mark for line in series for mark in line.marks]
-    x, y = _name_axis(x), _name_axis(y)
-    ticks_x = _choose_ticks(max(mark.x for mark in marks))
     ticks_y = _choose_ticks(max(mark.high or mark.y for mark in marks))
-    width, height = ticks_x[-1], ticks_y[-1]
-
-    def format_point(at_x: float, at_y: float) -> str:
-        across = at_x / width * (WIDTH - LEFT - RIGHT)
-        up = at_y / height * (HEIGHT - TOP - BOTTOM)
-        return f"{LEFT + across:.1f},{HEIGHT - BOTTOM - up:.1f}"
-
-    def draw(one: str, other: str, colour: str) -> str:
-        (x1, y1) = one.split(",")
-        (x2, y2) = other.split(",")
-        return f'<line x1="{x1}" y1="{y1}" x2="{x2}" y2="{y2}" stroke="{colour}"/>'
-
-    def write(at: str, text: str, anchor: str = "middle", colour: str = "#222", below: int = 0) -> str:
-        at_x, at_y = at.split(",")
-        style = f'text-anchor="{anchor}" fill="{colour}"'
-        return f'<text x="{at_x}" y="{float(at_y) + below:.1f}" {style}>{escape(text)}</text>'
-
-    lines = [write(f"{LEFT},18", title, "start"), write(f"{LEFT},38", y, "start", "#555")]
-    lines.append(write(f"{(WIDTH + LEFT) // 2},{HEIGHT - 10}", x))
+    ticks_x: dict[float, str] = dict(enumerate(words))
+    ticks_x = ticks_x or {at: _format(at) for at in _choose_ticks(max(mark.x for mark in marks))}
+    left = max(50, 20 + LETTER * max(len(_format(at)) for at in ticks_y))
+    frame = _Frame(left, (-0.5, len(words) - 0.5) if words else (0, max(ticks_x)), ticks_y[-1])
+    parts = [_write(left, 20, title), _write(left, 40, _name_axis(y), colour="#555")]
+    parts.append(_write((WIDTH + left - RIGHT) / 2, HEIGHT - 10, _name_axis(x), "middle"))
     for at in ticks_y:
-        lines += [
-            draw(format_point(0, at), format_point(width, at), "#ddd"),
-            write(format_point(0, at), f"{_format(at)} ", "end", below=4),
-        ]
-    lines += [write(format_point(at, 0), _format(at), below=18) for at in ticks_x]
+        _, up = frame.place(0, at)
+        parts += [_draw(f"M{left:.1f} {up:.1f}H{WIDTH - RIGHT}", "#ddd"), _write(left - 8, up + 4, _format(at), "end")]
+    room = (WIDTH - left - RIGHT) / len(ticks_x)
+    size = min(13, 13 * room / (LETTER * max(map(len, ticks_x.values())) + 4))
+    for at, label in ticks_x.items():
+        parts.append(_write(frame.place(at, 0)[0], HEIGHT - BOTTOM + 18, label, "middle", size=size))
     for number, curve in enumerate(series):
-        colour = COLOURS[number % len(COLOURS)]
-        line = " ".join(format_point(mark.x, mark.y) for mark in curve.marks)
-        lines.append(f'<polyline points="{line}" fill="none" stroke="{colour}"/>' if curve.has_line else "")
-        for mark in curve.marks if curve.has_dots else ():
-            across, up = format_point(mark.x, mark.y).split(",")
-            lines.append(f'<circle cx="{across}" cy="{up}" r="3.5" fill="{colour}"/>')
-            if mark.low is not None and mark.high is not None:
-                lines.append(draw(format_point(mark.x, max(0, mark.low)), format_point(mark.x, mark.high), colour))
-        lines.append(write(f"{LEFT + 10},{TOP + 16 * number + 12}", curve.name, "start", colour))
+        parts += _draw_series(frame, number, curve)
+    legend, height = _draw_legend(left, series)
+    if note:
+        legend.append(_write(left, height + 14, note, colour="#555"))
+        height += ROW + 4
     style = 'font-family="sans-serif" font-size="13"'
-    head = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {HEIGHT}" {style}>'
-    return "\n".join(
-        [head, f'<rect width="{WIDTH}" height="{HEIGHT}" fill="white"/>', *filter(None, lines), "</svg>", ""]
-    )
+    head = f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" {style}>'
+    return "\n".join([head, f'<rect width="{WIDTH}" height="{height}" fill="white"/>', *parts, *legend, "</svg>", ""])
+
+
+def _draw_series(frame: _Frame, number: int, curve: DataSeries) -> Iterator[str]:
+    places = [frame.place(mark.x, mark.y) for mark in curve.marks]
+    if curve.has_line:
+        yield _draw_line(number, places)
+    for mark, (across, up) in zip(curve.marks, places, strict=True) if curve.has_dots else ():
+        if mark.low is not None and mark.high is not None and mark.low < mark.high:
+            (_, low), (_, high) = frame.place(0, max(0, mark.low)), frame.place(0, mark.high)
+            yield _draw(f"M{across - 3:.1f} {low:.1f}h6m-3 0V{high:.1f}m-3 0h6", _get_colour(number))
+        yield _draw_dot(number, across, up)
+
+
+def _draw_legend(left: float, series: Sequence[DataSeries]) -> tuple[list[str], int]:
+    """Return the entries of the named series, in rows below the plot, and the height of the chart with them."""
+    parts = []
+    across = float(WIDTH)
+    height = HEIGHT
+    for number, curve in enumerate(series):
+        if not curve.name:
+            continue
+        width = 50 + LETTER * len(curve.name)
+        if across + width > WIDTH:
+            across = left
+            height += ROW
+        up = height - ROW + 10
+        if curve.has_line:
+            parts.append(_draw_line(number, [(across, up), (across + 28, up)]))
+        if curve.has_dots:
+            parts.append(_draw_dot(number, across + 14, up))
+        parts.append(_write(across + 34, up + 4, curve.name))
+        across += width
+    return parts, height
+
+
+def _get_colour(number: int) -> str:
+    return COLOURS[number % len(COLOURS)]
+
+
+def _draw(path: str, colour: str) -> str:
+    return f'<path d="{path}" fill="none" stroke="{colour}"/>'
+
+
+def _draw_line(number: int, places: Sequence[tuple[float, float]]) -> str:
+    points = " ".join(f"{across:.1f},{up:.1f}" for across, up in places)
+    style = f'stroke="{_get_colour(number)}" stroke-width="1.5" stroke-dasharray="{DASHES[number % len(DASHES)]}"'
+    return f'<polyline points="{points}" fill="none" {style}/>'
+
+
+def _draw_dot(number: int, across: float, up: float) -> str:
+    shape = SHAPES[number % len(SHAPES)]
+    if shape == "circle":
+        return f'<circle cx="{across:.1f}" cy="{up:.1f}" r="4" fill="{_get_colour(number)}"/>'
+    return f'<path d="M{across:.1f} {up:.1f}{shape}" fill="{_get_colour(number)}"/>'
+
+
+def _write(across: float, up: float, text: str, anchor: str = "start", colour: str = "#222", size: float = 13) -> str:
+    style = f'text-anchor="{anchor}" fill="{colour}" font-size="{size:.3g}"'
+    return f'<text x="{across:.1f}" y="{up:.1f}" {style}>{escape(text)}</text>'
 
 
 def _choose_ticks(most: float) -> list[float]:

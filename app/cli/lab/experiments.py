@@ -3,16 +3,13 @@
 import csv
 import json
 import re
-from collections import defaultdict
 from collections.abc import Sequence
-from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any
 
 import click
 
-from app.base.chart_export import DataPoint, DataSeries, build_svg
 from app.base.formatting import plural
 from app.base.storage.atomic import explain_errors, write_new
 from app.base.storage.database import get_free_name, lock_file
@@ -25,19 +22,18 @@ from app.cli.scenario_options import scenario_options
 from app.cli.sources import ignore_protocol, is_scenario, read_save, read_scenario, refuse_changes
 from app.views.lab.cluster import WorkInterrupted
 from app.views.lab.scoreboard import MEASURES
+from app.views.lab.sweep_plot import choose_plot, draw_sweep
 from app.views.lab.sweep_table import read_table, write_table
 from app.views.lab.workers import work_on
 from chain.consensus.protocol_file import find_file_name
 from chain.errors import InvalidInput
 from chain.lab.compare import Comparison
-from chain.lab.experiments import build_estimate
 from chain.lab.futures import Future, open_run, run_future, summarize
 from chain.lab.sweep import PROVENANCE, Row, Trial, build_trials, run_trial
 from chain.replay import record
 from chain.scenario import build
 from chain.schema import suggest
-from chain.theory.statistics import compute_mean_and_error
-from chain.units import SECOND, TimeUs, parse_span
+from chain.units import TimeUs, parse_span
 
 PROGRESS_STEPS = 1000
 SHIPPED = {"scaling": ("network.block_bytes=250000,1000000,4000000", "consensus.interval=600s,150s,60s,30s,15s")}
@@ -138,7 +134,7 @@ def _read_run(run: str, settings: Sequence[str]) -> SaveDocument:
     "--csv", "table", type=click.Path(path_type=Path), metavar="FILE", help="File for the table [default: SCENARIO.csv]"
 )
 @click.option("--svg", type=click.Path(path_type=Path), metavar="FILE", help="New file for a plot of the means.")
-@click.option("--plot", metavar="X,Y", default="capacity_per_s,stale_rate", show_default=True, help="Columns to plot.")
+@click.option("--plot", metavar="X,Y", help="Columns to plot [default: the stale rate against the varied key]")
 @click.option("--dask", default="", metavar="ADDRESS", help="Run on a Dask cluster, such as tcp://127.0.0.1:8786.")
 @scenario_options
 def sweep_settings(
@@ -148,7 +144,7 @@ def sweep_settings(
     until: str | None,
     table: Path | None,
     svg: Path | None,
-    plot: str,
+    plot: str | None,
     dask: str,
     settings: tuple[str, ...],
 ) -> None:
@@ -163,6 +159,7 @@ def sweep_settings(
     trials = build_trials(described, varied, seeds, until_us)
     table = table or Path(f"{described.name}.csv")
     columns = list(run_trial(trials[0]._replace(until_us=TimeUs(0))))
+    plot = plot or choose_plot(described, varied)
     x, _, y = plot.partition(",")
     if unknown := [column for column in (x, y) if column not in columns]:
         raise InvalidInput("--plot", plot, f"two of {', '.join(columns)}{suggest(unknown[0], columns)}")
@@ -172,7 +169,7 @@ def sweep_settings(
         raise WorkInterrupted(f"{error} The same command continues the sweep in {table}.") from None
     print_text(f"{plural(len(rows), 'row')} in {table}")
     if svg is not None:
-        write_new(svg, build_svg(described.title, x, y, build_series(rows, list(varied), x, y)).encode())
+        write_new(svg, draw_sweep(described.title, rows, list(varied), x, y).encode())
 
 
 def fill_table(path: Path, columns: list[str], trials: Sequence[Trial], dask: str) -> list[Row]:
@@ -206,33 +203,3 @@ def fill_table(path: Path, columns: list[str], trials: Sequence[Trial], dask: st
                 advance(number)
         write_table(path, columns, ({name: rows[name] for name in keys} | rows).values())
     return [rows[name] for name in keys]
-
-
-def build_series(rows: Sequence[Row], varied: Sequence[str], x: str, y: str) -> list[DataSeries]:
-    """Return means over all seeds, with a series per value of the first key and a mark per combination.
-
-    Runs without a value are left out. Raises InvalidInput if none has one.
-    """
-    groups = defaultdict[tuple[str, ...], list[Row]](list)
-    series = defaultdict[str, list[DataPoint]](list)
-    varied = varied or ["scenario"]
-    for row in rows:
-        if not {row[x], row[y]} & {None, ""}:
-            groups[tuple(row[key] for key in varied)].append(row)
-    if not groups:
-        raise InvalidInput("--plot", f"{x},{y}", "columns that have values in this sweep")
-    for key, group in groups.items():
-        ups = [_read_number(row[y]) for row in group]
-        mean, error = compute_mean_and_error(ups) if len(ups) > 1 else (ups[0], 0.0)
-        band = build_estimate(x=0, value=mean, error=error, expected=0, samples=len(ups)).interval
-        across = sum(_read_number(row[x]) for row in group) / len(group)
-        series[f"{varied[0]} = {key[0]}"].append(DataPoint(across, mean, *band))
-    return [DataSeries(name, tuple(sorted(marks))) for name, marks in series.items()]
-
-
-def _read_number(cell: str) -> float:
-    """Return a number, or the seconds of a duration. Raises InvalidInput."""
-    for read in (float, lambda span: parse_span(span) / SECOND):
-        with suppress(ValueError, InvalidInput):
-            return read(cell)
-    raise InvalidInput("--plot", cell, "columns of numbers or durations")

@@ -2,6 +2,7 @@
 
 import csv
 import json
+import re
 from collections.abc import Callable, Iterator, Sequence
 from multiprocessing import active_children
 from pathlib import Path
@@ -9,6 +10,7 @@ from pathlib import Path
 import pytest
 from click.testing import Result
 
+from app.base.chart_export import HEIGHT
 from app.cli.lab import experiments
 from app.views.lab.workers import work_on
 from chain.lab.sweep import Row, Trial
@@ -50,7 +52,7 @@ def test_an_interrupted_sweep_has_every_row_once(
     assert head.startswith("scenario,virtual_seconds,network.degree,consensus.interval,seed,blocks,")
     assert len(set(done)) == len(done) == 6
     assert len(set(keys)) == len(keys) == 8
-    assert svg.read_text().count("<circle") == 4
+    assert count_points(svg) == [2, 2]
     plot = ("--svg", tmp_path / "interval.svg", "--plot", "consensus.interval,blocks")
     assert chainroom(*SWEEP, table, *plot).exit_code == 0
     assert ">20<" in (tmp_path / "interval.svg").read_text()
@@ -106,6 +108,41 @@ def test_an_invalid_sweep_changes_nothing(
     assert result.exit_code == 1
     assert message in result.stderr
     assert table.read_text() == "a,b\n1,2\n"
+
+
+def count_points(svg: Path) -> list[int]:
+    """Return the number of points on each curve above the legend."""
+    curves = [points.split() for points in re.findall(r'<polyline points="([^"]*)"', svg.read_text())]
+    return [len(points) for points in curves if float(points[0].split(",")[1]) < HEIGHT]
+
+
+@pytest.mark.parametrize(
+    ("options", "curves", "texts"),
+    [
+        ("--vary consensus.interval=2s,5s,10s", [3], ["consensus.interval, s", "stale rate, %"]),
+        ("--vary consensus.interval=2s,5s,10s --plot blocks,messages", [3], []),
+        ("--vary consensus.interval=2s,5s,10s --vary network.nodes=3,4", [2, 2, 2], ["consensus.interval = 5s"]),
+        (
+            "--vary consensus.interval=2s,5s,10s --vary network.nodes=3,4 --plot consensus.interval,blocks",
+            [3, 3],
+            ["network.nodes = 4"],
+        ),
+        ("--vary consensus.protocol=proof-of-work,proof-of-authority", [], ["proof-of-work", "proof-of-authority"]),
+    ],
+)
+def test_the_key_on_the_axis_does_not_split_the_curves(
+    chainroom: Chainroom, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, options: str, curves: list, texts: list
+) -> None:
+    monkeypatch.setattr(experiments, "work_on", work_here)
+    svg = tmp_path / "plot.svg"
+    sweep = ("lab", "sweep", "quiet", "--seeds", 2, "--until", "30s", "--csv", tmp_path / "table.csv", "--svg", svg)
+    assert chainroom(*sweep, *options.split()).exit_code == 0
+    assert count_points(svg) == curves
+    drawn = {text: float(y) for y, text in re.findall(r'<text [^>]*? y="([\d.]+)"[^>]*>([^<]*)<', svg.read_text())}
+    assert {*texts, "Means of 2 seeds, with their 95 % intervals."} <= drawn.keys()
+    legend = [y for text, y in drawn.items() if " = " in text]
+    assert len(legend) == (len(curves) if len(curves) > 1 else 0)
+    assert all(y > HEIGHT for y in legend)
 
 
 def test_missing_values_are_not_plotted_as_zero(chainroom: Chainroom, tmp_path: Path) -> None:
