@@ -8,7 +8,7 @@ from app.run.session import Session
 from chain.units import SECOND, TimeUs
 
 if TYPE_CHECKING:
-    from app.views.contracts.reader import Story
+    from app.views.contracts.reader import Milestone, Story
 
 _latest = per_world(dict[TimeUs, "Story | None"])
 """The story at the moment that was last read while the clock ran."""
@@ -31,6 +31,13 @@ def find_shown_story(session: Session) -> "Story | None":
             return story
     latest.clear()
     return latest.setdefault(session.cursor_us, _read_story(session))
+
+
+def read_milestones(session: Session) -> "list[Milestone] | None":
+    """Return the story's milestones up to the cursor; None if it is told by its headlines."""
+    from app.views.contracts.stories import find_milestones
+
+    return find_milestones(session.simulation, session.cursor_us, Holders(session.simulation.world))
 
 
 def _read_story(session: Session) -> "Story | None":

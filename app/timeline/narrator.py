@@ -1,16 +1,17 @@
 """A run in sentences, for listeners and logs. Actions can be added at any time, in the words that lessons use."""
 
-from collections.abc import Iterator
+from collections.abc import Hashable, Iterator
 from itertools import takewhile
 from typing import Final
 
+from app.base.formatting import to_sentence
 from app.run.actions.language import Plan, parse_actions
 from app.run.advice import explain_mistake
 from app.run.command_words import describe_recorded, find_transaction
 from app.run.session import Session
 from app.run.transaction_view import State
 from app.timeline.captions import RunCaption, choose_caption, iter_commands_back
-from app.timeline.headlines import find_shown_story
+from app.timeline.headlines import find_shown_story, read_milestones
 from app.timeline.routine import describe_growth
 from app.views.network.map import get_newest
 from chain.errors import ChainroomError, CommandRefused
@@ -44,6 +45,9 @@ class Narrator:
         """The caption and the height of the newest block, a second ago."""
         self._said = RunCaption("")
         self._headline = ""
+        self._story: object = None
+        """The story that was last read. It is built anew only when something may have happened."""
+        self._milestones: set[Hashable] = set()
 
     def plan(self, text: str) -> None:
         """Plan an action for now, or for later, as in ``30s stop n03``. Raises CommandRefused, InvalidInput."""
@@ -93,14 +97,21 @@ class Narrator:
         self._height = height
 
     def _iter_headline(self) -> Iterator[str]:
-        """Yield the story's headline if it has changed, whatever the caption is. The caveat follows the first one."""
+        """Yield the story's first headline and its caveat, and then each new milestone or headline."""
         story = find_shown_story(self.session)
-        if story is None or story.headline == self._headline or not self._said.text:  # the start is told first
+        if story is None or story is self._story or not self._said.text:  # the start is told first
             return
-        yield story.headline
-        if story.caveat and not self._headline:
-            yield story.caveat
+        self._story = story
+        milestones = read_milestones(self.session)
+        if not self._headline:
+            yield from filter(None, (story.headline, story.caveat))
+        elif milestones is not None:
+            new = (milestone for milestone in milestones if milestone.key not in self._milestones)
+            yield from (to_sentence(milestone.describe()) for milestone in new)
+        elif story.headline != self._headline:
+            yield story.headline
         self._headline = story.headline
+        self._milestones.update(milestone.key for milestone in milestones or ())
 
     def _iter_commands(self, at_us: TimeUs) -> Iterator[tuple[TimeUs, str]]:
         """Yield each new command, and each transaction again when its state changes."""

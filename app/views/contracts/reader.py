@@ -1,6 +1,6 @@
 """Read access for application stories: contract state and events at a point in time."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from string import Formatter
 from typing import Any, Final, NamedTuple, TypeVar
 
@@ -55,6 +55,15 @@ class Story(NamedTuple):
     title: str = ""
     caveat: str = ""
     """What the chain can't know or guarantee here, in a sentence that fits one row of the smallest terminal."""
+
+
+class Milestone(NamedTuple):
+    """A turning point, for those who hear a story and can't skim it. Single votes and bids are none."""
+
+    time_us: int
+    key: Hashable
+    """The same whenever the story is read."""
+    describe: Callable[[], str]
 
 
 class EmittedEvent(NamedTuple):

@@ -14,11 +14,11 @@ PLOTS = {
     "attack-oracle": ("21m", "spot price", "lent all it had", "reverted"),
     "attack-reentrancy": ("16m", "two banks", "again and again", "reverted"),
     "attack-sandwich": ("22m", "wait in the mempool", "before a careless trade", "minimum output"),
-    "auctions": ("8m", "up for sealed bids", "reveals a bid", "loses the deposit", "wins “"),
+    "auctions": ("8m", "up for sealed bids", "wins “", "revealed bids was", "costs the deposit"),
     "classroom-hybrid": ("2m", "for members", "can't show that its entries are true", "is anchored"),
     "classroom-private": ("9m", "for members", "confidential text", "refused", "may now read", "no longer propose"),
     "crowdfunding": ("13m", "pledged", "is funded", "missed its goal"),
-    "dao": ("13m", "proposes", "voted", "was executed"),
+    "dao": ("13m", "proposes", "is rejected", "is accepted", "was executed"),
     "escrow": ("8m", "deposited", "accepted deal", "confirmed deal", "disputes deal"),
     "exchange-pool": ("7m", "pool is open", "worse than the price before", "arbitrageur swapped"),
     "flash-arbitrage": ("3m", "moved the pools apart", "without capital took"),
@@ -52,3 +52,17 @@ def test_tells_the_turning_points_and_no_routine(chainroom, name: str) -> None:
     assert "The network has started" in lines[0]
     assert re.search(".*".join(map(re.escape, plot)), text), text
     assert not re.search(r"block \d+ with|A fork:", text)
+
+
+@pytest.mark.parametrize(
+    ("name", "until", "outcome"),
+    [
+        ("dao", "6m", "“Plant a row of lime trees” is rejected: 10 members voted, with 500 votes for and 500 against."),
+        ("auctions", "8m", "for 110 CR. The highest of 6 revealed bids was 134 CR. 3 bids stayed sealed"),
+    ],
+)
+def test_votes_and_bids_are_folded_into_their_outcome(chainroom, name: str, until: str, outcome: str) -> None:
+    text = " ".join(chainroom("tell", name, "--until", until).stdout.split())
+    assert text.count(outcome) == 1
+    assert not re.search(r"\d\d:\d\d [a-z]", text)
+    assert not re.search(r"voted (for|against)|bids \d|submits a|reveals a", text)

@@ -2,7 +2,8 @@
 
 An application's story is ``build_story`` in the module named like its own in chain/economy/applications. It is rebuilt
 only when the head changes. If the module has an ``OPENING``, that is the headline until all contracts are deployed.
-Its ``CAVEAT`` says what the chain can't know.
+Its ``CAVEAT`` says what the chain can't know. If its headlines are too many to listen to, ``iter_milestones``
+has what ``tell`` says instead.
 """
 
 from bisect import bisect_right
@@ -19,7 +20,7 @@ from app.run.address_holders import Holders
 from app.run.cache import per_world
 from app.run.contracts.contracts import describe_data, get_interactions
 from app.run.heads import get_canonical
-from app.views.contracts.reader import ContractReader, Story
+from app.views.contracts.reader import ContractReader, Milestone, Story
 from app.views.contracts.stories import consortium
 from chain.economy.application import Application, Deploy, PlannedCall
 from chain.errors import ChainroomError
@@ -67,6 +68,16 @@ def find_story(simulation: Simulation, at_us: TimeUs, holders: Holders) -> Story
         bisect_right(world.history.records, at_us, key=lambda record: record.time_us),
     )
     return _remember(world, world.access.kind, moment, lambda: consortium.build_story(world, at_us))
+
+
+def find_milestones(simulation: Simulation, at_us: TimeUs, holders: Holders) -> list[Milestone] | None:
+    """Return the milestones of the run's story so far, oldest first; None if it is told by its headlines."""
+    applications = list_applications(simulation)
+    iter_milestones = getattr(find_module(applications[0]), "iter_milestones", None) if applications else None
+    if iter_milestones is None:
+        return None
+    reader = ContractReader(simulation, applications[0], at_us, holders)
+    return sorted(iter_milestones(reader), key=lambda milestone: milestone.time_us) if reader.is_deployed() else []
 
 
 def build_story(simulation: Simulation, application: Application, at_us: TimeUs, holders: Holders) -> Story:

@@ -1,12 +1,15 @@
 """Auctions: the open auction's price over time, and the sealed bids as envelopes."""
 
+from collections.abc import Iterator
+from functools import partial
 from itertools import pairwise
 from typing import Final
 
+from app.base.formatting import plural
 from app.base.models import Line, NamedValue, Tone
 from app.base.text import fit
 from app.views.contracts.picture import draw_bar
-from app.views.contracts.reader import Chart, ContractReader, EmittedEvent, Story, build_stairs
+from app.views.contracts.reader import Chart, ContractReader, EmittedEvent, Milestone, Story, build_stairs
 from chain.units import COIN, SECOND
 
 OPENING: Final = "The registrar is deploying deeds (NFTs) and two kinds of auction."
@@ -40,12 +43,44 @@ def _build_headline(reader: ContractReader) -> str:
     last = reader.find_last("auction", "sealed_auction", names=SENTENCES)
     if last is None:
         return "The auctions are open; nothing is for sale yet."
-    started = reader.group_events(last.label, "auction")[last.values["auction"]][0].values
+    return _describe(reader, last)
+
+
+def _describe(reader: ContractReader, event: EmittedEvent) -> str:
+    started = reader.group_events(event.label, "auction")[event.values["auction"]][0].values
     text = _get_text(reader, started["deed"])
-    if last.name == "Settled" and not last.values["price"] and last.values["winner"] == started["seller"]:
-        return reader.fill_template("“{text}” found no buyer, and returns to {winner}.", last, text=text)
-    how = "open" if last.label == "auction" else "sealed"
-    return reader.fill_template(SENTENCES[last.name], last, text=text, how=how)
+    if event.name == "Settled" and not event.values["price"] and event.values["winner"] == started["seller"]:
+        return reader.fill_template("“{text}” found no buyer, and returns to {winner}.", event, text=text)
+    how = "open" if event.label == "auction" else "sealed"
+    return reader.fill_template(SENTENCES[event.name], event, text=text, how=how)
+
+
+def iter_milestones(reader: ContractReader) -> Iterator[Milestone]:
+    """Yield the start and the end of each auction. Its bids are folded into the end."""
+    for label in ("auction", "sealed_auction"):
+        for events in reader.group_events(label, "auction").values():
+            for event in events:
+                key = event.interaction.signed.id, event.name
+                if event.name == "Started":
+                    yield Milestone(event.time_us, key, partial(_describe, reader, event))
+                elif event.name == "Settled":
+                    yield Milestone(event.time_us, key, partial(_describe_outcome, reader, event, events))
+
+
+def _describe_outcome(reader: ContractReader, settled: EmittedEvent, events: list[EmittedEvent]) -> str:
+    bids, sealed, revealed = (
+        [event.values for event in events if event.name == name] for name in ("Bid", "Committed", "Revealed")
+    )
+    sentences = [_describe(reader, settled)]
+    if bids:
+        bidders = plural(len({bid["bidder"] for bid in bids}), "bidder")
+        sentences.append(f"{bidders} made {plural(len(bids), 'open bid')}, from {reader.coins(bids[0]['amount'])}.")
+    if revealed:
+        highest = reader.coins(max(bid["amount"] for bid in revealed))
+        sentences.append(f"The highest of {plural(len(revealed), 'revealed bid')} was {highest}.")
+    if hidden := len(sealed) - len(revealed):
+        sentences.append(f"{plural(hidden, 'bid')} stayed sealed, which costs the deposit.")
+    return " ".join(sentences)
 
 
 # Open auction -------------------------------------------------------------------------------------------------------

@@ -1,12 +1,15 @@
 """DAO: proposals, their votes against the quorum, and the largest holders."""
 
+from collections.abc import Iterator
+from functools import partial
 from statistics import mode
 from typing import Any, Final, NamedTuple
 
 from app.base.formatting import plural
 from app.base.models import Line, NamedValue, Tone
 from app.base.text import fit
-from app.views.contracts.reader import NOBODY, Chart, ContractReader, Story, build_stairs
+from app.views.contracts.reader import NOBODY, Chart, ContractReader, EmittedEvent, Milestone, Story, build_stairs
+from chain.units import SECOND
 
 OPENING: Final = "Twelve members are founding a DAO."
 CAVEAT: Final = "The chain counts shares: it can't know how many people hold the keys."
@@ -40,6 +43,7 @@ class DaoProposal(NamedTuple):
     """Values of its Proposed event."""
     yes: int
     no: int
+    voters: int
     quorum: int
     """Votes that must be cast; 0 for old executed proposals, where it isn't read."""
     state: str
@@ -109,20 +113,47 @@ def _list_proposals(reader: ContractReader) -> list[DaoProposal]:
                 state = "ready"
             state = "voting" if reader.time_s < end_s else state
         until_s = end_s if state == "voting" else end_s + delay_s
-        found.append(DaoProposal(values=proposed.values, yes=yes, no=no, quorum=quorum, state=state, until_s=until_s))
+        found.append(DaoProposal(proposed.values, yes, no, len(votes), quorum, state, until_s))
     return found
 
 
 def _build_headline(reader: ContractReader, proposals: list[DaoProposal]) -> str:
-    last = reader.list_events("dao", *SENTENCES)[-1]
-    if last.values.get("sender") == NOBODY:
-        return reader.fill_template("{receiver} has {amount} votes now; there are no proposals yet.", last)
-    if last.name == "Transfer":
-        return reader.fill_template(SENTENCES["Transfer"], last)
-    proposal = proposals[last.values["proposal"]]
-    way = "for" if last.values.get("is_yes") else "against"
+    return _describe(reader, proposals, reader.list_events("dao", *SENTENCES)[-1])
+
+
+def iter_milestones(reader: ContractReader) -> Iterator[Milestone]:
+    """Yield all but the founders' shares and the votes, which are folded into the result of each proposal."""
+    proposals = _list_proposals(reader)
+    for event in reader.list_events("dao", *SENTENCES):
+        if event.name != "Voted" and event.values.get("sender") != NOBODY:
+            key = event.interaction.signed.id, event.name
+            yield Milestone(event.time_us, key, partial(_describe, reader, proposals, event))
+    for proposal in proposals:
+        if proposal.state not in ("voting", "cancelled"):
+            key = proposal.values["proposal"], "result"
+            yield Milestone(proposal.values["end_s"] * SECOND, key, partial(_describe_result, proposal))
+
+
+def _describe_result(proposal: DaoProposal) -> str:
+    text = f"“{proposal.values['text']}”"
+    if not proposal.voters:
+        return f"{text} fails, since nobody voted."
+    votes = f"{plural(proposal.yes, 'vote')} for and {proposal.no} against"
+    tally = f"{plural(proposal.voters, 'member')} voted, with {votes}"
+    if proposal.yes > proposal.no and proposal.state == "rejected":
+        return f"{text} misses the quorum of {proposal.quorum}: {tally}."
+    return f"{text} is {'rejected' if proposal.state == 'rejected' else 'accepted'}: {tally}."
+
+
+def _describe(reader: ContractReader, proposals: list[DaoProposal], event: EmittedEvent) -> str:
+    if event.values.get("sender") == NOBODY:
+        return reader.fill_template("{receiver} has {amount} votes now; there are no proposals yet.", event)
+    if event.name == "Transfer":
+        return reader.fill_template(SENTENCES["Transfer"], event)
+    proposal = proposals[event.values["proposal"]]
+    way = "for" if event.values.get("is_yes") else "against"
     return reader.fill_template(
-        SENTENCES[last.name], last, text=proposal.values["text"], yes=proposal.yes, no=proposal.no, way=way
+        SENTENCES[event.name], event, text=proposal.values["text"], yes=proposal.yes, no=proposal.no, way=way
     )
 
 
