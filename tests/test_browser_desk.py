@@ -137,7 +137,7 @@ async def test_from_a_gradebooks_export_to_its_import(site: None, desktop: Page,
         await expect(page.locator("#desk-marks")).to_contain_text("4 of 5 students marked")
         await expect(page.locator("#desk-choices")).to_contain_text(LESSON.title)
         top = f"{HEADING};Lessons completed in {LESSON.title}", f"{MAXIMUM};1"
-        marked = ["Lee, Kim;7;1;0", "Ruiz, Ana;6;0;1", "Okafor, Ben;5;1;0", "Müller, Jörg;4;;", "Müller, Jörg;3;2;1"]
+        marked = ["Lee, Kim;7;1;0", "Ruiz, Ana;6;;1", "Okafor, Ben;5;1;0", "Müller, Jörg;4;;", "Müller, Jörg;3;2;1"]
         assert await download(page, "Download the marks") == export(*top, *marked)
 
         # Ben resits. The others keep the marks that the gradebook has by now, and a resit begins afresh.

@@ -32,11 +32,12 @@ def describe_report(report: ClassReport, class_list: ClassList | None, *, is_set
         if listed and student not in listed:
             remark = "not in the list"
         rows.append({"student": student, "remark": remark, "cells": cells})
+    tasks = {lesson.name for lesson in report.lessons if lesson.is_task}
     marked = {name for column in report.columns for name, percent in column.percents.items() if percent is not None}
     return {
         "columns": [
             *({"title": title, "isTotal": True} for title in totals),
-            *({"title": title, "isTotal": False} for title in titles.values()),
+            *({"title": title, "isTask": name in tasks} for name, title in titles.items()),
         ],
         "rows": rows,
         "students": listed,
@@ -70,8 +71,10 @@ def _list_total_columns(report: ClassReport, is_set: bool) -> dict[str, dict[str
         if outcome and outcome.lessons:
             label = f"{outcome.completed} of {outcome.lessons}"
             completed[grade.student] = _build_cell(grade, 100 * outcome.completed / outcome.lessons, label)
-        if outcome and outcome.mark is not None:
-            cell = _build_cell(grade, outcome.mark, f"{outcome.mark:.0f} %", outcome.describe_points())
+        if outcome and outcome.possible:
+            cell = _build_cell(MISSING, None)
+            if total.mark is not None:
+                cell = _build_cell(grade, total.mark, f"{total.mark:.0f} %", outcome.describe_points())
             marks.setdefault(_name_mark(total) if is_set else grade.title, {})[grade.student] = cell
     return {"Lessons completed": completed} | marks if completed else marks
 
@@ -90,15 +93,15 @@ def _describe_grade(grade: HomeworkGrade) -> Cell:
     if grade.percent is None:
         return _build_cell(grade, None)
     if grade.exam:
-        return _build_cell(grade, grade.percent, _describe_task(grade))
+        return _build_cell(grade, grade.percent, _judge_task(grade))
     progress = grade.help if grade.result == "done" else f"{grade.steps} steps"
     if grade.is_mark:
         return _build_cell(grade, grade.percent, f"{grade.percent:.0f} %", progress)
     return _build_cell(grade, grade.percent, "completed" if grade.result == "done" else "begun", progress)
 
 
-def _describe_task(grade: HomeworkGrade) -> str:
+def _judge_task(grade: HomeworkGrade) -> str:
     if grade.percent:
-        return "✓ right"
+        return "right"
     answers = grade.exam_try.answers if grade.exam_try else ()
-    return "✗ wrong" if any(answer.points is not None for answer in answers) else "not answered"
+    return "wrong" if any(answer.points is not None for answer in answers) else "not answered"

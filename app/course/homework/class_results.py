@@ -124,17 +124,14 @@ def _check_codes(owned: Sequence[Owned], lessons: Sequence[str], decisions: Deci
             groups.setdefault((_get_code(grade), is_spared), []).append(index)
     checked = list(owned)
     for (code, is_spared), group in groups.items():
-        work = f"The work of {'; '.join(dict.fromkeys(grades[index].student for index in group))}"
+        students = "; ".join(dict.fromkeys(grades[index].student for index in group))
         reason = _explain_code(code, wanted)
+        remark = Problem(f"Work from an old link without a code still counts. It is from {students}")
+        refusal = Problem(f"Some work doesn't count: {reason}. It is from {students}", code=code)
         for index in group:
             grade, problem = owned[index]
-            if is_spared:
-                checked[index] = Owned(
-                    grade, problem or Problem(f"{work} counts, but is from an old link without a code")
-                )
-            else:
-                problem = Problem(f"{work} doesn't count: {reason}", code=code)
-                checked[index] = Owned(grade.refuse("not counted", reason), problem)
+            refused = Owned(grade.refuse("not counted", reason), refusal)
+            checked[index] = Owned(grade, problem or remark) if is_spared else refused
     return checked
 
 

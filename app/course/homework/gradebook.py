@@ -147,11 +147,14 @@ def _fill_column(sheet: _Sheet, column: MarkColumn, index: int | None, points: f
     else:
         points = points or _find_points(sheet, index)
         where = f"The column “{sheet.titles[index]}” has"
-    notes = [f"{where} {'the count' if column.lessons else 'the marks'}, out of {sheet.format_number(points)}"]
+    content = "the count so far" if column.lessons else "the marks"
+    notes = [f"{where} {content}, out of {sheet.format_number(points)}"]
     replaced = []
     for student, percent in _list_marks(sheet, column).items():
         row = sheet.rows[student]
         mark = round(points * percent / 100, 2)
+        if column.lessons:  # who resits only the exam has still completed the lessons
+            mark = max(mark, _parse_number(row.get(index)) or 0)
         sheet.set(row, index, sheet.format_number(mark))
         if row.get(index) not in ("", "-") and _parse_number(row.get(index)) != mark:
             replaced.append(f"{student} had {row.get(index)}")

@@ -48,6 +48,12 @@ class Total(NamedTuple):
     outcome: Outcome | None = None
     """None while one of its saves is not judged."""
     exam_percent: float | None = None
+    """None unless the student has begun an exam of the set."""
+
+    @property
+    def mark(self) -> float | None:
+        """The percentage for the gradebook. Lessons alone earn no mark in an exam, not even 0."""
+        return self.exam_percent if _has_two_numbers(self.lesson_set) else self.grade.percent
 
 
 class ClassReport(NamedTuple):
@@ -169,7 +175,8 @@ def _add_up(total: HomeworkGrade, own: Sequence[HomeworkGrade], lesson_set: Less
         is_mark=bool(outcome.possible),
         is_twice=any(grade.is_twice for grade in own),
     )
-    return Total(total, lesson_set, outcome, compute_outcome(exams, done, points).mark)
+    has_sat = any(lesson.name in percents for lesson in exams.lessons)
+    return Total(total, lesson_set, outcome, compute_outcome(exams, done, points).mark if has_sat else None)
 
 
 def _note_editions(grades: Sequence[HomeworkGrade]) -> Iterator[Problem]:
@@ -203,7 +210,7 @@ def _iter_set_columns(totals: Sequence[Total]) -> Iterator[MarkColumn]:
             percents = {student: 100 * count / len(lessons.lessons) for student, count in counts.items()}
             yield MarkColumn((f"Lessons completed in {write_title(lessons)}",), percents, len(lessons.lessons))
             headings = (write_title(exams), *headings)
-        yield MarkColumn(headings, {total.grade.student: total.grade.percent for total in own})
+        yield MarkColumn(headings, {total.grade.student: total.mark for total in own})
 
 
 def _has_two_numbers(lesson_set: LessonSet) -> bool:

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable, Sequence
+from functools import cache
 from typing import Final
 
 from app.course.homework.members import Member, compute_tag, fold_id
@@ -49,8 +50,11 @@ class Roster:
         self.members = members
         self._words = {member: _drop_numbers(split_name(member.name)) for member in members}
         self._ids = {member: {*map(fold_id, member.ids)} for member in members}
+        self.list_namesakes = cache(self._list_namesakes)  # a hand-in has many files
+        self.list_authors = cache(self._list_authors)
+        self._compute_tags = cache(self._compute_all_tags)
 
-    def list_namesakes(self, name: str) -> list[Member]:
+    def _list_namesakes(self, name: str) -> list[Member]:
         """Return the students who fit a name best, whatever numbers it has."""
         words = _drop_numbers(split_name(name))
         for is_same in _COMPARISONS:
@@ -73,7 +77,7 @@ class Roster:
         wanted = {*map(fold_id, ids)}
         return [member for member in self.list_namesakes(name) if wanted <= self._ids[member] or not member.ids]
 
-    def list_authors(self, author: Student) -> list[Member]:
+    def _list_authors(self, author: Student) -> list[Member]:
         """Return the students whose homework a run may be."""
         if author.tags:
             return self._list_tagged(author)
@@ -89,9 +93,12 @@ class Roster:
         """Return the student to whom 0.5.0 gave this name in a link, if the list is still in the same order."""
         return next((member for member in self.members if member.numbered.casefold() == name.casefold()), None)
 
+    def _compute_all_tags(self, code: str) -> dict[Member, set[str]]:
+        return {member: {compute_tag(code, key) for key in member.ids} for member in self.members}
+
     def _list_tagged(self, author: Student) -> list[Member]:
         """Another export of the class may have only one of a student's keys, or none. The name then has to fit too."""
-        tags = {member: {compute_tag(author.code, key) for key in member.ids} for member in self.members}
+        tags = self._compute_tags(author.code)
         named = self.list_namesakes(author.name)
         whole = [member for member in self.members if tags[member] >= {*author.tags}]
         partly = [member for member in named if tags[member] & {*author.tags}]

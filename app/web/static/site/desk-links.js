@@ -23,11 +23,11 @@ function renewCode() {
   chooseAtDesk({ code: makeCode(lessons, code) });
 }
 
-function Link(student, link, title = `the link of ${student}`) {
+function Link(label, link, title) {
   return h(
     "li",
-    { key: student },
-    h("b", { translate: "no" }, student),
+    { key: link },
+    h("b", null, label),
     h("code", null, link),
     Button("Copy", () => copy(title, link), { "aria-label": `Copy ${title}` }),
   );
@@ -43,7 +43,9 @@ function Namesakes(sentence) {
 
 function PersonalLinks(links) {
   const copyAll = () => copy("all names and links", links.map((pair) => pair.join("\t")).join("\n"));
-  const items = links.map(([student, link]) => Link(student, link));
+  const items = links.map(([student, link]) =>
+    Link(h("bdi", { translate: "no" }, student), link, `the link of ${student}`),
+  );
   return [
     h("p", { class: "weak" }, "Or send each student their own link, with nothing to enter."),
     Row(Button("Download the list with links", download("links")), Button("Copy all", copyAll)),
@@ -75,6 +77,7 @@ function Resit(code) {
     { key: "resit" },
     h("summary", null, "A resit, or another class"),
     h("p", null, `These links have the code ${code}. A new code gives everyone new numbers and a fresh start.`),
+    h("p", null, "To repeat only the exam, choose only the exam."),
     Row(Button("Make new links", onclick)),
   );
 }

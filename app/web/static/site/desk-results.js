@@ -12,8 +12,16 @@ export function Notes(title, notes, open = false) {
   return notes.length > 0 && h("details", { open }, h("summary", null, title), h("ul", { class: "notes" }, items));
 }
 
-function Cell({ result, percent, label, detail }, { isTotal }) {
-  if (percent === null) return h("td", { class: result.replace(" ", "-") }, result);
+const Lacking = (result, colspan = 1) => h("td", { class: result.replace(" ", "-"), colspan }, result);
+
+function Cell({ result, percent, label, detail }, { isTotal, isTask }) {
+  if (isTask)
+    return h(
+      "td",
+      { class: "task" },
+      h("span", { role: "img", "aria-label": label || result }, VERDICTS[label] ?? "–"),
+    );
+  if (percent === null) return Lacking(result);
   return h(
     "td",
     { class: classes(isTotal && "total"), style: `--share: ${percent}%` },
@@ -58,7 +66,9 @@ export function Results({ columns, rows }) {
       "tr",
       { key: student },
       h("th", { scope: "row" }, h("bdi", { translate: "no" }, student), remark && [" ", h("small", null, remark)]),
-      cells.map((cell, index) => Cell(cell, columns[index])),
+      cells.every(({ percent, result }) => percent === null && result === cells[0].result)
+        ? Lacking(cells[0]?.result ?? "missing", cells.length)
+        : cells.map((cell, index) => Cell(cell, columns[index])),
     );
   const headings = ["Student", ...columns.map((column) => column.title)].map((title) =>
     h("th", { scope: "col" }, title),

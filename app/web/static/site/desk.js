@@ -27,7 +27,13 @@ const ENCODINGS = [
 const PRIVATE = { autocomplete: "off", spellcheck: "false", translate: "no" };
 
 const listNames = ({ lessons, exam }) => [...lessons, ...(exam ? [exam] : [])].map((lesson) => lesson.name);
-const UNITS = [{ ...story.shortPath, lessons: SHORT_PATH }, ...story.units];
+const EXAMS = [story.shortPath, ...story.units].flatMap((unit) => unit.exam ?? []);
+/** An exam covers several units, so it is in none of them. */
+const UNITS = [
+  { ...story.shortPath, lessons: SHORT_PATH },
+  { title: "Exams", lessons: EXAMS, exam: null },
+  ...story.units.map((unit) => ({ ...unit, exam: null })),
+];
 const COURSE = UNITS.flatMap(listNames);
 const readBytes = async (/** @type {Blob} */ file) => new Uint8Array(await file.arrayBuffer());
 

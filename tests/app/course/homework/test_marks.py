@@ -150,7 +150,7 @@ def test_a_copied_hand_in_is_one_line_without_names_of_files() -> None:
     desk.close()
     copied = "Ben Okafor has handed in the homework of Anna Schmidt (1001). That copy doesn't count."
     assert [problem["text"] for problem in results["problems"]] == [copied]
-    assert [cell["label"] for cell in results["rows"][0]["cells"][1:3]] == ["✓ right", "✗ wrong"]
+    assert [cell["label"] for cell in results["rows"][0]["cells"][1:3]] == ["right", "wrong"]
 
 
 # The code -------------------------------------------------------------------------------------------------------------
@@ -244,3 +244,5 @@ def test_a_gradebook_gets_two_columns_and_keeps_them() -> None:
     exported = f'Student,ID,"{lessons} (71)",{EXAM.title} (72)\nPoints Possible,,2,{FULL}\nAna,1,,\n'
     run_grade(files, exported, *options)
     assert Path("class-marks.csv").read_text("utf-8") == exported.replace("Ana,1,,", "Ana,1,1,1")
+    run_grade({"resit.json": files[f"{FIRST}.json"]}, exported.replace("Ana,1,,", "Ana,1,2,0"), *options)
+    assert Path("class-marks.csv").read_text("utf-8").endswith("Ana,1,2,1\n")
