@@ -92,8 +92,10 @@ class Crossing(NamedTuple):
 # Words -----------------------------------------------------------------------------------------------------------
 
 
-def _when(message: Message) -> str:
-    return f"at {format_seconds(message.sent_us, 1)}"
+def _list_times(one: Message, other: Message) -> list[str]:
+    """Return when two messages were sent, with enough digits to tell them apart."""
+    is_close = format_seconds(one.sent_us, 1) == format_seconds(other.sent_us, 1)
+    return [f"at {format_seconds(message.sent_us, 3 if is_close else 1)}" for message in (one, other)]
 
 
 def _name(message: Message, block: str = "") -> str:
@@ -112,9 +114,9 @@ def _quote(message: Message) -> str:
 
 def _tell(crossing: Crossing) -> str:
     before, after = crossing.before, crossing.after
-    first = f"{_name(before.message, before.block)} {_when(before.message)}"
-    second = f"{_name(after.message, after.block)} {_when(after.message)}"
-    return f"Honest {before.message.lane} sent {first}, then {second}."
+    early, late = _list_times(before.message, after.message)
+    first, second = (_name(vote.message, vote.block) for vote in (before, after))
+    return f"Honest {before.message.lane} sent {first} {early}, then {second} {late}."
 
 
 def _note_restart(case: Case, one: Message, other: Message) -> tuple[str, int | None]:
@@ -136,28 +138,44 @@ def _find_two_leaders(case: Case) -> Finding | None:
     one, other = (evidence.find_proposal(side.root) for side in case.sides)
     if one is None or other is None or one.round is None or one.round != other.round or one.lane == other.lane:
         return None
-    elections = evidence.find_election(one), evidence.find_election(other)
-    if not (evidence.is_honest(one.lane) and evidence.is_honest(other.lane) and elections[0] and elections[1]):
+    first, second = evidence.find_election(one), evidence.find_election(other)
+    if first is None or second is None or not (evidence.is_honest(one.lane) and evidence.is_honest(other.lane)):
         return None
-    lead = f"{one.lane} and {other.lane} both led {one.round}."
-    for pair in product(elections[0].votes, elections[1].votes):
+    finding = (
+        _find_double_elector(case, first, second)
+        or _find_yielding_leader(one, second)
+        or _find_yielding_leader(other, first)
+        or _find_small_electorate(case, first, second)
+    )
+    return finding and finding._replace(text=f"{one.lane} and {other.lane} both led {one.round}. {finding.text}")
+
+
+def _find_double_elector(case: Case, one: Ballot, other: Ballot) -> Finding | None:
+    for pair in product(one.votes, other.votes):
         first, second = sorted((vote.message for vote in pair), key=lambda message: message.number)
-        if first.lane == second.lane and evidence.is_honest(first.lane):
+        if first.lane == second.lane and case.evidence.is_honest(first.lane):
             restart, step = _note_restart(case, first, second)
-            times = f"to n{first.target:02d} {_when(first)}, and to n{second.target:02d} {_when(second)}"
-            text = f"{lead} Honest {first.lane} voted twice in it: it sent {first.kind} {times}.{restart}"
+            early, late = _list_times(first, second)
+            text = f"Honest {first.lane} voted twice in it: it sent {first.kind} to n{first.target:02d} {early},"
+            text += f" and to n{second.target:02d} {late}.{restart}"
             context = tuple((vote.question, first.lane) for vote in pair if vote.question)
             return Finding(text, (first, second), context, second.step if step is None else step)
-    for own, rival in ((one, elections[1]), (other, elections[0])):
-        for vote in rival.votes:
-            if vote.message.lane == own.lane:
-                text = f"{lead} {own.lane} counted its own vote, but also sent {_name(vote.message)} to its rival."
-                return Finding(text, (vote.message, own), focus=vote.message.step)
-    context = tuple(
-        (vote.message, vote.question.lane) for ballot in elections if ballot for vote in ballot.votes if vote.question
-    )
-    text = _compare_sizes(case, elections[0], elections[1], "their elections")
-    return Finding(f"{lead} {text}", context=context) if text else None
+    return None
+
+
+def _find_yielding_leader(proposal: Message, rival: Ballot) -> Finding | None:
+    for vote in rival.votes:
+        if vote.message.lane == proposal.lane:
+            text = f"{proposal.lane} counted its own vote, but also sent {_name(vote.message)} to its rival."
+            return Finding(text, (vote.message, proposal), focus=vote.message.step)
+    return None
+
+
+def _find_small_electorate(case: Case, one: Ballot, other: Ballot) -> Finding | None:
+    voters = f"One was elected by {' '.join(one.backers)}, the other by {' '.join(other.backers)}"
+    text = _judge_sizes(case, one, other, voters)
+    context = tuple((vote.message, vote.question.lane) for vote in (*one.votes, *other.votes) if vote.question)
+    return Finding(text, context=context) if text else None
 
 
 def _find_double_vote(case: Case) -> Finding | None:
@@ -172,7 +190,8 @@ def _find_double_vote(case: Case) -> Finding | None:
         if rival := slots.get(get_slot(vote)):
             first, second = sorted((rival, vote), key=lambda vote: vote.message.number)
             restart, step = _note_restart(case, first.message, second.message)
-            times = f"for {first.block} {_when(first.message)}, and for {second.block} {_when(second.message)}"
+            early, late = _list_times(first.message, second.message)
+            times = f"for {first.block} {early}, and for {second.block} {late}"
             text = f"Honest {vote.message.lane} sent {vote.message.kind} twice in {vote.round}: {times}.{restart}"
             return Finding(text, (first.message, second.message), focus=second.message.step if step is None else step)
     return None
@@ -184,13 +203,16 @@ def _find_small_quorum(case: Case) -> Finding | None:
     if one is None or other is None:
         bare = case.sides[0] if one is None else case.sides[1]
         return Finding(f"{bare.lane} had no vote for {bare.block} at all.", focus=bare.step)
-    text = _compare_sizes(case, one, other, "")
+    voters = ", and ".join(
+        f"{ballot.block} had {ballot.kind} from {' '.join(ballot.backers)}" for ballot in (one, other)
+    )
+    text = _judge_sizes(case, one, other, voters)
     smaller = min(reversed(case.sides), key=lambda side: len(side.ballot.backers) if side.ballot else 0)
     return Finding(text, focus=smaller.step) if text else None
 
 
-def _compare_sizes(case: Case, one: Ballot, other: Ballot, what: str) -> str:
-    """Return why two ballots prove nothing, or nothing if they are large enough."""
+def _judge_sizes(case: Case, one: Ballot, other: Ballot, voters: str) -> str:
+    """Add to a clause on their voters why two ballots prove nothing. Return nothing if they are large enough."""
     nodes, liars, are_equal = case.tolerance
     lanes = case.evidence.lanes
     shared = {lanes[name].node for name in one.backers} & {lanes[name].node for name in other.backers}
@@ -198,12 +220,7 @@ def _compare_sizes(case: Case, one: Ballot, other: Ballot, what: str) -> str:
     is_small = are_equal and min(len(one.backers), len(other.backers)) < case.tolerance.quorum
     if has_honest and not is_small:
         return ""
-    groups = [" ".join(ballot.backers) for ballot in (one, other)]
-    if what:
-        text = f"One was elected by {groups[0]}, the other by {groups[1]}"
-    else:
-        text = f"The {one.kind} votes for {one.block} came from {groups[0]}, those for {other.block} from {groups[1]}"
-    text += "." if has_honest else ": no honest node is in both."
+    text = f"{voters}." if has_honest else f"{voters}: no honest node is in both."
     if not is_small:
         actual = len({lane.node for lane in lanes.values() if not lane.is_honest})
         return f"{text} {actual} of {nodes} nodes lie." if actual > liars else text
@@ -223,11 +240,10 @@ def _find_vote_in_old_round(case: Case) -> Finding | None:
             if vote.message.sent_us <= side.at_us and (leaving := _find_leaving(case, vote)):
                 message = vote.message
                 deed = f"accepted {_name(vote.question)}" if vote.question else f"sent {_name(message)}"
-                text = (
-                    f"Honest {message.lane} sent {_name(leaving)} {_when(leaving)}, but still {deed} {_when(message)}"
-                )
+                early, late = _list_times(leaving, message)
+                text = f"Honest {message.lane} sent {_name(leaving)} {early}, but still {deed} {late}."
+                text += f" It voted in {ballot.round} after it had left it."
                 context = ((vote.question, message.lane),) if vote.question else ()
-                text += f". It voted in {ballot.round} after it had left it."
                 return Finding(text, (leaving, message), context, message.step)
     return None
 
@@ -278,9 +294,9 @@ def _find_ignorant_leader(case: Case) -> Finding | None:
     """An honest node that had backed one side answered the call of a leader which then began the other."""
     evidence = case.evidence
     for left, joined in (case.sides, case.sides[::-1]):
-        proposal = evidence.find_proposal(
-            joined.block if joined.ballot and joined.ballot.votes[0].question else joined.root
-        )
+        proposal = evidence.find_proposal(joined.root)
+        if joined.ballot and (question := joined.ballot.votes[0].question):  # a log's later entry decides earlier ones
+            proposal = question
         election = evidence.find_election(proposal) if proposal else None
         if proposal is None or election is None:
             continue
@@ -288,12 +304,13 @@ def _find_ignorant_leader(case: Case) -> Finding | None:
             first, second, call = vote.message, answer.message, answer.question
             if call is None or first.lane != second.lane or first.number > second.number:
                 continue
-            text = f"Honest {first.lane} sent {_name(first, vote.block)} {_when(first)}"
+            early, late = _list_times(first, second)
+            text = f"Honest {first.lane} sent {_name(first, vote.block)} {early}"
             if case.is_on(left, *second.mentions):
-                text += f", and told {call.lane} so {_when(second)}, in {_quote(second)}."
+                text += f", and told {call.lane} so {late}, in {_quote(second)}."
                 text += f" But {call.lane} proposed {proposal.block}."
             else:
-                text += f", yet {_when(second)} it answered {_quote(call)} with {second.kind}."
+                text += f", yet {late} it answered {_quote(call)} with {second.kind}."
                 text += f" That made {call.lane} a leader whose chain lacked {left.root}."
             restart, step = _note_restart(case, first, second)
             context = ((call, first.lane), (second, call.lane))
@@ -362,7 +379,7 @@ def _find_broken_lock(case: Case) -> Finding | None:
             if len(ballot.backers) < case.tolerance.quorum or height < blocks[crossing.after.block].height:
                 continue
             restart, step = _note_restart(case, before, after)
-            text = f"{_tell(crossing)} It had already seen a quorum for {ballot.block}, {_count(ballot)},"
+            text = f"{_tell(crossing)} It had already seen a quorum for {ballot.block} ({_count(ballot)}),"
             is_lower = blocks[crossing.after.block].height < height
             text += f" yet backed a rival {'on a shorter chain' if is_lower else 'of the same height'}."
             context = [(vote.message, after.lane) for vote in ballot.votes]

@@ -18,18 +18,18 @@ from chain.trace import conflicts, standstills
 from chain.trace.ballots import Evidence, get_arrival_us
 from chain.trace.conflicts import Case, Finding, Side, Tolerance
 from chain.trace.model import FAILED, Explanation, Step, Trace
-from chain.trace.notation import format_seconds, shorten
+from chain.trace.notation import GENESIS, format_seconds, shorten
 from chain.trace.slices import Slicer
 from chain.trace.surroundings import name_node
 from chain.trace.text import describe_step
-from chain.trace.tracer import Tracer, can_trace, compute_trace
+from chain.trace.tracer import Tracer, can_trace, compute_first_steps, compute_trace
 from chain.units import NEVER, TimeUs
 
 MAX_HEADLINE: Final = 300
 RECENT_INTERVALS: Final = 10
 """How far back the trace of a sudden failure goes, and how long ago progress must be to count as ended."""
-STANDSTILL_STEPS: Final = 1_500
-SLICE_EVENTS: Final = 50
+STANDSTILL_STEPS: Final = 1_000
+CONFLICT_STEPS: Final = 20_000
 MAX_SAMPLES: Final = 100
 
 
@@ -57,6 +57,13 @@ def explain_failure(run: Simulation) -> Explanation | None:
     if check == "progress" and (explanation := _explain_standstill(run)):
         return explanation
     return _explain_other(run, check) if check else None
+
+
+def find_end_us(run: Simulation) -> int:
+    """Return until when to trace a run so as to include its exception. The tester's moment is just before that."""
+    if run.failure is not None:
+        return run.failure.at_us
+    return run.now_us + (find_failed_check(run) == "exception")
 
 
 def _get_headline(run: Simulation) -> str:
@@ -132,7 +139,12 @@ def _find_moment(world: World, decision: _Decision) -> _Decision:
 def _explain_conflict(run: Simulation, first: _Decision, second: _Decision) -> Explanation:
     world = run.world
     fork = world.tree.get_fork_point(first.block, second.block)
-    trace = compute_trace(run, fork.get_ancestor(fork.height - 1).published_us, max(first.at_us, second.at_us))
+    since_us = fork.get_ancestor(fork.height - 1).published_us
+    trace = compute_trace(run, since_us, max(first.at_us, second.at_us), CONFLICT_STEPS)
+    roots = [decision.block.get_ancestor(fork.height + 1) for decision in (first, second)]
+    if not all(_name_block(trace, block) for block in (first.block, second.block, *roots)):
+        reason = "The protocol does something else when the run is repeated, so it can't be traced."
+        return _tell_step("finality", "Final blocks conflict.", reason, trace, None)
     evidence = Evidence(trace)
     tolerance = _measure_tolerance(world)
 
@@ -170,9 +182,7 @@ def _tell_case(check: str, headline: str, case: Case, finding: Finding) -> Expla
 
 
 def _explain_exception(run: Simulation) -> Explanation:
-    """The tester's moment is a microsecond before the exception."""
-    until_us = run.failure.at_us if run.failure else run.now_us + 1
-    trace = compute_trace(run, 0 if find_failed_check(run) else _get_recent_us(run), until_us)
+    trace = compute_trace(run, 0 if find_failed_check(run) else _get_recent_us(run), find_end_us(run))
     headline = f"{shorten(run.failure.describe(), MAX_HEADLINE)}." if run.failure else _get_headline(run)
     if not trace.steps or not (step := trace.steps[-1]).error:
         return _tell_step("exception", headline, "", trace, None)
@@ -222,35 +232,39 @@ def _tell_step(check: str, headline: str, reason: str, trace: Trace, step: Step 
 
 
 def _explain_standstill(run: Simulation) -> Explanation | None:
-    world = run.world
-    views = [world.view(node) for node in world.network.links.get_online_now().tolist()]
-    is_final = world.consensus.rules.finality is not Finality.NONE
-    blocks = [view.get_finalized() if is_final else view.get_head() for view in views]
-    last = reduce(world.tree.get_fork_point, blocks or world.tree.records[:1])
+    last = _find_last_progress(run.world)
     if last.published_us > _get_recent_us(run):
         return None
-    tracer = Tracer(run, last.published_us)
-    is_whole = False
-    while not is_whole and tracer.step_count < STANDSTILL_STEPS:
-        is_whole = tracer.advance(run.now_us, SLICE_EVENTS)
-    trace = tracer.build_trace()
-    ending = trace if is_whole else compute_trace(run, _get_recent_us(run), run.now_us)
-    name = _name_block(trace, last)
-    slicer, focus = standstills.cut_slice(trace, name if last.height else "genesis")
-    shared = "final on every node" if is_final else "that all nodes build on"
-    if last.height:
-        reason = f"The last block {shared} is {name}, from {format_seconds(last.published_us, 1)}."
-    else:
-        reason = "No block is final on every node." if is_final else ""
-    if is_final and not any(
-        effect.kind == "finalize" for step in (*trace.steps, *ending.steps) for effect in step.effects
-    ):
-        reason = "No node yields Finalize." if type(world.consensus.rules).finalized is Rules.finalized else reason
+    trace = compute_first_steps(run, last.published_us, run.now_us, STANDSTILL_STEPS)
+    ending = Tracer(run, run.now_us, start=run.copy())
+    ending.advance(run.now_us)
+    name = _name_block(trace, last) if last.height else GENESIS
+    slicer, focus = standstills.cut_slice(trace, name)
+    sentences = [_describe_last_progress(run.world, last, name)]
     marked: tuple[int, ...] = ()
     if refusal := standstills.find_refusal(trace):
         step, sentence = refusal
         slicer.add_step(step.number)
-        reason = f"{reason} {sentence}".lstrip()
+        sentences.append(sentence)
         marked = (step.number,)
-    details = standstills.describe_waiting(ending)
+    reason = " ".join(filter(None, sentences))
+    details = standstills.describe_waiting(ending.build_trace())
     return Explanation("progress", _get_headline(run), reason, details, slicer.build(), trace, focus, marked)
+
+
+def _find_last_progress(world: World) -> BlockRecord:
+    """Return the last block that all running nodes hold final, or build on if nothing is ever final."""
+    views = [world.view(node) for node in world.network.links.get_online_now().tolist()]
+    has_finality = world.consensus.rules.finality is not Finality.NONE
+    blocks = [view.get_finalized() if has_finality else view.get_head() for view in views]
+    return reduce(world.tree.get_fork_point, blocks or world.tree.records[:1])
+
+
+def _describe_last_progress(world: World, last: BlockRecord, name: str) -> str:
+    rules = world.consensus.rules
+    if last.height:
+        return f"Progress ended with block {name}, from {format_seconds(last.published_us, 1)}."
+    needs_effect = rules.finality is not Finality.NONE and type(rules).finalized is Rules.finalized
+    if needs_effect and len(world.tree) > 1 and all(block.final_us is None for block in world.tree.records[1:]):
+        return "No node has ever yielded Finalize for a new block."
+    return ""

@@ -173,9 +173,13 @@ class Waiting(NamedTuple):
 
     lane: str
     quorums: tuple[str, ...]
-    """Its latest unmet ``Await`` effects: ``('vote', 1a), with 2 of 3``."""
+    """Its latest unmet ``Await`` effects: ``('vote', 1a), having 2 of 3``."""
     timers: tuple[str, ...]
     """The names of its timers."""
+    last_sent: str = ""
+    """The label of its last message."""
+    alike: int = 0
+    """If that is a vote that all hear, how many such votes it has."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -208,7 +212,7 @@ class Explanation:
     reason: str
     """One to three sentences on what decides the case. May be empty."""
     details: tuple[str, ...]
-    """For a standstill, a sentence for each group of nodes that wait for the same."""
+    """For a standstill, what the nodes await, what they have last sent, their timers, and who is off."""
     slice: Trace
     """Only the steps, messages and arrivals that led to the failure."""
     whole: Trace

@@ -37,6 +37,12 @@ def format_seconds(time_us: int, digits: int = 3) -> str:
     return f"{time_us / SECOND:.{digits}f} s"
 
 
+def write_letters(place: int) -> str:
+    """Return what tells a block from its rivals, given how many came before: a to z, then aa, ab and so on."""
+    before, last = divmod(place, len(ascii_lowercase))
+    return (write_letters(before - 1) if before else "") + ascii_lowercase[last]
+
+
 def join_words(words: Iterable[str]) -> str:
     """Return ``a, b and c``."""
     *others, last = words
@@ -84,9 +90,8 @@ class Notation:
     def learn(self, records: list[BlockRecord]) -> None:
         """Name the blocks that have been published since the last call."""
         for record in records[len(self._named) :]:
-            repeats, place = divmod(self._counts[record.height], len(ascii_lowercase))
+            name = f"{record.height}{write_letters(self._counts[record.height])}" if record.height else GENESIS
             self._counts[record.height] += 1
-            name = f"{record.height}{ascii_lowercase[place] * (repeats + 1)}" if record.height else GENESIS
             self._named[record.hash] = name, record
 
     def find_name(self, value: Any) -> str:

@@ -2,6 +2,7 @@
 
 from collections import deque
 from dataclasses import dataclass, field, replace
+from itertools import islice
 from traceback import walk_tb
 from typing import Any, Final
 
@@ -15,7 +16,7 @@ from chain.node.message_records import MessageRecord
 from chain.simulation.world import World
 from chain.trace.changes import list_changes, remember
 from chain.trace.contents import read_block, read_message
-from chain.trace.model import Effect, Message, Step
+from chain.trace.model import Effect, Lane, Message, Step
 from chain.trace.notation import Notation, format_seconds, shorten
 from chain.trace.spying import Call, Spy
 from chain.trace.surroundings import Surroundings, name_node
@@ -23,6 +24,7 @@ from chain.trace.surroundings import Surroundings, name_node
 MAX_EFFECTS: Final = 64
 MAX_EARLIER: Final = 200
 """How many messages from before its first step a trace keeps because they are still under way."""
+MAX_SEARCHED: Final = 2_000
 _WEIGHTS: Final = ("finalize", "refused", "send", "await", "other", "repeat", "timer")
 """The kinds of effects, the one whose line matters most first."""
 
@@ -36,9 +38,17 @@ class SentItem:
     woken: dict[str, int] = field(default_factory=dict)
     """The step that it has woken, by lane."""
 
-    def get_times_us(self) -> Times:
-        """Return its arrival at each node."""
-        return self.record.known_us if isinstance(self.record, BlockRecord) else self.record.spread.arrival
+
+def get_times_us(record: MessageRecord | BlockRecord) -> Times:
+    """Return when each node has a message or a block."""
+    return record.known_us if isinstance(record, BlockRecord) else record.spread.arrival
+
+
+def _get_last_us(record: MessageRecord | BlockRecord) -> int:
+    """Return when a message or a block has reached all nodes that it is for."""
+    if isinstance(record, MessageRecord) and record.target is not None:
+        return record.spread.arrival_us(record.target)
+    return int(get_times_us(record).max())
 
 
 @dataclass(slots=True)
@@ -81,12 +91,10 @@ class Recorder:
         world = self._world
         self.spy.is_on = True
         self.surroundings.observe()
-        messages = [record for record in world.messages.records.values() if record.spread.get_last_us() > world.now_us]
-        for record in messages[-MAX_EARLIER:]:
-            self._find_number(record)
-        for block in world.tree.records[-MAX_EARLIER:]:
-            if block.known_us.max() > world.now_us:
-                self._find_number(block)
+        for records in (list(world.messages.records.values()), world.tree.records):
+            under_way = [record for record in records[-MAX_SEARCHED:] if _get_last_us(record) > world.now_us]
+            for record in under_way[-MAX_EARLIER:]:
+                self._find_number(record)
 
     # Steps -------------------------------------------------------------------------------------------------------
 
@@ -266,13 +274,28 @@ class Recorder:
             is_twins = twin.original in signers
         return self.surroundings.name_twin(twin) if is_twins else name_node(record.origin)
 
+    def find_last_sent(self, lane: Lane) -> tuple[str, int]:
+        """Return the label of a lane's last message, or else of its last block, and how many such votes it has."""
+        world = self._world
+        self.notation.learn(world.tree.records)
+        for record in islice(reversed(world.messages.records.values()), MAX_SEARCHED):
+            if record.origin == lane.host and self._guess_lane(record) == lane.name:
+                votes = self.list_votes(base.Await("", record.topic, record.value, 0), lane.host)
+                alike = sum(type(vote.message) is type(record.message) for vote in votes)
+                label = read_message(record, None, self.notation, 0, lane.name, None).label
+                return label, alike if record.target is None else 0
+        for block in reversed(world.tree.records[1:][-MAX_SEARCHED:]):
+            if self._guess_lane(block) == lane.name:
+                return read_block(block, self.notation, 0, lane.name, None).label, 0
+        return "", 0
+
     def forget_old_messages(self) -> None:
         """Drop the messages from before the first step, unless they have woken a later one or are under way."""
         if len(self.steps) == self.step_count:
             return
         first = self.steps[0]
         earlier = [number for number, item in self.items.items() if (item.message.step or 0) < first.number]
-        under_way = [number for number in earlier if self.items[number].get_times_us().max() >= first.at_us]
+        under_way = [number for number in earlier if _get_last_us(self.items[number].record) >= first.at_us]
         kept = {*under_way[-MAX_EARLIER:], *(number for step in self.steps for number in step.woken_by)}
         for number in earlier:
             if number not in kept:

@@ -3,9 +3,7 @@
 from collections import defaultdict
 from typing import Final
 
-from chain.trace.ballots import get_arrival_us
-from chain.trace.contents import BLOCK
-from chain.trace.model import Message, Step, Trace, Waiting
+from chain.trace.model import Step, Trace, Waiting
 from chain.trace.notation import format_seconds, join_words
 from chain.trace.slices import Slicer
 
@@ -15,37 +13,45 @@ MAX_TIMERS: Final = 3
 
 
 def describe_waiting(trace: Trace) -> tuple[str, ...]:
-    """Return a sentence for each group of nodes that wait for the same at the end of a trace."""
-    groups = defaultdict[str, list[str]](list)
-    for waiting in trace.waiting:
-        groups[_describe_state(trace, waiting)].append(waiting.lane)
-    for partition in trace.partitions:
-        if partition.until_us is None and partition.off:
-            groups["switched off"] += partition.off
-    everyone = sum(lane.until_us is None for lane in trace.lanes)
-    return tuple(
-        f"{'Every node' if len(lanes) == everyone else join_words(lanes)}: {state}." for state, lanes in groups.items()
+    """Return what the nodes await at the end of a trace, what they have last sent, their timers, and who is off."""
+    off = [lane for partition in trace.partitions if partition.until_us is None for lane in partition.off]
+    aspects = (
+        {waiting.lane: f"awaits {waiting.quorums[0]}" for waiting in trace.waiting if waiting.quorums},
+        {waiting.lane: _describe_last(waiting) for waiting in trace.waiting},
+        {waiting.lane: _describe_timers(waiting) for waiting in trace.waiting},
     )
+    everyone = "Every running node" if off else "Every node"
+    sentences = [_describe_groups(states, len(trace.waiting), everyone) for states in aspects if states]
+    return (*sentences, f"{join_words(off)} {'is' if len(off) == 1 else 'are'} off.") if off else tuple(sentences)
 
 
-def _describe_state(trace: Trace, waiting: Waiting) -> str:
-    parts = [f"awaits {quorum}" for quorum in waiting.quorums[:1]]
-    sent = [message for message in trace.messages.values() if message.lane == waiting.lane]
-    if last := next((message for message in reversed(sent) if message.kind != BLOCK), sent[-1] if sent else None):
-        is_counted = not waiting.quorums and last.kind != BLOCK and last.target is None
-        count = f", and has {_count_equal(trace, last)} of these" if is_counted else ""
-        parts.append(f"last sent {last.label}{count}")
-    else:
-        parts.append("sends nothing")
+def _describe_last(waiting: Waiting) -> str:
+    if not waiting.last_sent:
+        return "sends nothing"
+    count = f", and has {waiting.alike} of these" if waiting.alike and not waiting.quorums else ""
+    return f"last sent {waiting.last_sent}{count}"
+
+
+def _describe_timers(waiting: Waiting) -> str:
     timers = sorted(waiting.timers)[:MAX_TIMERS]
-    parts.append(f"{'timer' if len(timers) == 1 else 'timers'} {join_words(timers)}" if timers else "no timer")
-    return "; ".join(parts)
+    return f"waits for {'timer' if len(timers) == 1 else 'timers'} {join_words(timers)}" if timers else "has no timer"
 
 
-def _count_equal(trace: Trace, own: Message) -> int:
-    """Return from how many lanes the sender of a message has the same."""
-    equal = (message for message in trace.messages.values() if message.label == own.label)
-    return len({message.lane for message in equal if get_arrival_us(message, own.lane) <= trace.until_us})
+def _describe_groups(states: dict[str, str], running: int, everyone: str) -> str:
+    """Return a sentence with a clause for the lanes in each state."""
+    groups = defaultdict[str, list[str]](list)
+    for lane, state in states.items():
+        groups[state].append(lane)
+    clauses = []
+    for state, lanes in groups.items():
+        if len(lanes) == 1:
+            who = lanes[0]
+        elif len(lanes) == running:
+            who = everyone
+        else:
+            who = f"{'each' if clauses else 'Each'} of {join_words(lanes)}"
+        clauses.append(f"{who} {state}")
+    return f"{'; '.join(clauses)}."
 
 
 def find_refusal(trace: Trace) -> tuple[Step, str] | None:

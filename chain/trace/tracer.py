@@ -17,7 +17,7 @@ from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.trace.model import Lane, Trace, Waiting
 from chain.trace.notation import shorten
-from chain.trace.recorder import Recorder
+from chain.trace.recorder import Recorder, get_times_us
 from chain.units import NodeId, Span
 
 MAX_NODES: Final = 12
@@ -25,6 +25,7 @@ MAX_STEPS: Final = 5_000
 SHIPPED: Final = ("tendermint", "raft")
 """The shipped protocols that go by messages between agents. The others compute their votes in bulk, or have none."""
 MAX_QUORUMS: Final = 3
+SLICE_EVENTS: Final = 50
 
 
 def can_trace(world: World) -> bool:
@@ -82,9 +83,11 @@ class _TracedWorld(World):
             if watch.is_waiting[lane.host] and is_own(watch.name) and len(quorums) < MAX_QUORUMS:
                 awaited = Await(watch.name, watch.topic, watch.value, watch.threshold)
                 weight = sum(vote.weight for vote in self.recorder.list_votes(awaited, lane.host))
-                quorums.append(f"{self.recorder.write_topic(awaited)}, with {weight} of {watch.threshold}")
-        timers = [name for node, name in self._timers if node == lane.host and is_own(name)]
-        return Waiting(lane.name, tuple(quorums), tuple(shorten(name.removeprefix(TWIN_PREFIX)) for name in timers))
+                quorums.append(f"{self.recorder.write_topic(awaited)}, having {weight} of {watch.threshold}")
+        timers = [
+            shorten(name.removeprefix(TWIN_PREFIX)) for node, name in self._timers if node == lane.host and is_own(name)
+        ]
+        return Waiting(lane.name, tuple(quorums), tuple(timers), *self.recorder.find_last_sent(lane))
 
 
 class _Nowhere(TextIOBase):
@@ -176,7 +179,7 @@ class Tracer:
             messages[message.number] = replace(
                 message,
                 step=message.step if (message.step or 0) >= first_step else None,
-                arrivals=surroundings.list_arrivals(message, item.get_times_us(), woken, lanes),
+                arrivals=surroundings.list_arrivals(message, get_times_us(item.record), woken, lanes),
             )
         links = self._world.network.links
         running = [lane for lane in lanes if lane.until_us is None and links.is_online_now(lane.host)]
@@ -203,4 +206,14 @@ def compute_trace(run: Simulation, since_us: int, until_us: int, max_steps: int 
     """Return the latest steps of a run between two times, both included."""
     tracer = Tracer(run, since_us, max_steps=max_steps)
     tracer.advance(until_us)
+    return tracer.build_trace()
+
+
+def compute_first_steps(run: Simulation, since_us: int, until_us: int, count: int) -> Trace:
+    """Return the steps of a run between two times, but only until the moment at which there are so many."""
+    tracer = Tracer(run, since_us, max_steps=count + MAX_STEPS)
+    while not tracer.advance(until_us, SLICE_EVENTS):
+        if tracer.step_count >= count:
+            tracer.advance(tracer.now_us)
+            break
     return tracer.build_trace()

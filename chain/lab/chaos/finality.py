@@ -3,9 +3,9 @@
 from itertools import combinations, pairwise, product
 from typing import Any
 
-from chain.consensus.base import Finality, Rules, Topic
+from chain.consensus.base import Finality, Rules
 from chain.consensus.block_tree import BlockRecord
-from chain.consensus.validators import HasKeyring, Holdings
+from chain.consensus.validators import Holdings
 from chain.lab.chaos.violation import Violation, shorten_hash
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
@@ -100,18 +100,6 @@ def _has_stake_diverged(world: World, conflict: tuple[BlockRecord, BlockRecord],
     return any(have_separate_quorums(one, other, traitors) for one, other in pairs)
 
 
-def _name_voters(world: World, block: BlockRecord) -> str:
-    """Return the signers of the messages that support a block, on the topic where they are most."""
-    senders: dict[Topic, set[int]] = {}
-    for message in world.messages.records.values():
-        if message.value == block.hash:
-            senders.setdefault(message.topic, set()).add(message.sender)
-    indices = sorted(max(senders.values(), key=len, default=()))
-    rules = world.consensus.rules
-    nodes = rules.keyring.get_nodes(indices) if isinstance(rules, HasKeyring) else indices
-    return ", ".join(f"n{node:02d}" for node in nodes)
-
-
 class FinalityChecker:
     """Collects the blocks that honest nodes have considered final, and compares their branches.
 
@@ -157,16 +145,14 @@ class FinalityChecker:
             raise Violation("finality", self._describe(conflict))
 
     def _describe(self, conflict: tuple[BlockRecord, BlockRecord]) -> str:
-        """Say who finalised what at the height where two branches part, and who voted for it."""
+        """Say who finalised what at the height where two branches part. Why is for chain/trace to say."""
         world = self._simulation.world
         height = world.tree.get_fork_point(*conflict).height + 1
         blocks = sorted((block.get_ancestor(height) for block in conflict), key=lambda block: block.index)
         pairs = product(*map(self._list_witnesses, blocks))
         first, second = max(pairs, key=lambda pair: pair[0] != pair[1])
         one, other = map(shorten_hash, blocks)
-        text = f"n{first:02d} finalised {one} at height {height}, and n{second:02d} finalised {other}"
-        voters = [_name_voters(world, block) for block in blocks]
-        return f"{text}. The first had votes from {voters[0]}; the second from {voters[1]}" if all(voters) else text
+        return f"n{first:02d} finalised {one} at height {height}, and n{second:02d} finalised {other}"
 
     def _list_witnesses(self, block: BlockRecord) -> list[int]:
         tree = self._simulation.world.tree

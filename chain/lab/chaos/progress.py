@@ -40,7 +40,7 @@ def describe_standstill(world: World, since_us: int) -> str:
     """Return the first thing that a network without progress lacks: blocks, agreement or finality."""
     count = len(world.tree) - world.tree.count_published(TimeUs(since_us))
     if not count:
-        return "no node has published a valid block"
+        return f"no node has published {'another' if len(world.tree) > 1 else 'a'} valid block"
     if share_new_block(world, range(world.node_count), since_us):
         return "the chain grows, but not every node holds a new block final"
     heads = {world.view(node).get_head().hash: node for node in reversed(range(world.node_count))}
