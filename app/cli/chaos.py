@@ -81,6 +81,8 @@ def _print_failure(failure: dict[str, Any], argument: str) -> None:
     print_text(
         f"Run {failure['run']}, {_name(failure['protocol'])}, {failure['check']}: {failure['message'].rstrip('.')}."
     )
+    for sentence in failure["explanation"]:
+        print_text(sentence)
     if failure["moment"] is None:
         return
     cause = "after this:" if failure["story"] else "without any disturbance before."
@@ -88,5 +90,6 @@ def _print_failure(failure: dict[str, Any], argument: str) -> None:
     for command, sentence in zip(failure["commands"], failure["story"], strict=True):
         print_text(f"{command['seconds']:8.2f} s  {sentence}")
     option = ("--protocol", argument) if is_protocol_path(argument) else ()
-    print_text("To open that moment:")
+    as_text = " (or as text, with replay --trace in place of play)" if failure["explanation"] else ""
+    print_text(f"To open that moment{as_text}:")
     print_text(name_command("play", *option, failure["moment"]))

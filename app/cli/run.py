@@ -1,6 +1,7 @@
 """``chainroom run`` runs a scenario without the interface; ``chainroom replay`` verifies a saved run."""
 
 import time
+from contextlib import nullcontext
 from typing import Any
 
 import click
@@ -26,6 +27,7 @@ from app.cli.completion import offer
 from app.cli.root import cli
 from app.cli.scenario_options import protocol_file_option, scenario_options
 from app.cli.sources import SLICE_EVENTS, read_save, read_scenario, reporting_failure, run_to
+from app.cli.traces import print_trace, printing_trace, read_request, trace_options
 from app.run.checkpoints import Checkpoints
 from app.run.faults import add_faults, write_fault
 from app.run.run_cache import cache_run, skip_ahead
@@ -50,6 +52,7 @@ from chain.units import COIN_SYMBOL, TimeUs, format_time, parse_span
 @fault_option
 @click.option("--save", metavar="NAME", help="Save the run under this name.")
 @force_option
+@trace_options
 @json_option
 @saves_option
 def run(
@@ -60,9 +63,12 @@ def run(
     faults: tuple[str, ...],
     save: str | None,
     force: bool,
+    trace: bool,
+    since: str | None,
     as_json: bool,
 ) -> None:
     """Run SCENARIO, a name or a path to a .toml file, and print the results."""
+    is_traced, since_us = read_request(trace, since, as_json)
     described = add_faults(read_scenario(scenario, settings), faults)
     until_us = TimeUs(int(described.until)) if until is None else parse_span(until)
     if save is not None:
@@ -70,7 +76,8 @@ def run(
     started_s = time.perf_counter()
     simulation = build(name_chain(described, seed), seed)
     checkpoints = None if save is None else Checkpoints()
-    run_to(simulation, until_us, checkpoints)
+    with printing_trace(simulation, since_us) if is_traced else nullcontext():
+        run_to(simulation, until_us, checkpoints)
     for event in simulation.history.records:
         if event.kind == "refused-command":
             note(f"{format_time(event.time_us)}: {event.detail}")
@@ -78,7 +85,7 @@ def run(
     report = compute_report(simulation) | {"wall_seconds": round(time.perf_counter() - started_s, 3)}
     if as_json:
         print_json(report)
-    else:
+    elif not is_traced:
         print_report(report, simulation.world.setup.ledger)
     if save is not None:  # last, since a failure must not cost the results
         open_saves().write(save, record(simulation), overwrite=force)
@@ -165,14 +172,19 @@ def _show(value: float | None, unit: str) -> str:
 @cli.command("replay")
 @click.argument("save", shell_complete=offer("save"))
 @click.option("--verify", is_flag=True, help="Print only whether all digests match.")
+@trace_options
 @json_option
 @protocol_file_option
 @saves_option
-def replay_save(save: str, verify: bool, as_json: bool) -> None:
+def replay_save(save: str, verify: bool, trace: bool, since: str | None, as_json: bool) -> None:
     """Replay SAVE, a name or the path of a .json file, and compare every digest.
 
     Exits with 1 at the first event that differs, or if this program does not support the run's rules version.
     """
+    is_traced, since_us = read_request(trace, since, as_json)
+    if is_traced:
+        print_trace(reopen(save).simulation, since_us)
+        return
     started_s = time.perf_counter()
     replay = reopen(save, uses_cache=False)
     report = compute_report(replay.simulation) | {"wall_seconds": round(time.perf_counter() - started_s, 3)}

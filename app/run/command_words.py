@@ -49,6 +49,8 @@ def describe_command(world: World, command: c.Command, who: str = NOBODY) -> str
         return to_sentence(f"{who or sender} sent a transaction")
     if isinstance(command, c.Heal) and command.fault:
         return _describe_ending(world, world.faults[command.fault - 1].command)
+    if isinstance(command, c.Partition) and [*map(len, command.groups)] == [world.node_count]:
+        command = c.Partition(where="all")
     sentences = choose_sentences(command)
     values = _list_values(world, command, lambda node: "their own node" if name(node) == who else name(node))
     return to_sentence((sentences.done if who else sentences.happened).format_map(values | {"who": who}))

@@ -21,6 +21,7 @@ from chain.lab.chaos.protocol_plans import draw_protocol_plan
 from chain.lab.chaos.trials import ChaosFailure, TrialOutcome, build_failed_run, run_trial, shrink
 from chain.lab.compare import check_protocols
 from chain.simulation.simulation import Simulation
+from chain.trace.failures import explain_failure
 from chain.units import SECOND
 from chain.work import WORK_PER_S, limit_work
 
@@ -102,6 +103,7 @@ def _report(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
         "message": failure.message,
         "seconds": failure.at_us / SECOND,
         "commands": [{"seconds": step.at_us / SECOND} | msgspec.to_builtins(step.command) for step in failure.causes],
+        "explanation": [],
         "story": [],
         "moment": None,
     }
@@ -114,7 +116,21 @@ def _describe_failure(plan: Plan, failure: ChaosFailure) -> dict[str, Any]:
         report["moment"] = write_line(simulation, simulation.now_us)
     if report["moment"]:
         report["story"] = list(_describe_causes(simulation, failure))
+        with suppress(Exception):  # the verdict stands, whatever a file does when it runs again
+            report |= _explain(simulation, failure)
     return report
+
+
+def _explain(simulation: Simulation, failure: ChaosFailure) -> dict[str, Any]:
+    """Return what the trace adds to a report. A conflict gets its headline, which calls the blocks by their names."""
+    explanation = explain_failure(simulation)
+    if explanation is None:
+        return {}
+    is_conflict = failure.check == explanation.check == "finality"
+    return {
+        "message": explanation.headline.removesuffix(".") if is_conflict else failure.message,
+        "explanation": [*filter(None, [explanation.reason]), *explanation.details],
+    }
 
 
 def _describe_causes(simulation: Simulation, failure: ChaosFailure) -> Iterator[str]:

@@ -59,16 +59,19 @@ def test_a_mistake_fails_within_100_runs(check, name) -> None:
 
 def test_a_conflict_is_described_briefly_and_its_command_leads_to_it(chainroom, check) -> None:
     text = check(solve(may_vote=ONCE)).stdout
-    assert re.search(r"(n\d\d) finalised \S{9} at height \d+, and (?!\1)n\d\d finalised \S{9}", text)
+    assert re.search(r"(n\d\d) finalised \d+[a-z], and (?!\1)n\d\d finalised .*\d[a-z]", text)
+    assert re.search(r"(?m)^Honest n\d\d sent Vote for .* already seen a quorum", text)
     assert 1 <= len(re.findall(r"(?m)^ +[\d.]+ s  ", text)) <= 6
     _, command, *arguments = shlex.split(text.splitlines()[-1])
     assert (command, *arguments[:2]) == ("play", "--protocol", "./mine.py")
     assert chainroom("replay", *arguments).exit_code == 0
     moment = read_line(arguments[-1])
     moment.simulation.run_until(moment.at_us)
-    with pytest.raises(Violation) as caught:
+    with pytest.raises(Violation):
         FinalityChecker(moment.simulation).check()
-    assert re.findall(r"finalised (\S{9})", str(caught.value)) == re.findall(r"finalised (\S{9})", text)
+    headline, reason, *steps = chainroom("replay", "--trace", *arguments).stdout.splitlines()
+    assert f"finality: {headline}\n{reason}\n" in text
+    assert sum(line.strip().startswith("Finalize") for line in steps) == 2
 
 
 def test_a_majority_is_enough_where_no_liars_are_tolerated(check) -> None:
