@@ -3,7 +3,6 @@
 See chain/simulation/facts.py for the heads of all nodes.
 """
 
-from string import ascii_lowercase
 
 from app.base.glyphs import RIVAL
 from app.run.cache import per_world
@@ -11,6 +10,7 @@ from chain.consensus.block_tree import BlockRecord
 from chain.consensus.protocol_file import find_file_name
 from chain.simulation.facts import is_ancestor, is_never_final
 from chain.simulation.world import World
+from chain.trace.notation import write_letters
 from chain.units import TimeUs
 
 _moments = per_world(dict[tuple[int, int, int], tuple[BlockRecord, BlockRecord]])
@@ -58,8 +58,7 @@ def get_letter(world: World, record: BlockRecord, at_us: TimeUs) -> str:
     most_unlettered = 1 if find_file_name(world.consensus.name) else 2
     if len(published) <= most_unlettered or record.hash not in published:
         return ""
-    rounds, place = divmod(published.index(record.hash), len(ascii_lowercase))
-    return ascii_lowercase[place] * (rounds + 1)
+    return write_letters(published.index(record.hash))
 
 
 def name_block(world: World, record: BlockRecord, at_us: TimeUs) -> str:
