@@ -108,6 +108,8 @@ class NetworkChecker:
             percent = max(percent for other, percent in losses.items() if other.links[link])
             one, other = world.network.topology.links[link]
             network = world.network.copy()
+            network.holds = ()
+            network.compute_opened = None
             probes = [network.send(key.to_bytes(2), one, world.now_us, 1, "probe", other) for key in range(PROBES)]
             lost = sum(probe.arrival_us(other) >= world.now_us + links.extra_us[link] + SECOND for probe in probes)
             if abs(lost - PROBES * percent // 100) > PROBE_TOLERANCE:

@@ -143,13 +143,12 @@ def _check_messages(world: World, view: NodeView) -> None:
         return
     newest = records[next(reversed(records))]
     name = f"n{view.node:02d}'s messages on {newest.topic} at {format_time(view.now_us)}"
-    arrived = [
-        record
-        for record in records.values()
-        if record.topic == newest.topic and record.spread.arrival_us(view.node) <= view.now_us
-    ]
+    on_topic = [record for record in records.values() if record.topic == newest.topic]
+    arrived = [record for record in on_topic if record.spread.arrival_us(view.node) <= view.now_us]
     own = [record.message for record in arrived if record.target in (None, view.node)]
     if view.get_messages(newest.topic) != own:
         raise Violation("view", f"{name} are not those that have reached it")
-    weights = {record.sender: record.weight for record in arrived if record.value == newest.value}
-    check_equal("view", f"the weight of {name}", view.get_weight(newest.topic, newest.value), sum(weights.values()))
+    weights = {record.sender: record.weight for record in reversed(on_topic) if record.value == newest.value}
+    senders = {record.sender for record in arrived if record.value == newest.value}
+    due = sum(weight for sender, weight in weights.items() if sender in senders)
+    check_equal("view", f"the weight of {name}", view.get_weight(newest.topic, newest.value), due)

@@ -46,11 +46,15 @@ class _Store:
 
     def list_justified(self) -> list[Checkpoint]:
         """Return the checkpoints of the highest justified epoch."""
-        heaviest = max(block.weight for block in self._known.values())
-        tips = [block for block in self._known.values() if block.weight == heaviest]
-        sources = dict.fromkeys(self._get_source(block) for block in (*tips, *self._leaves))
+        tip = min(self._known.values(), key=self._rank)
+        sources = dict.fromkeys(self._get_source(block) for block in (tip, *self._leaves))
         highest = max(source.epoch for source in sources)
         return [source for source in sources if source.epoch == highest]
+
+    def _rank(self, block: BlockRecord) -> tuple[int, int, int, Hash]:
+        """Put first the latest block of those that have justified most, even if its slot has not begun."""
+        state = block.state
+        return -state.justification.justified.epoch, -state.slot, block.known_us.item(self._view.node), block.hash
 
     def find_head(self, justified: Checkpoint) -> BlockRecord:
         """Follow the heaviest viable child from a checkpoint. Ties go to the greater hash."""
