@@ -64,7 +64,7 @@ class DiagramPage(RunScreen):
         if self._is_explained:
             if self._pace.is_due(session, self._stepper) or not (self._is_done and session.is_playing):
                 self._is_done = self._stepper.work(SLICE_S)
-            if not (self._is_done or session.is_playing):
+            if not self._is_done:
                 self._next_slice.ask()
         elif session.awaited_us is None and not (self._is_explaining or session.is_busy):
             self._is_explaining = True

@@ -8,6 +8,7 @@ from textual import events
 from textual.message import Message
 
 from app.base.commands import name_key
+from app.base.glyphs import CUT
 from app.base.text import clean, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import Offer, bind
@@ -218,15 +219,20 @@ class DiagramView(CanvasWidget, can_focus=True):
         step = stepper.step
         sent = (effect.message for effect in step.effects) if step is not None else ()
         lit = {*sent, *step.woken_by} if step is not None else set()
-        for stroke in picture.strokes:
-            if _is_in_view(stroke, left, width):
-                pen = self._choose_pen(stroke, stepper, is_lit=not lit.isdisjoint(stroke.messages))
-                sheet.put(NAME_CELLS + stroke.x - left, stroke.y, stroke.text, pen, stroke.step)
+        in_view = [stroke for stroke in picture.strokes if _is_in_view(stroke, left, width)]
+        for stroke in in_view:
+            pen = self._choose_pen(stroke, stepper, is_lit=not lit.isdisjoint(stroke.messages))
+            sheet.put(NAME_CELLS + stroke.x - left, stroke.y, stroke.text, pen, stroke.step)
         for y in range(picture.height):
             sheet.put(0, y, " " * NAME_CELLS, entity=picture.lanes.get(y, Control(-1)))
+        bands = {stroke.y for stroke in in_view if stroke.role in ("barrier", "off")}
+        for y in bands - picture.lanes.keys():
+            sheet.put(0, y, f"{CUT} cut", "attack")
         for y, lane in picture.lanes.items():
             end = sheet.put(0, y, lane.name, "strong" if lane.is_honest else "bad")
-            if not lane.is_honest:
+            if lane.is_honest and y in bands:
+                sheet.put(end + 1, y, "· off", "warning")
+            elif not lane.is_honest:
                 sheet.put(end + 1, y, "liar" if lane.host == lane.node else "twin", "muted")
         if left:
             sheet.put(0, 0, "◂ earlier", "key", Control(-1))

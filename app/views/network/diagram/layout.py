@@ -18,6 +18,8 @@ from chain.trace.model import Lane, Message, Partition, Trace
 from chain.units import SECOND
 
 MAX_LABEL: Final = 34
+BEYOND_CELLS: Final = 250
+"""How far a lasting partition is drawn after the last wave: to the edge of a wide window."""
 MARGIN_ROWS: Final = 2
 """Rows for labels above and below the lanes, if there is room."""
 SENT: Final = "●"
@@ -29,8 +31,8 @@ GLYPHS: Final[dict[MarkKind, str]] = {
     "trigger": "▶",
     "block": BLOCK,
     "delayed": "▷",
-    "timer": "◔",
-    "quorum": "◇",
+    "timer": "◷",
+    "quorum": "◈",
     "other": "□",
     "final": FINAL,
     "error": CUT,
@@ -161,7 +163,7 @@ class _Layout:
                 places[stroke.step] = min(places.get(stroke.step, stroke[:2]), stroke[:2])
         return Picture(
             lanes={self._rows[lane.name]: lane for lane in self._lanes},
-            strokes=(*self._iter_background(width + MAX_LABEL), *self._strokes),
+            strokes=(*self._iter_background(width + BEYOND_CELLS), *self._strokes),
             places=places,
             width=width,
             height=self._height,
@@ -267,28 +269,15 @@ class _Layout:
             index = len(starts) if at_us is None else bisect_left(starts, (at_us, 0))
             return max(0, starts[index][1] - 1) if index < len(starts) else width
 
-        def find_columns(since_us: int, until_us: int | None) -> range:
-            return range(find_column(since_us), find_column(until_us))
+        def find_columns(partition: Partition) -> range:
+            return range(find_column(partition.since_us), find_column(partition.until_us))
 
-        for name, barriers in self._barriers.items():
+        for name, partitions in self._barriers.items():
             y = self._rows[name] + 1
-            for barrier in barriers if y not in self._rows.values() else ():
-                yield from self._iter_band(
-                    y, find_columns(barrier.since_us, barrier.until_us), "the network is cut", "barrier"
-                )
+            for partition in partitions if y not in self._rows.values() else ():
+                columns = find_columns(partition)
+                yield Stroke(columns.start, y, "░" * len(columns), "barrier")
         for partition in self._trace.partitions:
             for name in partition.off:
-                columns = find_columns(partition.since_us, partition.until_us)
-                yield from self._iter_band(self._rows[name], columns, "off", "off")
-
-    def _iter_band(self, y: int, columns: range, word: str, role: Role) -> Iterator[Stroke]:
-        """Yield a broken line, with its word here and there where nothing else is."""
-        yield Stroke(columns.start, y, ("╍" if role == "barrier" else "·") * len(columns), role)
-        taken = sorted((stroke.x, stroke.x + cell_len(stroke.text)) for stroke in self._strokes if stroke.y == y)
-        text = f" {word} "
-        x = columns.start
-        for start, end in (*taken, (columns.stop, columns.stop)):
-            if x + len(text) <= min(start, columns.stop):
-                yield Stroke(x, y, text, role)
-                x += len(text) + MAX_LABEL
-            x = max(x, end)
+                columns = find_columns(partition)
+                yield Stroke(columns.start, self._rows[name], "·" * len(columns), "off")

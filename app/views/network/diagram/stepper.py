@@ -31,6 +31,11 @@ class _Search(NamedTuple):
     """Where the cursor was."""
 
 
+class _Extent(NamedTuple):
+    until_us: int
+    commands: int
+
+
 class Stepper:
     """What the diagram shows of one run."""
 
@@ -46,8 +51,10 @@ class Stepper:
         self._tracer: Tracer | None = None
         self._begun_at_us = 0
         """Where the cursor was when the tracer was made."""
-        self._traced: tuple[int, int] | None = None
-        """The time and the number of commands up to which ``_whole`` goes."""
+        self._traced: _Extent | None = None
+        """How far this tracer's latest trace goes."""
+        self._goal: _Extent | None = None
+        """How far its next one will go. A goal that moved with a fast run would never be reached."""
         self._cursor_us: int | None = None
         """The cursor that the selected step belongs to."""
         self._search: _Search | None = None
@@ -113,10 +120,14 @@ class Stepper:
             return False
         if self._search is not None:
             self._go_on(self._search)
-        elif self._cursor_us != self.session.cursor_us or self.step is None:
+        else:
+            self._follow_cursor()
             self._cursor_us = self.session.cursor_us
-            self.step = self._find_latest(self._cursor_us)
         return self._search is None
+
+    def _follow_cursor(self) -> None:
+        if self._cursor_us != self.session.cursor_us or self.step is None:
+            self.step = self._find_latest(self.session.cursor_us)
 
     def _trace_on(self, deadline_s: float) -> bool:
         session = self.session
@@ -126,22 +137,22 @@ class Stepper:
             since_us = TimeUs(max(0, session.cursor_us - BEFORE_US))
             self._tracer = Tracer(session.simulation, since_us, session.build_branch(since_us), max_steps=MAX_STEPS)
             self._begun_at_us = session.cursor_us
-            self._traced = None
-        until_us = min(session.now_us, session.cursor_us + AHEAD_US)
-        commands = len(session.simulation.log)
-        if self._traced is None:
-            until_us = min(until_us, self._begun_at_us + AHEAD_US)  # a fast run would never be caught up with
-        elif self._traced[0] >= until_us and self._traced[1] == commands:
+            self._traced = self._goal = None
+        traced_us = self._traced.until_us if self._traced is not None else 0
+        wanted = _Extent(max(traced_us, min(session.now_us, session.cursor_us + AHEAD_US)), len(session.simulation.log))
+        if self._goal is None and wanted == self._traced:
             return True
-        else:
-            until_us = max(until_us, self._traced[0])
-        while not self._tracer.advance(until_us, SLICE_EVENTS):
+        self._goal = self._goal or wanted
+        while not self._tracer.advance(self._goal.until_us, SLICE_EVENTS):
             if session.clock() >= deadline_s:
                 return False
-        self._traced = until_us, commands
+        self._traced = self._goal
+        self._goal = None
         self._whole = self._tracer.build_trace()
         self._filter()
-        return True
+        if self._traced != wanted:
+            self._follow_cursor()
+        return self._traced == wanted
 
     def _is_astray(self) -> bool:
         """Return whether the cursor is so far from the trace that a new one is needed."""
@@ -149,7 +160,7 @@ class Stepper:
         if self._whole is None or self._traced is None:
             return cursor_us < self._begun_at_us
         is_before = cursor_us < self._whole.since_us and cursor_us != self._begun_at_us
-        return is_before or cursor_us > self._traced[0] + SEARCH_US
+        return is_before or cursor_us > self._traced.until_us + SEARCH_US
 
     # Moving ----------------------------------------------------------------------------------------------------------
 

@@ -47,7 +47,7 @@ def find_lane(app: Any, name: str) -> str:
 
 
 async def test_a_failure_opens_on_its_messages_and_each_node_shows_its_own_final_block(
-    still_app: Any, tmp_path: Path, protocol_files: None
+    still_app: Any, tmp_path: Path
 ) -> None:
     (failure,) = check_protocol(load(tmp_path, solve(find_final="tip")))["failures"]
     app = still_app(scenario=failure["moment"])
@@ -87,7 +87,7 @@ async def test_a_failure_opens_on_its_messages_and_each_node_shows_its_own_final
 
 
 async def test_a_file_opens_on_its_diagram_with_prints_twins_and_held_messages(
-    start_still: Any, tmp_path: Path, protocol_files: None
+    start_still: Any, tmp_path: Path
 ) -> None:
     source = solve().replace(
         "def is_leader(", "def is_leader(*given):\n    print('[/asks]')\n    return _leads(*given)\n\n\ndef _leads("
@@ -175,9 +175,9 @@ async def test_a_partition_lies_between_its_sides_also_in_ascii(start_still: Any
         app.submit(c.Partition(groups=((0, 2, 4), (1, 3, 5)), duration="60s"))
         app.play(12)
         await pilot.press("c", "d")
-        await see(app, "the network is cut")
+        await see(app, "x cut")
         diagram = "\n".join(app.get_text().splitlines()[1:-2])
-        assert re.findall(r"(?m)^n\d\d|network is cut", diagram)[:4] == ["n00", "n02", "n04", "network is cut"]
+        assert re.findall(r"(?m)^n\d\d|^x cut", diagram)[:4] == ["n00", "n02", "n04", "x cut"]
         assert "!cut" in diagram
         assert diagram.isascii()
 
