@@ -73,6 +73,7 @@ class Style(NamedTuple):
 
     rows: int
     is_terse: bool = False
+    """Whether marks go without words, and late arrivals without a line, for a failure that would not fit."""
     spacing: int = 1
     """Cells of each lane that stay free between two waves."""
     failed: tuple[int, ...] = ()
@@ -150,6 +151,9 @@ class _Layout:
     def place(self, waves: Sequence[Wave]) -> Picture:
         x = 0
         for index, wave in enumerate(waves):
+            if wave.is_late and self._style.is_terse:
+                self._draw_late_briefly(wave, x)
+                continue
             if wave.sent:
                 following = self._find_span(waves[index + 1]) if index + 1 < len(waves) else range(0)
                 x = self._draw_line(wave, x, following)
@@ -221,6 +225,15 @@ class _Layout:
         if self._free[0] <= x:
             self._put(Stroke(x, 0, f"{wave.at_us / SECOND:.2f} s ", "time"))
         return x
+
+    def _draw_late_briefly(self, wave: Wave, least: int) -> None:
+        """Draw late arrivals without a line or label of their own."""
+        for lane, marks in wave.after.items():
+            y = self._rows[lane]
+            x = max(least + 1, self._free[y])
+            if numbers := frozenset(mark.message for mark in marks if mark.message is not None):
+                x = self._put(Stroke(x, y, SENT_EARLIER, "earlier", wave.at_us, None, numbers))
+            self._draw_marks(marks, y, x)
 
     def _draw_sender(self, wave: Wave, lane: str, messages: Sequence[Message], x: int) -> None:
         y = self._rows[lane]

@@ -15,10 +15,10 @@ _MEANINGS: Final[dict[Role, str]] = {
     "arrival": f"{GLYPHS['arrival']} gets",
     "trigger": f"{GLYPHS['trigger']} gets, acts",
     "delayed": f"{GLYPHS['delayed']} held up",
+    "earlier": f"{SENT_EARLIER} sent earlier",
     "quorum": f"{GLYPHS['quorum']} quorum",
     "timer": f"{GLYPHS['timer']} timer",
     "final": f"{FINAL} final",
-    "earlier": f"{SENT_EARLIER} sent earlier",
     "block": f"{GLYPHS['block']} block",
     "other": f"{GLYPHS['other']} other step",
 }
