@@ -33,6 +33,7 @@ EDGE_CELLS: Final = 12
 """What stays in view on both sides of the selected step."""
 PENS: Final[dict[Role, str]] = {
     "sent": "strong",
+    "conflict": "solid-broken",
     "culprit": "solid-broken",
     "earlier": "muted",
     "line": "muted",
@@ -248,10 +249,7 @@ class DiagramView(CanvasWidget, can_focus=True):
     def _choose_pen(self, stroke: Stroke, stepper: Stepper, *, is_lit: bool) -> str:
         """Return a stroke's pen. ``is_lit`` says that the selected step has got or sent one of its messages."""
         failure = stepper.failure
-        is_failed = failure is not None and stroke.step in failure.marked
-        if stroke.role == "final" and is_failed:
-            return "solid-broken"
-        if stepper.step is not None and stroke.step == stepper.step.number:
+        if stepper.step is not None and stroke.step == stepper.step.number and stroke.role != "conflict":
             return self.cursor_pen
         if is_lit and stroke.role in ("sent", "earlier", "line", "label"):
             return "title"

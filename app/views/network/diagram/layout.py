@@ -40,7 +40,7 @@ GLYPHS: Final[dict[MarkKind, str]] = {
 _JOINTS: Final = {(True, False): "╮┤╯", (False, True): "╭├╰", (True, True): "┬┼┴"}
 """The top, middle and bottom of a wave's line, by whether something joins it from the left and from the right."""
 
-Role = MarkKind | Literal["sent", "culprit", "earlier", "line", "label", "time", "barrier", "off"]
+Role = MarkKind | Literal["sent", "culprit", "conflict", "earlier", "line", "label", "time", "barrier", "off"]
 
 
 class Stroke(NamedTuple):
@@ -114,6 +114,19 @@ def _list_cuts(trace: Trace, one: str, other: str) -> list[Partition]:
     ]
 
 
+def _find_conflicts(trace: Trace, failed: Sequence[int]) -> set[tuple[int | None, str]]:
+    """Return the steps of a failure with the blocks that they finalise, except for blocks that the others build on."""
+    steps = (step for step in trace.steps if step.number in failed)
+    finals = [(step.number, effect.block) for step in steps for effect in step.effects if effect.kind == "finalize"]
+    ancestors = set()
+    for _, name in finals:
+        block = trace.blocks.get(name)
+        while block is not None and block.parent not in ancestors:
+            ancestors.add(block.parent)
+            block = trace.blocks.get(block.parent)
+    return {(number, name) for number, name in finals if name not in ancestors}
+
+
 class _Layout:
     """One picture, while it is being made."""
 
@@ -127,6 +140,8 @@ class _Layout:
             if (barriers := _list_cuts(trace, upper.name, lower.name))
         }
         """The partitions between neighbouring lanes, by the upper one."""
+        self._conflicts = _find_conflicts(trace, style.failed)
+        self._culprits = {*style.failed} - {number for number, _ in self._conflicts}
         self._rows: dict[str, int] = {}
         self._height = self._choose_rows()
         self._free = [0] * self._height
@@ -243,7 +258,7 @@ class _Layout:
             self._put(Stroke(x - 1, y, GLYPHS[timer.kind], timer.kind, timer.at_us, timer.step))
         if wave.is_late:
             self._put(Stroke(x, y, SENT_EARLIER, "earlier", wave.at_us, None, numbers))
-        elif first.step in self._style.failed:
+        elif first.step in self._culprits:
             self._put(Stroke(x, y, CULPRIT, "culprit", first.sent_us, first.step, numbers))
         else:
             self._put(Stroke(x, y, SENT, "sent", first.sent_us, first.step, numbers))
@@ -256,11 +271,12 @@ class _Layout:
         for mark in (*shown, *delayed[:1]):
             alike = delayed if mark.kind == "delayed" else [mark]
             numbers = frozenset(other.message for other in alike if other.message is not None)
-            x = self._put(Stroke(x, y, self._write(mark), mark.kind, mark.at_us, mark.step, numbers))
+            role: Role = "conflict" if (mark.step, mark.text) in self._conflicts else mark.kind
+            x = self._put(Stroke(x, y, self._write(mark, role), role, mark.at_us, mark.step, numbers))
 
-    def _write(self, mark: Mark) -> str:
+    def _write(self, mark: Mark, role: Role) -> str:
         glyph = GLYPHS[mark.kind]
-        if mark.kind == "final" and mark.step in self._style.failed:
+        if role == "conflict":
             return f"{CUT}final {mark.text}" if self._style.is_terse else f" {CUT} Finalize {mark.text} "
         if mark.kind == "error":
             return f" {glyph} error "
