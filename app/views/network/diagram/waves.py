@@ -53,6 +53,12 @@ def build_waves(trace: Trace) -> list[Wave]:
     return _Sorter(trace).sort()
 
 
+def list_sent(trace: Trace, step: Step) -> list[Message]:
+    """Return the messages of a step that a trace has. A slice has only some."""
+    numbers = (effect.message for effect in step.effects if effect.message is not None)
+    return [trace.messages[number] for number in numbers if number in trace.messages]
+
+
 def is_action(step: Step) -> bool:
     """Return whether a step does something that others can see."""
     return bool(step.error) or any(effect.kind in ("send", "finalize") for effect in step.effects)
@@ -101,8 +107,7 @@ class _Sorter:
 
     def _add_step(self, step: Step) -> None:
         lane = step.lane
-        messages = self._trace.messages
-        sent = {effect.message: messages[effect.message] for effect in step.effects if effect.message in messages}
+        sent = {message.number: message for message in list_sent(self._trace, step)}
         carriers = {message.block: message for message in reversed(sent.values()) if message.kind != BLOCK}
         carried = [message for message in sent.values() if message.kind == BLOCK and message.block in carriers]
         place = self._add_cause(step, does_send=bool(sent))
@@ -110,7 +115,7 @@ class _Sorter:
         for effect in step.effects:
             if effect.kind == "finalize":
                 self._mark(place, lane, Mark(step.at_us, "final", step.number, text=effect.block))
-            elif effect.message in sent and sent[effect.message] not in carried:
+            elif effect.message is not None and effect.message in sent and sent[effect.message] not in carried:
                 place = self._add_message(sent[effect.message], place)
                 if is_timer_unmarked:
                     self._waves[place].before[lane] = Mark(step.at_us, "timer", step.number)

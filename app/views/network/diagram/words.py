@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 from app.base.glyphs import FINAL
 from app.base.models import Explanation, Tone
 from app.views.network.diagram.layout import CULPRIT, GLYPHS, SENT, SENT_EARLIER, Picture, Role
+from app.views.network.diagram.waves import list_sent
 from chain.trace.model import Change, Message, Step, Trace
 from chain.trace.notation import format_seconds
 
@@ -75,8 +76,7 @@ def _describe_change(change: Change) -> str:
 def explain_step(trace: Trace, step: Step, failure: str) -> Explanation:
     """Return all about a step, with the fields of what it has sent, after the explanation of a failure, if any."""
     rows = [("when", format_seconds(step.at_us)), *((fact.topic, fact.text) for fact in iter_facts(trace, step))]
-    sent = [trace.messages[effect.message] for effect in step.effects if effect.message in trace.messages]
-    rows += [(message.label, _list_fields(message)) for message in sent]
+    rows += [(message.label, _list_fields(message)) for message in list_sent(trace, step)]
     rows += [(f"line {number}", text) for number, text in list_source(trace, step, 1)]
     return Explanation(name_step(step), "", tuple(rows), failure)
 
