@@ -92,6 +92,8 @@ async def test_every_screen_works(start_still: Any) -> None:
             await pilot.press("escape", "escape")
 
         await pilot.press("c")
+        await app.wait_until(lambda: " runs " in app.get_text())
+        await pilot.press("v")
         fields = app.screen.query_one(FieldList)
         members = app.screen.query_one("#consensus-members", VirtualTable)
         assert [field.key for field in fields.fields] == ["head", "final"]
