@@ -10,6 +10,7 @@ from app.views.network.diagram.waves import list_sent
 from chain.trace.model import Change, Message, Step, Trace
 from chain.trace.notation import format_seconds
 
+LONG_CHANGE: Final = 40
 _MEANINGS: Final[dict[Role, str]] = {
     "sent": f"{SENT} sends",
     "culprit": f"{CULPRIT} to blame",
@@ -55,8 +56,8 @@ def iter_facts(trace: Trace, step: Step) -> Iterator[Fact]:
         yield Fact("from", " ".join(sorted(cause.lane for cause in causes)))
     for line in step.printed.splitlines():
         yield Fact("prints", line, "accent")
-    for change in sorted(map(_describe_change, step.changes), key=len):  # a long one would push the others out
-        yield Fact("changes", change, "strong")
+    for change in sorted(step.changes, key=_rank_change):
+        yield Fact("changes", _describe_change(change), "strong")
     for effect in sorted(step.effects, key=lambda effect: effect.kind in ("timer", "await")):
         yield Fact("does", effect.text, "bad" if effect.kind == "refused" else "text")
     if step.is_idle:
@@ -65,6 +66,11 @@ def iter_facts(trace: Trace, step: Step) -> Iterator[Fact]:
 
 def _list_fields(message: Message) -> str:
     return ", ".join(f"{name} {value}" for name, value in message.fields)
+
+
+def _rank_change(change: Change) -> tuple[bool, bool]:
+    """Put changes that name blocks first, but not one so long that it would push the others out of view."""
+    return len(_describe_change(change)) > LONG_CHANGE, not change.mentions
 
 
 def _describe_change(change: Change) -> str:
