@@ -3,7 +3,6 @@
 See chain/simulation/facts.py for the heads of all nodes.
 """
 
-
 from app.base.glyphs import RIVAL
 from app.run.cache import per_world
 from chain.consensus.block_tree import BlockRecord
