@@ -168,7 +168,7 @@ def test_finished_homework_keeps_its_mark_and_new_homework_has_the_new_step(cour
         ("Ben", "fees"): "4 of 4",
         ("Ben", "fees,coins"): "1 of 2 lessons",
     }
-    assert "Ana Ruiz has done fees as an earlier release had it" in run_grade(files, "", "--force").output
+    assert "has done “Transaction fees” as an earlier release had it" in run_grade(files, "", "--force").output
 
 
 def test_an_unchanged_lesson_is_the_same_in_both_revisions(course: Course, saves: Saves) -> None:

@@ -34,7 +34,7 @@ def test_the_manifest_launches_one_page_and_lists_every_file() -> None:
         [resource] = manifest.find("resources", NAMESPACES)
         [item] = manifest.findall("organizations/organization/item", NAMESPACES)
         assert {file.get("href") for file in resource} == set(archive.namelist()) - {"imsmanifest.xml"}
-        assert f'"{SITE}/#set=short-path"' in archive.read(resource.get("href")).decode()
+        assert f'"{SITE}/#set=short-path&amp;code=' in archive.read(resource.get("href")).decode()
     assert manifest.findtext("metadata/schemaversion", namespaces=NAMESPACES) == "1.2"
     assert (resource.get(SCORM_TYPE), resource.get("identifier")) == ("sco", item.get("identifierref"))
     assert item.findtext("title", namespaces=NAMESPACES) == "The short path"
