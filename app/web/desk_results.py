@@ -32,12 +32,12 @@ def describe_report(report: ClassReport, class_list: ClassList | None, *, is_set
         if listed and student not in listed:
             remark = "not in the list"
         rows.append({"student": student, "remark": remark, "cells": cells})
-    tasks = {lesson.name for lesson in report.lessons if lesson.is_task}
+    tasks = {lesson.name: lesson.title for lesson in report.lessons if lesson.is_task}
     marked = {name for column in report.columns for name, percent in column.percents.items() if percent is not None}
     return {
         "columns": [
             *({"title": title, "isTotal": True} for title in totals),
-            *({"title": title, "isTask": name in tasks} for name, title in titles.items()),
+            *({"title": title, "task": tasks.get(name)} for name, title in titles.items()),
         ],
         "rows": rows,
         "students": listed,

@@ -14,8 +14,8 @@ export function Notes(title, notes, open = false) {
 
 const Lacking = (result, colspan = 1) => h("td", { class: result.replace(" ", "-"), colspan }, result);
 
-function Cell({ result, percent, label, detail }, { isTotal, isTask }) {
-  if (isTask)
+function Cell({ result, percent, label, detail }, { isTotal, task }) {
+  if (task)
     return h(
       "td",
       { class: "task" },
@@ -50,7 +50,7 @@ export function Problems({ problems, students }) {
       { key: handIn || text },
       h("span", null, text),
       handIn && students.length > 0 && Owner(handIn, student, students),
-      code && Button("Count this instead", () => chooseAtDesk({ code })),
+      code && Button("Mark that sitting instead", () => chooseAtDesk({ code })),
     );
   return (
     problems.length > 0 && [
@@ -70,8 +70,8 @@ export function Results({ columns, rows }) {
         ? Lacking(cells[0]?.result ?? "missing", cells.length)
         : cells.map((cell, index) => Cell(cell, columns[index])),
     );
-  const headings = ["Student", ...columns.map((column) => column.title)].map((title) =>
-    h("th", { scope: "col" }, title),
+  const headings = [{ title: "Student" }, ...columns].map(({ title, task }) =>
+    h("th", { scope: "col", title: task }, title),
   );
   const table = h("table", null, h("thead", null, h("tr", null, headings)), h("tbody", null, rows.map(drawRow)));
   return h("div", { class: "desk-table", role: "region", "aria-label": "Results", tabindex: 0 }, table);
