@@ -158,11 +158,12 @@ def _draw_scale(sheet: Sheet, figure: CodeFigure, drag: Drag, row: tuple[int, in
     left, y, width = row
     start = sheet.put(left + 1, y, "steps" if figure.scripts else "calls", "muted") + 3
     length = max(1, left + width - start - 5)
-    columns = [start + index * length // drag.most for index in range(drag.most + 1)]
+    gaps = max(1, drag.most)  # an empty lock has one stop
+    columns = [start + index * length // gaps for index in range(drag.most + 1)]
     knob = columns[drag.value]
     sheet.put(start, y, "─" * length, "border")
     sheet.put(start, y, "━" * (knob - start), "fill")
-    has_room = length // drag.most > len("end") + 2
+    has_room = length // gaps > len("end") + 2
     for index, (column, stop) in enumerate(zip(columns, figure.stops, strict=True)):
         pen = "fill" if index < drag.value else "muted"
         label = f" {stop.label}{MARKS.get(stop.state, '')} " if has_room else MARKS.get(stop.state, "•")

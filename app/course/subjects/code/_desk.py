@@ -5,6 +5,9 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
+from msgspec.structs import replace
+
+from app.base.formatting import plural
 from app.course.subjects.code._plan import Plan
 from app.course.subjects.code._spends import LOCK, UNLOCK, Position, Run, Search
 from app.course.subjects.subject import Moment
@@ -93,7 +96,11 @@ class _Desk:
         run = self.attempts[self.tab].run
         assert run is not None
         self.run = run
-        self.position = max(position for position in run.positions if position <= self.position)
+        self.is_draft = self.tab == 0 and self.plan.is_test and "unlock" not in self.plan.words
+        """Whether the lock is only written: there is no script to try it with."""
+        self.positions = [position for position in run.positions if position.script == LOCK or not self.is_draft]
+        reached = (position for position in self.positions if position <= self.position)
+        self.position = max(reached, default=self.positions[0])
         editable = self.editable = [INPUTS.index(key) for key in self.plan.words] if self.moment.is_open else []
         edited = self.position.script if self.position.script in editable else next(iter(editable), UNLOCK)
         is_within = edited == self.position.script
@@ -107,19 +114,28 @@ class _Desk:
         tabs = (
             Tab(f"tab {tab}", label, state, tab == self.tab) for tab, (label, state, *_) in enumerate(self.attempts)
         )
-        verdict = self.attempts[self.tab].verdict
-        caption = verdict if verdict and self.position >= run.end else run.describe(self.position)
+        caption = self._describe()
+        scripts = (LOCK,) if self.is_draft else (UNLOCK, LOCK)
         return CodeFigure(
             sentence=caption.sentence,
             tags=caption.tags,
             controls=controls,
             focus=keys[0][1].id if keys else RUN,
             tabs=tuple(tabs) if len(self.attempts) > 1 else (),
-            scripts=(self._build_script(UNLOCK), self._build_script(LOCK)),
-            stack=run.list_stack(self.position, marks_result=self.tab == 0),
+            scripts=tuple(map(self._build_script, scripts)),
+            stack=() if self.is_draft else run.list_stack(self.position, marks_result=self.tab == 0),
             keys=tuple(key for key, _ in keys if key),
-            stops=tuple(Part(f"stop {index}", str(index), "plain") for index in range(len(run.positions))),
+            stops=tuple(Part(f"stop {index}", str(index), "plain") for index in range(len(self.positions))),
         )
+
+    def _describe(self) -> Caption:
+        verdict = self.attempts[self.tab].verdict
+        return verdict if verdict and self.position >= self.run.end else self._describe_word()
+
+    def _describe_word(self) -> Caption:
+        if self.is_draft and self.run.result is not None:
+            return Caption(f"The cursor is after {self.position.words} of {plural(len(self.run.words[LOCK]), 'word')}.")
+        return self.run.describe(self.position)
 
     def _view(self, tab: int, position: Position) -> Entries:
         return self.kept | {VIEW: _write_view(tab, position)}
@@ -127,6 +143,10 @@ class _Desk:
     def _build_script(self, script: int) -> Script:
         caret = self.caret.words if self.is_editing and self.caret.script == script else None
         words = self.run.list_words(script, self.position)
+        if self.is_draft and self.run.result is not None:
+            words = tuple(
+                replace(word, state="yours" if count == caret else "plain") for count, word in enumerate(words, 1)
+            )
         state: State = "plain" if caret is None else "yours"
         if script == LOCK:
             return Script("lock", "Lock", state, words, caret)
@@ -149,7 +169,7 @@ class _Desk:
             yield Pick(id=field.key, label=label, sets=self._view(0, Position(script, FAR)))
 
     def _build_scale(self) -> Drag:
-        positions = self.run.positions
+        positions = self.positions
         return Drag(
             id=RUN,
             label="Step",
@@ -158,7 +178,7 @@ class _Desk:
             value=positions.index(self.position),
             least=0,
             most=len(positions) - 1,
-            text=self.run.describe(self.position).sentence,
+            text=self._describe_word().sentence,
             stops=tuple(_write_view(self.tab, position) for position in positions),
         )
 

@@ -42,7 +42,8 @@ class Plan(BaseSubject, frozen=True):
     lock_time: Height = 0
     """That of the learner's transaction."""
     is_test: bool = False
-    """Whether the unlocking script only serves to try the lock out, and isn't judged."""
+    """Whether the unlocking script only serves to try the lock out, and isn't judged. If it has no `words`
+    either, the lock isn't run before the commit."""
     trials: Annotated[tuple[Trial, ...], Meta(max_length=5)] = ()
     """Who tries the lock. The last one who finds fault with it is shown first."""
 

@@ -168,7 +168,7 @@ function Scale(/** @type {CodeFigure} */ { stops }, /** @type {Hands} */ hands) 
       {
         key: stop.id,
         class: `code-stop state-${stop.state === "plain" && index <= drag.value ? "yours" : stop.state}`,
-        style: vars({ at: index / drag.most }),
+        style: vars({ at: locate({ ...drag, value: index }) }),
         "aria-hidden": true,
       },
       stop.state === "broken" ? Mark(stop.state) : stops.length <= FEW_STOPS && stop.label,
