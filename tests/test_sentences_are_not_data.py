@@ -18,6 +18,7 @@ LABELS_OF_AUTHORS = [
     "app/course/subjects/flows/_plan.py: self.label == 'You'",
     "app/course/subjects/flows/cast.py: change.note is None",
     "app/course/subjects/tree/batches.py: self.label.split()",  # the default of a key
+    "app/course/subjects/tree/layers.py: line.label is None",
 ]
 """What is read from the words of a lesson's own file, to put them into a sentence."""
 JAVASCRIPT = re.compile(rf"\.(includes|startsWith|endsWith|replace|replaceAll|split)\([\"`][^\"`]*{PROSE.pattern}")
