@@ -24,6 +24,7 @@ from app.base.storage.paths import get_shipped_site, list_site_folders
 from app.server.authentication import BODY_LIMIT_BYTES, DEV_BODY_LIMIT_BYTES, HEALTH, Authenticator, Guard, allow
 from app.server.class_api import PREFIX, build_class_api
 from app.server.classroom.room import Classroom
+from app.server.description import describe
 from app.server.forwarding import LocalForwarding
 from app.server.host import SessionHost
 from app.server.monitor import Monitor
@@ -88,12 +89,12 @@ def build_api(
     for router in (page, docs, rpc):
         api.include_router(router)
 
-    @api.get(HEALTH[0])
+    @api.get(HEALTH[0], tags=["server"])
     async def is_alive() -> str:
         """Answer while the server is running."""
         return "ok"
 
-    @api.get(HEALTH[1])
+    @api.get(HEALTH[1], tags=["server"])
     async def is_ready(response: Response) -> str:
         """Return whether the run is active and being saved; otherwise, status 503 and the problem."""
         response.status_code = 503 if host.problem else 200
@@ -101,11 +102,12 @@ def build_api(
 
     monitor = Monitor(api)
 
-    @api.get("/metrics", dependencies=[Depends(allow("reader"))], response_class=PlainTextResponse)
+    @api.get("/metrics", tags=["server"], dependencies=[Depends(allow("reader"))], response_class=PlainTextResponse)
     async def get_metrics() -> str:
         """Return metrics of the server and its run for Prometheus."""
         return monitor.write_metrics(host)
 
+    describe(api)
     for suffix, media_type in SITE_TYPES.items():
         mimetypes.add_type(media_type, suffix)
     api.mount("/web", _FreshFiles(directory=STATIC))

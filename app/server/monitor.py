@@ -4,6 +4,7 @@ import json
 import logging
 import time
 from collections import Counter
+from collections.abc import Mapping
 from typing import Final
 
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
@@ -48,13 +49,23 @@ class Monitor:
 
     def write_metrics(self, host: SessionHost) -> str:
         """Return the metrics in Prometheus' text format."""
-        rows: dict[str, float] = {
-            f'requests_total{{status="{status}"}}': count for status, count in self._requests.items()
-        }
-        rows |= {"request_seconds_total": self._seconds, "run_seconds_total": host.now_us / SECOND}
-        rows |= {"height": get_canonical(host.world, host.now_us).height, "speed": host.session.reached_speed}
-        rows |= {"followers": len(host.followers), "participants": len(host.world.tables.owners)}
-        return "".join(f"chainroom_{name} {value}\n" for name, value in rows.items())
+        requests = {f'{{status="{status}"}}': count for status, count in self._requests.items()}
+        head = get_canonical(host.world, host.now_us)
+        metrics: list[tuple[str, str, Mapping[str, float]]] = [  # with their values by label
+            ("requests_total", "Requests that have been answered.", requests),
+            ("request_seconds_total", "Time spent on answering them.", {"": self._seconds}),
+            ("run_seconds_total", "Virtual time of the run.", {"": host.now_us / SECOND}),
+            ("height", "Height of the best chain.", {"": head.height}),
+            ("speed", "Virtual seconds per second.", {"": host.session.reached_speed}),
+            ("followers", "Clients of the WebSocket /api/v1/live.", {"": len(host.followers)}),
+            ("participants", "Nodes that belong to a person.", {"": len(host.world.tables.owners)}),
+        ]
+        lines = []
+        for name, meaning, values in metrics:
+            lines.append(f"# HELP chainroom_{name} {meaning}")
+            lines.append(f"# TYPE chainroom_{name} {'counter' if name.endswith('_total') else 'gauge'}")
+            lines += [f"chainroom_{name}{labels} {value}" for labels, value in values.items()]
+        return "\n".join([*lines, ""])
 
 
 def write_line(record: logging.LogRecord) -> str:

@@ -156,7 +156,10 @@ async def get_transaction(host: Run, transaction: Key) -> TransactionModel:
 async def submit_transaction(
     host: Run, node: NodeNumber, raw: Annotated[str, Body(pattern="^([0-9a-f]{2})+$")]
 ) -> TransactionModel:
-    """Submit a signed transaction as canonical bytes in hex. It is stored on disk before the response."""
+    """Submit a signed transaction. It is stored on disk before the response.
+
+    “Signing a transaction”, in the introduction, explains `raw`.
+    """
     return _describe_transaction(host, await host.submit(SubmitTransaction(node, bytes.fromhex(raw))))
 
 

@@ -21,6 +21,10 @@ async def test_tries_a_request_without_asking_other_hosts(serve, open_page, requ
 
     response = await page.goto(f"{url}/docs")
     assert "script-src 'self';" in response.headers["content-security-policy"]
+    await expect(page.locator(".opblock-tag").first).to_have_attribute("data-tag", "run")
+    await expect(page.locator('.opblock-tag[data-tag="class"]')).to_have_attribute("data-is-open", "false")
+    await page.locator("summary", has_text="Signing a transaction").click()
+    await expect(page.get_by_role("cell", name="pack([transaction, signature])")).to_be_visible()
     await page.locator('[data-path="/api/v1/blocks"]').click()
     await page.get_by_role("button", name="Execute").click()
     status = page.locator(".live-responses-table tbody .response-col_status")
