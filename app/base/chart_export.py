@@ -66,7 +66,7 @@ class _Frame(NamedTuple):
     x_range: tuple[float, float]
     y_most: float
 
-    def place(self, x: float, y: float) -> tuple[float, float]:
+    def locate(self, x: float, y: float) -> tuple[float, float]:
         least, most = self.x_range
         across = (x - least) / (most - least) * (WIDTH - self.left - RIGHT)
         return self.left + across, HEIGHT - BOTTOM - y / self.y_most * (HEIGHT - TOP - BOTTOM)
@@ -85,12 +85,12 @@ def build_svg(
     parts = [_write(left, 20, title), _write(left, 40, _name_axis(y), colour="#555")]
     parts.append(_write((WIDTH + left - RIGHT) / 2, HEIGHT - 10, _name_axis(x), "middle"))
     for at in ticks_y:
-        _, up = frame.place(0, at)
+        _, up = frame.locate(0, at)
         parts += [_draw(f"M{left:.1f} {up:.1f}H{WIDTH - RIGHT}", "#ddd"), _write(left - 8, up + 4, _format(at), "end")]
     room = (WIDTH - left - RIGHT) / len(ticks_x)
     size = min(13, 13 * room / (LETTER * max(map(len, ticks_x.values())) + 4))
     for at, label in ticks_x.items():
-        parts.append(_write(frame.place(at, 0)[0], HEIGHT - BOTTOM + 18, label, "middle", size=size))
+        parts.append(_write(frame.locate(at, 0)[0], HEIGHT - BOTTOM + 18, label, "middle", size=size))
     for number, curve in enumerate(series):
         parts += _draw_series(frame, number, curve)
     legend, height = _draw_legend(left, series)
@@ -103,12 +103,13 @@ def build_svg(
 
 
 def _draw_series(frame: _Frame, number: int, curve: DataSeries) -> Iterator[str]:
-    places = [frame.place(mark.x, mark.y) for mark in curve.marks]
+    positions = [frame.locate(mark.x, mark.y) for mark in curve.marks]
     if curve.has_line:
-        yield _draw_line(number, places)
-    for mark, (across, up) in zip(curve.marks, places, strict=True) if curve.has_dots else ():
+        yield _draw_line(number, positions)
+    for mark, (across, up) in zip(curve.marks, positions, strict=True) if curve.has_dots else ():
         if mark.low is not None and mark.high is not None and mark.low < mark.high:
-            (_, low), (_, high) = frame.place(0, max(0, mark.low)), frame.place(0, mark.high)
+            _, low = frame.locate(0, max(0, mark.low))
+            _, high = frame.locate(0, mark.high)
             yield _draw(f"M{across - 3:.1f} {low:.1f}h6m-3 0V{high:.1f}m-3 0h6", _get_colour(number))
         yield _draw_dot(number, across, up)
 
@@ -143,8 +144,8 @@ def _draw(path: str, colour: str) -> str:
     return f'<path d="{path}" fill="none" stroke="{colour}"/>'
 
 
-def _draw_line(number: int, places: Sequence[tuple[float, float]]) -> str:
-    points = " ".join(f"{across:.1f},{up:.1f}" for across, up in places)
+def _draw_line(number: int, positions: Sequence[tuple[float, float]]) -> str:
+    points = " ".join(f"{across:.1f},{up:.1f}" for across, up in positions)
     style = f'stroke="{_get_colour(number)}" stroke-width="1.5" stroke-dasharray="{DASHES[number % len(DASHES)]}"'
     return f'<polyline points="{points}" fill="none" {style}/>'
 

@@ -40,7 +40,8 @@ def draw_sweep(title: str, rows: Sequence[Row], varied: Sequence[str], x: str, y
     rows = [row for row in rows if not {row[x], row[y]} & {None, ""}]
     if not rows:
         raise InvalidInput("--plot", f"{x},{y}", "columns that have values in this sweep")
-    across, up = _find_scale(rows, x), _find_scale(rows, y)
+    across = _find_scale(rows, x)
+    up = _find_scale(rows, y)
     if up.words:
         raise InvalidInput("--plot", f"{x},{y}", "a second column of numbers or durations")
     keys = [key for key in varied if len({row[key] for row in rows}) > 1]

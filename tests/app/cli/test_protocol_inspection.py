@@ -174,4 +174,6 @@ def test_a_handler_that_is_never_called_gets_a_hint(chainroom, tmp_path, methods
     result = chainroom("run", "quiet", "--protocol", path, "--set", "network.nodes=4", "--until", "1s")
     assert result.exit_code == 0
     hints = [line for line in result.stderr.splitlines() if "mine.py, line" in line]
-    assert [(f"line {find_line(source)}," in hint, words in hint) for hint in hints] == [(True, True)] * bool(words)
+    assert [(f"line {find_line(source)}," in hint, words in hint) for hint in hints] == (
+        [(True, True)] if words else []
+    )

@@ -113,7 +113,9 @@ def _list_proposals(reader: ContractReader) -> list[DaoProposal]:
                 state = "ready"
             state = "voting" if reader.time_s < end_s else state
         until_s = end_s if state == "voting" else end_s + delay_s
-        found.append(DaoProposal(proposed.values, yes, no, len(votes), quorum, state, until_s))
+        found.append(
+            DaoProposal(proposed.values, yes=yes, no=no, voters=len(votes), quorum=quorum, state=state, until_s=until_s)
+        )
     return found
 
 

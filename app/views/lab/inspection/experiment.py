@@ -101,7 +101,7 @@ class Experiment(WatchedFile):
         self._line: tuple[FrameType, int] | None = None
 
     def run(self, scenario: Scenario, end_us: TimeUs, sought: Write | None = None) -> str:
-        """Return the run's digest, or the exception that ends it. With ``sought``, only find its ``writer``."""
+        """Return the run's digest, or the type of its exception. With ``sought``, only find its ``writer``."""
         self._sought = sought
         tracer = sys.gettrace()
         try:
@@ -116,7 +116,7 @@ class Experiment(WatchedFile):
                     known = len(blocks)
                 return simulation.compute_digest()
         except Exception as error:
-            return f"{type(error).__name__}: {error}"
+            return type(error).__name__
         finally:
             sys.settrace(tracer)
             self._note_writes()
@@ -181,4 +181,11 @@ def _is_rewritten(table: Table, key: object, value: object, earlier: Entries) ->
     """Return whether a key gets a second value. An attribute that begins as None may hold the latest result."""
     if key not in earlier or (table.has_names and table.first.get(key, "absent") is None):
         return False
-    return not is_same(value, earlier[key]) and " object at 0x" not in repr(value)  # those are never equal
+    return _has_equality(value) and not is_same(value, earlier[key])
+
+
+def _has_equality(value: object) -> bool:
+    """Return whether a value that is computed again would equal the first."""
+    if isinstance(value, tuple | list | dict):
+        return all(map(_has_equality, value.values() if isinstance(value, dict) else value))
+    return value is None or type(value).__eq__ is not object.__eq__

@@ -88,9 +88,10 @@ class Inspector:
         if certain := [use for use in uses if use.source in ("chance", "clock")]:
             return self._blame_use(certain[0])
         paths = self._watched.list_changed()
-        is_due = self._is_first or any(self._tries[suspect] < MAX_TRIES for suspect in (*uses, *paths))
+        suspects: list[Use | str] = [*uses, *paths]
+        is_due = self._is_first or any(self._tries[suspect] < MAX_TRIES for suspect in suspects)
         self._is_first = False
-        self._tries.update((*uses, *paths))
+        self._tries.update(suspects)
         return self._experiment(_Repetition.of(self._file, plan, failure, paths)) if is_due or failure else None
 
     def list_hints(self) -> list[str]:
@@ -107,7 +108,7 @@ class Inspector:
         if not suspects:
             return None
         shaken, other_result = repetition.run(*suspects)
-        if other_result != result and not other_result.startswith(RecursionError.__name__):  # a cache may prevent it
+        if other_result not in (result, RecursionError.__name__):  # a cache may prevent it
             return self._find_culprit(repetition, result, suspects, writes)
         for path, write in writes.items():
             if not shaken.writes.get(path, write).is_cache_like:
@@ -141,8 +142,8 @@ class Inspector:
     def _add_hint(self, repetition: _Repetition, write: Write) -> None:
         writer = repetition.find_writer(write)
         if writer and (not writer.gives_result or hasattr(Agent, writer.function) or hasattr(Rules, writer.function)):
-            place = self._locate(writer)
-            self._hints[write.path] = f"{place}: it changes {write.name}, {SHARED}. That is safe only for a cache."
+            location = self._locate(writer)
+            self._hints[write.path] = f"{location}: it changes {write.name}, {SHARED}. That is safe only for a cache."
 
-    def _locate(self, place: Use | Writer) -> str:
-        return describe_location(self._file.name, place.line, place.function)
+    def _locate(self, location: Use | Writer) -> str:
+        return describe_location(self._file.name, location.line, location.function)
