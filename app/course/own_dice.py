@@ -52,7 +52,7 @@ def roll_die(name: str, die: Die, seed: int, earlier: Mapping[str, str]) -> dict
     hands = _list_hands(name)
     if len(hands) > count:
         raise InvalidInput(name, f"{len(hands)} names", f"at most one for each face: {count}")
-    shown = {}
+    shown: dict[str, str] = {}
     taken: list[int] = []
     for hand in hands:
         index = draw_below(seed, count - len(taken), "lesson", "die", hand)
