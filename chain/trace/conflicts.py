@@ -16,6 +16,7 @@ from chain.trace.contents import BLOCK
 from chain.trace.model import Message, Step
 from chain.trace.notation import format_seconds, join_words, shorten
 from chain.trace.slices import Slicer
+from chain.trace.surroundings import name_node
 from chain.trace.text import describe_message
 
 MAX_QUOTED: Final = 64
@@ -457,24 +458,32 @@ def find_cause(case: Case, finders: tuple[_Finder, ...]) -> Finding:
 
 def cut_slice(case: Case, finding: Finding) -> Slicer:
     """Choose the proposals, the deciding votes, the decisions, and what the finding is about."""
-    evidence = case.evidence
-    slicer = Slicer(evidence.trace)
+    slicer = Slicer(case.evidence.trace)
     culprits = {message.lane for message in finding.culprits}
+    end_us = max(side.at_us for side in case.sides)
     for side, other in (case.sides, case.sides[::-1]):
         slicer.add_step(side.step)
         votes = side.ballot.votes if side.ballot else ()
-        if proposal := evidence.find_proposal(side.root):
-            slicer.add_message(proposal, {side.lane, *culprits, *(vote.message.lane for vote in votes)})
-        for vote in votes:
-            is_late = get_arrival_us(vote.message, other.lane) > other.at_us
-            collector = side.lane if vote.message.target is None else f"n{vote.message.target:02d}"
-            slicer.add_message(vote.message, [collector, other.lane] if is_late else [collector])
-            if vote.question:
-                slicer.add_message(vote.question, [vote.message.lane])
+        if proposal := case.evidence.find_proposal(side.root):
+            voters = {side.lane, *(vote.message.lane for vote in votes)}
+            slicer.add_message(proposal, culprits | _keep_prompt(proposal, voters))
+        for message, _, _, question in votes:
+            slicer.add_message(message, [side.lane if message.target is None else name_node(message.target)])
+            if get_arrival_us(message, other.lane) > end_us:
+                slicer.add_message(message, [other.lane])
+            if question:
+                slicer.add_message(question, [message.lane])
     for message in finding.culprits:
-        slicer.add_message(message, [side.lane for side in case.sides if case.is_on(side, message.block)])
-        slicer.add_message(message, [] if message.target is None else [f"n{message.target:02d}"])
+        deciders = {side.lane for side in case.sides if case.is_on(side, message.block)}
+        slicer.add_message(
+            message, _keep_prompt(message, deciders) if message.target is None else [name_node(message.target)]
+        )
     for message, lane in finding.context:
         slicer.add_message(message, [lane])
     slicer.add_step(finding.focus)
     return slicer
+
+
+def _keep_prompt(message: Message, lanes: set[str]) -> set[str]:
+    """Return the lanes that a message reached without delay. Each late arrival would need room of its own."""
+    return {arrival.lane for arrival in message.arrivals if arrival.lane in lanes and not arrival.delay}

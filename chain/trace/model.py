@@ -173,7 +173,7 @@ class Waiting(NamedTuple):
 
     lane: str
     quorums: tuple[str, ...]
-    """Its latest unmet ``Await`` effects: ``('vote', 1a), having 2 of 3``."""
+    """Its latest unmet ``Await`` effects: ``('vote', 1a) (it has 2 of 3)``."""
     timers: tuple[str, ...]
     """The names of its timers."""
     last_sent: str = ""

@@ -1,6 +1,7 @@
 """Says what each node of a network without progress is waiting for."""
 
 from collections import defaultdict
+from itertools import compress
 from typing import Final
 
 from chain.trace.model import Step, Trace, Waiting
@@ -20,15 +21,22 @@ def describe_waiting(trace: Trace) -> tuple[str, ...]:
         {waiting.lane: _describe_last(waiting) for waiting in trace.waiting},
         {waiting.lane: _describe_timers(waiting) for waiting in trace.waiting},
     )
-    everyone = "Every running node" if off else "Every node"
-    sentences = [_describe_groups(states, len(trace.waiting), everyone) for states in aspects if states]
-    return (*sentences, f"{join_words(off)} {'is' if len(off) == 1 else 'are'} off.") if off else tuple(sentences)
+    is_common = [len(states) == len(trace.waiting) and len(set(states.values())) == 1 for states in aspects]
+    common = [next(iter(states.values())) for states in compress(aspects, is_common)]
+    sentences = [
+        _describe_groups(states) for states, is_same in zip(aspects, is_common, strict=True) if states and not is_same
+    ]
+    if common:
+        sentences.insert(0, f"Every {'running ' if off else ''}node {join_words(common)}.")
+    if off:
+        sentences.append(f"{join_words(off)} {'is' if len(off) == 1 else 'are'} off.")
+    return tuple(sentences)
 
 
 def _describe_last(waiting: Waiting) -> str:
     if not waiting.last_sent:
         return "sends nothing"
-    count = f", and has {waiting.alike} of these" if waiting.alike and not waiting.quorums else ""
+    count = f" (it has {waiting.alike} of these)" if waiting.alike and not waiting.quorums else ""
     return f"last sent {waiting.last_sent}{count}"
 
 
@@ -37,19 +45,14 @@ def _describe_timers(waiting: Waiting) -> str:
     return f"waits for {'timer' if len(timers) == 1 else 'timers'} {join_words(timers)}" if timers else "has no timer"
 
 
-def _describe_groups(states: dict[str, str], running: int, everyone: str) -> str:
+def _describe_groups(states: dict[str, str]) -> str:
     """Return a sentence with a clause for the lanes in each state."""
     groups = defaultdict[str, list[str]](list)
     for lane, state in states.items():
         groups[state].append(lane)
     clauses = []
     for state, lanes in groups.items():
-        if len(lanes) == 1:
-            who = lanes[0]
-        elif len(lanes) == running:
-            who = everyone
-        else:
-            who = f"{'each' if clauses else 'Each'} of {join_words(lanes)}"
+        who = lanes[0] if len(lanes) == 1 else f"{'each' if clauses else 'Each'} of {join_words(lanes)}"
         clauses.append(f"{who} {state}")
     return f"{'; '.join(clauses)}."
 

@@ -83,7 +83,7 @@ class _TracedWorld(World):
             if watch.is_waiting[lane.host] and is_own(watch.name) and len(quorums) < MAX_QUORUMS:
                 awaited = Await(watch.name, watch.topic, watch.value, watch.threshold)
                 weight = sum(vote.weight for vote in self.recorder.list_votes(awaited, lane.host))
-                quorums.append(f"{self.recorder.write_topic(awaited)}, having {weight} of {watch.threshold}")
+                quorums.append(f"{self.recorder.write_topic(awaited)} (it has {weight} of {watch.threshold})")
         timers = [
             shorten(name.removeprefix(TWIN_PREFIX)) for node, name in self._timers if node == lane.host and is_own(name)
         ]

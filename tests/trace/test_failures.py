@@ -6,6 +6,8 @@ import pytest
 
 from chain.consensus.tendermint import TendermintAgent
 from chain.consensus.tendermint_messages import NO_ROUND
+from chain.lab.chaos.protocol_plans import draw_protocol_plan
+from chain.lab.chaos.trials import run_trial
 from chain.simulation import commands as c
 from chain.trace.failures import explain_failure
 from tests.lab.chaos.workshop import solve
@@ -142,9 +144,7 @@ def test_a_standstill_opens_where_progress_ended_and_says_what_each_node_lacks()
     explanation = explain_failure(play(load(source), [(5, c.Stop(where="n00"))], 31, name="failed-progress"))
     assert explanation.reason == "Progress ended with block 2a, from 4.0 s."
     assert explanation.details == (
-        "Every running node awaits ('vote', 3j), having 3 of 4.",
-        "Every running node last sent Vote e15 3j.",
-        "Every running node waits for timer epoch.",
+        "Every running node awaits ('vote', 3j) (it has 3 of 4), last sent Vote e15 3j and waits for timer epoch.",
         "n00 is off.",
     )
     [step] = [step for step in explanation.slice.steps if step.number == explanation.focus]
@@ -154,9 +154,15 @@ def test_a_standstill_opens_where_progress_ended_and_says_what_each_node_lacks()
 def test_a_standstill_counts_votes_that_no_await_counts() -> None:
     source = read_source("pbft").replace("(3 + self.failures)", "100")
     explanation = explain_failure(play(load(source), [(3, c.Stop(where="n02 n03"))], 30, name="failed-progress"))
-    assert "Every running node last sent Prepare v0 2a, and has 2 of these." in explanation.details
+    assert explanation.details[0].startswith("Every running node last sent Prepare v0 2a (it has 2 of these) and")
 
 
 def test_a_run_that_makes_progress_is_no_standstill() -> None:
     explanation = explain_failure(play(load(solve(1)), [], 30, name="failed-progress"))
     assert (explanation.reason, explanation.details) == ("", ())
+
+
+def test_the_search_leaves_an_outdated_quorum_with_the_rivals(monkeypatch) -> None:
+    monkeypatch.setattr("chain.lab.chaos.hunting.EFFORT", 0)  # only the attempt that comes after the usual ones
+    plan = draw_protocol_plan(1, 19, load(read_source("pbft", "oldest-prepared")))
+    assert run_trial(plan).failure.check == "finality"

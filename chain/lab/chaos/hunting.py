@@ -77,6 +77,8 @@ class Tactic:
     """Senders and receivers between whom nothing passes in the first act."""
     blackout_us: int = 0
     """For so long, nobody hears anything at first. That can leave a quorum which comes to light only later."""
+    spares_rivals: bool = False
+    """Whether the rivals hear everything during the blackout."""
     lateness_us: int = 0
     """What calls for the middle's last vote comes this much later, when its round may be over."""
     restarts: bool = False
@@ -103,8 +105,19 @@ def draw_tactic(dice: Dice, calm: World) -> Tactic:
     return dice.choose(variants)
 
 
+def draw_stale_tactic(dice: Dice, calm: World) -> Tactic:
+    """Return a tactic in which only the rivals see a first quorum, so that they bring an outdated one to the middle."""
+    block = dice.choose(calm.tree.records[1:] or calm.tree.records)
+    cast = draw_cast(dice, calm, liar=None)
+    later = [(sender, at_us) for sender, at_us in _list_sent(calm) if at_us >= block.published_us]
+    first_us = sorted(min(at_us for sender, at_us in later if sender == node) for node in dict(later))
+    quorum_us = first_us[: calm.node_count - len(cast.rivals)][-1]
+    muted = ((cast.rivals, cast.middle), (cast.middle, cast.rivals))
+    return Tactic(cast, quorum_us + 1, muted, blackout_us=INTERVAL_US // 2, spares_rivals=True)
+
+
 def hunt(dice: Dice, start: Simulation) -> list[TimedCommand]:
-    """Return a schedule that ends in a conflict or an exception; if none is found, the last that was tried."""
+    """Return a schedule that ends in a conflict or an exception; if none is found, one that was tried."""
     attempt = None
     with suppress(Exception):  # the trial will run into it again, and report it
         calm = start.copy()
@@ -113,6 +126,10 @@ def hunt(dice: Dice, start: Simulation) -> list[TimedCommand]:
             attempt = _Attempt(dice, start.copy(), draw_tactic(dice, calm.world))
             if attempt.play():
                 break
+        else:
+            usual = attempt
+            attempt = _Attempt(dice, start.copy(), draw_stale_tactic(dice, calm.world))
+            attempt = attempt if attempt.play() else usual
     return [*attempt.steps, TimedCommand(TimeUs(attempt.run.now_us + INTERVAL_US), c.Heal())] if attempt else []
 
 
@@ -150,7 +167,8 @@ class _Attempt:
         others = cast.middle + cast.rivals
         if blackout_us := self._tactic.blackout_us:
             self._hold(side + others, side, blackout_us)
-            self._hold(side + others, others, blackout_us, turn_us - self.run.now_us)
+            deaf = cast.middle if self._tactic.spares_rivals else others
+            self._hold(side + others, deaf, blackout_us, turn_us - self.run.now_us)
             self._advance(self.run.now_us + blackout_us)
         self._hold(side, cast.rivals)
         self._hold(cast.rivals, side)
