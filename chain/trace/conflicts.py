@@ -426,7 +426,8 @@ def _describe_basis(case: Case, side: Side, ballot: Ballot) -> str:
         chain.insert(0, evidence.trace.blocks[chain[0]].parent)
     if len(chain) > 1 and chain[0] == side.block:
         return f"{_date(case, side.block)} on a quorum for {join_words(_date(case, block) for block in chain[1:])}"
-    ballots = evidence.list_ballots(evidence.list_received(side.lane, side.at_us, side.root))
+    votes = (vote for vote in evidence.votes if vote.message.sent_us <= side.at_us and case.is_on(side, vote.block))
+    ballots = evidence.list_ballots(votes)
     phases = {other.kind for other in ballots if len(other.backers) >= len(ballot.backers)}
     return f"on {_count(ballot)}" + (", after a single phase of votes" if len(phases) == 1 else "")
 
@@ -462,7 +463,10 @@ def cut_slice(case: Case, finding: Finding) -> Slicer:
     culprits = {message.lane for message in finding.culprits}
     end_us = max(side.at_us for side in case.sides)
     for side, other in (case.sides, case.sides[::-1]):
-        slicer.add_step(side.step)
+        if side.step is not None:
+            slicer.add_step(side.step)
+            for number in case.evidence.steps[side.step].woken_by[-1:]:
+                slicer.add_message(case.evidence.trace.messages[number], [side.lane])
         votes = side.ballot.votes if side.ballot else ()
         if proposal := case.evidence.find_proposal(side.root):
             voters = {side.lane, *(vote.message.lane for vote in votes)}

@@ -123,7 +123,7 @@ def _find_round_in_topic(record: MessageRecord, values: dict[str, Any]) -> Round
     topic = record.topic if isinstance(record.topic, tuple) else (record.topic,)
     for name, value in values.items():
         if type(value) is int and name not in HEIGHT_NAMES and value in topic:
-            return Round(name if name.isidentifier() else "round", value)
+            return Round(name if name.isidentifier() and len(name) > 2 else "round", value)
     return None
 
 

@@ -11,6 +11,7 @@ from typing import Final, NamedTuple
 
 from chain.consensus.base import Finality, Rules
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.protocol_file import describe_file_error
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -174,8 +175,9 @@ def _tell_case(check: str, headline: str, case: Case, finding: Finding) -> Expla
     shown = [step.number for step in part.steps]
     numbers = (*(side.step for side in case.sides), *(message.step for message in finding.culprits))
     marked = tuple(number for number in shown if number in numbers)
+    rivals = tuple(side.block for side in case.sides)
     focus = finding.focus if finding.focus in shown else max(shown, default=None)
-    return Explanation(check, headline, finding.text, (), part, case.evidence.trace, focus, marked)
+    return Explanation(check, headline, finding.text, (), part, case.evidence.trace, focus, marked, rivals)
 
 
 # Exceptions and other checks -------------------------------------------------------------------------------------
@@ -183,7 +185,9 @@ def _tell_case(check: str, headline: str, case: Case, finding: Finding) -> Expla
 
 def _explain_exception(run: Simulation) -> Explanation:
     trace = compute_trace(run, 0 if find_failed_check(run) else _get_recent_us(run), find_end_us(run))
-    headline = f"{shorten(run.failure.describe(), MAX_HEADLINE)}." if run.failure else _get_headline(run)
+    headline = _get_headline(run)
+    if run.failure is not None:
+        headline = f"{shorten(describe_file_error(run.failure.error) or 'The simulation has failed', MAX_HEADLINE)}."
     if not trace.steps or not (step := trace.steps[-1]).error:
         return _tell_step("exception", headline, "", trace, None)
     if step.error.startswith(AssertionError.__name__) and (case := _find_rivals(run.world, trace, step)):

@@ -41,7 +41,7 @@ class Call:
     """Effects with their lines, from the innermost function outwards."""
 
     def find_line(self, effect: Effect) -> int | None:
-        """Return the line that has yielded an effect, or else the first that has returned it."""
+        """Return the line that has yielded an effect, or else the first that has appended or returned it."""
         noted = (*self.yielded, *self.returned)
         same = (line for other, line in noted if other is effect)
         copied = (line for other, line in noted if other == effect)
@@ -94,8 +94,12 @@ class Spy:
         return call.effects
 
     def _note_line(self, frame: FrameType, event: str, result: Any) -> None:
-        """Note what a function of the file returns. To a profiler, a generator returns at each ``yield``."""
-        if event != "return" or frame.f_code.co_filename != self._file_name or (call := self._call) is None:
+        """Note what the file returns or appends to a list. To a profiler, a generator returns at each ``yield``."""
+        if frame.f_code.co_filename != self._file_name or (call := self._call) is None:
+            return
+        if event == "c_return" and result.__name__ == "append" and type(result.__self__) is list:
+            result = result.__self__[-1]
+        elif event != "return":
             return
         if frame.f_code.co_name == call.handler:
             call.first_line = frame.f_code.co_firstlineno

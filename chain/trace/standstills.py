@@ -73,7 +73,8 @@ def cut_slice(trace: Trace, last_block: str) -> tuple[Slicer, int | None]:
     finals = [step for step in trace.steps if any(effect.block == last_block for effect in step.effects)]
     for step in {step.lane: step for step in reversed(finals)}.values():
         slicer.add_step(step.number)
-    later = [message for message in trace.messages.values() if message.block != last_block and not message.is_routine]
+    messages = [message for message in trace.messages.values() if not message.is_routine]
+    later = [message for message in messages if message.block != last_block] or messages
     labels = list(dict.fromkeys(message.label for message in later if message.step is not None))[:MAX_LABELS]
     shown = {(message.label, message.lane): message for message in reversed(later) if message.label in labels}
     for message in shown.values():

@@ -12,7 +12,8 @@ _DELAYS: Final = {"": "", "held": "held", "cut": "cut off", "off": "off"}
 
 def describe_message(message: Message) -> str:
     """Return a message with all its fields: ``Prepare(view=0, height=1, block=1a)``."""
-    return f"{message.kind}({', '.join(f'{name}={value}' for name, value in message.fields)})"
+    fields = (f"{name}={value}" if name.isidentifier() else value for name, value in message.fields)
+    return f"{message.kind}({', '.join(fields)})"
 
 
 def describe_step(step: Step) -> str:

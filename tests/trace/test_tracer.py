@@ -116,3 +116,18 @@ def test_is_for_a_dozen_nodes_that_exchange_messages(protocol, nodes, expected) 
 
 def test_letters_stay_short() -> None:
     assert [write_letters(place) for place in (0, 25, 26, 27, 701, 702)] == ["a", "z", "aa", "ab", "zz", "aaa"]
+
+
+def test_finds_the_line_that_appends_an_effect() -> None:
+    source = solve(1) + (
+        "def start(self, view):\n"
+        "    effects = []\n"
+        "    effects.append(p.SetTimer('one', 10**9))\n"
+        "    return [*effects, p.SetTimer('two', 10**9)]\n"
+        "Node.start = start\n"
+    )
+    trace = compute_trace(play(load(source), [], 1), 0, SECOND)
+    assert [trace.source[effect.line - 1].split("(")[0].split()[0] for effect in trace.steps[0].effects] == [
+        "effects.append",
+        "return",
+    ]
