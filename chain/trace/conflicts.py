@@ -113,8 +113,9 @@ def _quote(message: Message) -> str:
     return shorten(describe_message(message), MAX_QUOTED)
 
 
-def _tell(crossing: Crossing) -> str:
-    before, after = crossing.before, crossing.after
+def _describe_crossing(crossing: Crossing) -> str:
+    before = crossing.before
+    after = crossing.after
     early, late = _list_times(before.message, after.message)
     first, second = (_name(vote.message, vote.block) for vote in (before, after))
     return f"Honest {before.message.lane} sent {first} {early}, then {second} {late}."
@@ -139,7 +140,8 @@ def _find_two_leaders(case: Case) -> Finding | None:
     one, other = (evidence.find_proposal(side.root) for side in case.sides)
     if one is None or other is None or one.round is None or one.round != other.round or one.lane == other.lane:
         return None
-    first, second = evidence.find_election(one), evidence.find_election(other)
+    first = evidence.find_election(one)
+    second = evidence.find_election(other)
     if first is None or second is None or not (evidence.is_honest(one.lane) and evidence.is_honest(other.lane)):
         return None
     finding = (
@@ -237,7 +239,7 @@ def _find_vote_in_old_round(case: Case) -> Finding | None:
         if ballot is None or ballot.round is None:
             continue
         votes = [vote for vote in case.list_votes(side) if vote.round == ballot.round]
-        for vote in votes:
+        for vote in sorted(votes, key=lambda vote: vote not in ballot.votes):
             if vote.message.sent_us <= side.at_us and (leaving := _find_leaving(case, vote)):
                 message = vote.message
                 deed = f"accepted {_name(vote.question)}" if vote.question else f"sent {_name(message)}"
@@ -302,7 +304,9 @@ def _find_ignorant_leader(case: Case) -> Finding | None:
         if proposal is None or election is None:
             continue
         for vote, answer in product(_list_own_votes(case, left), election.votes):
-            first, second, call = vote.message, answer.message, answer.question
+            first = vote.message
+            second = answer.message
+            call = answer.question
             if call is None or first.lane != second.lane or first.number > second.number:
                 continue
             early, late = _list_times(first, second)
@@ -327,7 +331,7 @@ def _find_ignored_report(case: Case) -> Finding | None:
         lane = crossing.before.message.lane
         woken = (arrival.step for arrival in report.arrivals if arrival.lane == lane and arrival.step is not None)
         step = case.evidence.steps.get(next(woken, -1))
-        text = f"{_tell(crossing)} {_describe_report(case, crossing, report, step)}"
+        text = f"{_describe_crossing(crossing)} {_describe_report(case, crossing, report, step)}"
         culprits = (crossing.before.message, crossing.after.message)
         return Finding(text, culprits, ((report, lane),), step.number if step else crossing.after.message.step)
     return None
@@ -373,14 +377,15 @@ def _find_broken_lock(case: Case) -> Finding | None:
     evidence = case.evidence
     blocks = evidence.trace.blocks
     for crossing in _iter_crossings(case):
-        before, after = crossing.before.message, crossing.after.message
+        before = crossing.before.message
+        after = crossing.after.message
         ballots = evidence.list_ballots(evidence.list_received(after.lane, after.sent_us, crossing.left.root))
         for ballot in reversed(ballots):
             height = blocks[ballot.block].height
             if len(ballot.backers) < case.tolerance.quorum or height < blocks[crossing.after.block].height:
                 continue
             restart, step = _note_restart(case, before, after)
-            text = f"{_tell(crossing)} It had already seen a quorum for {ballot.block} ({_count(ballot)}),"
+            text = f"{_describe_crossing(crossing)} It had already seen a quorum for {ballot.block} ({_count(ballot)}),"
             is_lower = blocks[crossing.after.block].height < height
             text += f" yet backed a rival {'on a shorter chain' if is_lower else 'of the same height'}."
             context = [(vote.message, after.lane) for vote in ballot.votes]
@@ -393,7 +398,8 @@ def _find_broken_lock(case: Case) -> Finding | None:
 
 def _find_silence(case: Case, crossing: Crossing) -> Message | None:
     """Return the message with which a node entered the new round, if it says nothing of the side that it left."""
-    before, after = crossing.before.message, crossing.after.message
+    before = crossing.before.message
+    after = crossing.after.message
     for message in case.evidence.messages:
         is_between = message.lane == after.lane and before.number < message.number < after.number
         if is_between and message.round == after.round and message.kind not in (BLOCK, before.kind, after.kind):
@@ -405,13 +411,14 @@ def _find_early_decision(case: Case) -> Finding | None:
     """An honest node crossed over without knowing of the quorum on which another had already decided."""
     evidence = case.evidence
     for crossing in _iter_crossings(case):
-        left, after = crossing.left, crossing.after.message
+        left = crossing.left
+        after = crossing.after.message
         assert left.ballot is not None
         same = (vote for vote in evidence.votes if vote.message.label == crossing.before.message.label)
         seen = {vote.message.lane for vote in same if get_arrival_us(vote.message, after.lane) <= after.sent_us}
         if len(seen) >= case.tolerance.quorum:
             continue
-        text = f"{_tell(crossing)} It had seen no quorum for {left.ballot.block}, so {left.lane} was too early"
+        text = f"{_describe_crossing(crossing)} It had seen no quorum for {left.ballot.block}, so {left.lane} was too early"
         text += f": it finalised {_describe_basis(case, left, left.ballot)}."
         context = tuple((vote.message, after.lane) for vote in left.ballot.votes)
         return Finding(text, (crossing.before.message, after), context, left.step)
@@ -435,7 +442,7 @@ def _describe_basis(case: Case, side: Side, ballot: Ballot) -> str:
 def _find_any_crossing(case: Case) -> Finding | None:
     for crossing in _iter_crossings(case):
         after = crossing.after.message
-        return Finding(_tell(crossing), (crossing.before.message, after), focus=after.step)
+        return Finding(_describe_crossing(crossing), (crossing.before.message, after), focus=after.step)
     return None
 
 
@@ -470,7 +477,7 @@ def cut_slice(case: Case, finding: Finding) -> Slicer:
         votes = side.ballot.votes if side.ballot else ()
         if proposal := case.evidence.find_proposal(side.root):
             voters = {side.lane, *(vote.message.lane for vote in votes)}
-            slicer.add_message(proposal, culprits | _keep_prompt(proposal, voters))
+            slicer.add_message(proposal, _keep_prompt(proposal, voters | culprits))
         for message, _, _, question in votes:
             slicer.add_message(message, [side.lane if message.target is None else name_node(message.target)])
             if get_arrival_us(message, other.lane) > end_us:

@@ -56,8 +56,14 @@ def read_message(
     block = notation.blocks.get(name)
     round_ = find_round(values) or _find_round_in_topic(record, values) or (block.round if block else None)
     heights = [values[key] for key in HEIGHT_NAMES if type(values.get(key)) is int]
+    if block is not None:
+        heights.append(block.height)
     is_refusal = _is_refusal(values)
-    subject = "no" if is_refusal else name or ("nil" if values.get("block", 0) in (b"", None) else "")
+    subject = name
+    if is_refusal:
+        subject = "no"
+    elif not name and values.get("block", 0) in (b"", None):
+        subject = "nil"
     return Message(
         number=number,
         lane=lane,
@@ -71,7 +77,7 @@ def read_message(
         block=name,
         mentions=notation.list_mentions((carried, record.value, *values.values())),
         round=round_,
-        height=heights[0] if heights else block.height if block else None,
+        height=heights[0] if heights else None,
         is_refusal=is_refusal,
     )
 

@@ -145,7 +145,7 @@ def _explain_conflict(run: Simulation, first: _Decision, second: _Decision) -> E
     roots = [decision.block.get_ancestor(fork.height + 1) for decision in (first, second)]
     if not all(_name_block(trace, block) for block in (first.block, second.block, *roots)):
         reason = "The protocol does something else when the run is repeated, so it can't be traced."
-        return _tell_step("finality", "Final blocks conflict.", reason, trace, None)
+        return _explain_step("finality", "Final blocks conflict.", reason, trace, None)
     evidence = Evidence(trace)
     tolerance = _measure_tolerance(world)
 
@@ -167,17 +167,27 @@ def _explain_conflict(run: Simulation, first: _Decision, second: _Decision) -> E
     )
     who = "later" if one.lane == other.lane else other.lane
     headline = f"{one.lane} finalised {one.block}, and {who} finalised {rival}."
-    return _tell_case("finality", headline, case, finding)
+    return _explain_case("finality", headline, case, finding)
 
 
-def _tell_case(check: str, headline: str, case: Case, finding: Finding) -> Explanation:
+def _explain_case(check: str, headline: str, case: Case, finding: Finding) -> Explanation:
     part = conflicts.cut_slice(case, finding).build(max(side.at_us for side in case.sides))
     shown = [step.number for step in part.steps]
     numbers = (*(side.step for side in case.sides), *(message.step for message in finding.culprits))
     marked = tuple(number for number in shown if number in numbers)
     rivals = tuple(side.block for side in case.sides)
     focus = finding.focus if finding.focus in shown else max(shown, default=None)
-    return Explanation(check, headline, finding.text, (), part, case.evidence.trace, focus, marked, rivals)
+    return Explanation(
+        check,
+        headline,
+        finding.text,
+        details=(),
+        slice=part,
+        whole=case.evidence.trace,
+        focus=focus,
+        marked=marked,
+        rivals=rivals,
+    )
 
 
 # Exceptions and other checks -------------------------------------------------------------------------------------
@@ -189,12 +199,12 @@ def _explain_exception(run: Simulation) -> Explanation:
     if run.failure is not None:
         headline = f"{shorten(describe_file_error(run.failure.error) or 'The simulation has failed', MAX_HEADLINE)}."
     if not trace.steps or not (step := trace.steps[-1]).error:
-        return _tell_step("exception", headline, "", trace, None)
+        return _explain_step("exception", headline, "", trace, None)
     if step.error.startswith(AssertionError.__name__) and (case := _find_rivals(run.world, trace, step)):
         finding = conflicts.find_cause(case, conflicts.IN_ONE_ROUND)
         if finding.text:
-            return _tell_case("exception", headline, case, finding)
-    return _tell_step("exception", headline, f"At {format_seconds(step.at_us)}, {describe_step(step)}.", trace, step)
+            return _explain_case("exception", headline, case, finding)
+    return _explain_step("exception", headline, f"At {format_seconds(step.at_us)}, {describe_step(step)}.", trace, step)
 
 
 def _find_rivals(world: World, trace: Trace, step: Step) -> Case | None:
@@ -219,17 +229,20 @@ def _find_rivals(world: World, trace: Trace, step: Step) -> Case | None:
 def _explain_other(run: Simulation, check: str) -> Explanation:
     trace = compute_trace(run, _get_recent_us(run), run.now_us)
     step, reason = standstills.find_refusal(trace) or (None, "")
-    return _tell_step(check, _get_headline(run), reason, trace, step)
+    return _explain_step(check, _get_headline(run), reason, trace, step)
 
 
-def _tell_step(check: str, headline: str, reason: str, trace: Trace, step: Step | None) -> Explanation:
+def _explain_step(check: str, headline: str, reason: str, trace: Trace, step: Step | None) -> Explanation:
     """Show a step with its causes, or else the last one that did something."""
     shown = step or next((other for other in reversed(trace.steps) if not other.is_idle), None)
     slicer = Slicer(trace)
     if shown is not None:
         slicer.add_causes(shown)
     focus = shown.number if shown else None
-    return Explanation(check, headline, reason, (), slicer.build(), trace, focus, (step.number,) if step else ())
+    marked = (step.number,) if step else ()
+    return Explanation(
+        check, headline, reason, details=(), slice=slicer.build(), whole=trace, focus=focus, marked=marked
+    )
 
 
 # Standstills -----------------------------------------------------------------------------------------------------
@@ -243,17 +256,18 @@ def _explain_standstill(run: Simulation) -> Explanation | None:
     ending = Tracer(run, run.now_us, start=run.copy())
     ending.advance(run.now_us)
     name = _name_block(trace, last) if last.height else GENESIS
-    slicer, focus = standstills.cut_slice(trace, name)
-    sentences = [_describe_last_progress(run.world, last, name)]
-    marked: tuple[int, ...] = ()
-    if refusal := standstills.find_refusal(trace):
-        step, sentence = refusal
-        slicer.add_step(step.number)
-        sentences.append(sentence)
-        marked = (step.number,)
-    reason = " ".join(filter(None, sentences))
-    details = standstills.describe_waiting(ending.build_trace())
-    return Explanation("progress", _get_headline(run), reason, details, slicer.build(), trace, focus, marked)
+    refused, refusal = standstills.find_refusal(trace) or (None, "")
+    part, focus = standstills.cut_slice(trace, name, refused)
+    return Explanation(
+        check="progress",
+        headline=_get_headline(run),
+        reason=f"{_describe_last_progress(run.world, last, name)} {refusal}".strip(),
+        details=standstills.describe_waiting(ending.build_trace()),
+        slice=part,
+        whole=trace,
+        focus=focus,
+        marked=(refused.number,) if refused else (),
+    )
 
 
 def _find_last_progress(world: World) -> BlockRecord:

@@ -1,4 +1,4 @@
-"""Writes the values of any protocol briefly, with names in place of the hashes of blocks."""
+"""Writes the values of any protocol briefly, with names in index of the hashes of blocks."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
@@ -37,9 +37,9 @@ def format_seconds(time_us: int, digits: int = 3) -> str:
     return f"{time_us / SECOND:.{digits}f} s"
 
 
-def write_letters(place: int) -> str:
+def write_letters(index: int) -> str:
     """Return what tells a block from its rivals, given how many came before: a to z, then aa, ab and so on."""
-    before, last = divmod(place, len(ascii_lowercase))
+    before, last = divmod(index, len(ascii_lowercase))
     return (write_letters(before - 1) if before else "") + ascii_lowercase[last]
 
 
@@ -52,7 +52,9 @@ def join_words(words: Iterable[str]) -> str:
 def shorten(text: str, length: int = MAX_TEXT) -> str:
     """Return a text on one line, without control characters, and no longer than a length."""
     text = text if len(text) <= length else text[: length - 1] + "…"
-    return text if text.isprintable() else "".join(letter if letter.isprintable() else " " for letter in text)
+    if text.isprintable():
+        return text
+    return "".join(letter if letter.isprintable() else " " for letter in text)
 
 
 def read_fields(value: Any) -> dict[str, Any] | None:

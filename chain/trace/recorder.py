@@ -234,8 +234,10 @@ class Recorder:
         for step in reversed(self._open):
             for index, own in enumerate(step.call.effects):
                 if index not in step.outcomes and _is_same_sending(own, effect):
-                    is_sent = isinstance(outcome, MessageRecord | BlockRecord)
-                    step.outcomes[index] = self._add(outcome, effect.block, step) if is_sent else outcome or ""
+                    if isinstance(outcome, MessageRecord | BlockRecord):
+                        step.outcomes[index] = self._add(outcome, effect.block, step)
+                    else:
+                        step.outcomes[index] = outcome or ""
                     return
 
     def _find_number(self, record: MessageRecord | BlockRecord) -> int:
@@ -252,7 +254,7 @@ class Recorder:
             message = read_block(record, self.notation, number, lane, step_number)
             self._numbers[record.hash] = number
         else:
-            message = read_message(record, carried, self.notation, number, lane, step_number)
+            message = read_message(record, carried, self.notation, number, lane, step=step_number)
             if record.summary:
                 message = replace(message, is_routine=self._summaries.get(lane) == record.summary)
                 self._summaries[lane] = record.summary
@@ -282,7 +284,7 @@ class Recorder:
             if record.origin == lane.host and self._guess_lane(record) == lane.name:
                 votes = self.list_votes(base.Await("", record.topic, record.value, 0), lane.host)
                 alike = sum(type(vote.message) is type(record.message) for vote in votes)
-                label = read_message(record, None, self.notation, 0, lane.name, None).label
+                label = read_message(record, None, self.notation, number=0, lane=lane.name, step=None).label
                 return label, alike if record.target is None else 0
         for block in reversed(world.tree.records[1:][-MAX_SEARCHED:]):
             if self._guess_lane(block) == lane.name:

@@ -42,7 +42,9 @@ def _describe_last(waiting: Waiting) -> str:
 
 def _describe_timers(waiting: Waiting) -> str:
     timers = sorted(waiting.timers)[:MAX_TIMERS]
-    return f"waits for {'timer' if len(timers) == 1 else 'timers'} {join_words(timers)}" if timers else "has no timer"
+    if not timers:
+        return "has no timer"
+    return f"waits for {'timer' if len(timers) == 1 else 'timers'} {join_words(timers)}"
 
 
 def _describe_groups(states: dict[str, str]) -> str:
@@ -50,9 +52,10 @@ def _describe_groups(states: dict[str, str]) -> str:
     groups = defaultdict[str, list[str]](list)
     for lane, state in states.items():
         groups[state].append(lane)
-    clauses = []
+    clauses: list[str] = []
     for state, lanes in groups.items():
-        who = lanes[0] if len(lanes) == 1 else f"{'each' if clauses else 'Each'} of {join_words(lanes)}"
+        each = "each" if clauses else "Each"
+        who = lanes[0] if len(lanes) == 1 else f"{each} of {join_words(lanes)}"
         clauses.append(f"{who} {state}")
     return f"{'; '.join(clauses)}."
 
@@ -67,20 +70,21 @@ def find_refusal(trace: Trace) -> tuple[Step, str] | None:
     return None
 
 
-def cut_slice(trace: Trace, last_block: str) -> tuple[Slicer, int | None]:
-    """Choose the last progress and the first attempt to go on. Return also the step at which that attempt ends."""
+def cut_slice(trace: Trace, last_block: str, refused: Step | None) -> tuple[Trace, int | None]:
+    """Return the last progress and the first attempts to go on, and the step with which these begin."""
     slicer = Slicer(trace)
     finals = [step for step in trace.steps if any(effect.block == last_block for effect in step.effects)]
     for step in {step.lane: step for step in reversed(finals)}.values():
         slicer.add_step(step.number)
-    messages = [message for message in trace.messages.values() if not message.is_routine]
+    messages = [message for message in trace.messages.values() if message.step is not None and not message.is_routine]
     later = [message for message in messages if message.block != last_block] or messages
-    labels = list(dict.fromkeys(message.label for message in later if message.step is not None))[:MAX_LABELS]
-    shown = {(message.label, message.lane): message for message in reversed(later) if message.label in labels}
-    for message in shown.values():
+    labels = list(dict.fromkeys(message.label for message in later))[:MAX_LABELS]
+    shown = {(message.label, message.lane): message for message in reversed(later) if message.label in labels}.values()
+    for message in shown:
         slicer.add_message(message, [arrival.lane for arrival in message.arrivals])
-    if not shown:
-        for step in trace.steps[: 2 * len(trace.lanes)]:
-            slicer.add_step(step.number)
-    steps = [message.step for message in shown.values() if message.step is not None]
-    return slicer, min(steps, default=trace.steps[0].number if trace.steps else None)
+    first_steps = [message.step for message in shown if message.step is not None]
+    first_steps = first_steps or [step.number for step in trace.steps[: 2 * len(trace.lanes)]]
+    for number in (*first_steps, refused.number if refused else None):
+        slicer.add_step(number)
+    arrivals_us = [arrival.at_us or 0 for message in shown for arrival in message.arrivals if not arrival.delay]
+    return slicer.build(max(arrivals_us, default=0)), refused.number if refused else min(first_steps, default=None)

@@ -78,7 +78,7 @@ class _TracedWorld(World):
         def is_own(name: str) -> bool:
             return name.startswith(TWIN_PREFIX) == (lane.host != lane.node)
 
-        quorums = []
+        quorums: list[str] = []
         for watch in reversed(self.messages.watches.values()):
             if watch.is_waiting[lane.host] and is_own(watch.name) and len(quorums) < MAX_QUORUMS:
                 awaited = Await(watch.name, watch.topic, watch.value, watch.threshold)

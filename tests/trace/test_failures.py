@@ -43,7 +43,7 @@ PBFT = {  # the schedule, the nodes, and the reason
     "votes-while-changing": (
         schedules.LATE_PROPOSAL,
         4,
-        r"Honest n0[12] sent ViewChange in view 1 at 6\.0\d* s, but still sent Prepare for 1a in view 0 at 6\.\d+ s\. "
+        r"Honest n0[12] sent ViewChange in view 1 at 6\.0\d* s, but still sent Commit for 1a in view 0 at 6\.\d+ s\. "
         r"It voted in view 0 after it had left it\.",
     ),
     "prepares-twice": (

@@ -115,7 +115,7 @@ def test_is_for_a_dozen_nodes_that_exchange_messages(protocol, nodes, expected) 
 
 
 def test_letters_stay_short() -> None:
-    assert [write_letters(place) for place in (0, 25, 26, 27, 701, 702)] == ["a", "z", "aa", "ab", "zz", "aaa"]
+    assert [write_letters(index) for index in (0, 25, 26, 27, 701, 702)] == ["a", "z", "aa", "ab", "zz", "aaa"]
 
 
 def test_finds_the_line_that_appends_an_effect() -> None:
