@@ -418,8 +418,8 @@ def _find_early_decision(case: Case) -> Finding | None:
         seen = {vote.message.lane for vote in same if get_arrival_us(vote.message, after.lane) <= after.sent_us}
         if len(seen) >= case.tolerance.quorum:
             continue
-        text = f"{_describe_crossing(crossing)} It had seen no quorum for {left.ballot.block}, so {left.lane} was too early"
-        text += f": it finalised {_describe_basis(case, left, left.ballot)}."
+        text = f"{_describe_crossing(crossing)} It had seen no quorum for {left.ballot.block},"
+        text += f" so {left.lane} was too early: it finalised {_describe_basis(case, left, left.ballot)}."
         context = tuple((vote.message, after.lane) for vote in left.ballot.votes)
         return Finding(text, (crossing.before.message, after), context, left.step)
     return None

@@ -175,18 +175,9 @@ def _explain_case(check: str, headline: str, case: Case, finding: Finding) -> Ex
     shown = [step.number for step in part.steps]
     numbers = (*(side.step for side in case.sides), *(message.step for message in finding.culprits))
     marked = tuple(number for number in shown if number in numbers)
-    rivals = tuple(side.block for side in case.sides)
     focus = finding.focus if finding.focus in shown else max(shown, default=None)
     return Explanation(
-        check,
-        headline,
-        finding.text,
-        details=(),
-        slice=part,
-        whole=case.evidence.trace,
-        focus=focus,
-        marked=marked,
-        rivals=rivals,
+        check, headline, finding.text, details=(), slice=part, whole=case.evidence.trace, focus=focus, marked=marked
     )
 
 

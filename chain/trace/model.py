@@ -220,5 +220,3 @@ class Explanation:
     """The step to open on. It is in the slice."""
     marked: tuple[int, ...]
     """The steps that are the failure, such as the two that finalise."""
-    rivals: tuple[str, ...] = ()
-    """The two blocks that conflict. A marked step may finalise another one, and rightly."""
