@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import click
+from click.core import ParameterSource
 
 from app.base.formatting import plural
 from app.base.storage.atomic import explain_errors, write_new
@@ -134,7 +135,12 @@ def _read_run(run: str, settings: Sequence[str]) -> SaveDocument:
     "--csv", "table", type=click.Path(path_type=Path), metavar="FILE", help="File for the table [default: SCENARIO.csv]"
 )
 @click.option("--svg", type=click.Path(path_type=Path), metavar="FILE", help="New file for a plot of the means.")
-@click.option("--plot", metavar="X,Y", help="Columns to plot [default: the stale rate against the varied key]")
+@click.option(
+    "--plot",
+    metavar="X,Y",
+    default="capacity_per_s,stale_rate",
+    help="Columns to plot [default: the stale rate against the varied key, or the capacity]",
+)
 @click.option("--dask", default="", metavar="ADDRESS", help="Run on a Dask cluster, such as tcp://127.0.0.1:8786.")
 @scenario_options
 def sweep_settings(
@@ -144,7 +150,7 @@ def sweep_settings(
     until: str | None,
     table: Path | None,
     svg: Path | None,
-    plot: str | None,
+    plot: str,
     dask: str,
     settings: tuple[str, ...],
 ) -> None:
@@ -159,7 +165,8 @@ def sweep_settings(
     trials = build_trials(described, varied, seeds, until_us)
     table = table or Path(f"{described.name}.csv")
     columns = list(run_trial(trials[0]._replace(until_us=TimeUs(0))))
-    plot = plot or choose_plot(described, varied)
+    if click.get_current_context().get_parameter_source("plot") is ParameterSource.DEFAULT:
+        plot = choose_plot(described, varied)
     x, _, y = plot.partition(",")
     if unknown := [column for column in (x, y) if column not in columns]:
         raise InvalidInput("--plot", plot, f"two of {', '.join(columns)}{suggest(unknown[0], columns)}")
