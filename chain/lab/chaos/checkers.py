@@ -9,6 +9,7 @@ from chain.lab.chaos.nodes import NodeChecker
 from chain.lab.chaos.steps import INTERVAL_US
 from chain.lab.chaos.violation import Violation, check_equal
 from chain.simulation import commands as c
+from chain.simulation.double_spend_attack import get_people
 from chain.simulation.report import compute_report
 from chain.simulation.simulation import Simulation
 
@@ -35,7 +36,8 @@ class Checkers:
             if block.parent is None:
                 total = world.ledger.state(block.hash).compute_total_balance()
                 check_equal("supply", "units at genesis", total, sum(world.setup.allocations.values()))
-                check_equal("supply", "accounts of nodes", len(set(world.setup.proposers)), world.node_count)
+                people = get_people(world)
+                check_equal("supply", "accounts of people", len({person.address for person in people}), len(people))
             else:
                 audit.check_block(block.parent, block)
                 check_accounts(audit, block.parent, block)
