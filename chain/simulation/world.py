@@ -137,7 +137,7 @@ class World(WorldBase):
             ledger=ledger,
             proposers=setup.proposers,
             rules=consensus.rules,
-            messages=MessageTable(setup.network.nodes, echoes),
+            messages=MessageTable(setup.network.nodes, echoes=echoes),
             draw_counts={},
             access=setup.access.copy(),
             payloads=PayloadTable(),
