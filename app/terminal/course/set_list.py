@@ -13,6 +13,7 @@ from app.course.history import read_attempts
 from app.course.homework.assignment import Assignment
 from app.course.homework.hand_in import build_set_hand_in
 from app.course.lesson import Lesson
+from app.course.runs import get_student
 from app.course.saving import save_lesson
 from app.course.sets import LessonSet, SetView, build_set, describe_set, resume_set
 from app.course.students import read_student
@@ -98,13 +99,23 @@ def _iter_offers(view: SetView, student: str) -> Iterator[Choice]:
 
 
 def _open(app: Program, lesson: Lesson, student: str) -> None:
-    if not continue_lesson(app, lesson, student):
+    if not continue_lesson(app, lesson, student) and not _is_on_screen(app, lesson, student):
         attempts = read_attempts(app.saves)
 
         def prepare(report: Report) -> Simulation:
             return finish(Assignment(lesson, student).prepare_next_start(attempts), report)
 
         app.open_run(Source("scenario", lesson.name, prepare=prepare, trust=partial(trust_lesson, lesson)))
+
+
+def _is_on_screen(app: Program, lesson: Lesson, student: str) -> bool:
+    """Return whether a task is waiting for its answer below the list. Opening it again would roll new numbers."""
+    attempt = get_attempt(app.run_shown)
+    if attempt is None or attempt.marks or attempt.is_closed or student or not lesson.is_task:
+        return False
+    session = attempt.session
+    is_own = session.replay is None and not session.is_copy and not get_student(session.simulation)
+    return is_own and (attempt.lesson.name, attempt.lesson.revision) == (lesson.name, lesson.revision)
 
 
 def _hand_in(app: Program, lesson_set: LessonSet, student: str) -> None:

@@ -97,3 +97,13 @@ async def test_the_map_leads_through_an_exam_to_its_result(still_app) -> None:
         assert f"Your result: {result}" in learner.read_screen()
         await learner.press("enter")
         assert result in learner.read_screen()
+
+
+async def test_a_task_keeps_its_numbers_when_it_is_chosen_from_the_list_above_it(still_app, monkeypatch) -> None:
+    async with start(still_app, monkeypatch, "exam-consensus") as learner:
+        seed = learner.app.run_shown.simulation.seed
+        monkeypatch.setattr("app.course.homework.assignment.roll_seed", lambda lesson: seed + 1)
+        await learner.press("enter")
+        await arrive(learner, learner.attempt.lesson.name)
+        assert learner.app.run_shown.simulation.seed == seed
+        assert "Confirmations" in learner.read_screen()
