@@ -14,7 +14,7 @@ from app.terminal.shell.next_slice import SLICE_S, NextSlice
 from app.terminal.shell.panels import Pace
 from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
-from app.terminal.views.network.diagram_view import DiagramView, tell_failure
+from app.terminal.views.network.diagram_view import DiagramView, describe_failure
 from app.terminal.widgets.keys import bind
 from app.views.network.diagram.stepper import Stepper
 from app.views.network.diagram.words import explain_step
@@ -111,7 +111,7 @@ class DiagramPage(RunScreen):
         stepper = self._stepper
         if stepper is None or stepper.trace is None:
             return None
-        story = tell_failure(stepper.failure) if stepper.failure is not None else ""
+        story = describe_failure(stepper.failure) if stepper.failure is not None else ""
         if stepper.step is None:
             return Explanation("The failure", "", (), story) if story else None
         return explain_step(stepper.trace, stepper.step, story)

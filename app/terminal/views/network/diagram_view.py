@@ -204,8 +204,8 @@ class DiagramView(CanvasWidget, can_focus=True):
         last = max(0, picture.width - width)
         culprits = [stroke.x - EDGE_CELLS for stroke in picture.strokes if stroke.role == "culprit"]
         left = min([last, *culprits]) if self._left is None else self._left
-        if step is not None and step.number in picture.places:
-            x, y = picture.places[step.number]
+        if step is not None and step.number in picture.positions:
+            x, y = picture.positions[step.number]
             left = min(max(left, x + 2 * EDGE_CELLS - width), x - EDGE_CELLS)
             self._top = min(max(self._top, y + 1 - rows), y - 1)
         self._left = max(0, min(left, last))
@@ -285,14 +285,14 @@ def _wrap_story(failure: Explanation | None, width: int, rows: int) -> list[str]
     """Return the lines of a failure's explanation. If they don't fit, the last one says where the rest is."""
     if failure is None:
         return []
-    lines = wrap(clean(tell_failure(failure), 2000), width)
+    lines = wrap(clean(describe_failure(failure), 2000), width)
     if len(lines) <= rows:
         return lines
     more = f" {name_key('thing.why')} more"
     return [*lines[: rows - 1], cut(f"{lines[rows - 1]} …", width - len(more)) + more]
 
 
-def tell_failure(failure: Explanation) -> str:
+def describe_failure(failure: Explanation) -> str:
     """Return all sentences of an explanation."""
     return " ".join(filter(None, (failure.headline, failure.reason, *failure.details)))
 
@@ -312,19 +312,19 @@ def _draw_step(canvas: Canvas, trace: Trace, step: Step, top: int, rows: int) ->
     elif canvas.width >= SOURCE_FROM:
         middle = canvas.width // 2
         _draw_facts(canvas, facts, top + 1, middle - 2, rows)
-        _draw_source(canvas, trace, step, middle, top + 1, rows)
+        _draw_source(canvas, trace, step, left=middle, top=top + 1, rows=rows)
     else:
         source_rows = max(1, rows - len(facts))
         _draw_facts(canvas, facts, top + 1, canvas.width - 2, rows - source_rows)
-        _draw_source(canvas, trace, step, 0, top + 1 + rows - source_rows, source_rows)
+        _draw_source(canvas, trace, step, left=0, top=top + 1 + rows - source_rows, rows=source_rows)
 
 
 def _draw_facts(canvas: Canvas, facts: Sequence[Fact], top: int, width: int, rows: int) -> None:
     """Give each fact a row. If there are too few, they run on, and a sign says that some are left out."""
     wrapped = [
-        fact._replace(topic="" if index else fact.topic, text=line)
+        fact._replace(text=line)
         for fact in facts[:rows]
-        for index, line in enumerate(wrap(clean(fact.text, width * rows), width - TOPIC_CELLS))
+        for line in wrap(clean(fact.text, width * rows), width - TOPIC_CELLS)
     ]
     facts = wrapped if max(len(facts), len(wrapped)) <= rows else facts
     has_own_rows = len(facts) <= rows
@@ -332,14 +332,16 @@ def _draw_facts(canvas: Canvas, facts: Sequence[Fact], top: int, width: int, row
     x, y = 1, top
     topic = ""
     for index, fact in enumerate(facts):
-        lead = fit(fact.topic, TOPIC_CELLS) if has_own_rows else f"{fact.topic} " * (fact.topic != topic)
+        lead = "" if fact.topic == topic else f"{fact.topic} "
+        lead = fit(lead, TOPIC_CELLS) if has_own_rows else lead
         topic = fact.topic
         if index and y < top + rows - 1 and (has_own_rows or x + len(lead) + cell_len(fact.text) > width):
             x, y = 1, y + 1
         x = canvas.put(x, y, lead, "muted")
         text = clean(fact.text, width)
         is_followed = y == top + rows - 1 and index < len(facts) - 1
-        if x + cell_len(text) + is_followed * (len(more) + 11) <= width + 1:
+        reserved = TOPIC_CELLS + len(more) + 3 if is_followed else 0  # for the next topic, and the sign
+        if x + cell_len(text) + reserved <= width + 1:
             x = canvas.put(x, y, text, fact.tone) + 2
             continue
         canvas.put(x, y, cut(text, width - x - len(more)), fact.tone)
@@ -349,7 +351,7 @@ def _draw_facts(canvas: Canvas, facts: Sequence[Fact], top: int, width: int, row
         x = width
 
 
-def _draw_source(canvas: Canvas, trace: Trace, step: Step, left: int, top: int, rows: int) -> None:
+def _draw_source(canvas: Canvas, trace: Trace, step: Step, *, left: int, top: int, rows: int) -> None:
     for y, (number, line) in enumerate(list_source(trace, step, rows), top):
         is_current = number == step.line
         text = f"{'▸' if is_current else ' '}{number:>4} {clean(line, canvas.width)}"

@@ -62,7 +62,7 @@ class Picture(NamedTuple):
     """By row."""
     strokes: tuple[Stroke, ...]
     """Those of the background come first."""
-    places: dict[int, tuple[int, int]]
+    positions: dict[int, tuple[int, int]]
     """Where each step begins."""
     width: int
     height: int
@@ -88,7 +88,7 @@ def count_rows(trace: Trace) -> tuple[int, int]:
 
 def lay_out(trace: Trace, waves: Sequence[Wave], style: Style) -> Picture:
     """Return the picture of a trace's waves."""
-    return _Layout(trace, style).place(waves)
+    return _Layout(trace, style).build(waves)
 
 
 def order_lanes(trace: Trace) -> list[Lane]:
@@ -163,7 +163,7 @@ class _Layout:
             row += 1 + (name in gaps)
         return row + 1 + extra // 2
 
-    def place(self, waves: Sequence[Wave]) -> Picture:
+    def build(self, waves: Sequence[Wave]) -> Picture:
         x = 0
         for index, wave in enumerate(waves):
             if wave.is_late and self._style.is_terse:
@@ -176,14 +176,14 @@ class _Layout:
             for lane, marks in wave.after.items():
                 self._draw_marks(marks, self._rows[lane], x + bool(wave.sent))
         width = max(0, max(self._free) - self._style.spacing)
-        places: dict[int, tuple[int, int]] = {}
+        positions: dict[int, tuple[int, int]] = {}
         for stroke in self._strokes:
             if stroke.step is not None:
-                places[stroke.step] = min(places.get(stroke.step, stroke[:2]), stroke[:2])
+                positions[stroke.step] = min(positions.get(stroke.step, stroke[:2]), stroke[:2])
         return Picture(
             lanes={self._rows[lane.name]: lane for lane in self._lanes},
             strokes=(*self._iter_background(width + BEYOND_CELLS), *self._strokes),
-            places=places,
+            positions=positions,
             width=width,
             height=self._height,
         )
@@ -200,7 +200,7 @@ class _Layout:
         rows = [*(self._rows[lane] for lane in wave.sent), *self._list_receivers(wave)]
         return range(min(rows), max(rows) + 1)
 
-    def _choose_place(self, wave: Wave, previous: int, following: range) -> tuple[int, int]:
+    def _choose_position(self, wave: Wave, previous: int, following: range) -> tuple[int, int]:
         """Return the first column that has room for a wave's line, and the row of its label."""
         span = self._find_span(wave)
         lane_rows = self._rows.values()
@@ -222,7 +222,7 @@ class _Layout:
 
     def _draw_line(self, wave: Wave, previous: int, following: range) -> int:
         """Draw a wave's line, senders, label and time, and return its column."""
-        x, label_row = self._choose_place(wave, previous, following)
+        x, label_row = self._choose_position(wave, previous, following)
         span = self._find_span(wave)
         top = min(label_row, span.start)
         bottom = max(label_row, span.stop - 1)
@@ -234,9 +234,9 @@ class _Layout:
         for y in range(top, bottom + 1):
             glyphs = _JOINTS.get((y in senders, y in branches), "┆┆┆" if wave.is_late else "│││")
             glyph = glyphs[{top: 0, bottom: 2}.get(y, 1)]
-            self._put(Stroke(x, y, glyph, "line", wave.at_us, None, numbers))
+            self._put(Stroke(x, y, glyph, "line", wave.at_us, messages=numbers))
         label = clean(f"late {wave.label}" if wave.is_late else wave.label, MAX_LABEL)
-        self._put(Stroke(x + 1, label_row, label, "label", wave.at_us, None, numbers))
+        self._put(Stroke(x + 1, label_row, label, "label", wave.at_us, messages=numbers))
         if self._free[0] <= x:
             self._put(Stroke(x, 0, f"{wave.at_us / SECOND:.2f} s ", "time"))
         return x
@@ -247,7 +247,7 @@ class _Layout:
             y = self._rows[lane]
             x = max(least + 1, self._free[y])
             if numbers := frozenset(mark.message for mark in marks if mark.message is not None):
-                x = self._put(Stroke(x, y, SENT_EARLIER, "earlier", wave.at_us, None, numbers))
+                x = self._put(Stroke(x, y, SENT_EARLIER, "earlier", wave.at_us, messages=numbers))
             self._draw_marks(marks, y, x)
 
     def _draw_sender(self, wave: Wave, lane: str, messages: Sequence[Message], x: int) -> None:
@@ -255,13 +255,13 @@ class _Layout:
         first = messages[0]
         numbers = frozenset(message.number for message in messages)
         if timer := wave.before.get(lane):
-            self._put(Stroke(x - 1, y, GLYPHS[timer.kind], timer.kind, timer.at_us, timer.step))
+            self._put(Stroke(x - 1, y, GLYPHS[timer.kind], timer.kind, timer.at_us, step=timer.step))
         if wave.is_late:
-            self._put(Stroke(x, y, SENT_EARLIER, "earlier", wave.at_us, None, numbers))
+            self._put(Stroke(x, y, SENT_EARLIER, "earlier", wave.at_us, messages=numbers))
         elif first.step in self._culprits:
-            self._put(Stroke(x, y, CULPRIT, "culprit", first.sent_us, first.step, numbers))
+            self._put(Stroke(x, y, CULPRIT, "culprit", first.sent_us, step=first.step, messages=numbers))
         else:
-            self._put(Stroke(x, y, SENT, "sent", first.sent_us, first.step, numbers))
+            self._put(Stroke(x, y, SENT, "sent", first.sent_us, step=first.step, messages=numbers))
 
     def _draw_marks(self, marks: Sequence[Mark], y: int, x: int) -> None:
         """Draw what happens on a lane in one wave. One mark stands for all messages that are delayed."""
@@ -272,7 +272,7 @@ class _Layout:
             alike = delayed if mark.kind == "delayed" else [mark]
             numbers = frozenset(other.message for other in alike if other.message is not None)
             role: Role = "conflict" if (mark.step, mark.text) in self._conflicts else mark.kind
-            x = self._put(Stroke(x, y, self._write(mark, role), role, mark.at_us, mark.step, numbers))
+            x = self._put(Stroke(x, y, self._write(mark, role), role, mark.at_us, step=mark.step, messages=numbers))
 
     def _write(self, mark: Mark, role: Role) -> str:
         glyph = GLYPHS[mark.kind]

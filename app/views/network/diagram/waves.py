@@ -110,22 +110,22 @@ class _Sorter:
         sent = {message.number: message for message in list_sent(self._trace, step)}
         carriers = {message.block: message for message in reversed(sent.values()) if message.kind != BLOCK}
         carried = [message for message in sent.values() if message.kind == BLOCK and message.block in carriers]
-        place = self._add_cause(step, does_send=bool(sent))
+        index = self._add_cause(step, does_send=bool(sent))
         is_timer_unmarked = step.handler == "on_timer"
         for effect in step.effects:
             if effect.kind == "finalize":
-                self._mark(place, lane, Mark(step.at_us, "final", step.number, text=effect.block))
+                self._mark(index, lane, Mark(step.at_us, "final", step.number, text=effect.block))
             elif effect.message is not None and effect.message in sent and sent[effect.message] not in carried:
-                place = self._add_message(sent[effect.message], place)
+                index = self._add_message(sent[effect.message], index)
                 if is_timer_unmarked:
-                    self._waves[place].before[lane] = Mark(step.at_us, "timer", step.number)
+                    self._waves[index].before[lane] = Mark(step.at_us, "timer", step.number)
                     is_timer_unmarked = False
         for message in carried:  # a block travels with the message that announces it
             self._sent_in[message.number] = self._sent_in[carriers[message.block].number]
         if step.error:
-            self._mark(place, lane, Mark(step.at_us, "error", step.number))
+            self._mark(index, lane, Mark(step.at_us, "error", step.number))
         if is_action(step):
-            self._acted[lane] = max(self._acted[lane], place)
+            self._acted[lane] = max(self._acted[lane], index)
 
     def _add_cause(self, step: Step, *, does_send: bool) -> int:
         """Mark what has woken a step, and return the wave that its effects must follow."""
@@ -133,9 +133,9 @@ class _Sorter:
         known = [number for number in step.woken_by if number in self._sent_in]
         if step.handler == "on_quorum" and known:
             heard = (self._arrived_in.get((number, lane), self._sent_in[number]) for number in known)
-            place = max(self._acted[lane], *heard)
-            self._mark(place, lane, Mark(step.at_us, "quorum", step.number))
-            return place
+            index = max(self._acted[lane], *heard)
+            self._mark(index, lane, Mark(step.at_us, "quorum", step.number))
+            return index
         if step.number in self._woken:
             return max(self._acted[lane], self._add_arrival(*self._woken[step.number]))
         if known:  # such as a node's own block
@@ -143,22 +143,22 @@ class _Sorter:
             return max(self._acted[lane], self._add_arrival(self._trace.messages[known[0]], arrival))
         if does_send:
             return self._acted[lane]
-        place = len(self._waves) - 1
-        self._mark(place, lane, Mark(step.at_us, "timer" if step.handler == "on_timer" else "other", step.number))
-        return place
+        index = len(self._waves) - 1
+        self._mark(index, lane, Mark(step.at_us, "timer" if step.handler == "on_timer" else "other", step.number))
+        return index
 
     def _add_message(self, message: Message, after: int) -> int:
         """Put a message into a wave that follows another, and return which."""
         companions = self._waves[after].sent.get(message.lane, ())
         is_same_step = any(other.step == message.step is not None for other in companions)
-        place = self._join(Wave(message.label, message.sent_us), after if is_same_step else after + 1)
-        self._waves[place].sent.setdefault(message.lane, []).append(message)
-        self._sent_in[message.number] = place
-        self._acted[message.lane] = place
+        index = self._join(Wave(message.label, message.sent_us), after if is_same_step else after + 1)
+        self._waves[index].sent.setdefault(message.lane, []).append(message)
+        self._sent_in[message.number] = index
+        self._acted[message.lane] = index
         for arrival in message.arrivals:
             if arrival.delay not in ("", "off"):  # the lane itself shows that a node is off
-                self._mark(place, arrival.lane, Mark(message.sent_us, "delayed", None, message.number, arrival.delay))
-        return place
+                self._mark(index, arrival.lane, Mark(message.sent_us, "delayed", None, message.number, arrival.delay))
+        return index
 
     def _add_arrival(self, message: Message, arrival: Arrival) -> int:
         """Mark an arrival, and return its wave. It needs a later one if it was delayed, or the node has moved on."""
@@ -166,26 +166,26 @@ class _Sorter:
         step = self._steps.get(arrival.step) if arrival.step is not None else None
         at_us = message.sent_us if arrival.at_us is None else arrival.at_us
         is_trigger = step is not None and is_action(step)
-        place = self._sent_in.get(message.number, 0)
-        if arrival.delay or (is_trigger and place < self._acted[lane]):
-            place = self._join(Wave(message.label, at_us, is_late=True), max(place + 1, self._acted[lane]))
-            self._waves[place].sent.setdefault(message.lane, []).append(message)
-            self._arrived_in[message.number, lane] = place
+        index = self._sent_in.get(message.number, 0)
+        if arrival.delay or (is_trigger and index < self._acted[lane]):
+            index = self._join(Wave(message.label, at_us, is_late=True), max(index + 1, self._acted[lane]))
+            self._waves[index].sent.setdefault(message.lane, []).append(message)
+            self._arrived_in[message.number, lane] = index
         kind: MarkKind = "trigger" if is_trigger else "arrival"
         if message.kind == BLOCK:
             kind = "block"
-        self._mark(place, lane, Mark(at_us, kind, None if step is None else step.number, message.number))
-        return place
+        self._mark(index, lane, Mark(at_us, kind, None if step is None else step.number, message.number))
+        return index
 
     def _join(self, new: Wave, first: int) -> int:
         """Return the latest wave that is like a new one, from ``first`` on. If there is none, add the new one."""
         waves = self._waves
-        for place in reversed(range(max(first, len(waves) - JOIN_WAVES), len(waves))):
-            wave = waves[place]
+        for index in reversed(range(max(first, len(waves) - JOIN_WAVES), len(waves))):
+            wave = waves[index]
             if (wave.label, wave.is_late) == (new.label, new.is_late) and new.at_us - wave.at_us <= JOIN_US:
-                return place
+                return index
         waves.append(new)
         return len(waves) - 1
 
-    def _mark(self, place: int, lane: str, mark: Mark) -> None:
-        self._waves[place].after.setdefault(lane, []).append(mark)
+    def _mark(self, index: int, lane: str, mark: Mark) -> None:
+        self._waves[index].after.setdefault(lane, []).append(mark)

@@ -36,7 +36,7 @@ def test_nothing_is_covered_and_actions_keep_their_order_at_every_height(protoco
         strokes = [stroke for stroke in picture.strokes if stroke.role not in ("barrier", "off")]
         cells = [(stroke.x + offset, stroke.y) for stroke in strokes for offset in range(len(stroke.text))]
         assert len(cells) == len(set(cells))
-        assert picture.places.keys() == {step.number for step in trace.steps}
+        assert picture.positions.keys() == {step.number for step in trace.steps}
         labels = {stroke.text.removeprefix("late ") for stroke in strokes if stroke.role == "label"}
         assert labels == {message.label for message in trace.messages.values()}
         actions = {step.number for step in trace.steps if is_action(step)}
