@@ -61,6 +61,10 @@ def _send(world: WorldBase, node: NodeId, effect: Broadcast, key: Hash, encoded:
     except InvalidMessage as error:
         send_invalid(world, node, kind="message", key=key, size_bytes=len(encoded), error=error)
         return None
+    if key in world.refusals.index and world.consensus.rules_version >= 7:  # refused before, and maybe still in flight
+        key = digest("valid", key)
+        if key in world.messages:
+            return None
     network = world.network
     now_us = world.now_us
     target = None if world.twins and world.list_hosts(effect.target) else effect.target  # it is in several places
@@ -78,16 +82,20 @@ def _send(world: WorldBase, node: NodeId, effect: Broadcast, key: Hash, encoded:
     record = world.messages.add(key, effect, about, node, now_us, spread)
     world.history.note(encoded, spread)
     if record.wakes:
-        if target is None:
-            _schedule(world, record, np.arange(world.node_count))
-        else:
-            world.sent.append((record, world.kernel.reserve()))
-            world.sent_us = min(world.sent_us, now_us + network.get_least_us(node, target))
+        _schedule_new(world, record, target)
     for watch in world.messages.update(record, world.kernel.reserve if is_plain else None):
         _schedule_quorum(world, watch)
     if world.messages.quiet_us <= now_us:
         settle_quorums(world)
     return record
+
+
+def _schedule_new(world: WorldBase, record: MessageRecord, target: NodeId | None) -> None:
+    if target is None:
+        _schedule(world, record, np.arange(world.node_count))
+    else:
+        world.sent.append((record, world.kernel.reserve()))
+        world.sent_us = min(world.sent_us, world.now_us + world.network.get_least_us(record.origin, target))
 
 
 def _compute_key(node: NodeId, effect: Broadcast, encoded: bytes) -> Hash:

@@ -147,3 +147,26 @@ def test_a_vote_must_count_for_the_ancestors_of_its_block(monkeypatch: pytest.Mo
 
     monkeypatch.setattr(fork_choice, "_descend", count_direct_votes)
     assert " builds on " in find_failure(plan)
+
+
+def test_a_message_that_was_refused_may_be_sent_again_once_it_is_valid() -> None:
+    table = {
+        "name": "chaos",
+        "seed": 8064989767734935234,
+        "network": {
+            "nodes": 5,
+            "topology": "explicit",
+            "edges": [[0, 1], [1, 2], [2, 3], [3, 4]],
+            "delay_model": "constant",
+        },
+        "consensus": {"protocol": "tendermint", "interval": "2s", "unbonding": "20s"},
+        "nodes": {"stakes_coins": [32, 64, 96, 32, 32]},
+        "traffic": {"rate_per_s": 0.2, "people": 8},
+        "account": [{"address": "0x1470f07a2f88ba3f576150276937699b7c7ba999", "coins": 1000}],
+    }
+    steps = (
+        TimedCommand(TimeUs(5_038_943), c.Stop(where="minority", duration="40s")),
+        TimedCommand(TimeUs(28_892_841), c.StartTwin(3, 4)),
+        TimedCommand(TimeUs(44_439_279), c.StartTwin(0, 4)),
+    )
+    assert find_failure(Plan(table, steps, checks_refusals=False)) == ""
