@@ -66,11 +66,12 @@ class Subject(BaseSubject, frozen=True):
         ]
         controls = tuple(self._iter_controls(moment, amounts, picked, payment))
         onward = AMOUNT if self.change and payment.fee else COMMIT
+        is_picking = problem or (self.change and not self.price)  # only a price tells when enough are picked
         return FlowsFigure(
             sentence=caption.sentence,
             tags=(*caption.tags, *rate_tags),
             controls=controls,
-            focus=controls[0].id if problem else onward,
+            focus=controls[0].id if is_picking else onward,
             holders=tuple(holder for holder, _ in holders),
             spending=Spending(
                 heading="Your coins, in satoshis" if self.rate else "Your outputs in the ledger",
