@@ -2,9 +2,10 @@
 
 import pytest
 
+from app.course.catalogue import find_lesson
 from app.course.gestures import build_moment, list_figures, touch
 from app.course.measurements.outputs import DUST, Payment, pay_at_rate
-from app.course.solving import copy_run, iter_solution
+from app.course.solving import Stages, copy_run, iter_solution
 from app.course.subjects import read_subject
 from app.figures.flows import AMOUNT
 from app.terminal.figures.flows import paint
@@ -46,6 +47,16 @@ def test_the_border_stays_within_what_the_inputs_leave():
     assert (price + change, fee) == (5400 + 6100, 0)
     for size in ((1, 1), (9, 6), (78, 16), (200, 60)):
         paint(Sheet(Canvas(*size), figure), figure)
+
+
+def test_without_a_price_the_cursor_stays_among_the_outputs():
+    run = Stages(find_lesson("exam-foundations-sweep")).open(0)
+    run.leave_moment()
+    [before] = list_figures(run)
+    touch(run, before.focus)
+    [after] = list_figures(run)
+    assert after.spending.inputs
+    assert after.focus == before.focus
 
 
 @pytest.mark.parametrize("fields", [{"pick": "change"}, {"spent": ["missing"]}, {"change": "missing"}])
