@@ -96,7 +96,7 @@ def find_students(table: ListTable, file_name: str) -> ClassList:
         table = _give_own_lines(table, [*students.values()])
         rows = table.rows
     members = list_members(table, heading, rows, plain_names, [*students.values()])
-    return ClassList(tuple(students.values()), tuple(notes), table, heading, tuple(rows), members)
+    return ClassList(tuple(students.values()), tuple(notes), table, heading, tuple(rows), members=members)
 
 
 def _give_own_lines(table: ListTable, students: list[str]) -> ListTable:

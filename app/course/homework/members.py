@@ -75,7 +75,7 @@ def list_members(
         written = " ".join(lines[row.line - 1 : row.last_line])  # cells have lost “<ana@example.org>”
         emails = [email for email in _find_emails(written) if email not in map(row.get, shared)]
         members.append(Member(name, name, unique, keys=(*numbers[:1], *emails[:1]), ids=(*numbers, *emails)))
-    return _tell_apart(_drop_shared_keys(members), rows)
+    return _distinguish(_drop_shared_keys(members), rows)
 
 
 def _find_emails(text: str) -> list[str]:
@@ -103,7 +103,7 @@ def _drop_shared_keys(members: Sequence[Member]) -> list[Member]:
     ]
 
 
-def _tell_apart(members: list[Member], rows: Sequence[ListRow]) -> tuple[Member, ...]:
+def _distinguish(members: list[Member], rows: Sequence[ListRow]) -> tuple[Member, ...]:
     """Give namesakes labels of their own, and keys if they have none."""
     groups: dict[str, list[int]] = {}
     for index, member in enumerate(members):

@@ -129,7 +129,8 @@ class _Judge:
 
 def _may_be_called(sender: Member, name: str, found: Sequence[Member]) -> bool:
     """Return whether a name is part of a student's own or, if it is nobody's, has a word in common with it."""
-    own, words = set(split_name(sender.name)), set(split_name(name))
+    own = set(split_name(sender.name))
+    words = set(split_name(name))
     return words < own if found else not words.isdisjoint(own)
 
 

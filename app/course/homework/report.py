@@ -113,7 +113,8 @@ def build_report(
     counted = [grade for grade in accepted if grade.student in listed or not listed]
     problems += _note_editions(counted)
     columns = [*_iter_set_columns(totals), *_iter_lesson_columns(alone)]
-    return ClassReport(grades, totals, columns, _count_choices(counted, expected), problems, [*lessons.values()])
+    choices = _count_choices(counted, expected)
+    return ClassReport(grades, totals, columns, choices, problems, lessons=[*lessons.values()])
 
 
 def _choose_own(revised: Sequence[LessonSet], own: Sequence[HomeworkGrade]) -> LessonSet:

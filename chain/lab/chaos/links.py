@@ -79,16 +79,16 @@ class _Network:
             case c.StartNode(node=node):
                 self._off.discard(node)
             case c.CutNode() | c.CutLink():
-                self._closed |= self._find_links(_get_place(command))
+                self._closed |= self._find_links(_get_location(command))
             case c.ReconnectNode() | c.OpenLink():
-                self._closed -= self._find_links(_get_place(command))
+                self._closed -= self._find_links(_get_location(command))
             case c.RevokeAccess(node=node, right="join"):
                 self._outside.add(node)
             case c.GrantAccess(node=node) if node in self._outside and command.right != "send":
                 self._outside.remove(node)
-                self._closed -= self._find_links(_get_place(command))
+                self._closed -= self._find_links(_get_location(command))
             case c.SetLag() | c.SetLinkLag():
-                self._lags_us[_get_place(command)] = command.extra_us
+                self._lags_us[_get_location(command)] = command.extra_us
             case c.PassingFault():
                 self._begin(next(self._coming))
             case c.Heal(fault=number):
@@ -97,8 +97,8 @@ class _Network:
                 return False
         return True
 
-    def _find_links(self, place: frozenset[int]) -> set[Pair]:
-        return {pair for pair in self._links if place <= pair}
+    def _find_links(self, location: frozenset[int]) -> set[Pair]:
+        return {pair for pair in self._links if location <= pair}
 
     def _begin(self, fault: ActiveFault) -> None:
         if _has_groups(fault):
@@ -139,17 +139,17 @@ class _Network:
             if isinstance(fault.command, _SPLITS):
                 cut |= pairs
             if isinstance(fault.command, c.Lag):
-                places = [frozenset({node}) for node in fault.nodes] or list(pairs)
-                lags_us += [(place, parse_span(fault.command.by)) for place in places]
+                locations = [frozenset({node}) for node in fault.nodes] or list(pairs)
+                lags_us += [(location, parse_span(fault.command.by)) for location in locations]
         lag_us = Counter[Pair]()
-        for place, extra_us in lags_us:
-            lag_us.update({pair: extra_us for pair in self._pairs if extra_us and place <= pair})
+        for location, extra_us in lags_us:
+            lag_us.update({pair: extra_us for pair in self._pairs if extra_us and location <= pair})
         unsure = frozenset(node for fault in self._faults for node in self._list_unsure(fault))
         is_lossy = any(isinstance(fault.command, c.Loss) for fault in self._faults)
-        return Period(since_us, frozenset(cut), lag_us, frozenset(self._off - unsure), unsure, is_lossy)
+        return Period(since_us, frozenset(cut), lag_us, frozenset(self._off - unsure), unsure, is_lossy=is_lossy)
 
 
-def _get_place(command: AtNode) -> frozenset[int]:
+def _get_location(command: AtNode) -> frozenset[int]:
     """Return the node or the pair that a command is for."""
     return frozenset({command.node, getattr(command, "other", command.node)})
 

@@ -110,7 +110,8 @@ class NetworkChecker:
             network = world.network.copy()
             network.holds = ()
             network.compute_opened = None
-            probes = [network.send(key.to_bytes(2), one, world.now_us, 1, "probe", other) for key in range(PROBES)]
+            keys = (number.to_bytes(2) for number in range(PROBES))
+            probes = [network.send(key, one, world.now_us, 1, kind="probe", target=other) for key in keys]
             lost = sum(probe.arrival_us(other) >= world.now_us + links.extra_us[link] + SECOND for probe in probes)
             if abs(lost - PROBES * percent // 100) > PROBE_TOLERANCE:
                 raise Violation("network", f"a link that should lose {percent} % loses {lost} of {PROBES} messages")

@@ -47,7 +47,7 @@ class NodeChecker:
         if self._is_shipped and has_mempools:
             self._check_admissions(given, until_us)
         if self._is_shipped and not self._audit.was_given(c.ClockSkew):  # a clock that is ahead drops old votes
-            self._look_back(has_mempools)
+            self._check_earlier_view(has_mempools)
         self._turn += 1
         view = world.view(self._turn % world.node_count, until_us)
         if has_mempools:
@@ -72,7 +72,7 @@ class NodeChecker:
         if answer is not None:
             check_mempool(world, world.view(answer.node, TimeUs(answer.time_us + 1)))
 
-    def _look_back(self, has_mempools: bool) -> None:
+    def _check_earlier_view(self, has_mempools: bool) -> None:
         """Check that the view of the last check still shows the same."""
         if self._earlier is None:
             return

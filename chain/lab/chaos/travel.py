@@ -29,7 +29,7 @@ class Travel:
 
     def __init__(self, world: World, periods: list[Period]) -> None:
         self._parameters = world.setup.network
-        self._regions = [REGIONS.index(place.region) for place in world.network.places]
+        self._regions = [REGIONS.index(location.region) for location in world.network.places]
         self._periods = periods
         self._starts_us = [period.since_us for period in periods]
         self._get_delays_us = cache(self._compute_delays_us)
