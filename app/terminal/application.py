@@ -369,6 +369,12 @@ class ChainroomApp(WalletProgram):
         return None if attempt is None else attempt.find_account()
 
     @property
+    def is_in_exam(self) -> bool:
+        """Whether the run is a task of an exam."""
+        attempt = self.find_attempt()
+        return attempt is not None and attempt.lesson.is_task
+
+    @property
     def is_lesson_complete(self) -> bool:
         """Whether the run is a lesson that the learner has finished."""
         attempt = self.find_attempt()

@@ -205,7 +205,7 @@ class Switcher:
         if last_run.is_own(app.run_shown) and (session.is_visit or not (last_run.is_own(session) or session.is_lesson)):
             session.is_visit = True
             app.show_notice(f"Press {name_key('run.own')} to return to your own network.")
-        elif session.is_lesson and app.run_shown.simulation.log:
+        elif session.is_lesson and app.run_shown.simulation.log and not app.is_in_exam:
             way = f"Press {name_key('run.open')} to open the last one again."
             app.show_notice(f"This lesson has a network and coins of its own. {way}")
         app.session = session

@@ -206,6 +206,11 @@ class Program(BaseApp):
         return False
 
     @property
+    def is_in_exam(self) -> bool:
+        """Whether the run is a task of an exam."""
+        return False
+
+    @property
     def is_lesson_complete(self) -> bool:
         """Whether the run is a lesson that the learner has finished."""
         return False

@@ -9,6 +9,7 @@ from click.testing import CliRunner
 
 from app.cli.root import cli
 from app.course.catalogue import find_lesson, list_exams
+from app.terminal.course.lesson import open_lesson
 from tests.app.learner import Learner, begin_lesson
 
 
@@ -97,6 +98,15 @@ async def test_the_map_leads_through_an_exam_to_its_result(still_app) -> None:
         assert f"Your result: {result}" in learner.read_screen()
         await learner.press("enter")
         assert result in learner.read_screen()
+
+
+async def test_no_notice_offers_to_reopen_a_task_that_sent_payments(still_app) -> None:
+    async with begin_lesson(still_app, find_lesson("exam-foundations-rumour")) as learner:
+        await learner.commit(learner.attempt.progress.step.solution)
+        assert learner.app.run_shown.simulation.log
+        open_lesson(learner.app, find_lesson("exam-foundations-jam"))
+        await arrive(learner, "exam-foundations-jam")
+        assert not any("open the last one again" in notice for notice in learner.app.notices)
 
 
 async def test_a_task_keeps_its_numbers_when_it_is_chosen_from_the_list_above_it(still_app, monkeypatch) -> None:
