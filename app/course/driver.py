@@ -61,6 +61,8 @@ class LessonRun:
         """What the learner has entered. It stays after going back."""
         self.is_touched = False
         """Whether the figures have been used in this attempt at the step. Until then, their button isn't ready."""
+        self.touched_keys: set[str] = set()
+        """The entries that have been dragged or entered since then."""
         self.is_reminded = False
         """Whether that button has been pressed too early."""
         self.given: Values = {}
@@ -159,10 +161,12 @@ class LessonRun:
     def await_gesture(self) -> None:
         """Let the next commit on the figures wait for a new gesture, so that a second press can't repeat a mistake."""
         self.is_touched = False
+        self.touched_keys = set()
         self.is_reminded = False
 
-    def note_gesture(self) -> None:
-        """Let the button of the figures commit."""
+    def note_gesture(self, keys: Iterable[str]) -> None:
+        """Let the button of the figures commit, now that some entries have been set by hand."""
+        self.touched_keys.update(keys)
         self.is_touched = True
         self.is_reminded = False
 
@@ -171,7 +175,7 @@ class LessonRun:
         self.go_on()
         self.entries |= values
         if values:
-            self.note_gesture()
+            self.note_gesture(values)
 
     def press(self, button: str) -> None:
         """Press a button of the step's playground."""

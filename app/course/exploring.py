@@ -8,7 +8,7 @@ from itertools import count, takewhile
 from typing import Final, NamedTuple
 
 from app.course.driver import LessonRun
-from app.course.gestures import build_moment, commits, list_figures, needs_gesture
+from app.course.gestures import build_moment, commits, list_figures, list_untouched, needs_gesture
 from app.course.lesson import Step, StepInput, Values
 from app.figures.model import COMMIT, Control, Drag, Entries, Figure, Type
 from chain.errors import ChainroomError
@@ -69,7 +69,9 @@ def _search(run: LessonRun, target: Values, *, may_type: bool) -> list[Gesture]:
         *_, entries, route = heapq.heappop(frontier)
         figures = list_figures(run, entries)
         if _has_button(figures) and _get_inputs(step, entries) == target and (route or not needs_gesture(run)):
-            return [*route, Gesture(COMMIT)]
+            used = {gesture.control for gesture in route}
+            left = (Gesture(drag.id, str(drag.value)) for drag in list_untouched(run, figures) if drag.id not in used)
+            return [*route, *left, Gesture(COMMIT)]
         signature = _sign(step, entries, figures)
         if signature in seen:
             continue

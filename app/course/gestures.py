@@ -11,7 +11,7 @@ from app.course.lesson import Step, Values
 from app.course.probe import Probe
 from app.course.subjects import read_subject
 from app.course.subjects.subject import Moment, Phase
-from app.figures.model import Control, Entries, Figure, Pick
+from app.figures.model import Control, Drag, Entries, Figure, Pick
 from chain.errors import CommandRefused, InvalidInput
 
 
@@ -111,7 +111,7 @@ def touch(run: LessonRun, control_id: str, value: str = "") -> None:
 def use(run: LessonRun, control: Control, value: str = "") -> None:
     """Use a control of the present figures. Raises the errors of ``touch``."""
     run.entries |= control.apply(value)
-    run.note_gesture()
+    run.note_gesture({control.key} if isinstance(control, Drag) else ())
     if not run.is_missed:
         run.progress.objection = ""
     if commits(control):
@@ -124,9 +124,17 @@ def needs_gesture(run: LessonRun) -> bool:
     return bool(step.figure and step.input) and not run.is_touched
 
 
+def list_untouched(run: LessonRun, figures: Sequence[Figure]) -> list[Drag]:
+    """Return the sliders that a task of an exam asks about once, if its only try would leave them where they began."""
+    keys = {field.key for field in run.progress.step.input} - run.touched_keys if run.lesson.is_task else set()
+    controls = (control for figure in figures for control in figure.controls)
+    return [control for control in controls if isinstance(control, Drag) and control.key in keys]
+
+
 def press(run: LessonRun) -> None:
     """Press the step's button as the learner does: too early, it only asks for a gesture."""
-    if needs_gesture(run) or not run.progress.step.is_complete(run.list_entries()):
+    is_in_doubt = not run.is_reminded and list_untouched(run, list_figures(run))
+    if needs_gesture(run) or not run.progress.step.is_complete(run.list_entries()) or is_in_doubt:
         run.is_reminded = True
     else:
         commit(run)

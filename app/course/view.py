@@ -9,7 +9,7 @@ from app.course.conditions import blank_fields
 from app.course.driver import LessonRun, Stage
 from app.course.editions import MARKED_REVISIONS
 from app.course.forms import StepFormModel, build_form, is_offered
-from app.course.gestures import find_leading, list_figures, list_story_figures, needs_gesture
+from app.course.gestures import find_leading, list_figures, list_story_figures, list_untouched, needs_gesture
 from app.course.hints import count_hints
 from app.course.lesson import Question, Step, Values
 from app.course.marks import compute_independence, find_choice, find_first
@@ -287,7 +287,13 @@ def _offer_commit(run: LessonRun, view: StepView) -> None:
         view.figures = [replace(figure, focus=leading.id) for figure in view.figures]
     elif _invites_more_picks(view, step, entries):
         view.figures = [replace(figure, focus="") if figure.focus == COMMIT else figure for figure in view.figures]
-    if run.is_reminded:
+    if not run.is_reminded:
+        return
+    untouched = list_untouched(run, view.figures) if step.is_complete(entries) and not view.needs_gesture else []
+    if untouched:
+        question = f"You haven't set “{untouched[0].label}”. Press again to leave it."
+        view.figures[0] = replace(view.figures[0], sentence=question, focus=untouched[0].id)
+    else:
         view.figures[0] = replace(view.figures[0], sentence=REMINDERS[type(leading)])
 
 

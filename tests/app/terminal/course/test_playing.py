@@ -92,6 +92,16 @@ async def test_arrows_and_enter_solve_a_task_of_an_exam(name: str, still_app) ->
         await inspect(learner.attempt.progress.reached[0].text)
 
 
+async def test_a_task_asks_once_before_its_try_is_spent_on_an_untouched_slider(still_app) -> None:
+    task = find_lesson("exam-foundations-jam")
+    async with begin_lesson(still_app, task, task.seed) as learner:
+        await learner.press("enter", "enter")
+        assert "You haven't set" in learner.read_screen()
+        assert not learner.attempt.marks
+        await learner.press("enter")
+        assert learner.attempt.is_missed
+
+
 @pytest.mark.parametrize("name", ["your-first-payment", "free-token", "forks"])
 @pytest.mark.usefixtures("third_edition")
 async def test_enter_and_one_arrow_lead_to_an_outcome_of_every_step(name, still_app) -> None:
