@@ -93,12 +93,13 @@ def start_lesson(names: tuple[str, ...], student: str, code: str, seed: int | No
     from app.cli.waiting import wait_or_ask
     from app.course.catalogue import trust_lesson
     from app.course.history import read_attempts
-    from app.course.homework.assignment import Assignment, parse_student
+    from app.course.homework.assignment import Assignment, parse_code, parse_student
     from app.course.homework.links import add_student, find_class_code, read_set
     from app.course.saving import resume_lesson
     from app.course.sets import build_set, describe_set, remember_set, resume_set
     from app.run.sharing import is_link, write_line
 
+    code = parse_code(code)
     if len(names) == 1 and is_link(names[0]) and not os.path.isfile(names[0]):
         fragment = names[0].strip().partition("#")[2]
         if code := find_class_code(fragment):
@@ -246,11 +247,11 @@ def write_scorm(
     from app.course.sets import build_set
     from app.web.scorm import build_package
 
+    chosen = build_set(names)
+    code = choose_code(chosen, code, is_resit)
     address = site or get_site()
     if not address:
         raise click.UsageError("the package shows the browser version: name its address with --site URL")
-    chosen = build_set(names)
-    code = choose_code(chosen, code, is_resit)
     package = build_package(address, chosen, code)
     _write_list(target or Path(package.file_name), package.content, force)
     keep_code(chosen, code)
