@@ -29,6 +29,8 @@ STEP_ROWS: Final = 3
 """What the step gets before the lanes are spread out."""
 SOURCE_FROM: Final = 100
 """Columns from which the source stands beside a step's facts."""
+CELLS_PER_SPACE: Final = 24
+"""A wider window spreads the messages out."""
 EDGE_CELLS: Final = 12
 """What stays in view on both sides of the selected step."""
 PENS: Final[dict[Role, str]] = {
@@ -171,7 +173,7 @@ class DiagramView(CanvasWidget, can_focus=True):
         key = (self._waves[1], rows, width)
         if self._picture is None or self._picture[0][0] is not key[0] or self._picture[0][1:] != key[1:]:
             failed = failure.marked if failure is not None else ()
-            styles = [Style(rows, failed=failed, spacing=2)]
+            styles = [Style(rows, failed=failed, spacing=max(2, width // CELLS_PER_SPACE))]
             if failure is not None and trace is failure.slice:
                 styles = [Style(rows, failed=failed, spacing=spacing) for spacing in (12, 8, 5, 3, 2, 1)]
                 styles.append(Style(rows, failed=failed, is_terse=True))
