@@ -18,7 +18,7 @@ from app.course.lesson import Lesson, Step
 from app.course.progress import PRESS
 from tests.test_browser import see
 from tests.web_host import Host, serve_folder
-from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist, reach, swipe
+from tests.web_player import SIDEWAYS, UPRIGHT, Player, Typist, reach, swipe, wait_until_ready
 from tests.web_tab import Tab
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
@@ -67,6 +67,7 @@ class Learner:
     async def press(self, name: str | re.Pattern[str], role: str = "button") -> None:
         control = self.page.get_by_role(role, name=name, exact=True).first
         if self.has_finger:
+            await wait_until_ready(self.page)  # or Playwright would scroll to get past the guard against double taps
             await control.tap()
         else:
             await reach(control)
@@ -115,6 +116,7 @@ class Learner:
             await self.page.set_viewport_size(SIDEWAYS)
             await expect(self.page.locator(selector)).to_be_in_viewport(ratio=0.99)
             await self.page.set_viewport_size(UPRIGHT["viewport"])
+            await self.page.wait_for_function("innerHeight > innerWidth")
 
     async def solve_step(self, step: Step) -> None:
         page = self.page

@@ -248,7 +248,8 @@ def test_the_page_continues_a_set_as_it_was_begun(course: Course, saves: Saves) 
     before = list_rows(target, saves)
     course.revise()
     assert list_rows(target, saves) == before
-    assert list_rows("set=unit-ledger&student=Ben", saves)["fees"] == "4 steps"
+    assert list_rows("set=unit-ledger&student=Ben", saves)["fees"] == "3 steps", "a link without a code is of 0.5.0"
+    assert list_rows("set=unit-ledger&code=k7m2qx&student=Ben", saves)["fees"] == "4 steps"
     page = begin(f"merkle&{target}", saves)
     finish(page)
     assert page.describe()["onward"].target == f"lesson=gossip&{target}"
@@ -292,7 +293,8 @@ def test_a_miss_does_not_pass_to_another_revision(course: Course, saves: Saves, 
 def test_a_sitting_of_an_exam_ends_as_it_began_and_the_next_is_new(course: Course, saves: Saves) -> None:
     answer(WebLesson("exam-ledger-1", saves))
     course.revise()
-    course.edit("units/02-ledger.toml", 'lesson = "treasury"', 'id = "new"\nlesson = "treasury"')
+    unit = (course.folder / "units/02-ledger.toml").read_text(encoding="utf-8")
+    course.edit("units/02-ledger.toml", unit[unit.rindex("[[exam]]") :], "")
     assert WebLesson("exam-ledger-3", saves).progress.step.task.startswith("Prove that")
     for number in range(2, 6):
         answer(WebLesson(f"exam-ledger-{number}", saves))
