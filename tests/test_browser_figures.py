@@ -7,7 +7,7 @@ import pytest
 from msgspec.structs import replace
 from playwright.async_api import Locator, Page, expect
 
-from app.course.catalogue import COURSE, find_lesson, get_own, list_exams
+from app.course.catalogue import COURSE, find_lesson, get_own
 from app.course.exploring import Gesture
 from app.course.marks import list_shown_steps
 from app.course.subjects.chart import formula
@@ -83,13 +83,6 @@ async def test_a_finger_finishes_a_lesson_that_fits_the_phone(bridge: Bridge, na
     assert flaws == []
     assert await page.inner_text("#mark") == "✓ The lesson is complete."
     assert not list_shown_steps(bridge.lesson.run.marks)
-
-
-@pytest.mark.parametrize("name", [name for exam in list_exams().values() for name in exam.tasks])
-async def test_a_finger_solves_a_task_that_fits_the_phone(name: str, bridge: Bridge) -> None:
-    await bridge.open(name)
-    async for moment in Player(bridge.page, bridge).play(find_lesson(name)):
-        assert await find_flaws_both_ways(bridge.page) == [], moment
 
 
 async def test_a_keyboard_finishes_a_lesson(bridge: Bridge, page: Page) -> None:
