@@ -42,7 +42,8 @@ def read_try(progress: Progress, marks: Sequence[Mark], seed: int) -> Try:
         points = parts[index].points
         if first is not None or points:
             is_judged = points or (first is not None and first.verdict in ("wrong", "shown"))
-            answers.append(Answer(index, abridge(first.fields) if first else "", points if is_judged else None))
+            entries = abridge(first.fields) if first else ""
+            answers.append(Answer(index, entries, points if is_judged else None))
     if (review := grade_review(progress.lesson, marks)) in ("right", "wrong"):
         answers.append(Answer(len(counted), review, parts[-1].points))
     return Try(seed, len(parts), tuple(answers))
