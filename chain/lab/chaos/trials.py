@@ -245,13 +245,17 @@ def shrink(plan: Plan, failure: ChaosFailure, switch: Switch | None = None) -> t
 
 
 def build_failed_run(plan: Plan, failure: ChaosFailure) -> Simulation:
-    """Return the run at its failure, or just before an exception.
-
-    The commands are events of its scenario. So it also contains refused ones, and one that is about to raise.
-    """
-    events = tuple(EventParameters(Span(step.at_us), step.command) for step in failure.given)
-    table = plan.table | {"name": FAILED + failure.check, "description": failure.message}
-    simulation = build(msgspec.structs.replace(convert_scenario(table), event=events))
+    """Return the run at its failure, or just before an exception."""
+    scenario = convert_scenario(plan.table | {"name": FAILED + failure.check, "description": failure.message})
+    if failure.check in ("exception", "refusal"):  # only a scenario can hold a command that raises or is refused
+        events = tuple(EventParameters(Span(step.at_us), step.command) for step in failure.given)
+        simulation = build(msgspec.structs.replace(scenario, event=events))
+    else:  # as in the trial: a scenario's events would precede the timers of the same microsecond
+        simulation = build(scenario)
+        for step in failure.given:
+            simulation.run_until(Span(step.at_us))
+            with suppress(CommandRefused):
+                simulation.submit(step.command)
     end_us = failure.at_us - 1 if failure.check == "exception" else failure.at_us
     simulation.run_until(Span(max(0, end_us)))
     return simulation
