@@ -4,8 +4,8 @@ from typing import Any, Final, cast
 
 from textual.screen import Screen
 
-from app.base.commands import GLOBAL, HINTED, MENU, PANEL_KEYS, format_key
-from app.terminal.shell.keys_in_force import Available, find_bindings, list_available, list_nodes
+from app.base.commands import COMMANDS, GLOBAL, HINTED, MENU, PANEL_KEYS, format_key
+from app.terminal.shell.keys_in_force import Available, Bindings, find_bindings, list_nodes, resolve_commands
 from app.terminal.shell.program import Program
 from app.terminal.widgets.key_hints import Hint
 from app.terminal.widgets.modal import Modal
@@ -13,6 +13,10 @@ from app.terminal.widgets.modal import Modal
 COMMON: Final = ("why", "copy")
 """What many widgets can do. It follows what only this page can."""
 ARROWS: Final = {"left": "←", "right": "→", "up": "↑", "down": "↓"}
+BACK: Final = "go.back"
+_NAMED: Final = {MENU, BACK}.union(*(ids for _, *ids in HINTED), *PANEL_KEYS.values())
+_CANDIDATES: Final = [spec for spec in COMMANDS if spec.scope not in GLOBAL or spec.id in _NAMED]
+"""The commands that the key line may show. It is built several times a second, so the others aren't looked at."""
 
 
 def build_hints(screen: Screen[Any]) -> list[Hint]:
@@ -22,10 +26,13 @@ def build_hints(screen: Screen[Any]) -> list[Hint]:
     cancel = [Hint("work.cancel", "esc", work.escape, "escape")] if work is not None and work.escape else []
     if work is not None and app.waits.is_saving:
         return cancel
+    bindings = find_bindings(screen)
     if screen.is_modal:
-        return _build_dialog_hints(screen)
-    keyed = {command.id: command for command in list_available(screen) if command.key and not command.obstacle}
-    own = _list_widget_keys(screen) + [_build_hint(command) for command in _list_panel_commands(screen, keyed)]
+        return _build_dialog_hints(screen, bindings)
+    commands = resolve_commands(screen, _CANDIDATES, bindings)
+    keyed = {command.id: command for command in commands if command.key and not command.obstacle}
+    own = _list_widget_keys(screen, bindings)
+    own += map(_build_hint, _list_panel_commands(screen, keyed))
     own.sort(key=lambda hint: hint.title in COMMON)
     is_paused = app.session is not None and not app.session.is_playing
     titles = {"pause": "play"} if is_paused else {}
@@ -34,7 +41,7 @@ def build_hints(screen: Screen[Any]) -> list[Hint]:
         for title, *ids in HINTED
         if keyed.keys() >= set(ids) and work is None
     ]
-    always = [MENU] if screen is app.screen_stack[0] else ["go.back", MENU]
+    always = [MENU] if screen is app.screen_stack[0] else [BACK, MENU]
     pinned = [_build_hint(keyed[command_id])._replace(is_pinned=True) for command_id in always if command_id in keyed]
     hints = dict[str, Hint]()
     for hint in cancel + own + general + pinned:
@@ -42,10 +49,9 @@ def build_hints(screen: Screen[Any]) -> list[Hint]:
     return list(hints.values())
 
 
-def _build_dialog_hints(screen: Screen[Any]) -> list[Hint]:
+def _build_dialog_hints(screen: Screen[Any], bindings: Bindings) -> list[Hint]:
     """Return the keys of a dialog's buttons, and its way back."""
-    bindings = find_bindings(screen)
-    hints = [hint for hint in _list_widget_keys(screen) if hint.press != "escape"]
+    hints = [hint for hint in _list_widget_keys(screen, bindings) if hint.press != "escape"]
     if isinstance(screen, Modal):
         hints += [Hint(key, key, _to_lower(title), key) for key, title in screen.list_keys()]
     if "escape" in bindings:
@@ -56,12 +62,12 @@ def _build_dialog_hints(screen: Screen[Any]) -> list[Hint]:
     return hints
 
 
-def _list_widget_keys(screen: Screen[Any]) -> list[Hint]:
+def _list_widget_keys(screen: Screen[Any], bindings: Bindings) -> list[Hint]:
     """Return the keys that the focused widget marks for display, such as ``enter open``."""
     widget = screen.focused or screen
     return [
         Hint(binding.id, ARROWS.get(key) or format_key(key), binding.id.partition(".")[2], key)
-        for key, (node, binding) in find_bindings(screen).items()
+        for key, (node, binding) in bindings.items()
         if node is widget and binding.show and binding.id
     ]
 
@@ -71,7 +77,7 @@ def _list_panel_commands(screen: Screen[Any], keyed: dict[str, Available]) -> li
     for node in list_nodes(screen):
         if node.id in PANEL_KEYS:
             return [keyed[command_id] for command_id in PANEL_KEYS[node.id] if command_id in keyed]
-    found = [command for command in keyed.values() if command.scope not in ("", *GLOBAL)]
+    found = [command for command in keyed.values() if command.scope not in GLOBAL]
     return sorted(found, key=lambda command: command.id.endswith(".next"))
 
 

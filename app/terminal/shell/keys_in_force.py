@@ -4,7 +4,7 @@ An inner widget's key hides the same key further out, a field takes all printabl
 behind it.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, cast
 
 from textual.binding import Binding
@@ -72,22 +72,29 @@ def _is_printable(key: str) -> bool:
 
 
 def list_available(screen: Screen[Any], selected: Entity | None = None) -> list[Available]:
-    """Return the commands of the registry that apply here, then the other keys of the focused widgets.
+    """Return the commands of the registry that apply here, then the other keys of the focused widgets."""
+    bindings = find_bindings(screen)
+    commands = resolve_commands(screen, COMMANDS, bindings, selected)
+    return [*commands, *_iter_own_keys(bindings, {command.key for command in commands})]
+
+
+def resolve_commands(
+    screen: Screen[Any], specs: Iterable[CommandSpec], bindings: Bindings, selected: Entity | None = None
+) -> list[Available]:
+    """Return those of some commands that apply here, with their keys.
 
     A page's command for a certain kind of item applies if the selected item or the page's subject is of that kind.
     """
-    bindings = find_bindings(screen)
     homes = {binding.id: node for node in list_nodes(screen) for binding in list_bindings(node)}
     scopes = {spec.scope: homes[spec.id] for spec in COMMANDS if spec.id in homes}
     items = _list_items(screen, selected) if KINDS.keys() & homes.keys() else []
     app = cast("Program", screen.app)
-    commands = [
+    return [
         _resolve(spec, scopes[spec.scope], bindings, app.find_obstacle(screen, spec.id, _find_item(spec.id, items)))
-        for spec in COMMANDS
+        for spec in specs
         if spec.scope in scopes and app.offers(spec.id)
         if spec.scope in GLOBAL or spec.id not in KINDS or _find_item(spec.id, items)
     ]
-    return [*commands, *_iter_own_keys(bindings, {command.key for command in commands})]
 
 
 def _list_items(screen: Screen[Any], selected: Entity | None) -> list[Entity]:
