@@ -42,6 +42,10 @@ RECORD_SPARKS = """new MutationObserver((changes) => {
   if (sparks) document.documentElement.dataset.sparks = sparks.target.getAttribute("d");
 }).observe(document, { subtree: true, attributeFilter: ["d"] })"""
 RECORD_SHARING = "navigator.share = async (data) => { window.shared = data }"
+HOLD_MESSAGES = """const post = Worker.prototype.postMessage;
+const released = new Promise((resolve) => { window.release = resolve });
+Worker.prototype.postMessage = function (message) { released.then(() => post.call(this, message)) }"""
+"""While a page is busy, its first messages reach a new worker late."""
 
 
 @pytest.fixture
@@ -346,6 +350,16 @@ async def test_recovers_from_a_failed_download_and_walks_all_ways(host: Host, de
     await page.keyboard.press("F6")
     await page.keyboard.press("Enter")
     await see_lesson()
+
+
+async def test_reports_a_download_that_fails_before_the_worker_is_told_to_start(host: Host, desktop: Page) -> None:
+    host.breaks["chainroom.pack"] = 100
+    await desktop.add_init_script(HOLD_MESSAGES)
+    async with desktop.expect_event("requestfailed", lambda request: request.url.endswith("chainroom.pack")):
+        await desktop.goto(f"{host.url}#scenario=quiet")
+    await desktop.wait_for_timeout(500)  # the browser reports an unhandled rejection a moment later
+    await desktop.evaluate("release()")
+    await expect(desktop.get_by_text("The download of chainroom.pack broke off.")).to_be_visible()
 
 
 async def test_the_manual_is_searchable(host: Host, desktop: Page, axe: str) -> None:

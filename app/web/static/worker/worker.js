@@ -36,6 +36,7 @@ const parts = Object.fromEntries(
 const packs = ["PACKAGES/libraries", "PACKAGES/packages", "../chainroom"].map(unpack);
 /** Fails as soon as a download does. Pyodide would wait for ever. */
 const downloads = Promise.all([...Object.values(parts), ...packs]);
+downloads.catch(() => {}); // `start` reports it, but a busy page may call that only later
 const plainFetch = self.fetch;
 self.fetch = async (url, options) => {
   const name = String(url).replace(/.*\//, "");
