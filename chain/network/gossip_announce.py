@@ -141,12 +141,16 @@ def choose_compiled(loop: Any, nodes: int, fast: bool | None) -> Callable[..., N
 class AnnounceRelay:
     """Computes spreads with the announce relay. Stateless: current uploads are passed in and returned."""
 
-    def __init__(self, announcing: Announcing, fast: bool | None, *, forgets_lag: bool = True) -> None:
+    def __init__(
+        self, announcing: Announcing, fast: bool | None, *, forgets_lag: bool = True, follows_sent: bool = True
+    ) -> None:
         """``fast`` selects the compiled loop or plain Python. None decides by size and whether numba is installed.
 
-        Without ``forgets_lag``, as before rules version 5, a recomputed spread keeps all its reservations.
+        Without ``forgets_lag``, as before rules version 5, a recomputed spread keeps all its reservations. Without
+        ``follows_sent``, as before version 7, a block from a stopped sender can reach a node that has stopped too.
         """
         self._forgets_lag = forgets_lag
+        self._follows_sent = follows_sent
         self._fast = fast
         self._announcing = announcing
         self._topology = announcing.topology
@@ -161,7 +165,8 @@ class AnnounceRelay:
 
     def __reduce__(self) -> tuple[object, ...]:
         """Leave out what is derived, which includes addresses in memory."""
-        return partial(type(self), forgets_lag=self._forgets_lag), (self._announcing, self._fast)
+        build = partial(type(self), forgets_lag=self._forgets_lag, follows_sent=self._follows_sent)
+        return build, (self._announcing, self._fast)
 
     def start(self, item: Item, links: Links, reserved: ReservedUploads) -> Flight:
         """Return the flight of an item published now. ``reserved`` are the uploads of earlier items."""
@@ -184,11 +189,12 @@ class AnnounceRelay:
 
     def change(self, flight: Flight, change: LinkChange, reserved: ReservedUploads) -> Flight:
         """Return the flight after a change of links. Arrivals up to now stay the same."""
-        if flight.last_us > change.now_us and flight.base is not None:
+        is_moving = flight.last_us > change.now_us
+        if is_moving and flight.base is not None:
             base = replace(flight.base, changes=(*flight.base.changes, change))
             if self._forgets_lag and change.before.is_lagged:
                 base = replace(base, reserved=base.reserved.keep_begun(change.now_us))
-        elif change.opened:
+        elif change.opened or (is_moving and self._follows_sent):  # reconnecting has left only what stopped nodes sent
             base = Base(reserved, flight.spread, change.before, (change,))
         else:
             return flight

@@ -127,7 +127,12 @@ class World(WorldBase):
         self.setup = setup
         version = setup.rules_version
         network = Network(
-            setup.network, setup.seed, finds_peers=version >= 4, skips_sender=version >= 5, forgets_lag=version >= 5
+            setup.network,
+            setup.seed,
+            finds_peers=version >= 4,
+            skips_sender=version >= 5,
+            forgets_lag=version >= 5,
+            follows_sent=version >= 7,
         )
         ledger = Ledger(setup.ledger, setup.allocations, setup.codes)
         consensus = replace(setup.build_consensus(), rules_version=version)

@@ -1,11 +1,11 @@
-"""Blocks that queue up behind a slow link arrive soon after it has recovered."""
+"""What becomes of announced blocks in transit when a lag ends or nodes stop."""
 
 import pytest
 from msgspec import convert
 
 from chain.network.network import Network
 from chain.network.parameters import NetworkParameters
-from chain.units import SECOND
+from chain.units import NEVER, SECOND
 
 
 @pytest.mark.parametrize(("forgets_lag", "is_prompt"), [(True, True), (False, False)])
@@ -21,3 +21,15 @@ def test_a_backlog_of_blocks_ends_with_the_lag(forgets_lag: bool, is_prompt: boo
     spreads |= {spread.key: spread for spread in network.set_lag(healed_us, nodes=[1])}
     assert {key: spreads[key].arrival_us(1) for key in arrived} == arrived
     assert (max(spread.arrival_us(1) for spread in spreads.values()) <= healed_us + 81 * SECOND) == is_prompt
+
+
+@pytest.mark.parametrize(("follows_sent", "is_lost"), [(True, True), (False, False)])
+def test_a_block_on_a_new_link_is_lost_if_both_ends_stop(follows_sent: bool, is_lost: bool) -> None:
+    shape = {"nodes": 4, "topology": "explicit", "edges": [[0, 1], [1, 2], [2, 3]], "relay": "announce"}
+    network = Network(convert(shape, NetworkParameters), 1, finds_peers=True, follows_sent=follows_sent)
+    network.set_online(2, False, 0)
+    assert network.links.new_links == ((3, 1),)
+    spread = network.publish(b"block", 1, SECOND, 1000, "block")
+    crash_us = spread.arrival_us(3) - 1
+    changes = [changed for node in (0, 1, 3) for changed in network.set_online(node, False, crash_us)]
+    assert ([spread, *changes][-1].arrival_us(3) == NEVER) == is_lost
