@@ -102,11 +102,13 @@ function listSliderPlaces(input, along, size) {
   return [0, -1, 1, -2, -3].map((step) => (isVertical ? [x + step * size.width, y] : [x, y + step * size.height]));
 }
 
-function listTextBoxes(element) {
-  const texts = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
+/** Return where the screen has words, apart from the counts themselves. */
+function listTextBoxes(layer) {
+  const texts = document.createTreeWalker(layer.closest("main"), NodeFilter.SHOW_TEXT);
   const range = new Range();
   const boxes = [];
   while (texts.nextNode()) {
+    if (layer.contains(texts.currentNode)) continue;
     range.selectNodeContents(texts.currentNode);
     boxes.push(...range.getClientRects());
   }
@@ -120,7 +122,7 @@ export function placeCounts() {
   if (!layer) return;
   const figures = layer.previousElementSibling;
   const origin = layer.getBoundingClientRect();
-  const taken = [figures, layer.parentElement.nextElementSibling].flatMap(listTextBoxes);
+  const taken = listTextBoxes(layer);
   const picks = [...figures.querySelectorAll("button")];
   for (const count of layer.children) {
     const id = CSS.escape(count.dataset.on);
