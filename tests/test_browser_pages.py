@@ -352,7 +352,7 @@ async def test_recovers_from_a_failed_download_and_walks_all_ways(host: Host, de
     await see_lesson()
 
 
-async def test_reports_a_download_that_fails_before_the_worker_is_told_to_start(host: Host, desktop: Page) -> None:
+async def test_reports_a_download_that_fails_before_the_first_message(host: Host, desktop: Page) -> None:
     host.breaks["chainroom.pack"] = 100
     await desktop.add_init_script(HOLD_MESSAGES)
     async with desktop.expect_event("requestfailed", lambda request: request.url.endswith("chainroom.pack")):

@@ -88,6 +88,7 @@ def watch_lesson(browser: Browser, url: str, lesson: str) -> float:
         page.goto(f"{url}#lesson={lesson}")
         page.click("#start")
         page.locator("#answers button").first.click()
+        page.wait_for_selector("#lesson[data-stage=step]")
         page.wait_for_timeout(WARM_UP_MS)
         while page.query_selector("#ask-to-show"):
             page.click("#ask-for-help")
