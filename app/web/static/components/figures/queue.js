@@ -44,7 +44,7 @@ export function Queue(figure, hands) {
       ),
     h(
       "div",
-      { key: "board", class: "queue-board" },
+      { key: "board", class: classes("queue-board", limit !== null && "has-limit") },
       h(
         "div",
         { class: `queue-box state-${box.state}`, style: vars(span(0, boxHeight)) },
