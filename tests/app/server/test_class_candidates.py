@@ -142,7 +142,7 @@ async def test_the_teacher_counts_hands_for_the_letters_on_the_wall(serve, open_
     await expect(screen.locator("#tally .letter")).to_have_text([*LETTERS])
     letter = await screen.locator("#tally li", has_text=re.compile(r"gas: 81$")).locator(".letter").inner_text()
     await teacher.get_by_role("button", name="Present on this screen").click()
-    await teacher.get_by_label(f"Hands for {letter}:").fill("15")
+    await teacher.locator("#one-screen").get_by_label(f"Hands for {letter}:").fill("15")
     await expect(screen.locator("#tally .chosen .votes")).to_have_text("15 hands")
     await expect(screen.locator(".counts > *")).to_have_text([*LETTERS])
     await press_next(teacher, f"Play “{letter}”")
