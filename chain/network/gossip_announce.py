@@ -194,7 +194,8 @@ class AnnounceRelay:
             base = replace(flight.base, changes=(*flight.base.changes, change))
             if self._forgets_lag and change.before.is_lagged:
                 base = replace(base, reserved=base.reserved.keep_begun(change.now_us))
-        elif change.opened or (is_moving and self._follows_sent):  # reconnecting has left only what stopped nodes sent
+        elif change.opened or (is_moving and self._follows_sent):
+            # Without a base, only blocks from stopped senders are in transit: all others were lost in reconnecting.
             base = Base(reserved, flight.spread, change.before, (change,))
         else:
             return flight
