@@ -5,6 +5,7 @@ from msgspec import convert
 
 from chain.network.network import Network
 from chain.network.parameters import NetworkParameters
+from chain.scenario import build, convert_scenario
 from chain.units import NEVER, SECOND
 
 
@@ -23,10 +24,11 @@ def test_a_backlog_of_blocks_ends_with_the_lag(forgets_lag: bool, is_prompt: boo
     assert (max(spread.arrival_us(1) for spread in spreads.values()) <= healed_us + 81 * SECOND) == is_prompt
 
 
-@pytest.mark.parametrize(("follows_sent", "is_lost"), [(True, True), (False, False)])
-def test_a_block_on_a_new_link_is_lost_if_both_ends_stop(follows_sent: bool, is_lost: bool) -> None:
+@pytest.mark.parametrize(("rules_version", "is_lost"), [(7, True), (6, False)])
+def test_a_block_on_a_new_link_is_lost_if_both_ends_stop(rules_version: int, is_lost: bool) -> None:
     shape = {"nodes": 4, "topology": "explicit", "edges": [[0, 1], [1, 2], [2, 3]], "relay": "announce"}
-    network = Network(convert(shape, NetworkParameters), 1, finds_peers=True, follows_sent=follows_sent)
+    scenario = convert_scenario({"name": "line", "network": shape | {"degree": 2}})
+    network = build(scenario, 1, rules_version=rules_version).world.network
     network.set_online(2, False, 0)
     assert network.links.new_links == ((3, 1),)
     spread = network.publish(b"block", 1, SECOND, 1000, "block")
