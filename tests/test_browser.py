@@ -69,12 +69,23 @@ BLOCK = """
 """Keeps Python's worker busy for five seconds, without using the processor."""
 KEPT = """
 async () => {
-  const answer = (request) => new Promise((done) => (request.onsuccess = () => done(request.result)));
   const databases = await indexedDB.databases();
-  if (!databases.some(({ name }) => name === "/home/chainroom")) return ""; // opening it would create it
-  const database = await answer(indexedDB.open("/home/chainroom"));
-  const files = await answer(database.transaction("FILE_DATA").objectStore("FILE_DATA").getAll());
-  database.close();
+  if (!databases.some(({ name }) => name === "/home/chainroom")) return "";
+  const opening = indexedDB.open("/home/chainroom");
+  let database;
+  const files = await new Promise((done) => {
+    const findNothing = () => done([]); // the browser may clear the database at any of these steps
+    opening.onupgradeneeded = () => opening.transaction.abort(); // looking mustn't create it
+    opening.onerror = findNothing;
+    opening.onsuccess = () => {
+      database = opening.result;
+      database.onclose = findNothing;
+      const reading = database.transaction("FILE_DATA").objectStore("FILE_DATA").getAll();
+      reading.onerror = findNothing;
+      reading.onsuccess = () => done(reading.result);
+    };
+  });
+  database?.close();
   return files.map(({ contents }) => new TextDecoder().decode(contents)).join("");
 }
 """

@@ -38,6 +38,17 @@ FILL_DISK = """
   self.freeDisk = () => void (IDBObjectStore.prototype.put = put);
 }
 """
+LOSE_TRANSACTION = """
+() => new Promise((done) => {
+  const { transaction } = IDBDatabase.prototype;
+  IDBDatabase.prototype.transaction = () => {
+    IDBDatabase.prototype.transaction = transaction;
+    done();
+    return { objectStore: () => ({ count() {}, add() {}, put() {}, delete() {} }) };
+  };
+})
+"""
+"""Lets the next transaction never end, as Chromium does with one that begins while it clears the database."""
 WATCH_PERSIST = "StorageManager.prototype.persist = async () => (window.hasAsked = true)"
 
 
@@ -137,13 +148,18 @@ async def test_page_and_wallet_warn_while_storage_fails(serve: Callable[..., Any
     assert await page.evaluate("caches.has('chainroom-/other/')")
 
 
-async def test_an_open_tab_stores_its_files_again_after_the_browser_has_cleared_them(serve, desktop):
+@pytest.mark.parametrize("is_during_transaction", [False, True])
+async def test_an_open_tab_stores_its_files_again_after_the_browser_has_cleared_them(
+    serve, desktop, is_during_transaction
+):
     server = serve()
     await desktop.goto(f"{server.url}/try/")
     await expect(desktop.locator("html")).to_have_attribute("data-engine", "ready")
     await run_python(desktop, "open('/home/chainroom/a.txt', 'w').write('my homework')")
     await wait_until_kept(desktop, "my homework")
 
+    if is_during_transaction:
+        await desktop.workers[0].evaluate(LOSE_TRANSACTION)
     browser = await desktop.context.new_cdp_session(desktop)
     await browser.send("Storage.clearDataForOrigin", {"origin": server.url, "storageTypes": "indexeddb"})
     await wait_until_kept(desktop, "my homework")

@@ -38,6 +38,7 @@ export class Storage {
   #nextSync;
   #retryAt = 0;
   #reported;
+  #failTransaction; // the latest one; the queue runs one at a time
 
   // keepBoth gets another tab's side of conflicts, makeRoom frees space, report gets the reason why nothing is saved.
   // tookOver is called when this tab saves again, after another one has.
@@ -233,6 +234,7 @@ export class Storage {
     }
     await new Promise((done, fail) => {
       let cause;
+      this.#failTransaction = fail;
       transaction.oncomplete = done;
       transaction.onerror = ({ target }) => (cause ??= target.error);
       transaction.onabort = () => fail(cause && cause.name !== "AbortError" ? cause : transaction.error);
@@ -247,7 +249,11 @@ export class Storage {
       request.onupgradeneeded = () => request.result.createObjectStore(STORE).createIndex("timestamp", "timestamp");
       request.onerror = () => fail(request.error);
       request.onsuccess = () => {
-        request.result.onclose = () => this.#forget();
+        request.result.onclose = () => {
+          this.#forget();
+          // Chromium neither completes nor aborts a transaction that began while it was closing the database.
+          this.#failTransaction?.(new Error("The browser has closed the database."));
+        };
         request.result.onversionchange = ({ newVersion }) => {
           this.#isDeleted = newVersion === null;
           this.#forget();
