@@ -6,7 +6,6 @@ from functools import cache
 from app.base.storage.installation import name_command
 from app.base.storage.protocol_files import is_protocol_path, load_protocol
 from app.cli.base import PROTOCOL_KEY, note
-from chain.consensus.file_hints import list_hints
 from chain.consensus.protocol_file import find_file_name
 from chain.consensus.registry import PROTOCOLS
 
@@ -24,6 +23,8 @@ def resolve_protocol(argument: str) -> str:
 @cache
 def _note_hints(protocol: str) -> None:
     """Print the hints once, although a command may resolve its arguments several times."""
+    from chain.consensus.file_hints import list_hints
+
     if file := PROTOCOLS[protocol].file:
         for hint in list_hints(file):
             note(hint)

@@ -8,7 +8,7 @@ start another journal.
 import asyncio
 from collections.abc import Callable
 from contextlib import nullcontext, suppress
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from app.base.background import IS_POSSIBLE, run_beside
 from app.base.models import WorkView
@@ -20,9 +20,11 @@ from app.run.journal import Journal
 from app.run.last_run import build_document, keep_run, update_save
 from app.run.run_cache import measure_work, take_snapshot
 from app.run.session import Session
-from app.terminal.shell.forms import Dialog, Form, FormButton
 from app.terminal.shell.program import Program
 from app.terminal.shell.waiting import Cancelled, Wait
+
+if TYPE_CHECKING:
+    from app.terminal.shell.forms import Dialog
 
 SLOW_WORK = 5_000
 """From so much work on (``measure_work``), a snapshot would hold up a frame, and a thread takes it."""
@@ -191,6 +193,8 @@ class Autosave:
 
     def ask_to_leave(self, problem: str, leave: Callable[[], object]) -> bool:
         """Ask for confirmation if work would be lost. Return whether a question is open."""
+        from app.terminal.shell.forms import Dialog, Form, FormButton  # slow, and the first view needs no form
+
         session = self._app.session
         is_lost = session is not None and session.changes != (session.saved or (0, [])) and self._journal.is_behind
         if not problem or not (is_lost or self._unsaved):

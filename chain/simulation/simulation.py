@@ -20,7 +20,6 @@ from chain.simulation.event_queue import ScheduledEvent
 from chain.simulation.faults import on_fault
 from chain.simulation.history import History, Record
 from chain.simulation.messaging import repeat_messages
-from chain.simulation.notebook import draw_run
 from chain.simulation.rows import build_rows
 from chain.simulation.world import World, WorldSetup
 from chain.simulation.world_base import forward
@@ -79,6 +78,8 @@ class Simulation:
 
     def _repr_html_(self) -> str:
         """Let notebooks show the chain."""
+        from chain.simulation.notebook import draw_run
+
         return draw_run(self.world, self.scenario.name)
 
     def __reduce__(self) -> NoReturn:
