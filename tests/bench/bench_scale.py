@@ -21,7 +21,7 @@ from bench_network import build_network, mine
 from app.cli.sources import read_scenario
 from app.run.session import Session
 from chain.scenario import build
-from chain.units import HOUR, TimeUs
+from chain.units import HOUR, MINUTE, TimeUs
 
 PLAIN = "import sys; sys.modules['numba'] = None; from app.__main__ import main; main()"
 FAST = "from app.__main__ import main; main()"
@@ -29,6 +29,7 @@ TARGETS = {(600, 1000): (1.74, 2.1), (6000, 100): (1.67, 1.85), (6000, 1000): (1
 """Speed relative to commit 71ae197: plain, with numba."""
 REPEATS = 3
 HOURS = 10
+BRANCH_EVERY_US = 13 * MINUTE
 
 
 def time_run(code: str, nodes: int, blocks: int, seed: str, folder: Path = ROOT) -> float:
@@ -64,18 +65,24 @@ def bench_announce(seed: str) -> None:
     print(f"ten times the nodes: {ratio:.1f} × the cost, {ratio / 11:.2f} of the most", flush=True)
 
 
+def time_branch(session: Session, at_us: TimeUs) -> float:
+    """Return the processor seconds until a branch from a moment is ready."""
+    session.seek(at_us)
+    started_s = time.process_time()
+    future = session.branch()
+    while future.catch_up_us is not None:
+        future.tick(1 / 15)
+    return time.process_time() - started_s
+
+
 def bench_session(seed: str) -> None:
     session = Session(build(read_scenario("classroom"), int(seed)), speed=10_000)
     while session.now_us < HOURS * HOUR:
         session.tick(1 / 15)
-    for hour in (9.5, 5):
-        session.seek(int(hour * HOUR))
-        started_s = time.process_time()
-        future = session.branch()
-        while future.catch_up_us is not None:
-            future.tick(1 / 15)
-        took_s = time.process_time() - started_s
-        print(f"branching at {hour} h of {HOURS}: {took_s:.2f} s, {took_s / 1.5:.2f} of the most", flush=True)
+    # A branch is recomputed from the checkpoint before it, so one moment shows little more than its distance from that.
+    costs_s = [time_branch(session, TimeUs(at_us)) for at_us in range(HOURS * HOUR - MINUTE, 0, -BRANCH_EVERY_US)]
+    spread = f"median {median(costs_s):.2f} s, slowest {max(costs_s):.2f} s"
+    print(f"branching at {len(costs_s)} moments of {HOURS} h: {spread}, {max(costs_s) / 1.5:.2f} of the most")
 
 
 def bench_memory(seed: str) -> None:
