@@ -181,6 +181,11 @@ def list_scenarios() -> list[str]:
     return sorted(path.stem for path in get_shipped_scenarios().glob("*.toml"))
 
 
+def list_offered_scenarios() -> list[str]:
+    """Return the names of the packaged scenarios that menus offer, without reading them."""
+    return [name for name in list_scenarios() if name not in RETIRED_SCENARIOS]
+
+
 @cache
 def _read_all_scenarios() -> dict[str, Scenario]:
     return {name: read_shipped_scenario(name) for name in list_scenarios()}
@@ -189,10 +194,10 @@ def _read_all_scenarios() -> dict[str, Scenario]:
 @cache
 def list_scenario_choices() -> tuple[Choice, ...]:
     """Return the packaged scenarios that menus offer."""
+    offered = {name: _read_all_scenarios()[name] for name in list_offered_scenarios()}
     return tuple(
         Choice(f"scenario/{name}", name, describe_scenario(name), more=scenario.title, detail=scenario.description)
-        for name, scenario in _read_all_scenarios().items()
-        if name not in RETIRED_SCENARIOS
+        for name, scenario in offered.items()
     )
 
 

@@ -249,8 +249,8 @@ class Form(VerticalScroll, can_focus=False):
 
     def read(self) -> Values:
         """Return all input by field name."""
-        areas = {str(area.name): area.text for area in self.query(TextArea)}
-        return {str(field.name): field.read() for field in self.query(Field)} | areas
+        areas = {str(area.name): area.text for area in self.walk_children(TextArea)}
+        return {str(field.name): field.read() for field in self.walk_children(Field)} | areas
 
     def _check(self, field: Field) -> bool:
         """Validate a field and show its error, if any. Return whether it is valid."""

@@ -15,7 +15,7 @@ from textual.widgets import Input, Select
 from app.run.new_run import RunParameter, build_scenario, list_parameters, read_seed, set_protocol, warn_of_memory
 from app.run.payment import FAUCET_AMOUNT
 from app.run.protocols.presentation import find_presentation, rank_protocols
-from app.run.starting import DEFAULT_SCENARIO, Source, list_scenario_choices, read_shipped_scenario
+from app.run.starting import DEFAULT_SCENARIO, Source, list_offered_scenarios, read_shipped_scenario
 from app.terminal.shell.forms import Dialog, Field, Form, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.views.network.consensus import parse_hash_rate
@@ -36,7 +36,7 @@ class NewRunScreen(Dialog):
     def __init__(self, protocol: str = "") -> None:
         """``protocol`` replaces that of the default scenario."""
         simulation = self.app.run_shown.simulation
-        self._library = [choice.title for choice in list_scenario_choices()]
+        self._library = list_offered_scenarios()
         running = simulation.scenario
         if not isinstance(running, Scenario) or running.name not in self._library:
             running = read_shipped_scenario(DEFAULT)
