@@ -1,9 +1,11 @@
-"""Writes only the cells that have changed, where Textual writes whole lines."""
+"""Writes only the cells that have changed, where Textual writes whole lines, and only the colours that change."""
 
+from functools import lru_cache
 from itertools import compress, groupby, pairwise, repeat
 from operator import itemgetter, ne
 from typing import TYPE_CHECKING, Any, Final
 
+from rich.style import Style
 from textual.strip import Strip
 
 from app.terminal.widgets.canvas import is_narrow
@@ -12,10 +14,12 @@ from app.terminal.widgets.internals import SYNC_END, SYNC_START, ChopsUpdate, Co
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from rich.color import ColorSystem
     from rich.console import Console
 
 GAP: Final = 12
 """Unchanged cells between two changes that are written again, because moving the cursor takes as many bytes."""
+RESET: Final = "\x1b[0m"
 
 
 class Changes(CompositorUpdate):
@@ -44,13 +48,36 @@ class Changes(CompositorUpdate):
                         output.append(f"\x1b[{y + 1};{first + 1}H")
                         if row[first] is None:
                             output.append(strip.render(console))
-                            continue
-                        for style, cells in groupby(row[first:last], itemgetter(1)):
-                            text = "".join([char for char, _ in cells])
-                            output.append(Strip.render_style(style, text, colours) if style else text)
+                        else:
+                            output += _render_cells(row[first:last], colours)
         if self._is_synced and output:
             output = [SYNC_START, *output, SYNC_END]
         return "".join(output)
+
+
+def _render_cells(cells: list[Any], colours: "ColorSystem") -> "Iterator[str]":
+    """Yield the text and the codes for neighbouring cells. The terminal has no style before and after them."""
+    before = None
+    for style, alike in groupby(cells, itemgetter(1)):
+        text = "".join([char for char, _ in alike])
+        if style and style.link:
+            yield RESET + Strip.render_style(style, text, colours)
+            before = None
+        else:
+            yield _switch_style(before, style, colours) + text
+            before = style
+    yield RESET
+
+
+@lru_cache(maxsize=1024)
+def _switch_style(before: Style | None, after: Style | None, colours: "ColorSystem") -> str:
+    """Return the codes that lead from one style to the next. In a drawing, mostly the background stays."""
+    if not after:
+        return RESET
+    foreground = Style(color=after.color)
+    if before and foreground and before + foreground == after:
+        return f"\x1b[{Strip.render_ansi(foreground, colours)}m"
+    return f"{RESET if before else ''}\x1b[{Strip.render_ansi(after, colours)}m"
 
 
 def _find_changes(row: list[Any], x: int, strip: Strip) -> "Iterator[tuple[int, int]]":

@@ -12,13 +12,22 @@ from hypothesis import strategies as st
 from rich.console import Console
 from rich.segment import Segment
 from rich.style import Style
+from rich.text import Text
 from textual.strip import Strip
 
 from app.terminal.shell.output import Changes
 from app.terminal.widgets.internals import SYNC_END, SYNC_START, ChopsUpdate
 
 WIDTH = 60
-STYLES = (Style(color="#ff0000", bgcolor="#000000"), Style(color="#00ff00", bgcolor="#000000", bold=True))
+STYLES = (
+    Style(color="#ff0000", bgcolor="#000000"),
+    Style(color="#00ff00", bgcolor="#000000", bold=True),
+    Style(color="#0000ff", bgcolor="#000000"),
+    Style(color="#0000ff", bgcolor="#ffffff"),
+    Style(color="#00ff00"),
+    Style(bgcolor="#000000"),
+    Style(),
+)
 pieces = st.lists(st.tuples(st.text("ab ⠿漢", min_size=1, max_size=20), st.sampled_from(STYLES)), max_size=5)
 CONSOLE = Console(force_terminal=True, color_system="truecolor")
 
@@ -54,6 +63,19 @@ def test_only_the_digit_that_changed_is_written() -> None:
     assert written.endswith(SYNC_END)
     pyte.Stream(screen := pyte.Screen(WIDTH, 1)).feed(written)
     assert screen.display[0].strip() == "1"
+
+
+def test_a_background_that_stays_is_written_once() -> None:
+    line = build_line([("red", STYLES[0]), ("blue", STYLES[2])] * 3)
+    written = Changes(build_update(line, WIDTH - 1), {}).render_segments(CONSOLE)
+    assert written.count("48;2;0;0;0") == 2  # once for each widget
+
+
+def test_a_link_ends_with_its_text() -> None:
+    line = build_line([("see ", STYLES[0]), ("this", STYLES[0] + Style(link="https://example.org/"))])
+    written = Changes(build_update(line, 30), {}).render_segments(CONSOLE)
+    linked = written.partition("https://example.org/\x1b\\")[2].partition("\x1b]8;;")[0]
+    assert Text.from_ansi(linked).plain == "this"
 
 
 @pytest.mark.parametrize(("level", "frames"), [("full", 10), ("none", 2)])
