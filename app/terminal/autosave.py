@@ -193,12 +193,11 @@ class Autosave:
 
     def ask_to_leave(self, problem: str, leave: Callable[[], object]) -> bool:
         """Ask for confirmation if work would be lost. Return whether a question is open."""
-        from app.terminal.shell.forms import Dialog, Form, FormButton  # slow, and the first view needs no form
-
         session = self._app.session
         is_lost = session is not None and session.changes != (session.saved or (0, [])) and self._journal.is_behind
         if not problem or not (is_lost or self._unsaved):
             return False
+        from app.terminal.shell.forms import Dialog, Form, FormButton  # slow, and the first view needs no form
 
         def answer(chosen: object) -> None:
             if chosen == "leave":
