@@ -8,9 +8,15 @@ The build uses a temporary folder. By default, setuptools reuses ``build/``, so 
 earlier version has left there.
 """
 
+import sys
 from glob import glob
 from pathlib import Path
 from tempfile import TemporaryDirectory
+
+# pip runs this file before it reads ``requires-python``.
+if sys.version_info < (3, 11):  # noqa: UP036
+    found = f"{sys.version_info.major}.{sys.version_info.minor}"
+    sys.exit(f"chainroom needs Python 3.11 or newer, not {found}: install it from python.org, and repeat the command.")
 
 from setuptools import setup
 from setuptools.command.build_py import build_py

@@ -49,10 +49,34 @@ def test_the_description_has_no_link_that_only_works_in_a_clone() -> None:
     assert not re.search(r"\]\((?!https://)", PROJECT["readme"]["text"])
 
 
-def test_contributing_names_every_pinned_pre_release() -> None:
-    pins = re.findall(r"([\w-]+)==([\w.]+)", read("requirements.lock") + read("tools/site/packages.txt"))
-    early = {f"{name}=={version}" for name, version in pins if Version(version).is_prerelease}
-    assert early == set(re.findall(r"`([\w-]+==[\w.]+)`", read("CONTRIBUTING.md")))
+@pytest.mark.parametrize(
+    "name", ["pyproject.toml", "requirements.lock", "tools/site/packages.txt", "package-lock.json"]
+)
+def test_nothing_is_pinned_to_a_pre_release(name: str) -> None:
+    """Their makers may delete them, and then no release can be built."""
+    text = read(name)
+    of_pypi = re.findall(r"[<>=~]=(\d[\w.]*)", text) if name != "package-lock.json" else []
+    of_npm = re.findall(r'(?:^npm \S+@|"version": ")([^\s"]+)', text, re.MULTILINE)
+    assert of_pypi or of_npm
+    assert [version for version in of_pypi if Version(version).is_prerelease] == []
+    assert [version for version in of_npm if "-" in version] == []
+
+
+def test_refuses_an_old_python_in_one_sentence() -> None:
+    program = """
+import collections, runpy, sys
+sys.version_info = collections.namedtuple("Version", "major minor micro")(3, 10, 13)
+runpy.run_path("setup.py")
+"""
+    ended = subprocess.run([sys.executable, "-c", program], cwd=ROOT, capture_output=True, text=True, check=False)
+    [sentence] = ended.stderr.splitlines()
+    assert ended.returncode == 1
+    assert f"needs Python {PROJECT['requires-python'].removeprefix('>=')} or newer, not 3.10" in sentence
+
+
+@pytest.mark.parametrize("name", ["README.md", "docs/installing.md", "app/web/static/site/front.js"])
+def test_a_repeated_start_command_replaces_the_environment_of_another_python(name: str) -> None:
+    assert set(re.findall(r"-m venv (\S+)", read(name))) == {"--clear"}
 
 
 def test_the_notice_names_every_test_vector_and_only_files_that_exist() -> None:
