@@ -1,4 +1,4 @@
-"""Entry point of ``chainroom`` and ``python -m app``."""
+"""What the command ``chainroom`` and ``python -m app`` run."""
 
 import gc
 import os

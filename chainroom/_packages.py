@@ -8,6 +8,7 @@ Only import statements are redirected. Code that names a module in a string has 
 """
 
 import builtins
+import os
 import sys
 from collections.abc import Mapping, Sequence
 from functools import cache
@@ -24,6 +25,13 @@ _ALIASES: Final = {"chain": "chainroom._chain", "app": "chainroom._app"}
 def install() -> None:
     """Redirect the imports of all modules within ``chainroom``."""
     sys.meta_path.insert(0, _Finder())
+
+
+def put_ours_first() -> None:
+    """Take the two names back, in a process that runs only our command, and in those that it starts."""
+    if any(map(_is_taken, _ALIASES)):
+        sys.path.insert(0, str(_ROOT))
+        os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, [str(_ROOT), os.environ.get("PYTHONPATH")]))
 
 
 def resolve(name: str) -> str:

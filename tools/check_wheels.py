@@ -1,4 +1,4 @@
-"""Check that the install commands in README.md need no compiler on any supported Python and system.
+"""Check that installing chainroom, with or without its extras, needs no compiler on any supported Python and system.
 
 usage: python tools/check_wheels.py [PYTHON ...]        such as 3.14; default: all
 
@@ -25,10 +25,12 @@ SYSTEMS: Final = {
         ["manylinux1_x86_64", *(f"manylinux_2_{minor}_x86_64" for minor in range(5, 29))],
     ),
     "Linux ARM": ("linux", "aarch64", [f"manylinux_2_{minor}_aarch64" for minor in range(17, 29)]),
-    "macOS ARM": ("darwin", "arm64", ["macosx_14_0_arm64"]),
+    "macOS ARM": ("darwin", "arm64", ["macosx_11_0_arm64"]),
+    "macOS Intel": ("darwin", "x86_64", ["macosx_11_0_x86_64"]),
     "Windows x86-64": ("win32", "AMD64", ["win_amd64"]),
+    "Windows ARM": ("win32", "ARM64", ["win_arm64"]),
 }
-"""``sys.platform``, machine and wheel tags of each system: glibc 2.28 or later, macOS 14 or later."""
+"""``sys.platform``, machine and wheel tags of each system: glibc 2.28 or later, macOS 11 or later."""
 _PIP: Final = """
 import json, runpy, sys
 from pip._vendor.packaging import markers
@@ -83,14 +85,14 @@ def find_wheels(requirements: list[str], python: str, system: str, *options: str
 
 
 def check(python: str, system: str) -> tuple[bool, str]:
-    """Return whether both commands find wheels, and a line for the report."""
+    """Return whether both installations find wheels, and a line for the report."""
     counts = []
-    for extras in ([], ["test"]):
+    for extras in ([], ["test", "fast", "cluster"]):
         try:
             counts.append(len(find_wheels(read_requirements(*extras), python, system, f"--constraint={LOCK}")))
         except subprocess.CalledProcessError as error:
             return False, f"{python}  {system:15} FAILED {extras or ''}\n{error.stderr}"
-    return True, f"{python}  {system:15} {counts[0]} packages, {counts[1]} with the tests"
+    return True, f"{python}  {system:15} {counts[0]} packages, {counts[1]} with all extras"
 
 
 def main(pythons: list[str]) -> int:

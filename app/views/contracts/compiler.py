@@ -25,7 +25,7 @@ MEMORY_BYTES: Final = 2 << 30
 NOT_INSTALLED: Final = (
     "Vyper doesn't run in a browser: install chainroom for it"
     if sys.platform == "emscripten"
-    else f"Vyper is not installed: {name_install('vyper~=0.4.3')} (on Python 3.14 with a C compiler)"
+    else f"Vyper is not installed: {name_install('vyper~=0.4.3')} (this may need a C compiler)"
 )
 KILLED: Final = "the compiler was ended from outside, perhaps by the system for lack of memory; compile again"
 OUT_OF_MEMORY: Final = "the compiler ran out of memory; close other programs, or shorten the source"

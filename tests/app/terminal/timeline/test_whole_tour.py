@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shutil
 import subprocess
 import time
 from base64 import b64decode
@@ -119,6 +120,23 @@ def test_enter_alone_goes_through_the_tour_and_its_line_plays_the_story(installe
         terminal.press(ENTER)
         terminal.wait_for("replaying")
         terminal.wait_for(CAPTION)
+
+
+def test_the_command_and_its_workers_start_beside_a_users_modules(installed: Path, tmp_path: Path) -> None:
+    for name in ("app.py", "chain.py"):
+        (tmp_path / name).write_text("1 / 0")
+    (tmp_path / "handed-in").mkdir()
+    shutil.copy(ROOT / "docs/starter.py", tmp_path / "handed-in")
+    variables = os.environ | {"PYTHONPATH": str(tmp_path), "CHAINROOM_HOME": str(tmp_path / "home")}
+
+    def run(line: str) -> str:
+        command = [installed / "bin/chainroom", *line.split()]
+        return subprocess.run(command, cwd=tmp_path, env=variables, capture_output=True, text=True, check=False).stdout
+
+    assert run("--version").startswith("chainroom 0.")
+    assert json.loads(run("run classroom --until 1m --json"))["digest"]
+    [row] = json.loads(run("check --chaos 1 --protocol handed-in --json"))["files"]
+    assert row["verdict"] != "error"
 
 
 def list_files(folder: Path) -> set[Path]:
