@@ -14,6 +14,7 @@ import shutil
 import subprocess
 import sys
 import time
+import tomllib
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
@@ -30,6 +31,7 @@ import pytest_asyncio
 from filelock import FileLock
 from hypothesis import HealthCheck, settings
 from hypothesis.internal.conjecture import providers
+from packaging.requirements import Requirement
 
 from app.run.contracts.contracts import ContractLibrary, get_library
 from chain.consensus import mining
@@ -78,11 +80,17 @@ LACKING = {
     "Unix shells": {"win32"},
 }
 """What a test can ask for with ``pytest.mark.needs``, and the systems on which it is then skipped."""
-EXPECTED_SKIP = re.compile(
-    r"CHAINROOM_(FULL|REAL_BLOCKS|VECTORS)|tools/make_oracle\.sh|tools/fetch_originals\.sh|this system has no "
-)
+PROJECT = tomllib.loads((Path(__file__).parents[1] / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+LEFT_OUT = [
+    package.name.replace("-", "_")
+    for package in map(Requirement, PROJECT["dependencies"])
+    if package.marker and not package.marker.evaluate()
+]
+"""The packages that chainroom doesn't install with this Python, or on this system."""
+SET_UP_APART = r"CHAINROOM_(FULL|REAL_BLOCKS|VECTORS)|tools/make_oracle\.sh|tools/fetch_originals\.sh"
+EXPECTED_SKIP = re.compile("|".join([SET_UP_APART, "this system has no ", *LEFT_OUT]), re.IGNORECASE)
 """The reasons for which a test may be skipped in CI: it needs what only ``.ci/run --full`` sets up, a missing folder of
-real blocks or of other people's vectors, or something in ``LACKING``."""
+real blocks or of other people's vectors, or something in ``LACKING`` or ``LEFT_OUT``."""
 if sys.platform == "darwin":
     import fcntl
 

@@ -10,6 +10,8 @@ from tests.released.releases import FILES, LATEST
 from tools import record_release
 from tools.check_tag import find_problem
 from tools.find_slow_tests import GUARDS
+from tools.site.manual import write_manual
+from tools.site.previews import Addresses, read_repository
 
 ROOT = Path(__file__).parents[1]
 RELEASED = "## 1.2.0 (2027-01-31)"
@@ -44,6 +46,39 @@ def test_whatever_may_publish_waits_for_the_tests() -> None:
 
     publishers = {job: is_tested(job) for job, text in jobs.items() if ": write" in text}
     assert publishers == {"deploy": True, "release": True, "pypi": True}
+
+
+def test_the_workflow_tests_the_oldest_and_the_newest_python_and_every_promise() -> None:
+    workflow = (ROOT / ".github/workflows/test.yml").read_text(encoding="utf-8")
+    supported = re.findall(r"Python :: (3\.\d+)", (ROOT / "pyproject.toml").read_text(encoding="utf-8"))
+    assert {supported[0], supported[-1]} <= set(re.findall(r'ubuntu-latest, python: "(.+)"', workflow))
+    assert "run: python tools/check_installed.py\n" in workflow
+    assert 'run: python tools/check_installed.py tests -m "not quick" tests/released\n' in workflow
+
+
+@pytest.mark.parametrize(
+    ("urls", "repository"),
+    [
+        ("", ""),
+        ('Homepage = "https://example.org/page"', ""),
+        ('Repository = "https://example.org/us/chainroom.git"', "https://example.org/us/chainroom"),
+        ('"Source Code" = "https://example.org/us/chainroom/"', "https://example.org/us/chainroom"),
+    ],
+)
+def test_finds_the_repository_under_its_usual_labels(tmp_path: Path, urls: str, repository: str) -> None:
+    (tmp_path / "pyproject.toml").write_text(f"[project.urls]\n{urls}", encoding="utf-8")
+    assert read_repository(tmp_path / "pyproject.toml") == repository
+
+
+@pytest.mark.statistics
+@pytest.mark.parametrize("repository", ["", "https://example.org/us/chainroom"])
+def test_the_manual_of_the_page_links_to_the_repository_once_it_is_known(tmp_path: Path, repository: str) -> None:
+    write_manual(tmp_path, Addresses("ours", "", repository))
+    pages = "".join(page.read_text(encoding="utf-8") for page in tmp_path.rglob("*.html"))
+    linked = set(re.findall(r'href="https://example.org/us/chainroom/blob/HEAD/([^"]+)"', pages))
+    assert ("<a>" in pages) == (not repository)
+    assert ({"CONTRIBUTING.md#reporting-a-problem", "SECURITY.md"} <= linked) == bool(repository)
+    assert [link for link in linked if not (ROOT / link.partition("#")[0]).exists()] == []
 
 
 def test_the_program_names_the_encoding_of_every_text_file() -> None:

@@ -30,10 +30,11 @@ from tools.site import packages
 from tools.site.licences import describe_chainroom
 from tools.site.manual import write_manual
 from tools.site.offline import CLASS_FOLDERS, compute_digest, list_needs, write_service_worker
-from tools.site.previews import Addresses, build_head, write_lesson_pages, write_pictures
+from tools.site.previews import Addresses, build_head, read_repository, write_lesson_pages, write_pictures
 from tools.site.story import build_story
 
 TOOLS = ROOT / "tools/site"
+PROJECT = ROOT / "pyproject.toml"
 OURS = [ROOT / name for name in ("app", "chain", "chainroom", "themes", "saves", "docs")]
 FOLDERS = ("components", "site", "worker")
 AT_THE_TOP = ("index.html", "offline.js")
@@ -67,7 +68,7 @@ def build_ours(target: Path, third_party: Path, work: Path) -> None:
         for path in (STATIC / folder).rglob("*"):
             if path.suffix in (".js", ".css") and path.name not in AT_THE_TOP:
                 copy_filled(path, target / path.relative_to(STATIC), names)
-    story = build_story()
+    story = build_story() | {"repository": read_repository(PROJECT)}
     (target / "story.js").write_bytes(b"export default " + msgspec.json.encode(story))
     (target / "colours.css").write_text(build_colours(), encoding="utf-8")
     write_pictures(target, story)
@@ -108,7 +109,7 @@ def write_class_page(site: Path, ours: Path) -> None:
 
 def write_top(site: Path, third_party: Path, ours: Path, url: str) -> None:
     """Write the files whose addresses stay the same."""
-    addresses = Addresses(ours.name, url)
+    addresses = Addresses(ours.name, url, read_repository(PROJECT))
     scripts = [name for name in list_needs(site, ours)[""] if name.endswith(".js") and "/worker/" not in name]
     preloads = "".join(f'\n<link rel="modulepreload" href="{name}">' for name in scripts if "search" not in name)
     description = "A blockchain network that runs in your browser. Guess, watch, then break it yourself."
@@ -136,7 +137,7 @@ def build(site: Path, url: str) -> None:
     site.mkdir(parents=True, exist_ok=True)
     recipe = [TOOLS / name for name in ("packages.txt", "packages.py", "licences.py", "python.mjs")]
     third_party = site / f"packages-{packages.hash_files(*recipe)[:12]}{packages.QUICK}"
-    ours = site / f"chainroom-{packages.hash_files(TOOLS, *OURS, Path(__file__))[:12]}{packages.QUICK}"
+    ours = site / f"chainroom-{packages.hash_files(TOOLS, *OURS, PROJECT, Path(__file__))[:12]}{packages.QUICK}"
     if not third_party.exists():
         with stage_folder(third_party) as (staged, scratch):
             packages.build_packages(staged, scratch)

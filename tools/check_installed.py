@@ -1,4 +1,4 @@
-"""Install the wheel in dist, and check that installation. This is all that the workflow does on each system.
+"""Install the wheel in dist, and check that installation. The workflow does this on each system.
 
 usage: python tools/check_installed.py                      all three steps
        python tools/check_installed.py install              into .venv-SYSTEM, with the versions in requirements.lock
@@ -15,6 +15,7 @@ import sys
 import tomllib
 import venv
 from pathlib import Path
+from platform import python_version
 from tempfile import TemporaryDirectory
 from typing import Final
 
@@ -28,13 +29,13 @@ GENERATED: Final = (".git", ".venv*", ".*_cache", "__pycache__", "*.egg-info", "
 
 
 def install() -> int:
-    """Install the wheel with the extra ``test``. An environment from an earlier time keeps its other packages."""
+    """Install the wheel with the extra ``test``. An earlier environment of this Python keeps its other packages."""
     version = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["version"]
     wheel = ROOT / "dist" / f"chainroom-{version}-py3-none-any.whl"
     if not wheel.exists():
         sys.exit(f"There is no {wheel}. Run: python -m uv build")
-    if not PYTHON.exists():
-        venv.create(ENVIRONMENT, with_pip=True, symlinks=sys.platform != "win32")
+    if not PYTHON.exists() or subprocess.check_output([PYTHON, "-V"], text=True).split()[1] != python_version():
+        venv.create(ENVIRONMENT, clear=True, with_pip=True, symlinks=sys.platform != "win32")
     pip = [PYTHON, "-I", "-m", "pip", "--quiet", "--disable-pip-version-check"]
     subprocess.run([*pip, "--quiet", "uninstall", "--yes", "chainroom"], check=True)  # pip keeps an equal version
     return subprocess.call([*pip, "install", "--constraint", ROOT / "requirements.lock", f"{wheel}[test]"])

@@ -1,4 +1,5 @@
-# Builds the wheel and the sdist, and tests that wheel on three systems. publish.yml runs this before it publishes.
+# Builds the wheel and the sdist, and tests that wheel on three systems, with the oldest and the newest Python.
+# publish.yml runs this before it publishes.
 name: Test
 
 on:
@@ -32,7 +33,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        system: [ubuntu-latest, macos-latest, windows-latest]
+        include:
+          - { system: ubuntu-latest, python: "3.11" }
+          - { system: ubuntu-latest, python: "3.15" }
+          - { system: macos-latest, python: "3.13" }
+          - { system: windows-latest, python: "3.11" }
     runs-on: ${{ matrix.system }}
     timeout-minutes: 45
     steps:
@@ -41,10 +46,13 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v7
         with:
-          python-version: "3.11" # the one that all other tests run with, so that only the system differs
+          python-version: ${{ matrix.python }}
       - uses: actions/download-artifact@v8
         with:
           name: dist
           path: dist
       - name: Install the wheel, run the main commands and the quick tests
         run: python tools/check_installed.py
+      - name: Run the other tests of what earlier releases promised
+        if: runner.os == 'Linux'
+        run: python tools/check_installed.py tests -m "not quick" tests/released

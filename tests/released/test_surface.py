@@ -205,7 +205,7 @@ def read_parameters(value: Any) -> dict[str, int]:
     """Return the position of each parameter of the callables in ``chain``, and the number of required ones."""
     is_ours = str(getattr(value, "__module__", "")).startswith("chain")
     is_built = inspect.isclass(value) and not issubclass(value, Enum | BaseException)
-    if not is_ours or not (is_built or inspect.isroutine(inspect.unwrap(value))):
+    if not is_ours or not callable(value) or not (is_built or inspect.isroutine(inspect.unwrap(value))):
         return {}
     try:
         return read_signature(value)

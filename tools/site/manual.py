@@ -28,7 +28,7 @@ def write_manual(folder: Path, addresses: Addresses) -> None:
     shutil.rmtree(folder, ignore_errors=True)
     names = {path: path.relative_to(DOCS).with_suffix(".html").as_posix() for path in sorted(DOCS.rglob("*.md"))}
     names |= {README: "index.html", ROOT / "CHANGELOG.md": "changes.html"}
-    pages = {name: _convert(path, names, folder) for path, name in names.items()}
+    pages = {name: _convert(path, names, folder, addresses.repository) for path, name in names.items()}
     pages["lesson-notes.html"] = MARKDOWN.render(_build_notes())
     titles = {name: _get_text(HEADING.search(html)[2]) for name, html in pages.items()}
     listed = sorted(titles, key=lambda name: (name.rpartition("/")[0], titles[name].lower()))
@@ -42,8 +42,8 @@ def write_manual(folder: Path, addresses: Addresses) -> None:
     (folder / "sections.json").write_text(json.dumps(sections), encoding="utf-8")
 
 
-def _convert(path: Path, names: dict[Path, str], folder: Path) -> str:
-    """Return a page as HTML whose links lead to pages of the manual. Those to source files become plain text."""
+def _convert(path: Path, names: dict[Path, str], folder: Path, repository: str) -> str:
+    """Return a page as HTML. Links that leave the manual lead to the repository, or become plain text without one."""
     here = Path(names[path]).parent
 
     def locate(link: str) -> str:
@@ -59,7 +59,7 @@ def _convert(path: Path, names: dict[Path, str], folder: Path) -> str:
         elif target.is_dir() and target.is_relative_to(DOCS):
             name = "index.html#all-pages"
         elif not (name := names.get(target, "")):
-            return ""
+            return repository and f"{repository}/blob/HEAD/{target.relative_to(ROOT).as_posix()}{mark}{anchor}"
         return Path(os.path.relpath(name, here)).as_posix() + mark + anchor
 
     def relink(match: re.Match[str]) -> str:
@@ -111,9 +111,10 @@ def _build_page(name: str, html: str, title: str, addresses: Addresses) -> str:
 <script type="module" src="{top}{addresses.ours}/site/search.js"></script>"""
     html = HEADING.sub(lambda match: f'<h{match[1]} id="{_get_anchor(match[2])}">{match[2]}</h{match[1]}>', html)
     html = re.sub(r"<(pre|table)>", r'<\1 tabindex="0">', html)  # so that a keyboard can scroll them
+    project = f'<a href="{escape(addresses.repository)}">Repository</a>' if addresses.repository else ""
     body = f"""<div class="manual">
 <header><a class="name" href="{top}">chainroom</a>
-<nav aria-label="Site"><a href="{top}#course">Course</a><a href="{manual}">Manual</a></nav></header>
+<nav aria-label="Site"><a href="{top}#course">Course</a><a href="{manual}">Manual</a>{project}</nav></header>
 <div role="search"><label>Search the manual<input id="search" type="search" data-manual="{manual}"></label>
 <div id="results" aria-live="polite"></div></div>
 <main>

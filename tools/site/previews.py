@@ -3,6 +3,8 @@
 Chats don't see the part of an address after ``#``, so each lesson has a small page of its own that leads to it.
 """
 
+import re
+import tomllib
 from html import escape
 from pathlib import Path
 from typing import Any, Final, NamedTuple
@@ -17,6 +19,8 @@ PICTURE_PX: Final = (1200, 630)
 SPLIT_SCENE: Final = 4
 """The opening's scene with two long chains."""
 STYLES: Final = ("colours.css", "components/components.css", "site/site.css")
+REPOSITORY_LABELS: Final = ("repository", "source", "sourcecode", "github")
+"""The labels that the Python packaging guide treats as the same."""
 
 
 class Addresses(NamedTuple):
@@ -26,6 +30,16 @@ class Addresses(NamedTuple):
     """The hashed folder with chainroom's own."""
     url: str
     """The site's address; empty if it is not known."""
+    repository: str
+    """The project's address; empty as long as pyproject.toml names none."""
+
+
+def read_repository(project_file: Path) -> str:
+    """Return the repository's address in ``[project.urls]``, under any of its usual labels, or an empty text."""
+    urls = tomllib.loads(project_file.read_text(encoding="utf-8"))["project"].get("urls", {})
+    by_label = {re.sub(r"[\W_]", "", label.lower()): url for label, url in urls.items()}
+    address = next((by_label[label] for label in REPOSITORY_LABELS if label in by_label), "")
+    return address.rstrip("/").removesuffix(".git")
 
 
 def build_head(addresses: Addresses, title: str, description: str, top: str = "") -> str:

@@ -5,9 +5,11 @@ import { openOwn } from "./engine.js";
 import { SITE } from "./routes.js";
 import { store } from "./state.js";
 
+// --clear replaces an environment that too old a Python has made. It empties the folder, so that must not be a clone.
+const VENV = "chainroom-venv";
 const INSTALL = {
-  "macOS and Linux": `python3 -m venv chainroom && chainroom/bin/pip install -q ${SITE}program.zip && chainroom/bin/chainroom`,
-  "Windows (cmd)": `py -m venv chainroom && chainroom\\Scripts\\pip install -q ${SITE}program.zip && chainroom\\Scripts\\chainroom`,
+  "macOS and Linux": `python3 -m venv --clear ${VENV} && ${VENV}/bin/pip install -q ${SITE}program.zip && ${VENV}/bin/chainroom`,
+  "Windows (cmd)": `py -m venv --clear ${VENV} && ${VENV}\\Scripts\\pip install -q ${SITE}program.zip && ${VENV}\\Scripts\\chainroom`,
 };
 const STORAGE =
   "Everything happens in this tab, and nothing you do leaves your browser. The browser keeps your network, lessons and " +
@@ -85,6 +87,7 @@ export function Doors() {
 
 export function Footer() {
   const links = { "manual/": "Manual", "program.zip": "Source code", "licences.txt": "Licences" };
+  if (story.repository) links[`${story.repository}/blob/HEAD/CONTRIBUTING.md#reporting-a-problem`] = "Report a problem";
   return h(
     "footer",
     null,

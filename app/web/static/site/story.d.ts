@@ -41,5 +41,6 @@ declare const story: {
     exam: Listed | null;
   }[];
   recordings: { name: string; title: string; description: string }[];
+  repository: string;
 };
 export default story;

@@ -64,6 +64,8 @@ async def test_names_the_size_limit_of_a_contract(ask: Call) -> None:
     [(4, "out of gas", False, 30_000_000), (5, "max code size exceeded (EIP-170)", True, 10**9)],
 )
 def test_earlier_rules_keep_their_results(version: int, oversized: str, bls: bool, gas: int) -> None:
+    if bls:
+        pytest.importorskip("py_arkworks_bls12381")
     simulation = build(build_dev_chain(read_shipped_scenario("ethereum-dev")), rules_version=version)
     world = simulation.world
     state = world.ledger.open_next(world.ledger.genesis.hash, 1)
