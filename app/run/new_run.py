@@ -9,7 +9,6 @@ import inspect
 import sys
 from functools import cache
 from itertools import pairwise
-from textwrap import dedent
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -151,16 +150,16 @@ def _format(value: Any) -> str:
 @cache  # parsing the source takes too long to repeat it for every key
 def read_helps(kind: Any) -> dict[str, str]:
     """Return the docstrings of a struct's fields; empty if the source is not available."""
-    try:
-        tree = ast.parse(dedent(inspect.getsource(kind)))
+    try:  # by name, because a protocol file's table is built at run time, and has no line of its own
+        tree = ast.parse(inspect.getsource(sys.modules[kind.__module__]))
     except (OSError, TypeError, SyntaxError):
         return {}
-    body = tree.body[0].body  # type: ignore[attr-defined]  # a class
+    bodies = (node.body for node in ast.walk(tree) if isinstance(node, ast.ClassDef) and node.name == kind.__name__)
     helps: dict[str, str] = {}
-    for field, text in pairwise(body):
-        is_text = isinstance(text, ast.Expr) and isinstance(text.value, ast.Constant)
-        if isinstance(field, ast.AnnAssign) and isinstance(field.target, ast.Name) and is_text:
-            helps[field.target.id] = " ".join(str(text.value.value).split())
+    for field, text in pairwise(next(bodies, [])):
+        match field, text:
+            case ast.AnnAssign(target=ast.Name(id=name)), ast.Expr(value=ast.Constant(value=str(words))):
+                helps[name] = " ".join(words.split())
     return helps
 
 
