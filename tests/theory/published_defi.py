@@ -1,5 +1,7 @@
 """Published results of pools and rate models, with which both the closed forms and the contracts are tested."""
 
+from typing import NamedTuple
+
 import pytest
 
 from tests.shared_vectors import with_vectors
@@ -7,7 +9,11 @@ from tests.shared_vectors import with_vectors
 UNIT = 10**18
 RAY = 10**27
 POOL = {
-    "input_price": [(1, 5, 10, 1662497915624478906), (1, 1000, 1000, 996006981039903216)],
+    "input_price": [
+        (1, 5, 10, 1662497915624478906),
+        (1, 10, 5, 453305446940074565),
+        (1, 1000, 1000, 996006981039903216),
+    ],
     "optimistic": [(UNIT, 5 * UNIT, 5 * UNIT, 1003009027081243732)],
     "arbitrage": [
         (1, 400, 5007516917298542016, 1999997739838173075192),
@@ -34,3 +40,28 @@ def with_pool_rows(table: str, names: str) -> pytest.MarkDecorator:
     return with_vectors(
         names, POOL[table], "defi/uniswap_v2.json", lambda file: [tuple(map(int, row)) for row in file[table]["rows"]]
     )
+
+
+class Trade(NamedTuple):
+    """The most that a pool gives for a payment."""
+
+    paid_reserve: int
+    other_reserve: int
+    paid: int
+    taken: int
+    is_same_token: bool
+    """Whether the pool is paid in the token that it gives, as for a flash loan."""
+
+
+def list_trades(swaps: list, loans: list) -> list[Trade]:
+    """Return the rows of the tables ``input_price``, whose inputs are whole tokens, and ``optimistic``."""
+    trades = [Trade(int(x) * UNIT, int(y) * UNIT, int(paid) * UNIT, int(taken), False) for paid, x, y, taken in swaps]
+    return trades + [Trade(int(x), int(y), int(paid), int(taken), True) for taken, x, y, paid in loans]
+
+
+with_published_trades = with_vectors(
+    "trade",
+    list_trades(POOL["input_price"], POOL["optimistic"]),
+    "defi/uniswap_v2.json",
+    lambda file: list_trades(file["input_price"]["rows"], file["optimistic"]["rows"]),
+)

@@ -6,8 +6,8 @@ audited.
 
 A contract's bytecode is part of a run's digest. When it changes, the former ABI and bytecode move into the folder
 ``rules_N``, where N is the last rules version that deploys them. The ABI stays the same, so only code that deploys or
-recognises a contract has to know about versions. ``rules_6`` has the former pool, router, lending market and stablecoin,
-under another licence (NOTICE.md).
+recognises a contract has to know about versions. ``rules_6`` has the former pool, router, lending market and
+stablecoin, under another licence (NOTICE.md).
 """
 
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""The pool is Uniswap v2's pair: its published tests, and its invariants; see docs/contracts/pool.md."""
+"""The pool trades and counts shares as Uniswap v2's pair does; see docs/contracts/pool.md."""
 
 from typing import Any
 
@@ -7,75 +7,55 @@ from defi_stage import UNIT, UNLIMITED, bring, build_exchange
 from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule
-from stage import ALICE, BOB, CAROL, NOBODY, Contract, Reverted
+from stage import ALICE, BOB, CAROL, ERIN, NOBODY, Contract, Reverted
 
 from chain.theory.amm import Reserves, compute_amount_out, compute_liquidity_value
-from tests.theory.published_defi import with_pool_rows
+from tests.theory.published_defi import Trade, with_published_trades
 
 MINIMUM = 1000
 
 
-def test_the_first_shares_are_the_square_root_of_the_product() -> None:
-    """Uniswap's test "mint": 1 and 4 make 2 shares, of which the first thousand units are locked."""
+def test_shares_begin_as_the_root_of_the_product_and_the_first_thousand_stay_for_ever() -> None:
     exchange = build_exchange()
     pool = exchange.pool
-    assert bring(exchange, UNIT, 4 * UNIT) == 2 * UNIT - MINIMUM
-    assert (pool.get("totalSupply"), pool.get("balanceOf", ALICE)) == (2 * UNIT, 2 * UNIT - MINIMUM)
-    assert pool.get("balanceOf", NOBODY) == MINIMUM
-    assert tuple(pool.get("getReserves"))[:2] == (UNIT, 4 * UNIT)
-
-
-def test_adding_liquidity_emits_events() -> None:
-    exchange = build_exchange()
-    exchange.gold.send(ALICE, "transfer", exchange.pool, UNIT)
-    exchange.silver.send(ALICE, "transfer", exchange.pool, 4 * UNIT)
-    events = exchange.pool.send(ALICE, "mint", ALICE).events
-    assert [(event.name, list(event.values.values())) for event in events] == [
+    exchange.gold.send(CAROL, "transfer", pool, 9_000)
+    exchange.silver.send(CAROL, "transfer", pool, 25_000)
+    minted = pool.send(CAROL, "mint", CAROL)
+    assert [(event.name, list(event.values.values())) for event in minted.events] == [
         ("Transfer", [NOBODY, NOBODY, MINIMUM]),
-        ("Transfer", [NOBODY, ALICE, 2 * UNIT - MINIMUM]),
-        ("Sync", [UNIT, 4 * UNIT]),
-        ("Mint", [ALICE, UNIT, 4 * UNIT]),
+        ("Transfer", [NOBODY, CAROL, 14_000]),
+        ("Sync", [9_000, 25_000]),
+        ("Mint", [CAROL, 9_000, 25_000]),
     ]
 
-
-@with_pool_rows("input_price", "amount, gold, silver, out")
-def test_outputs_match_the_published_values(amount: int, gold: int, silver: int, out: int) -> None:
-    """Uniswap's tests "getInputPrice": the exact maximum output."""
-    exchange = build_exchange(gold * UNIT, silver * UNIT)
-    exchange.gold.send(ALICE, "transfer", exchange.pool, amount * UNIT)
-    with pytest.raises(Reverted, match="product would fall"):
-        exchange.pool.send(ALICE, "swap", 0, out + 1, ALICE, b"")
-    done = exchange.pool.send(ALICE, "swap", 0, out, ALICE, b"")
-    assert list(done.events[-1].values.values()) == [ALICE, amount * UNIT, 0, 0, out, ALICE]
-    assert tuple(exchange.pool.get("getReserves"))[:2] == ((gold + amount) * UNIT, silver * UNIT - out)
+    pool.send(CAROL, "transfer", pool, minted.value)
+    assert pool.send(CAROL, "burn", BOB).value == (8_400, 23_333)  # 14 of 15 parts, rounded down
+    assert (pool.get("reserve0"), pool.get("reserve1")) == (600, 1_667)
+    assert pool.get("totalSupply") == pool.get("balanceOf", NOBODY) == MINIMUM
 
 
-@with_pool_rows("optimistic", "out, gold, silver, amount")
-def test_a_flash_swap_can_be_repaid_in_the_same_token(out: int, gold: int, silver: int, amount: int) -> None:
-    """Uniswap's tests "optimistic"."""
-    exchange = build_exchange(gold, silver)
-    exchange.gold.send(ALICE, "transfer", exchange.pool, amount)
-    with pytest.raises(Reverted, match="product would fall"):
-        exchange.pool.send(ALICE, "swap", out + 1, 0, ALICE, b"")
-    exchange.pool.send(ALICE, "swap", out, 0, ALICE, b"")
-
-
-def test_swaps_in_the_reverse_direction() -> None:
-    """Uniswap's test "swap:token1"."""
-    exchange = build_exchange(5 * UNIT, 10 * UNIT)
-    exchange.silver.send(ALICE, "transfer", exchange.pool, UNIT)
-    before = exchange.gold.get("balanceOf", BOB)
-    exchange.pool.send(ALICE, "swap", 453305446940074565, 0, BOB, b"")
-    assert exchange.gold.get("balanceOf", BOB) - before == 453305446940074565
-
-
-def test_burning_shares_returns_their_part_of_the_reserves() -> None:
-    """Uniswap's test "burn": all but the first thousand."""
-    exchange = build_exchange(3 * UNIT, 3 * UNIT)
+@with_published_trades
+@pytest.mark.parametrize("paid_side", [0, 1])
+def test_pays_the_published_amount_and_no_more(trade: Trade, paid_side: int) -> None:
+    """Each trade is tried from both sides of the pool, because neither token is special."""
+    reserves = [trade.other_reserve, trade.other_reserve]
+    reserves[paid_side] = trade.paid_reserve
+    exchange = build_exchange(*reserves)
     pool = exchange.pool
-    pool.send(ALICE, "transfer", pool, 3 * UNIT - MINIMUM)
-    assert pool.send(ALICE, "burn", BOB).value == (3 * UNIT - 1000, 3 * UNIT - 1000)
-    assert (pool.get("totalSupply"), tuple(pool.get("getReserves"))[:2]) == (MINIMUM, (1000, 1000))
+    tokens = (exchange.gold, exchange.silver)
+    taken_side = paid_side if trade.is_same_token else 1 - paid_side
+    paid = [trade.paid * (side == paid_side) for side in (0, 1)]
+    taken = [trade.taken * (side == taken_side) for side in (0, 1)]
+    tokens[paid_side].send(CAROL, "transfer", pool, trade.paid)
+
+    with pytest.raises(Reverted, match="product would fall"):
+        pool.send(CAROL, "swap", *(amount and amount + 1 for amount in taken), ERIN, b"")
+    swapped = pool.send(CAROL, "swap", *taken, ERIN, b"").events[-1]
+
+    assert list(swapped.values.values()) == [CAROL, *paid, *taken, ERIN]
+    for side, token in enumerate(tokens):
+        assert token.get("balanceOf", ERIN) == taken[side]
+        assert pool.get(f"reserve{side}") == reserves[side] + paid[side] - taken[side]
 
 
 def test_each_price_is_added_up_for_as_long_as_it_held() -> None:
