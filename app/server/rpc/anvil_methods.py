@@ -24,7 +24,7 @@ from app.server.rpc.dumps import dump_state, load_state
 from app.server.rpc.mining import MINING, mine_with_options
 from app.server.rpc.reading import get_nonce, get_version
 from app.server.rpc.sending import build, send
-from app.server.rpc.values import Methods, Table, read_bytes, read_request, write
+from app.server.rpc.values import Methods, RpcError, Table, read_bytes, read_request, write
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.evm.transaction import execute_message
 from chain.crypto.keccak import compute_keccak
@@ -220,6 +220,14 @@ async def _change(kind: type[SetAccount | SetNextBlock], caller: Caller, **chang
 
 _set = partial(_change, SetAccount)
 _set_next = partial(_change, SetNextBlock)
+_PAID_TO_VALIDATOR: Final = ("delegated-proof-of-stake", "proof-of-authority", "raft", "snowman", "tendermint")
+
+
+async def _set_coinbase(caller: Caller, address: Address) -> bool:
+    """Choose who gets the node's fees, unless that would make its blocks invalid."""
+    if caller.service.host.world.consensus.name in _PAID_TO_VALIDATOR:
+        raise RpcError("under this protocol a block has to name its validator's own account, so the coinbase is fixed")
+    return await _set_next(caller, coinbase=address)
 
 
 async def _set_higher_nonce(caller: Caller, address: Address, nonce: int) -> bool:
@@ -309,7 +317,7 @@ _SHARED: Final[Methods] = {
     "setStorageAt": lambda caller, address, slot, word: _set(
         caller, address=address, storage=((slot.to_bytes(32), word),)
     ),
-    "setCoinbase": lambda caller, address: _set_next(caller, coinbase=address),
+    "setCoinbase": _set_coinbase,
     "setPrevRandao": lambda caller, word: _set_next(caller, prev_randao=word),
     "setMinGasPrice": _refuse_price,
     "setNextBlockBaseFeePerGas": lambda caller, wei: _set_next(caller, base_fee_per_gas=wei // caller.read_chain().wei),

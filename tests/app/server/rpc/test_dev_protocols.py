@@ -85,6 +85,18 @@ async def test_a_block_on_its_way_does_not_undo_a_change_of_state(tmp_path, prot
     assert await chain.ask("eth_getBalance", SHOP) == "0x5"
 
 
+@every_protocol
+async def test_another_coinbase_gets_the_blocks_or_is_refused(tmp_path, protocol):
+    chain = DevChain(tmp_path, protocol)
+    answer = await chain.ask("anvil_setCoinbase", SHOP)
+    await chain.ask("eth_sendTransaction", PAYMENT)
+    chain.wait(0 if protocol in MINED else 120 * SECOND)
+    assert await chain.ask("eth_getBalance", SHOP) != "0x0"
+    makers = {record.block.header.proposer for record in chain.host.world.tree.records[1:] if record.origin == 0}
+    assert (bytes.fromhex(SHOP[2:]) in makers) == (answer is True)
+    assert answer is True or "the coinbase is fixed" in answer["message"]
+
+
 async def test_a_node_that_may_not_mine_accepts_a_payment_without_an_error(tmp_path):
     chain = DevChain(tmp_path, "proof-of-work", "access.kind=private", "access.propose=[0]")
     await chain.ask("eth_sendTransaction", PAYMENT)
