@@ -2,6 +2,8 @@
 
 This is a pickle, not a file format. It is only valid for the code that wrote it, and reading one can execute anything:
 never read a snapshot that another person could have written. Runs are shared as saves (chain/replay.py).
+
+The running digest uses libsodium's BLAKE2b, because ``hashlib`` can't store an unfinished hash.
 """
 
 import io

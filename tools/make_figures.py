@@ -197,8 +197,8 @@ def iter_entry(kind: str, name: str, subject: type[BaseSubject]) -> Iterator[str
     about, heading, tags = (subject.__doc__ or "").partition("Tags:")
     yield to_markdown(about)
     part = "the story" if example.key == STORY else f"step {example.index + 1}"
-    release = "" if example.lesson.revision == find_present_revision() else ", as an earlier release had it"
-    yield f"From {part} of `{example.lesson.name}`{release}:"
+    is_in_course = example.lesson.revision == find_present_revision()
+    yield f"From {part} of `{example.lesson.name}`:" if is_in_course else "An example:"
     yield f"```text\n{draw(build_figure(example))}\n```"
     yield f"```toml\n{write_lines(example)}\n```"
     if rows := list(iter_rows(subject)):

@@ -2,8 +2,19 @@
 
 usage: python tools/train_diagnosis.py --train FILE ... [--test FILE ...]
 
-Writes chain/analytics/diagnosis/model.json and, with --test, the figures in docs/diagnosis.md, which also has the
-commands that made the shipped model. Needs scikit-learn: pip install --group train
+Writes chain/analytics/diagnosis/model.json and, with --test, the figures in docs/diagnosis.md. Needs scikit-learn:
+pip install --group train. These commands made the shipped model:
+
+    chainroom lab dataset --protocol proof-of-work --runs 1400 --csv train-1.csv
+    chainroom lab dataset --protocol proof-of-work --runs 210 --seed 1000000 --csv train-2.csv
+    chainroom lab dataset --protocol proof-of-stake --runs 425 --csv train-3.csv
+    chainroom lab dataset --protocol proof-of-stake --runs 140 --seed 1000000 --csv train-4.csv
+    chainroom lab dataset --protocol tendermint --runs 212 --csv train-5.csv
+    chainroom lab dataset --protocol tendermint --runs 70 --seed 1000000 --csv train-6.csv
+    chainroom lab dataset --protocol proof-of-work --balanced --runs 30 --seed 2000000 --csv test-1.csv
+    chainroom lab dataset --protocol proof-of-stake --protocol tendermint \\
+        --balanced --runs 15 --seed 2000000 --csv test-2.csv
+    python tools/train_diagnosis.py --train train-*.csv --test test-*.csv
 """
 
 import argparse

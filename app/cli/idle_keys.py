@@ -2,6 +2,8 @@
 
 A note needs no run, so it comes before the work and costs nothing. It is given only if a key is idle in every run of
 the command, whatever the seed. Keys in a scenario's file get none, so that a scenario runs under each protocol.
+
+A new key that counts only under certain values of other keys needs a line here.
 """
 
 from collections.abc import Iterable, Iterator, Sequence

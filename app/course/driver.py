@@ -4,6 +4,9 @@ description of it.
 What the learner commits becomes a mark of the run (app/run/lesson_marks.py), so any front end can continue a lesson,
 also in the middle of a step. The driver is its session's guide: the clock stops for it at each action and at each
 whole second, so the outcome doesn't depend on the speed.
+
+A learner's button commits only after a gesture (gestures.py); solving, grading and the class's routes call ``commit``
+directly. For an exam with a code (``runs.is_sealed``), view.py leaves out the verdicts for every front end.
 """
 
 from collections.abc import Hashable, Iterable, Mapping

@@ -5,6 +5,9 @@ a painter only draws, and reports a gesture as the id of a control, with a value
 if a control has its id. Ids are stable, so motion is the difference between two figures.
 
 Words are only for people, and free to change. What they say to a lesson's claims is carried beside them, as tags.
+
+A kind can have several drawings, such as a tally's ``margin``. Each is a field of the kind's data, and has files of
+its own name, to which the kind's painters hand over.
 """
 
 from typing import Final, Literal, NamedTuple

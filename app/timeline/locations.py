@@ -3,6 +3,9 @@
 It is the value ``location`` of a bookmark (chain/replay.py), so releases that don't know it still open the run::
 
     {"screen": "chain", "subject": "block 00a3…", "panel": 1, "part": "VirtualTable", "row": 2}
+
+Each screen reports and restores its own (``Choosing.get_location``, ``show_location``). A page also needs a line in
+app/terminal/timeline/locations.py.
 """
 
 from typing import Annotated, Any, Final

@@ -3,6 +3,8 @@
 The caption that the user has stepped to is ``Session.slide``, because two may share a moment. So is the one at which a
 recording waits. Otherwise, the cursor says which one is shown.
 Front ends add the caption's screen (app/timeline/locations.py).
+
+A command that follows a bookmark comes a microsecond later, so that a time identifies a state.
 """
 
 import re

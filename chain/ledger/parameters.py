@@ -57,7 +57,7 @@ class LedgerParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True, 
     is_for_tests: bool = False
     """Whether balances can be set, and transactions in replaced blocks are dropped, as test suites expect."""
     fork: Literal["prague", "osaka"] = "osaka"
-    """The Ethereum fork whose rules apply to contracts. Before rules version 3, it was Prague."""
+    """The Ethereum fork whose rules apply to contracts."""
     max_code_bytes: Annotated[int, Meta(ge=1, le=UNLIMITED_CODE_BYTES)] = 24_576
     """Maximum size of a contract. Its initcode may be twice as long. Source: EIP-170 and EIP-3860."""
 

@@ -4,10 +4,15 @@
 source, so the debugger and the contract library need no compiler. The contracts are for teaching: tested, but not
 audited.
 
-A contract's bytecode is part of a run's digest. When it changes, the former ABI and bytecode move into the folder
-``rules_N``, where N is the last rules version that deploys them. The ABI stays the same, so only code that deploys or
-recognises a contract has to know about versions. ``rules_6`` has the former pool, router, lending market and
-stablecoin, under another licence (NOTICE.md).
+A contract's bytecode is part of a run's digest, so any change other than to comments needs a new rules version:
+
+1. Copy the keys ``contractName``, ``abi``, ``bytecode`` and ``deployedBytecode`` of its artifact to
+   ``rules_N/NAME.json``, where N is the last rules version that deploys this bytecode.
+2. Change the source, and compile it again. The ABI must stay the same, so that only code that deploys or recognises a
+   contract has to know about versions.
+
+Earlier runs deploy the copy. It has no source, so their debugger shows opcodes, and their storage has no names.
+``rules_6`` has the former pool, router, lending market and stablecoin, under another licence (NOTICE.md).
 """
 
 from collections.abc import Iterator
