@@ -91,8 +91,8 @@ class ProofOfStakeParameters(Timed, frozen=True, forbid_unknown_fields=True):
     proposer_boost_percent: Annotated[int, Meta(ge=0, le=100)] = 40
     """Extra weight of a timely block during its slot, as a share of a committee's weight."""
     max_effective_balance_coins: Annotated[int, Meta(ge=1, le=10**9)] = 2048
-    """Stake beyond this has no weight; at least the largest stake at genesis. Ethereum: 2048 since electra, before that
-    32."""
+    """Stake beyond this has no weight. If a stake at genesis is larger, the cap is raised to match it. Ethereum:
+    2048 since electra, before that 32."""
     base_reward_factor: Annotated[int, Meta(ge=0, le=10**6)] = 64
     """Scales all rewards, and the penalties for missed votes."""
     min_epochs_to_inactivity_penalty: _Epochs = 4

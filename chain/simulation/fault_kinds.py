@@ -333,7 +333,7 @@ def _list_agent_nodes(world: World, fault: ActiveFault) -> list[NodeId]:
 
 
 class Eclipse(LocalFault, frozen=True, kw_only=True):
-    """Surround nodes: their first neighbour relays nothing, and takes the place of all others."""
+    """Isolate nodes: all their neighbours are replaced by a single one, which passes nothing on."""
 
     honest_peers: Annotated[int, msgspec.Meta(ge=0, le=1000)] = 0
     """Number of further neighbours that the attacker cannot displace."""

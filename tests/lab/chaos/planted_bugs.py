@@ -15,6 +15,8 @@ import chain
 ENGINE = Path(chain.__file__).parent
 BUGS = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 RUNS = 200
+LIMIT_S = 600
+"""A bug can make a run go on for ever. The self-test reports nothing then, so the bug counts as missed."""
 BATCH = f"""
 import sys
 from chain.consensus.registry import PROTOCOLS
@@ -45,7 +47,12 @@ def find_failure(seed: int, name: str = "") -> str:
         if bug:
             (copy / bug["file"]).write_text(plant(name), encoding="utf-8")
         command = [sys.executable, "-X", "utf8", "-c", BATCH, str(seed), bug.get("protocol", "")]
-        return subprocess.check_output(command, cwd=folder, encoding="utf-8").strip()
+        try:
+            return subprocess.check_output(command, cwd=folder, encoding="utf-8", timeout=LIMIT_S).strip()
+        except subprocess.TimeoutExpired:
+            if not bug:
+                raise
+            return ""
 
 
 def main(seed: str, *names: str) -> None:

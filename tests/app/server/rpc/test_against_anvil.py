@@ -168,4 +168,5 @@ def test_a_listed_difference_is_real(start_node: Callable[..., Node], anvil: str
 def test_the_manual_shows_the_list(request: pytest.FixtureRequest) -> None:
     manual = (request.config.rootpath / "docs/ethereum.md").read_text(encoding="utf-8")
     shown = manual.partition("\n### From Anvil\n")[2].partition("\n## ")[0].split("\n- ")[1:]
-    assert [item.split() for item in shown] == [difference["text"].split() for difference in DIFFERENCES.values()]
+    listed = [difference["text"] for difference in DIFFERENCES.values() if not difference.get("is_minor")]
+    assert [item.split() for item in shown] == [text.split() for text in listed]
