@@ -25,12 +25,12 @@ SYSTEMS: Final = {
         ["manylinux1_x86_64", *(f"manylinux_2_{minor}_x86_64" for minor in range(5, 29))],
     ),
     "Linux ARM": ("linux", "aarch64", [f"manylinux_2_{minor}_aarch64" for minor in range(17, 29)]),
-    "macOS ARM": ("darwin", "arm64", ["macosx_11_0_arm64"]),
+    "macOS ARM": ("darwin", "arm64", ["macosx_14_0_arm64"]),
     "macOS Intel": ("darwin", "x86_64", ["macosx_11_0_x86_64"]),
     "Windows x86-64": ("win32", "AMD64", ["win_amd64"]),
     "Windows ARM": ("win32", "ARM64", ["win_arm64"]),
 }
-"""``sys.platform``, machine and wheel tags of each system: glibc 2.28 or later, macOS 11 or later."""
+"""``sys.platform``, machine and wheel tags of each system: from glibc 2.28, and macOS 14, or 11 on Intel."""
 _PIP: Final = """
 import json, runpy, sys
 from pip._vendor.packaging import markers
