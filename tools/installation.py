@@ -134,6 +134,12 @@ class Installation:
         require(ended.returncode == exit_code, f"{line}: {ended.stderr.decode(errors='replace')}")
         return (ended.stderr if exit_code else ended.stdout).decode()
 
+    def can_import(self, module: str) -> bool:
+        """Return whether an optional package is there. The quick tests fail in CI if one is missing that should be."""
+        return (
+            subprocess.run([*self.python, "-c", f"import {module}"], capture_output=True, check=False).returncode == 0
+        )
+
     @contextmanager
     def start_server(self, line: str) -> Iterator[Server]:
         """Run a command in the background, and end it afterwards."""

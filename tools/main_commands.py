@@ -82,11 +82,9 @@ def check_wallet(tested: Installation) -> Results:
     tested.run("run classroom --until 1m --save paid")
     tested.run("wallet send Main 100 --faucet --run paid")
     tested.run("wallet send Zoë 25 --memo 数学 --run paid --password-stdin", PASSWORD)
-    lines = (
-        "wallet history --run paid",
-        "wallet paper --show-words --password-stdin",
-        "wallet addresses --password-stdin",
-    )
+    lines = ["wallet history --run paid", "wallet paper --show-words --password-stdin"]
+    if tested.can_import("bip_utils"):
+        lines.append("wallet addresses --password-stdin")
     return {line: tested.run(line, PASSWORD) for line in lines}
 
 
@@ -121,7 +119,8 @@ def check_development_chain(tested: Installation) -> None:
         sender, recipient, *_ = call(url, "eth_accounts")
         before = int(call(url, "eth_getBalance", recipient), 16)
         call(url, "eth_sendTransaction", {"from": sender, "to": recipient, "value": "0x7"})
-        require(call(url, "eth_call", {"to": f"0x{11:040x}", "data": "0x" + "00" * 256}), "BLS12-381 is missing.")
+        if tested.can_import("py_arkworks_bls12381"):
+            require(call(url, "eth_call", {"to": f"0x{11:040x}", "data": "0x" + "00" * 256}), "BLS12-381 has failed.")
         server.stop()
     with tested.start_server("dev last --port 0") as server:
         url = server.wait_for(CHAIN_ADDRESS)[1]

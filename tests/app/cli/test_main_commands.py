@@ -34,7 +34,7 @@ def test_the_recorded_results_are_current(
 
     monkeypatch.chdir(tmp_path)
     for check in checks.COMMAND_CHECKS:
-        checks.compare(check(SimpleNamespace(run=run, folder=tmp_path)))
+        checks.compare(check(SimpleNamespace(run=run, folder=tmp_path, can_import=lambda _: True)))
 
 
 def test_the_recorded_digest_is_of_the_current_rules_and_another_one_fails(checks: ModuleType) -> None:
