@@ -21,7 +21,7 @@ def test_every_registered_fault_and_behaviour_that_a_protocol_allows_has_a_recip
         "traffic" if name == "overload" else name for name, recipe in RECIPES.items() if protocol in recipe.protocols
     }
     harmless = {"clock-skew"} if protocol == WORK else set()
-    assert trained - {"none"} == allowed - harmless, "add it to RECIPES, and train again: see docs/diagnosis.md"
+    assert trained - {"none"} == allowed - harmless, "add it to RECIPES, and train again: see tools/train_diagnosis.py"
 
 
 @pytest.mark.parametrize("fault", RECIPES)
