@@ -276,6 +276,7 @@ BITSHARES: Final = Presentation(
     find_events=find_events,
     list_changes=list_changes,
     draw=draw,
+    has_fixed_coinbase=True,
     texts="""
 head: consensus/fork-choice
 A node builds on the longest branch it knows. Under EOS rules, the height of the last irreversible block counts first.

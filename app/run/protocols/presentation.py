@@ -176,6 +176,8 @@ class Presentation(Struct, frozen=True, kw_only=True, dict=True):
     """Consequence of signing two blocks for one turn. Empty if the state records it or blocks are not signed."""
     trusts_members: bool = False
     """Whether a single dishonest member can break it."""
+    has_fixed_coinbase: bool = False
+    """Whether a block has to name its validator's own account, so that its fees can't go to another."""
     is_compared: bool = False
     """Whether the lab's comparison includes it by default."""
 

@@ -288,6 +288,7 @@ AURA: Final = Presentation(
     unpunished="there is no penalty.",
     describe_weight=lambda record: ("score of its branch", _format_score(record)),
     draw=draw_aura,
+    has_fixed_coinbase=True,
     texts="""
 head: consensus/fork-choice
 A node builds on the known branch with the highest score: the longest one or, of equally long branches, the one whose

@@ -216,6 +216,7 @@ PRESENTATION: Final = Presentation(
         else []
     ),
     draw=draw,
+    has_fixed_coinbase=True,
     texts="""
 head: consensus/fork-choice
 A node builds on the last committed entry of the leader's log. Entries that are not committed do not count.

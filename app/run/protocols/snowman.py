@@ -164,6 +164,7 @@ PRESENTATION: Final = Presentation(
     seal="window and proposer; poll results cannot be verified",
     unpunished="no stake is slashed; the polls decide which block stays.",
     draw=draw,
+    has_fixed_coinbase=True,
     texts="""
 head: consensus/fork-choice
 Starting at its last accepted block, a node follows the child that its polls favour, or else the one it saw first.

@@ -263,6 +263,7 @@ PRESENTATION: Final = Presentation(
     describe_cost=lambda _world, record, _head: _describe_third((record.parent or record).state),
     find_events=find_events,
     draw=draw,
+    has_fixed_coinbase=True,
     texts="""
 head: consensus/fork-choice
 A node builds on the last block it has seen decided. Proposals do not count.

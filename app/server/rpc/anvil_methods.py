@@ -14,6 +14,7 @@ from msgspec import Raw, convert
 from msgspec.json import encode
 
 from app.run.faults import parse_fault, write_fault
+from app.run.protocols.presentation import get_presentation
 from app.run.session import Session
 from app.run.sharing import write_line
 from app.server.rpc import values
@@ -220,12 +221,11 @@ async def _change(kind: type[SetAccount | SetNextBlock], caller: Caller, **chang
 
 _set = partial(_change, SetAccount)
 _set_next = partial(_change, SetNextBlock)
-_PAID_TO_VALIDATOR: Final = ("delegated-proof-of-stake", "proof-of-authority", "raft", "snowman", "tendermint")
 
 
 async def _set_coinbase(caller: Caller, address: Address) -> bool:
     """Choose who gets the node's fees, unless that would make its blocks invalid."""
-    if caller.service.host.world.consensus.name in _PAID_TO_VALIDATOR:
+    if get_presentation(caller.service.host.world).has_fixed_coinbase:
         raise RpcError("under this protocol a block has to name its validator's own account, so the coinbase is fixed")
     return await _set_next(caller, coinbase=address)
 
