@@ -62,5 +62,5 @@ async def test_the_page_shows_addresses_and_no_secret(tmp_path: Path, monkeypatc
         with pytest.raises(real_addresses.ChainroomError, match="Everyone sees this screen"):
             await show_addresses(player.app)
         monkeypatch.setattr(real_addresses, "find_spec", lambda _: None)
-        with pytest.raises(real_addresses.ChainroomError, match="only with Python 3.11 to 3.13"):
+        with pytest.raises(real_addresses.ChainroomError, match="need the package bip-utils"):
             await show_addresses(player.app)
