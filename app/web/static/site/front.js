@@ -30,6 +30,7 @@ function Installation() {
     { class: "door" },
     h("summary", null, "Install it"),
     h("p", null, "With Python 3.11 or newer, one line installs it and starts it in a terminal."),
+    h("p", null, "Next time, run only the part after the last &&. The whole line installs it afresh."),
     Object.entries(INSTALL).map(drawLine),
   );
 }
