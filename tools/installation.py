@@ -136,9 +136,8 @@ class Installation:
 
     def can_import(self, module: str) -> bool:
         """Return whether an optional package is there. The quick tests fail in CI if one is missing that should be."""
-        return (
-            subprocess.run([*self.python, "-c", f"import {module}"], capture_output=True, check=False).returncode == 0
-        )
+        ended = subprocess.run([*self.python, "-c", f"import {module}"], capture_output=True, check=False)
+        return ended.returncode == 0
 
     @contextmanager
     def start_server(self, line: str) -> Iterator[Server]:

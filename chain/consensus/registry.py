@@ -5,7 +5,8 @@ To ship a protocol file with chainroom:
 1. Move it into this folder, import from ``chain``, and list it below. It then has to supply what a file gets for free:
    a field ``protocol`` in ``Parameters``; in each agent, an attribute ``rules`` and a method ``copy`` that copies its
    containers; and ``Rules.wakes_agents``, if the agents have ``on_block``.
-2. Describe it in app/run/protocols/NAME.py, as raft.py there does, and in docs/protocols/NAME.md.
+2. Describe it in app/run/protocols/NAME.py, as raft.py there does, and in docs/protocols/NAME.md. If its rules
+   require a block to name its validator's account, set ``has_fixed_coinbase`` there.
 3. In app/terminal/shell/rules.toml, explain its own rules, and add its sentence to ``consensus/fork-choice`` and
    ``consensus/finality``.
 4. Run ``python tools/generate.py``, and ``pytest -k NAME``: many tests run once for each protocol.

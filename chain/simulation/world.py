@@ -116,7 +116,7 @@ class WorldSetup:
     """For those who show the run. The engine doesn't read it."""
     seats: int = 0
     """How many participants can join, if more than there are nodes. A lesson that a class only votes on has seats
-    instead of more nodes, so that its network stays as its words describe it. Owners may then be no nodes."""
+    instead of more nodes, so that its network stays as its words describe it. Several then share one node."""
 
 
 class World(WorldBase):

@@ -195,7 +195,7 @@ def list_recordings() -> list[dict[str, Any]]:
 
 
 def build_story() -> dict[str, Any]:
-    """Return all that app/web/static/site/story.d.ts declares."""
+    """Return all that app/web/static/site/story.d.ts declares, except the repository's address."""
     short_path = read_short_path()
     described = msgspec.structs.asdict(short_path) | {"exam": describe_exam(short_path)}
     course = {"shortPath": described, "units": list_units()}
