@@ -34,7 +34,7 @@ class Location(msgspec.Struct, frozen=True, omit_defaults=True):
     subject: str = ""
     """What the screen is about, from ``write_subject``: the block on Chain, the node on Network, a page's entity.
 
-    On Analytics, it is the name of a metric.
+    On Analytics, it is the name of a metric. On Contracts, it can also be ``library auction``.
     """
     panel: Index = 0
     """The tab that is open, where the screen has no room for all its panels."""
@@ -43,7 +43,9 @@ class Location(msgspec.Struct, frozen=True, omit_defaults=True):
     row: Index | None = None
     """The selected line of that part, if it is a list or a grid."""
     column: Index = 0
-    """The selected cell of that line, in a grid."""
+    """The selected cell of that line, in a grid. In a contract's source, the first column in view."""
+    line: Index = 0
+    """On Contracts, the first line in view in the open panel, or the selected function."""
     viewer: Index | None = None
     """The node whose view is shown, where that isn't the subject."""
     analysed_us: Index | None = None

@@ -49,7 +49,7 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
     _texts: frozenset[int] = frozenset()
     """Lines within a multi-line string or comment."""
     _language: Language = "Vyper"
-    _shift: reactive[int] = reactive(0)
+    shift: reactive[int] = reactive(0)
     """Horizontal scroll position, in cells."""
     _source: str | None = None
 
@@ -64,7 +64,7 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
             self._texts = find_texts(self.lines, self._language)
             self._tokens = dict[int, list[tuple[str, str]]]()
             self.marked = None
-            self._shift = 0
+            self.shift = 0
             self.scroll_to(y=0, animate=False, force=True, immediate=True)
         self.virtual_size = Size(self.size.width, len(self.lines) + self.SPARE_ROWS)
         self.refresh()
@@ -100,7 +100,7 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
         """Scroll horizontally by half a page."""
         longest = max((len(line) for line in self.lines), default=0)
         step = direction * max(8, self.size.width // 2)
-        self._shift = max(0, min(self._shift + step, min(longest, MAX_LINE_CELLS) - 8))
+        self.shift = max(0, min(self.shift + step, min(longest, MAX_LINE_CELLS) - 8))
 
     def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:
         """Scroll right if shift is pressed."""
@@ -129,7 +129,7 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
         for number in range(top + 1, min(top + canvas.height, len(self.lines)) + 1):
             rows = self._count_rows(number, room)
             for row in range(rows):
-                end = self._draw_text(canvas, margin - self._shift - row * room, y + row, number)
+                end = self._draw_text(canvas, margin - self.shift - row * room, y + row, number)
                 canvas.put(0, y + row, " " * margin)
                 canvas.paint(0, y + row, canvas.width, None, number)
             if end > canvas.width:
@@ -145,7 +145,7 @@ class SourceView(CanvasWidget, ScrollView, can_focus=True):
     def _count_rows(self, number: int, room: int) -> int:
         if self.marked is None or number != self.marked.line:
             return 1
-        cells = cell_len(self.lines[number - 1].rstrip()) - self._shift
+        cells = cell_len(self.lines[number - 1].rstrip()) - self.shift
         return 1 + max(0, min((cells - 1) // room, self.SPARE_ROWS))
 
     def _is_marked(self, number: int) -> bool:

@@ -7,6 +7,7 @@ cursor. Transactions go through the wallet.
 
 from typing import Any, Final
 
+from msgspec.structs import replace
 from textual import on, work
 from textual.app import ComposeResult
 from textual.containers import Vertical
@@ -64,6 +65,8 @@ LIBRARY_KEYS: Final = (("F search ", "F"), ("n new ", "n"), ("e edit a copy", "e
 PANELS: Final = ("story", "source", "use", "calls", "events", "storage", "about")
 TABLES: Final = ("calls", "events", "storage")
 LISTS: Final = build_key_link(f"{name_key('go.panel')} contracts and library", name_key("go.panel"))
+OF_LIBRARY: Final = "library "
+"""In a location's subject, it comes before the name of a contract that is not deployed."""
 MOVED: Final = f"You are now in the network “{WORKSHOP}”, where one coin is 1 ether."
 NOT_DEPLOYED: Final = Story("Not deployed in this run. Read about it under About, or deploy it under Use.")
 OWN_CONTRACT: Final = Story("Your own contract. Call it under Use; its logs are under Events.")
@@ -339,13 +342,47 @@ class ContractsView(Panels, View):
         """Return the selected contract of the run."""
         return None if self._address is None else Entity("address", self._address)
 
+    def get_location(self) -> Location:
+        """Add a contract of the library, and the place in the open panel, which need not have the focus."""
+        location = super().get_location()
+        panel = self.query_one(f"#panel-{self._panel}")
+        return replace(
+            location,
+            subject=location.subject or f"{OF_LIBRARY}{self._chosen_name}",
+            line=panel.chosen_index if isinstance(panel, ContractForm) else panel.scroll_offset.y,
+            column=panel.shift if isinstance(panel, SourceView) else 0,
+        )
+
     def show_location(self, location: Location) -> None:
-        """Select a caption's contract."""
+        """Select a caption's contract, and go to its place in the panel."""
+        is_found = self._choose_subject(location)
+        is_in_lists = location.part in ("contracts-deployed", "contracts-library")
+        # The focused row may be another contract than the one shown, and libraries differ between computers.
+        super().show_location(replace(location, row=None) if location.subject and is_in_lists else location)
+        if not is_found:
+            return
+        panel = self.query_one(f"#panel-{self._panel}")
+        if isinstance(panel, ContractForm):
+            panel.chosen_index = location.line
+        else:
+            panel.scroll_to(y=location.line, animate=False, force=True, immediate=True)
+        if isinstance(panel, SourceView):
+            panel.shift = location.column
+
+    def _choose_subject(self, location: Location) -> bool:
+        """Select the contract that a location names. Return whether the run or the library has it."""
         addresses = [contract.address for contract in self._deployed]
-        if (address := read_key(location, "address")) in addresses:
-            self.query_one("#contracts-deployed", VirtualTable).cursor = addresses.index(address)
-            self.choose(address=address)
-        super().show_location(location)
+        names = self.library.get_names()
+        with self.prevent(VirtualTable.RowChosen):  # it would arrive after the next slide's choice
+            if (address := read_key(location, "address")) in addresses:
+                self.query_one("#contracts-deployed", VirtualTable).choose(addresses.index(address))
+                self.choose(address=address)
+            elif (name := location.subject.removeprefix(OF_LIBRARY)) in names:
+                self.query_one("#contracts-library", VirtualTable).choose(names.index(name))
+                self.choose(name)
+            else:
+                return False
+        return True
 
     def open_tab(self, index: int) -> None:
         """Show a panel, with the lists if it has room for them."""

@@ -134,6 +134,15 @@ class ContractForm(Vertical):
         if event.option_index < len(self.functions):  # the event may be about the previous contract
             await self._choose(self.functions[event.option_index])
 
+    @property
+    def chosen_index(self) -> int:
+        """The position of the selected function in the list."""
+        return self.query_one(OptionList).highlighted or 0
+
+    @chosen_index.setter
+    def chosen_index(self, index: int) -> None:
+        self.query_one(OptionList).highlighted = index
+
     def enter(self) -> None:
         """Focus the list of functions, or the fields if there is only one function."""
         self.query_one(OptionList).focus()
@@ -143,7 +152,7 @@ class ContractForm(Vertical):
     @on(OptionList.OptionSelected)
     async def on_function_opened(self) -> None:
         """Focus the first field, which may still be missing."""
-        await self._choose(self.functions[self.query_one(OptionList).highlighted or 0])
+        await self._choose(self.functions[self.chosen_index])
         next(widget for widget in self.query("#form-args Input, #form-buttons Button") if widget.display).focus()
 
     async def _choose(self, function: Function) -> None:

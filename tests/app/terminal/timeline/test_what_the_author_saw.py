@@ -2,6 +2,7 @@
 
 import re
 import shutil
+from dataclasses import replace
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -12,8 +13,13 @@ from app.run.starting import read_shipped_scenario
 from app.terminal.main_screen import TABS
 from app.terminal.shell.next_slice import is_slice_due
 from app.terminal.shell.program import Program
-from app.terminal.timeline.locations import PAGES, find_location
+from app.terminal.timeline.locations import PAGES, find_location, show_location
+from app.terminal.timeline.slides import show_slide
+from app.terminal.views.contracts.contracts import PANELS
 from app.terminal.widgets.caption_bar import CaptionBar
+from app.timeline.locations import Location
+from app.timeline.slides import list_slides
+from chain.contracts.library import load_artifact
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import Heal, MineBlock, RequestCoins
 from chain.units import COIN
@@ -76,6 +82,14 @@ async def read_body(app: Any, pilot: Any) -> str:
     return "\n".join(re.sub("[▁-▇]│$", " │", row) for row in rows)
 
 
+async def read_slide(app: Any, pilot: Any) -> str:
+    """Return the body of a slide once all that came later is known, which must not show."""
+    while not app.run_shown.is_at_rest:
+        app.run_shown.tick(0)
+    await app.slide_show.catch_up()
+    return await read_body(app, pilot)
+
+
 def read_account(body: str) -> list[str]:
     """Return the name, address, balance and payments on the Wallet screen, which loses its controls in a slide."""
     card = re.search(r"(?s)─ (\w+) · .*address +(cr1\w+).*(?:spendable|balance then) (\S+)", body)
@@ -120,13 +134,8 @@ async def test_a_slide_shows_what_its_author_saw(
     (tmp_path / "second/saves").mkdir(parents=True)
     shutil.copy(tmp_path / "saves/Monday.json", tmp_path / "second/saves")
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path / "second"))
-    shown = []
     async with start_still(seconds=0) as (app, pilot):
-        async for _ in walk_captions(app, pilot, "Monday"):
-            while not app.run_shown.is_at_rest:  # all that came later is known, and must not show
-                app.run_shown.tick(0)
-            await app.slide_show.catch_up()
-            shown.append((await read_body(app, pilot), find_location(app)))
+        shown = [(await read_slide(app, pilot), find_location(app)) async for _ in walk_captions(app, pilot, "Monday")]
         assert app.wallets.account is None
 
     for slide, (written, location), (presented, found) in zip(slides, seen, shown, strict=True):
@@ -134,3 +143,59 @@ async def test_a_slide_shows_what_its_author_saw(
         assert found == location
         read = read_account if slide.screen == "wallet" else str.splitlines
         assert read(presented) == read(written), slide.screen
+
+
+SCROLLED = ("down",) * 9
+CONTRACT_SLIDES = (
+    ("library", ("down", "down"), "source", (*SCROLLED, "shift+right")),
+    ("deployed", ("down",), "source", SCROLLED),
+    ("library", ("end",), "source", (*SCROLLED, "shift+tab")),
+    ("library", ("home",), "source", ()),
+    ("deployed", ("home",), "use", ("down", "down")),
+    ("deployed", ("down",), "source", (*SCROLLED, *SCROLLED, "shift+tab")),
+    ("library", ("down",), "about", ()),
+)
+"""The list and the keys in it, then the tab and the keys in that."""
+
+
+@pytest.mark.parametrize("size", [(80, 24), (120, 36)])
+async def test_a_slide_of_contracts_shows_the_same_contract_and_lines(
+    start_still: Any, size: tuple[int, int], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(Program, "show_notice", lambda *_, **__: None)
+    seen = []
+    async with start_still(size=size, seconds=120, scenario="token-market") as (app, pilot):
+        await pilot.press("space", "5", "v")
+        view = app.get_view()
+        for table, choosing, panel, moving in CONTRACT_SLIDES:
+            view.query_one(f"#contracts-{table}").focus()
+            await press(pilot, *choosing)
+            view.turn_to(PANELS.index(panel))
+            await press(pilot, *moving, "M", "Bookmark", "enter", "Look", "enter")
+            seen.append(await read_body(app, pilot))
+            app.play(3)
+        await press(pilot, "ctrl+s", "ctrl+u", "Monday", "enter")
+    assert len(set(seen)) == len(seen)
+
+    async with start_still(size=size, seconds=0) as (app, pilot):
+        shown = [await read_slide(app, pilot) async for _ in walk_captions(app, pilot, "Monday")]
+        for written, presented in zip(seen, shown, strict=True):
+            assert read_panel(presented) == read_panel(written)
+
+        app.get_view().library.add(replace(load_artifact("token"), name="mine"))  # which moves all others down the list
+        app.get_view().show_library()
+        for written, slide in reversed([*zip(seen, list_slides(app.run_shown), strict=True)]):
+            await show_slide(app, slide)
+            assert read_panel(await read_body(app, pilot)) == read_panel(written)
+
+        released = Location("contracts", panel=1, part="contracts-library", row=3)
+        await show_location(app, released)
+        await pilot.pause()
+        assert "auction (not deployed)" in await read_body(app, pilot)
+
+
+def read_panel(body: str) -> list[str]:
+    """Return the open panel of Contracts, without the lists."""
+    rows = body.splitlines()
+    top = next(number for number, row in enumerate(rows) if "▸" in row)
+    return [row[rows[top].rindex("╭") :] for row in rows[top:]]
