@@ -124,17 +124,17 @@ def open_interface(
     scenario = None
     document = None
     entry = ""
-    origin = ""
+    origin = None
     if source is None and settings:
         from app.run.starting import DEFAULT_SCENARIO
 
         source = DEFAULT_SCENARIO
     if source is not None:
-        from app.cli.sources import name_save, read_source
+        from app.cli.sources import link_source, read_source
         from app.run.sharing import asks_to_present, read_entry
 
         scenario, document = read_source(source, seed, settings)
-        origin = "" if document is None else name_save(source)
+        origin = None if document is None else link_source(open_saves(state), source, document)
         entry = read_entry(source)
         is_presented = is_presented or asks_to_present(source)
     is_plain = state.ascii or "utf" not in str(getattr(sys.stdout, "encoding", "utf-8")).lower()

@@ -9,7 +9,7 @@ import msgspec
 
 from app.base.formatting import format_amount, plural
 from app.base.storage.errors import ExistingFile, MissingFile
-from app.base.storage.saves import check_name
+from app.base.storage.saves import check_name, make_identity
 from app.cli.base import (
     fault_option,
     force_option,
@@ -90,7 +90,7 @@ def run(
     elif not is_traced:
         print_report(report, simulation.world.setup.ledger)
     if save is not None:  # last, since a failure must not cost the results
-        open_saves().write(save, record(simulation), overwrite=force)
+        open_saves().write(save, record(simulation), overwrite=force, identity=make_identity())
         cache_run(simulation, checkpoints)
         if not as_json:
             print_text(f"saved as {save}")

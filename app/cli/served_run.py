@@ -15,8 +15,8 @@ from app.cli.base import note
 from app.cli.idle_keys import note_idle_keys
 from app.cli.protocol_files import leave_out_files
 from app.cli.scenario_options import list_short_options
-from app.cli.sources import ignore_protocol, is_scenario, read_save, read_scenario, refuse_changes
-from app.run.last_run import find_save, get_notes, is_requested, open_session, read_run, save_killed
+from app.cli.sources import ignore_protocol, is_scenario, link_source, read_save, read_scenario, refuse_changes
+from app.run.last_run import find_save, get_notes, is_requested, link_continued, open_session, read_run, save_killed
 from app.run.saved_classes import ClassRun, continue_class, list_class_runs, open_class, to_class_run
 from app.run.session import Session
 from app.run.starting import DEFAULT_SCENARIO
@@ -82,21 +82,28 @@ def open_served(
     if request.is_dev and request.source == LAST:
         wanted = _find_dev_chain(saves) or wanted
     resumed = _find_killed(request, wanted, killed)
+    link = None
+    if request.source is not None and isinstance(wanted, dict) and resumed is None:  # a journal has its own link
+        link = link_source(saves, request.source, wanted)
     if request.is_class:
         assert wanted is not None
         for other in killed:
             if other is not resumed and other["commands"] and not to_class_run(other).has_begun:
                 _report_kept(saves, other, _KILLED)
-        return _open_class(request, saves, resumed or wanted, on_progress)
-    if resumed is not None:
-        wanted = resumed
-        note(f"{_KILLED} continues at {format_clock(resumed['end_us'])[:-4]}.")
-    elif isinstance(wanted, Scenario):
-        wanted = give_chain_id(wanted)
-    for other in killed:
-        if other is not resumed:
-            _report_kept(saves, other, _KILLED, to_class_run(other).class_id)
-    return open_session(saves, wanted, request.seed, on_progress)
+        session = _open_class(request, saves, resumed or wanted, on_progress)
+    else:
+        if resumed is not None:
+            wanted = resumed
+            note(f"{_KILLED} continues at {format_clock(resumed['end_us'])[:-4]}.")
+        elif isinstance(wanted, Scenario):
+            wanted = give_chain_id(wanted)
+        for other in killed:
+            if other is not resumed:
+                _report_kept(saves, other, _KILLED, to_class_run(other).class_id)
+        session = open_session(saves, wanted, request.seed, on_progress)
+    if link is not None:
+        link_continued(session, link)
+    return session
 
 
 def _find_dev_chain(saves: Saves) -> SaveDocument | None:

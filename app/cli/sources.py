@@ -19,7 +19,7 @@ from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import has_suffix, remove_suffix
 from app.base.storage.installation import name_program
 from app.base.storage.paths import get_shipped_scenarios
-from app.base.storage.saves import SaveDocument, name_file, read_save_file
+from app.base.storage.saves import SaveDocument, Saves, read_save_file
 from app.base.storage.texts import read_text
 from app.cli.base import PROTOCOL_KEY, note, open_saves, show_progress
 from app.cli.idle_keys import note_idle_keys
@@ -28,6 +28,7 @@ from app.cli.scenario_options import SHORT_FOR, list_short_options, note_own_pro
 from app.run.checkpoints import Checkpoints
 from app.run.new_run import warn_of_line, warn_of_memory
 from app.run.run_cache import cache_run
+from app.run.save_state import NO_LINK, SaveLink, link_file, link_save
 from app.run.sharing import describe_failure, is_line, is_link, read_line
 from app.run.starting import list_scenarios
 from chain.consensus.protocol_file import find_file_name
@@ -158,11 +159,11 @@ def read_save(source: str) -> SaveDocument:
     return read_save_file(Path(source)) if is_path(source, _SAVE_SUFFIX) else open_saves().read(source)
 
 
-def name_save(source: str) -> str:
-    """Return the name of a saved run that has been read, or the nearest one to that of its file. A link has none."""
-    if is_link(source) and not os.path.isfile(source):
-        return ""
-    return name_file(Path(source)) if is_path(source) else open_saves().get_entry(source).name
+def link_source(saves: Saves, source: str, document: SaveDocument) -> SaveLink:
+    """Return the link to the save or file that a run has been read from. A shared run has none."""
+    if (is_link(source) or is_line(source)) and not os.path.isfile(source):
+        return NO_LINK
+    return link_file(saves, Path(source), document) if is_path(source) else link_save(saves, source, document)
 
 
 def run_to(simulation: Simulation, until_us: TimeUs, checkpoints: Checkpoints | None = None) -> None:

@@ -15,6 +15,7 @@ from app.course.gestures import list_figures
 from app.course.lesson import Step, StepInput, Values, roll_lesson
 from app.course.solving import play_entries
 from app.figures.model import Control, Drag, Pick
+from app.run.bookmarks import Bookmarks
 from app.run.session import Session
 from chain.errors import ChainroomError
 from chain.randomness import draw_shuffled
@@ -150,7 +151,9 @@ def _copy(run: LessonRun) -> LessonRun:
     simulation = run.session.simulation.copy()
     progress = copy.copy(run.progress)
     progress.reached = [*progress.reached]
-    session = Session(simulation, is_playing=False, cursor_us=simulation.now_us, bookmarks=[*run.session.bookmarks])
+    session = Session(
+        simulation, is_playing=False, cursor_us=simulation.now_us, bookmarks=Bookmarks(run.session.bookmarks)
+    )
     return LessonRun(session, progress)
 
 

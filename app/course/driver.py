@@ -523,10 +523,10 @@ class LessonRun:
     # Marks ------------------------------------------------------------------------------------------------------------
 
     def _record(self, mark: Mark) -> None:
-        self.session.replace_bookmark(None, mark.build_bookmark())
+        self.session.bookmarks.add(mark.build_bookmark())
 
     def _forget(self, step: int, kinds: Iterable[Kind]) -> None:
         for bookmark in self.session.bookmarks:
             mark = read_mark(bookmark)
             if mark is not None and mark.step == step and mark.kind in kinds:
-                self.session.replace_bookmark(bookmark, None)
+                self.session.bookmarks.remove(bookmark)

@@ -39,7 +39,8 @@ def _recall_misses(saves: Saves, session: Session) -> None:
     if get_student(run) and get_edition(run.rules_version).has_points:
         attempts = (attempt for attempt in read_attempts(saves, run.seed) if attempt.revision == get_revision(run))
         others = [mark for attempt in attempts for mark in attempt.marks]
-        session.bookmarks = replace_marks(session.bookmarks, add_misses(read_marks(session.bookmarks), others))
+        marks = add_misses(read_marks(session.bookmarks), others)
+        session.bookmarks.replace_all(replace_marks(list(session.bookmarks), marks))
 
 
 def can_replace(saves: Saves, name: str, session: Session) -> bool:

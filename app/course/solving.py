@@ -12,6 +12,7 @@ from app.course.gestures import build_moment, commit, list_figures
 from app.course.lesson import Lesson, Values, Wrong
 from app.course.progress import UNEXPLAINED, Progress
 from app.course.runs import build_start, perform
+from app.run.bookmarks import Bookmarks
 from app.run.lesson_marks import REPLY, Mark
 from app.run.session import Session
 from chain.errors import ChainroomError, CommandRefused
@@ -74,13 +75,13 @@ class Survey(NamedTuple):
 
 
 def _open(lesson: Lesson, simulation: Simulation, bookmarks: list[Bookmark]) -> LessonRun:
-    session = Session(simulation, is_playing=False, cursor_us=simulation.now_us, bookmarks=list(bookmarks))
+    session = Session(simulation, is_playing=False, cursor_us=simulation.now_us, bookmarks=Bookmarks(bookmarks))
     return LessonRun(session, Progress(lesson, simulation))
 
 
 def copy_run(lesson: Lesson, run: LessonRun) -> LessonRun:
     """Return a run that goes on independently, at the beginning of the current step."""
-    return _open(lesson, run.session.simulation.copy(), run.session.bookmarks)
+    return _open(lesson, run.session.simulation.copy(), list(run.session.bookmarks))
 
 
 def iter_solution(lesson: Lesson, seed: int | None = None, report: Report = ignore_progress) -> Iterator[LessonRun]:

@@ -27,6 +27,7 @@ from app.base.storage.atomic import FILE_MODE, explain_errors, make_directory
 from app.base.storage.errors import MissingFile, NewerFile, StorageBusy, StorageError
 from app.base.storage.saves import SaveDocument
 from app.run.journal_repair import repair_run
+from app.run.save_state import ORIGIN
 from app.run.session import Session
 from chain.errors import InvalidReplay
 from chain.replay import FORMAT, FORMAT_VERSION, LINE, get_format_version, read, record
@@ -41,10 +42,10 @@ PAUSED: Final = "paused"
 NOTES: Final = "notes"
 """Highlight kind for what a class has besides its run."""
 FAMILY: Final = "family"
-"""Highlight kind that keeps ``Session.family``."""
+"""Highlight kind that keeps ``SaveState.family``."""
 SCHEDULED: Final = "scheduled"
 """Highlight kind that keeps ``Session.scheduled``, separated by spaces."""
-_TEXT_KINDS: Final = (NOTES, FAMILY, SCHEDULED)
+_TEXT_KINDS: Final = (NOTES, FAMILY, SCHEDULED, ORIGIN)
 _OPEN_FLAGS: Final = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_APPEND | getattr(os, "O_BINARY", 0)
 """Without O_BINARY, Windows writes two bytes for each line end."""
 _LINE_START: Final = b'{"view":{'
@@ -99,13 +100,14 @@ class Journal:
             "is_playing": session.is_playing,
             "page": page,
             "is_recording": session.replay is not None,
+            ORIGIN: session.save.lasting_link.encode(),
         }
         if lesson is not None:
             view["lesson"] = lesson
-        if session.slide in session.bookmarks:
-            view["slide"] = session.bookmarks.index(session.slide)
-        if session.family:
-            view["family"] = session.family
+        if session.bookmarks.slide in session.bookmarks:
+            view["slide"] = session.bookmarks.index(session.bookmarks.slide)
+        if session.save.family:
+            view["family"] = session.save.family
         if session.scheduled:
             view[SCHEDULED] = " ".join(session.scheduled)
         state = (run, run.now_us, run.world.kernel.steps, len(run.log), tuple(session.bookmarks), view, notes)
@@ -124,7 +126,7 @@ class Journal:
         commands, rolling, short = self._counts
         line |= {"end_us": run.now_us, "steps": run.world.kernel.steps, "digest": run.compute_digest()}
         line |= {"format_version": get_format_version(session.bookmarks)}
-        line |= {"bookmarks": session.bookmarks, "commands": run.log[commands:]}
+        line |= {"bookmarks": list(session.bookmarks), "commands": run.log[commands:]}
         line |= {"rolling": history.rolling[rolling:], "short": history.short_digests[short:].hex()}
         self._state = state
         self._counts = (len(run.log), len(history.rolling), len(history.short_digests))

@@ -36,10 +36,11 @@ class _RecordedLine(msgspec.Struct):
     is_recording: bool | None = None
     notes: str | None = None
     scheduled: str | None = None
+    origin: str | None = None
     written_s: float | None = None
 
 
-_VIEW_KEYS: Final = ("is_playing", "is_recording", "notes", "scheduled", "written_s")
+_VIEW_KEYS: Final = ("is_playing", "is_recording", "notes", "scheduled", "origin", "written_s")
 
 
 class RepairedRun(NamedTuple):

@@ -22,12 +22,14 @@ from app.base.storage.database import set_aside
 from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
 from app.base.storage.import_export import read_path
 from app.base.storage.installation import name_command, name_program
-from app.base.storage.saves import LAST, SaveDocument, Saves, is_left, name_file, read_save_file
+from app.base.storage.saves import LAST, SaveDocument, Saves, is_left, read_save_file
+from app.run.bookmarks import Bookmarks
 from app.run.branches import SUFFIX as FUTURE
 from app.run.checkpoints import Checkpoints
 from app.run.class_stamp import read_stamp
 from app.run.journal import NOTES, PAUSED, Abandoned, list_pauses, take_abandoned
 from app.run.run_cache import skip_ahead
+from app.run.save_state import NO_LINK, SaveLink, link_file, link_save, put_link, read_link
 from app.run.session import Session
 from app.run.starting import (
     DEFAULT_SCENARIO,
@@ -35,6 +37,7 @@ from app.run.starting import (
     LIVE,
     Source,
     build_session,
+    is_automatic,
     is_experiment,
     read_family,
     read_own_from,
@@ -71,7 +74,7 @@ def build_document(session: Session) -> SaveDocument | None:
     texts += [(NOTES, notes)] if (notes := session.get_notes()) else []
     document["highlights"] += tuple({"time_us": session.now_us, "kind": kind, "text": text} for kind, text in texts)
     document["highlights"] += list_pauses(session)
-    return document
+    return put_link(document, session.save.lasting_link)
 
 
 def extend_document(document: SaveDocument, simulation: Simulation) -> SaveDocument:
@@ -262,7 +265,7 @@ def continue_run(saves: Saves, on_progress: Callable[[int], None], unsaved: Sequ
     except MissingProtocol as error:
         name = find_save(saves, document)  # the next run replaces the last one
         raise InvalidReplay(error.describe(name_command("play", name))) from None
-    session.saved = session.changes
+    session.save.changes_in_last = session.changes
     return session
 
 
@@ -282,13 +285,13 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
         checkpoints.keep(replay.simulation, time.perf_counter())
     speed = replay.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
     session = Session(
-        replay.simulation, speed=speed, bookmarks=list(replay.document.bookmarks), checkpoints=checkpoints
+        replay.simulation, speed=speed, bookmarks=Bookmarks(replay.document.bookmarks), checkpoints=checkpoints
     )
     session.cursor_us = TimeUs(session.now_us)
     session.own_from = read_own_from(replay.document)
-    session.family = read_family(document)
+    session.save.family = read_family(document)
     session.scheduled = read_scheduled(document)
-    session.origin_marks = replay.document.bookmarks
+    session.save.origin = read_link(document)
     session.is_playing = all(highlight.kind != PAUSED for highlight in replay.document.highlights)
     notes = "".join(highlight.text for highlight in replay.document.highlights if highlight.kind == NOTES)
     session.notes = notes
@@ -296,6 +299,15 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
         texts = [highlight.text for highlight in replay.document.highlights if highlight.kind == RESULT]
         session.results = dict(msgspec.json.decode(text, type=tuple[str, ExperimentResult]) for text in texts)
     return session
+
+
+def link_continued(session: Session, link: SaveLink) -> None:
+    """Tie a continued run to the save that it was read from. That of an automatic save also keeps its own origin."""
+    if is_automatic(link.name):
+        session.save.continued = link
+        session.save.update(link.identity, link)  # it may be that origin itself
+    else:
+        session.save.origin = link
 
 
 def report_percent(on_progress: Callable[[int], None]) -> Report:
@@ -318,34 +330,37 @@ def open_source(source: Source, saves: Saves, on_progress: Callable[[int], None]
         speed = start.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
         return Session(start, speed, is_playing=False, cursor_us=start.now_us)
     if source.kind == LIVE:
-        session = continue_document(saves.read(source.name), on_progress, sys.maxsize)
-        session.name = "" if source.name == LAST or is_left(source.name) else source.name  # those say what was done
-        session.origin = source.name
+        saved = saves.read(source.name)
+        link = link_save(saves, source.name, saved)
+        session = continue_document(saved, on_progress, sys.maxsize)
+        link_continued(session, link)
+        if link.name != LAST and not is_left(link.name):  # those names say what was done
+            session.save.future = link
         return session
     document = None
-    origin = ""
+    link = NO_LINK
     if source.kind == "save":
         document = saves.read(source.name)
-        origin = source.name
+        link = link_save(saves, source.name, document)
     elif source.kind == FILE:
         path = read_path(source.name)
         document = read_save_file(path)
-        origin = name_file(path)
+        link = link_file(saves, path, document)
     session = build_session(source.scenario or source.name, source.seed, document, report_percent(on_progress))
-    session.origin = origin
+    session.save.origin = link
     return session
 
 
 def find_saved_futures(saves: Saves, session: Session, futures: Sequence[Session]) -> list[str]:
     """Return the names of the saves with futures of a run, without those that an open or a later future continues."""
-    if not session.family:
+    if not session.save.family:
         return []
     relatives = {}
     for entry in saves.get_own_entries():
         if entry.summary.get("seed") == session.simulation.seed:
             with suppress(ChainroomError):  # deleted or damaged meanwhile
                 document = saves.read(entry.name)
-                if _is_comparable(document) and read_family(document) == session.family:
+                if _is_comparable(document) and read_family(document) == session.save.family:
                     relatives[entry.name] = document
     known = list(filter(None, map(build_document, futures)))
     names = []
@@ -387,7 +402,10 @@ def choose_own(saves: Saves) -> None:
             keep_last(saves)
             own = find_own(saves)
             if own.kind == LIVE:
-                saves.write(LAST, saves.read(own.name), overwrite=True)
+                document = saves.read(own.name)
+                if not is_automatic(own.name):
+                    document = put_link(document, link_save(saves, own.name, document))
+                saves.write(LAST, document, overwrite=True)
             else:
                 saves.delete(LAST)
 

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 
 from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.saves import LAST, SaveDocument, Saves
+from app.run.bookmarks import Bookmarks
 from app.run.class_stamp import ClassStamp, read_stamp
 from app.run.last_run import CLASS_NODES, get_notes, open_session, read_run, save_killed
 from app.run.session import LESSON, Session
@@ -176,7 +177,7 @@ def grow(session: Session, count: int, *, adds_seats: bool = False) -> Session:
     """
     key = "seats" if adds_seats or session.simulation.world.setup.seats else "network.nodes"
     run = _rebuild(session.simulation, f"{key}={count}")
-    larger = Session(run, session.speed, session.is_playing, bookmarks=[*session.bookmarks])
+    larger = Session(run, session.speed, session.is_playing, bookmarks=Bookmarks(session.bookmarks))
     larger.notes = session.notes
     larger.go_live()
     return larger

@@ -11,7 +11,7 @@ If the engine raises an exception, the session returns the run to its state just
 
 import time
 from bisect import bisect_left, bisect_right
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from functools import partial
 from typing import Protocol
@@ -21,11 +21,13 @@ from msgspec import field
 
 from app.base.commands import NOW_KEY, name_key
 from app.base.models import ExperimentResult
+from app.run.bookmarks import Bookmarks
 from app.run.checkpoints import Checkpoints
 from app.run.engine_thread import Job
 from app.run.index import get_index
 from app.run.lesson_marks import read_mark
 from app.run.run_cache import iter_cached
+from app.run.save_state import SaveState
 from chain.errors import CommandRefused, InvalidTransaction, SimulationFailed
 from chain.ledger.block_run import runs_code
 from chain.replay import Bookmark, Replay
@@ -113,7 +115,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
     is_playing: bool = True
     cursor_us: TimeUs = BEGINNING
     """The moment that screens show, at most ``now_us``."""
-    bookmarks: list[Bookmark] = field(default_factory=list)
+    bookmarks: Bookmarks = field(default_factory=Bookmarks)
     reached_speed: float = 0.0
     """Actual speed, averaged over about a second."""
     replay: Replay | None = None
@@ -122,20 +124,9 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """The future that this one branched from."""
     began_us: TimeUs = BEGINNING
     """Virtual time of the branch."""
-    name: str = ""
-    """Name of the save that holds this future while it is not on screen."""
-    family: str = ""
-    """What the saves of all futures of a run have in common. Empty until it has a second one."""
+    save: SaveState = field(default_factory=SaveState)
     scheduled: tuple[str, ...] = ()
     """The ids of the payments that were scheduled in this future (app/views/wallet/scheduled_payments.py)."""
-    origin: str = ""
-    """Name of the save or file that the run was opened from, or last saved as (app/run/saving.py)."""
-    origin_marks: tuple[Bookmark, ...] = ()
-    """The bookmarks that it had then."""
-    has_unsaved_captions: bool = False
-    """Whether the user has changed the bookmarks of a replay, and no save has that yet."""
-    saved: tuple[int, list[Bookmark]] | None = None
-    """The changes in the save ``last``, if that is an earlier state of this run."""
     results: dict[str, ExperimentResult] = field(default_factory=dict)
     """Latest results of the Lab's experiments that are not recorded in the run, by title."""
     notes: str | NotesSource = ""
@@ -169,10 +160,8 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """Position in the log of the first command that the user gave. By default, those so far are somebody else's."""
     hurried_speed: float | None = None
     """The speed of a replay that hurries between its author's actions (app/timeline/director.py), or None."""
-    slide: Bookmark | None = None
-    """The caption that the user has stepped to or is given time to read (app/timeline/slides.py), or None."""
     slide_speed: float = 1.0
-    """The speed on the way there."""
+    """The speed on the way to ``bookmarks.slide``."""
     checkpoints: Checkpoints = field(default_factory=Checkpoints)
     _computed_from_us: TimeUs = BEGINNING
     """Where the run stood when ``awaited_us`` was set."""
@@ -202,7 +191,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
     @property
     def is_on_way(self) -> bool:
         """Whether the cursor has yet to reach the caption that the user has stepped to."""
-        return self.slide is not None and self.cursor_us < self.slide.time_us
+        return self.bookmarks.slide is not None and self.cursor_us < self.bookmarks.slide.time_us
 
     def get_notes(self) -> str:
         """Return the notes to save with the run."""
@@ -214,7 +203,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
         return self.now_us if self.replay is None else self.replay.document.end_us
 
     @property
-    def shown_bookmarks(self) -> list[Bookmark]:
+    def shown_bookmarks(self) -> Sequence[Bookmark]:
         """The bookmarks without the marks of an assigned exam."""
         if any(guide.is_sealed for guide in self.guides):
             return [bookmark for bookmark in self.bookmarks if read_mark(bookmark) is None]
@@ -223,7 +212,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
     @property
     def changes(self) -> tuple[int, list[Bookmark]]:
         """The number of commands and the bookmarks: what the user has changed."""
-        return len(self.simulation.log), self.bookmarks
+        return len(self.simulation.log), list(self.bookmarks)
 
     @property
     def is_live(self) -> bool:
@@ -342,14 +331,14 @@ class Session(msgspec.Struct, eq=False, dict=True):
         if self.is_over:
             self.replay = None
         if not self.is_on_way:
-            self.slide = None
+            self.bookmarks.slide = None
         elapsed_s = min(elapsed_s, LONGEST_TICK_S)  # after a stall, do not rush to catch up
         before_us = self.cursor_us
         if self.is_live:
             self._advance(elapsed_s * self.speed * SECOND)
             self.cursor_us = self.now_us
         else:
-            stop_us = NEVER if self.slide is None else self.slide.time_us
+            stop_us = NEVER if self.bookmarks.slide is None else self.bookmarks.slide.time_us
             target_us = self.cursor_us + round(elapsed_s * self.current_speed * SECOND)
             self.cursor_us = TimeUs(min(self.now_us, stop_us, target_us))
             self.is_playing = not self.is_over and self.cursor_us < stop_us
@@ -440,7 +429,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
     def step(self, direction: int) -> None:
         """Pause, and move the cursor to the next or previous event."""
         self.is_playing = False
-        self.slide = None
+        self.bookmarks.slide = None
         if self.replay is None:
             self.settle()
         if direction > 0 and self.is_live:
@@ -475,7 +464,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
 
     def seek(self, time_us: int) -> None:
         """Move the cursor to a point on the timeline as soon as it has been computed."""
-        self.slide = None
+        self.bookmarks.slide = None
         wanted_us = TimeUs(max(0, min(int(time_us), self.end_us)))
         self.cursor_us = min(wanted_us, self.now_us)
         self._wanted_us = wanted_us if wanted_us > self.now_us else BEGINNING
@@ -537,7 +526,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
             else:
                 self._work(partial(self.simulation.submit, command), SLICE_S)
         self.check_commands(earlier)
-        self.slide = None
+        self.bookmarks.slide = None
         if self._job is not None:  # the latest record may be an earlier command's
             return b""
         record = self.simulation.history.records[-1]
@@ -563,21 +552,8 @@ class Session(msgspec.Struct, eq=False, dict=True):
         if at_us is None and self.is_at_work and not (self.is_busy or self.is_copy or self.simulation.failure):
             self._complete_moment(self.now_us)  # a pause may lie between events of one microsecond, but a slide can't
         mark = Bookmark(self.cursor_us if at_us is None else at_us, name)
-        self.replace_bookmark(None, mark)
+        self.bookmarks.add(mark)
         return mark
-
-    def replace_bookmark(self, old: Bookmark | None, new: Bookmark | None) -> None:
-        """Replace, add (``old`` is None) or remove (``new`` is None) a bookmark. Those of a moment keep their order."""
-        marks = [new if bookmark is old else bookmark for bookmark in self.bookmarks]
-        if not any(bookmark is old for bookmark in self.bookmarks):
-            marks.append(new)
-        self.bookmarks = sorted(filter(None, marks), key=lambda bookmark: bookmark.time_us)
-        if old is not None and self.slide is old:
-            self.slide = new
-
-    def found_family(self) -> None:
-        """Let this run and the futures that begin from it be found together, also after a restart."""
-        self.family = self.family or self.simulation.compute_digest()
 
     def branch(self, run: Simulation | None = None) -> "Session":
         """Return a new future that continues from the cursor. This session is paused but otherwise unchanged.
@@ -588,10 +564,10 @@ class Session(msgspec.Struct, eq=False, dict=True):
         at_us = self.cursor_us
         other = Session(run or self.build_branch(at_us), self.speed, self.is_playing, clock=self.clock)
         other.parent = self
-        other.family = self.family
+        other.save.family = self.save.family
         other.began_us = at_us
         other.own_from = min(self.own_from, sum(entry.time_us <= at_us for entry in self.simulation.log))
-        other.bookmarks = [bookmark for bookmark in self.bookmarks if bookmark.time_us <= at_us]
+        other.bookmarks = Bookmarks(self.bookmarks.list_until(at_us))
         other.catch_up_us = at_us
         self.is_playing = False
         other.checkpoints = self.checkpoints.copy_until(at_us)

@@ -14,6 +14,7 @@ from app.base.formatting import format_clock
 from app.base.models import Choice
 from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves, is_left
+from app.run.bookmarks import Bookmarks
 from app.run.branches import SUFFIX as FUTURE
 from app.run.briefs import RECORDING_BRIEFS, SCENARIO_BRIEFS
 from app.run.journal import FAMILY, PAUSED, SCHEDULED
@@ -90,11 +91,10 @@ def build_session(
         replay = Replay(document)
         skip_ahead(replay, report)
         speed = replay.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
-        session = Session(replay.simulation, speed=speed, replay=replay, bookmarks=list(replay.document.bookmarks))
+        session = Session(replay.simulation, speed=speed, replay=replay, bookmarks=Bookmarks(replay.document.bookmarks))
         session.own_from = read_own_from(replay.document)
-        session.family = read_family(document)
+        session.save.family = read_family(document)
         session.scheduled = read_scheduled(document)
-        session.origin_marks = replay.document.bookmarks
         for highlight in replay.document.highlights:
             if highlight.kind == PAUSED and highlight.time_us < replay.document.end_us:
                 session.seek(highlight.time_us)  # the moment on screen when it was saved
@@ -135,8 +135,8 @@ def record_session(session: Session) -> SaveDocument:
     document = record(session.simulation, tuple(session.bookmarks))
     if session.own_from < len(session.simulation.log):
         document["highlights"] += ({"time_us": session.now_us, "kind": OWN_FROM, "text": str(session.own_from)},)
-    if session.family:
-        document["highlights"] += ({"time_us": session.now_us, "kind": FAMILY, "text": session.family},)
+    if session.save.family:
+        document["highlights"] += ({"time_us": session.now_us, "kind": FAMILY, "text": session.save.family},)
     if session.scheduled:
         document["highlights"] += ({"time_us": session.now_us, "kind": SCHEDULED, "text": " ".join(session.scheduled)},)
     return document
@@ -149,7 +149,7 @@ def read_scheduled(document: SaveDocument) -> tuple[str, ...]:
 
 
 def read_family(document: SaveDocument) -> str:
-    """Return ``Session.family`` of a saved run that is known to be readable."""
+    """Return ``SaveState.family`` of a saved run that is known to be readable."""
     return "".join(highlight["text"] for highlight in document.get("highlights", ()) if highlight["kind"] == FAMILY)
 
 

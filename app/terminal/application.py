@@ -45,6 +45,7 @@ if TYPE_CHECKING:
     from app.base.storage.accounts import WalletAccount
     from app.base.storage.saves import SaveDocument, Saves
     from app.run.address_holders import Holders
+    from app.run.save_state import SaveLink
     from app.run.session import Session
     from app.run.starting import Source
     from app.terminal.autosave import Autosave
@@ -109,8 +110,8 @@ class ChainroomApp(WalletProgram):
         self.delivery = Delivery(self, self._draw_bars)
         self.first_page: tuple[Any, ...] = ()
         """The arguments of ``action_page`` for a dialog that opens above the first run."""
-        self.origin = ""
-        """``Session.origin`` of the first run."""
+        self.origin: SaveLink | None = None
+        """Where the document of the first run was read from."""
         self.starts_presenting = False
         """Whether the first run opens as a slide show."""
         self.tour: TourGuide | None = None
@@ -213,8 +214,7 @@ class ChainroomApp(WalletProgram):
 
     def _build_session(self) -> "Session":
         """Build the first run, in a thread."""
-        session = self._first_run.build(self.home)
-        session.origin = self.origin
+        session = self._first_run.build(self.home, self.origin)
         if self.starts_presenting:
             from app.timeline.slides import begin_slides
 
@@ -251,7 +251,7 @@ class ChainroomApp(WalletProgram):
             return
         if self.settings["tour"] == "on":
             self.action_tour("follow_run")
-        if self.settings["tour"] != "new" or self.run_shown.saved is not None or self.keystore.exists():
+        if self.settings["tour"] != "new" or self.run_shown.save.changes_in_last is not None or self.keystore.exists():
             return
         from app.terminal.course.welcome import FirstRunScreen
 

@@ -86,7 +86,7 @@ class Audience(ChainroomApp):
         self._commands += msgspec.convert(line["commands"], list[CommandEntry])
         session.simulation.feed(self._commands)
         session.due_us = TimeUs(max(0, line["end_us"] - 1))  # more events may follow in the same microsecond
-        session.bookmarks = msgspec.convert(line.get("marks", line["bookmarks"]), list[Bookmark])
+        session.bookmarks.replace_all(msgspec.convert(line.get("marks", line["bookmarks"]), list[Bookmark]))
         view = line["view"]
         is_live = view["cursor_us"] is None
         session.speed = view["speed"]

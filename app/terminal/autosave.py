@@ -14,12 +14,12 @@ from app.base.background import IS_POSSIBLE, run_beside
 from app.base.models import WorkView
 from app.base.storage.errors import StorageError
 from app.base.storage.saves import SaveDocument
-from app.run.branches import propose_future
 from app.run.index import get_index
 from app.run.journal import Journal
-from app.run.last_run import build_document, keep_run, update_save
+from app.run.last_run import build_document, keep_run
 from app.run.run_cache import measure_work, take_snapshot
-from app.run.saving import keep_captions
+from app.run.save_state import put_link
+from app.run.saving import keep_captions, keep_future
 from app.run.session import Session
 from app.terminal.shell.program import Program
 from app.terminal.shell.waiting import Cancelled, Wait
@@ -149,7 +149,7 @@ class Autosave:
 
     def _list_captioned(self) -> list[Session]:
         """Return the open replays with captions that couldn't be saved when they were changed."""
-        return [future for future in self._app.futures if future.has_unsaved_captions]
+        return [future for future in self._app.futures if future.save.has_unsaved_captions]
 
     async def save_future(self) -> None:
         """Save the run under its own name before switching to another of its futures."""
@@ -162,18 +162,17 @@ class Autosave:
 
     def _write_last(self, session: Session, document: SaveDocument) -> str:
         changes = session.changes
-        problem = self._write_future(session, document) if session.name else ""
-        problem = problem or keep_run(self._app.saves, document, is_last=session.saved is not None)
-        session.saved = session.saved if problem else changes
+        save = session.save
+        problem = self._write_future(session, document) if save.future.name else ""
+        document = put_link(document, save.lasting_link)  # the future's save may be the linked one
+        problem = problem or keep_run(self._app.saves, document, is_last=save.changes_in_last is not None)
+        if not problem:
+            save.changes_in_last = changes
         return problem
 
     def _write_future(self, session: Session, document: SaveDocument) -> str:
-        saves = self._app.saves
         try:
-            if not (session.name and update_save(saves, session.name, document)):
-                name = propose_future(saves, session)
-                saves.write(name, document)
-                session.name = name
+            keep_future(self._app.saves, session, document)
         except StorageError as error:
             return str(error)
         return ""
@@ -204,7 +203,8 @@ class Autosave:
     def ask_to_leave(self, problem: str, leave: Callable[[], object]) -> bool:
         """Ask for confirmation if work would be lost. Return whether a question is open."""
         session = self._app.session
-        is_lost = session is not None and session.changes != (session.saved or (0, [])) and self._journal.is_behind
+        is_changed = session is not None and session.changes != (session.save.changes_in_last or (0, []))
+        is_lost = is_changed and self._journal.is_behind
         if not problem or not (is_lost or self._unsaved or self._list_captioned()):
             return False
         from app.terminal.shell.forms import Dialog, Form, FormButton  # slow, and the first view needs no form

@@ -17,6 +17,7 @@ from chain.errors import ChainroomError
 
 if TYPE_CHECKING:
     from app.base.storage.saves import SaveDocument
+    from app.run.save_state import SaveLink
     from app.run.session import Session
     from chain.scenario import Scenario
 
@@ -46,7 +47,7 @@ class FirstRun:
         self._is_new_wanted |= is_taken
         return is_taken
 
-    def build(self, home: MainScreen) -> "Session":
+    def build(self, home: MainScreen, origin: "SaveLink | None") -> "Session":
         """Save the runs that a crash has left behind, and build the first run. The home screen shows the progress."""
         from app.run.journal import take_abandoned
         from app.run.last_run import continue_run, keep_last, keep_run, report_percent
@@ -76,7 +77,10 @@ class FirstRun:
         if isinstance(self.scenario, str) and (warning := warn_of_line(self.scenario)):
             show_notice(warning, "warning")
         report = report_percent(partial(self._follow_opening, home))
-        return build_session(self.scenario, self.seed, self.document, report)
+        session = build_session(self.scenario, self.seed, self.document, report)
+        if origin is not None:
+            session.save.origin = origin
+        return session
 
     def _follow_opening(self, home: MainScreen, percent: int) -> None:
         offer = f"\n\nPress {name_key('app.quit')} to quit."

@@ -60,7 +60,7 @@ def _on_stage(draw: _Draw) -> Callable[[SaveDocument], str]:
                 await pilot.pause(0.05)
             session = app.run_shown
             session.is_playing = False
-            session.bookmarks = hide_notes(session.bookmarks)
+            session.bookmarks.replace_all(hide_notes(session.bookmarks))
             while session.replay is not None and not session.replay.is_finished:
                 session.tick(0)
             return await draw(app, session)
@@ -71,7 +71,7 @@ def _on_stage(draw: _Draw) -> Callable[[SaveDocument], str]:
 async def _show(app: _Stage, session: Session, shot: _Shot) -> None:
     session.is_playing = shot.slide is None
     session.seek(shot.at_us)
-    session.slide = shot.slide
+    session.bookmarks.slide = shot.slide
     await app.slide_show.catch_up()
     app.follow_run()
     if shot.slide is not None:

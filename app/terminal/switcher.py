@@ -86,7 +86,7 @@ class Switcher:
             app.show_notice(BRANCH_CANCELLED)
             return
         if session is app.session and session.cursor_us == at_us:
-            session.found_family()
+            session.save.found_family(session.simulation)
             await self._autosave.save_future()
         if session is not app.session or session.cursor_us != at_us:
             app.show_notice(f"There is no branch, because you went to another moment. Press {way} to branch here.")
@@ -94,7 +94,7 @@ class Switcher:
         app.session = session.branch(run)
         app.futures.append(app.session)
         calm_collector(app)
-        where = f" and is saved as {session.name}" if session.name else ""
+        where = f" and is saved as {session.save.future.name}" if session.save.future.name else ""
         way = describe_way(app, "run.futures")
         app.show_notice(f"A new future begins here. The other one stays open{where}. Press {way} to go back to it.")
         app.follow_run()

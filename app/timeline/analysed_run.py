@@ -13,8 +13,8 @@ SLICE_EVENTS: Final = 16
 
 def find_analysed_us(session: Session) -> TimeUs:
     """Return the moment that is analysed."""
-    slide = session.slide if session.is_on_way else find_slide(session)
-    if slide is None or (session.is_live and session.slide is None):
+    slide = session.bookmarks.slide if session.is_on_way else find_slide(session)
+    if slide is None or (session.is_live and session.bookmarks.slide is None):
         return session.now_us
     seen_us = read_location(slide).analysed_us
     return session.now_us if seen_us is None else TimeUs(min(seen_us, session.now_us))

@@ -85,7 +85,7 @@ def build_view(session: Session, *, is_presenting: bool, is_taught: bool) -> Cap
     if session.away:
         return CaptionView(session.away)
     note = "" if is_presenting or is_taught else build_note(session)
-    if is_presenting or session.replay is not None or session.slide is not None or note:
+    if is_presenting or session.replay is not None or session.bookmarks.slide is not None or note:
         return CaptionView(build_caption(session), note or _describe_start(session), number_slide(session))
     if not _describe_attack(session, _find_command(session)[0]):
         return CaptionView()

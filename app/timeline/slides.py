@@ -1,7 +1,7 @@
 """A run's captions as a slide show: one step plays to the next caption and stops there, the other goes back.
 
-The caption that the user has stepped to is ``Session.slide``, because two may share a moment. So is the one at which a
-recording waits. Otherwise, the cursor says which one is shown.
+The caption that the user has stepped to is ``Bookmarks.slide``, because two may share a moment. So is the one at which
+a recording waits. Otherwise, the cursor says which one is shown.
 Front ends add the caption's screen (app/timeline/locations.py).
 
 A command that follows a bookmark comes a microsecond later, so that a time identifies a state.
@@ -63,7 +63,7 @@ def has_slides(session: Session) -> bool:
 
 def is_watched(session: Session, *, is_presenting: bool) -> bool:
     """Return whether a run is shown as a story: a recording, a presentation, or a rehearsal of one."""
-    return (session.replay is not None or is_presenting or session.slide is not None) and has_slides(session)
+    return (session.replay is not None or is_presenting or session.bookmarks.slide is not None) and has_slides(session)
 
 
 def compute_reading_s(slide: Bookmark) -> float:
@@ -78,7 +78,7 @@ def get_stay(session: Session) -> int:
 
 def count_reached(session: Session, marks: Sequence[Bookmark]) -> int:
     """Return how many of some bookmarks lie behind the audience, including the one on screen."""
-    if (stepped := find_index(marks, session.slide)) is not None:
+    if (stepped := find_index(marks, session.bookmarks.slide)) is not None:
         return stepped if session.is_on_way else stepped + 1
     passed = bisect_left(marks, session.cursor_us, key=_TIME)
     is_at_mark = passed < len(marks) and marks[passed].time_us == session.cursor_us
@@ -108,7 +108,7 @@ def find_slide(session: Session) -> Bookmark | None:
 
 def find_authors_account(session: Session) -> WalletAccount | None:
     """Return the account of the latest caption that has one. The present of a live run belongs to the user."""
-    if session.is_live and session.slide is None:
+    if session.is_live and session.bookmarks.slide is None:
         return None
     slides = list_slides(session)
     begun = slides[: count_reached(session, slides) + session.is_on_way]
@@ -119,7 +119,7 @@ def go_to_slide(session: Session, slide: Bookmark | None) -> None:
     """Stop at a caption at once, or with None at the start of the run."""
     session.is_playing = False
     session.seek(0 if slide is None else slide.time_us)
-    session.slide = slide
+    session.bookmarks.slide = slide
 
 
 def begin_slides(session: Session) -> None:
@@ -136,7 +136,7 @@ def play_to_slide(session: Session, slide: Bookmark) -> None:
         go_to_slide(session, slide)
         return
     session.seek(session.cursor_us)  # gives up a moment that is still being computed
-    session.slide = slide
+    session.bookmarks.slide = slide
     session.slide_speed = float(f"{max(SPEEDS[0], way_s / WAY_S):.2g}")
     session.is_playing = True
 
@@ -174,7 +174,7 @@ class Reader:
     def pace(self, session: Session, elapsed_s: float) -> float:
         """Return the part of some real time by which the run may advance. Any move of the user ends a wait."""
         elapsed_s = min(elapsed_s, LONGEST_TICK_S)
-        is_reading = session.is_playing and self._slide is not None and self._slide is session.slide
+        is_reading = session.is_playing and self._slide is not None and self._slide is session.bookmarks.slide
         if is_reading and self._left_s > 0:
             self._left_s -= 0 if session.is_on_way else elapsed_s
             return 0.0
@@ -196,6 +196,6 @@ class Reader:
 def _find_unread(session: Session) -> Bookmark | None:
     """Return the caption after the one that was stepped to or waited at, or else the first from the cursor on."""
     slides = list_slides(session)
-    index = find_index(slides, session.slide)
+    index = find_index(slides, session.bookmarks.slide)
     unread = bisect_left(slides, session.cursor_us, key=_TIME) if index is None else index + 1
     return next(iter(slides[unread:]), None)

@@ -122,10 +122,10 @@ class HostedLesson(WebLesson):
         session.is_playing = False
         for bookmark in session.bookmarks:
             if (mark := read_mark(bookmark)) and mark.kind in ("first", "retry"):
-                session.replace_bookmark(bookmark, None)
+                session.bookmarks.remove(bookmark)
         for mark in entry.iter_marks(self.progress.begin_us):
-            session.replace_bookmark(None, mark.build_bookmark())
-        self._marks = session.bookmarks
+            session.bookmarks.add(mark.build_bookmark())
+        self._marks = tuple(session.bookmarks)
 
     def on_restart(self, values: Values) -> None:
         """Do nothing. Only the host can begin a new attempt."""

@@ -104,7 +104,7 @@ class WebLesson(PageRun):
         session.is_playing = False
         self.progress = Progress(find_lesson_of(session.simulation), session.simulation, Reader.PAGE)
         self.run = LessonRun(session, self.progress)
-        self._marks = session.bookmarks
+        self._marks = tuple(session.bookmarks)
         self._figures: list[Figure] = []
         """Those that the page shows, until the next action. A gesture then needs only the next ones to be computed."""
         self._story_index = 0
@@ -218,7 +218,7 @@ class WebLesson(PageRun):
             if self._save_name and can_replace(self._saves, self._save_name, session):
                 self._saves.write(self._save_name, record_session(session), overwrite=True)
         if session.bookmarks != self._marks:
-            self._marks = session.bookmarks
+            self._marks = tuple(session.bookmarks)
             self.save()
 
     def save(self) -> None:

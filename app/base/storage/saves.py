@@ -9,11 +9,14 @@ A file that was copied into the folder may have any name. It is listed under the
 that only when the program changes it.
 
 A file records when it was saved, because copying a folder changes the files' times. Tables of later releases are kept.
+It also records an identity, which it keeps when it is renamed or brought up to date, and which an export lacks.
 """
 
+import hashlib
 import json
 import os
 import re
+import stat
 import time
 import unicodedata
 from collections import Counter
@@ -75,7 +78,9 @@ IMPORT_LIMIT_BYTES = LIMIT_BYTES
 CLASS_TABLE = "class"
 """Table of an exported class that holds its encrypted keys. It is never copied into a save."""
 _CLASS_LETTERS = 20  # of the name of a class, in those of its saves
-_TIME_TABLE = "saved"
+_STAMP_TABLE = "saved"
+_IDENTITY_BYTES = 8
+_IDENTITY = re.compile(r"[0-9a-f]{16}")
 _LATEST_S = 2**34  # a time that every system can convert
 _LEFT_AT = re.compile(r" (\d{4}-\d\d-\d\d \d\d\.\d\d( \d+)?$|\d\d? [A-Z][a-z]{2}( \d\d\.\d\d( \d+)?)?, )")
 """The time in the names of replaced runs, at which they were left."""
@@ -100,11 +105,18 @@ class SaveEntry(NamedTuple):
     """Short top-level values of the document, such as ``seed`` and ``rules_version``; empty if it is damaged."""
     error: StorageError | None
     """Why the file cannot be read, if so."""
+    identity: str = ""
+    """Tells it from other saves that have had its name. Empty if it is packaged or damaged."""
 
     @property
     def problem(self) -> str | None:
         """The message of ``error``, which names the file."""
         return None if self.error is None else str(self.error)
+
+    @property
+    def is_protected(self) -> bool:
+        """Whether its file is write-protected."""
+        return _is_protected(self.path)
 
 
 def check_name(name: str) -> str:
@@ -138,6 +150,11 @@ def name_file(path: Path) -> str:
     return fit_name(remove_suffix(path.name, SUFFIX))
 
 
+def make_identity() -> str:
+    """Return the identity for a new save."""
+    return os.urandom(_IDENTITY_BYTES).hex()
+
+
 def is_left(name: str) -> bool:
     """Return whether a save has the name of a replaced run."""
     return _LEFT_AT.search(name) is not None
@@ -167,13 +184,14 @@ def open_save_file(path: Path, limit_bytes: int = IMPORT_LIMIT_BYTES) -> TinyDB:
 def get_other_tables(database: TinyDB) -> Tables:
     """Return the tables of a save that this release doesn't know. Copies of the save keep them."""
     tables = database.storage.read() or {}
-    return {name: table for name, table in tables.items() if name not in (_TABLE, _TIME_TABLE, CLASS_TABLE)}
+    return {name: table for name, table in tables.items() if name not in (_TABLE, _STAMP_TABLE, CLASS_TABLE)}
 
 
 def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveEntry:
     """Return the summary of a file, even if it is damaged. ``name`` is by default that of the file."""
     summary = {}
     failure = None
+    identity = ""
     size_bytes = 0
     changed_s = 0.0
     try:
@@ -183,9 +201,13 @@ def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveE
             changed_s = status.st_mtime
         database = open_save_file(path)
         summary = _get_summary(_get_run(database, path))
-        saved_s = (get_document(database, _TIME_TABLE) or {}).get("at_s")
+        stamp = get_document(database, _STAMP_TABLE) or {}
+        saved_s = stamp.get("at_s")
         if isinstance(saved_s, int | float) and 0 <= saved_s < _LATEST_S:
             changed_s = saved_s
+        identity = str(stamp.get("id"))
+        if not _IDENTITY.fullmatch(identity):  # earlier releases recorded none; an update records this one
+            identity = hashlib.sha256(repr((changed_s, summary)).encode()).hexdigest()[: 2 * _IDENTITY_BYTES]
     except StorageError as error:
         failure = error
     changed_at = datetime.fromtimestamp(changed_s, UTC)
@@ -197,6 +219,7 @@ def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveE
         changed_at=changed_at,
         summary=summary,
         error=failure,
+        identity="" if is_shipped else identity,
     )
 
 
@@ -231,6 +254,18 @@ class Saves:
         found = self._find(name)
         return read_entry(found.path, found.name, is_shipped=found.is_shipped)
 
+    def find_entry(self, identity: str, former_name: str) -> SaveEntry | None:
+        """Return the user's save with an identity, whatever it is called now. Raises StorageError.
+
+        Copies of a file share their identity. Of several, only one with the former name is taken.
+        """
+        if not identity:
+            return None
+        if self.is_own(former_name) and (entry := self.get_entry(former_name)).identity == identity:
+            return entry
+        found = [entry for entry in self.get_own_entries() if entry.identity == identity and entry.name != LAST]
+        return found[0] if len(found) == 1 else None
+
     def is_own(self, name: str) -> bool:
         """Return whether the user has a save of this name, as opposed to a packaged one."""
         return os.path.lexists(self._get_path(name)) or name in _name_saves(self.directory)
@@ -262,10 +297,12 @@ class Saves:
         overwrite: bool = False,
         saved_s: float | None = None,
         other_tables: Tables | None = None,
+        identity: str = "",
     ) -> Path:
         """Save a run and return its file. An overwritten run is kept as the backup.
 
-        ``saved_s`` is the time to record, by default the present one if the run has changed.
+        ``saved_s`` is the time to record, by default the present one if the run has changed. Without an
+        ``identity``, an overwritten save is brought up to date, and keeps its own.
 
         Raises ExistingFile, StorageError, InvalidInput.
         """
@@ -279,10 +316,16 @@ class Saves:
         with change_database(path, SAVE, on_notice=self.on_notice) as database:
             if not overwrite and database.tables():  # created by another process while we waited for the lock
                 raise taken
-            if saved_s is not None or not _is_same(get_document(database, _TABLE), document):
-                put_document(database, _TIME_TABLE, {"at_s": time.time() if saved_s is None else saved_s})
+            is_replaced = not _is_same(get_document(database, _TABLE), document)
+            was_protected = _is_protected(path)
+            if saved_s is not None or is_replaced:
+                identity = identity or read_entry(path).identity or make_identity()
+                stamp = {"at_s": time.time() if saved_s is None else saved_s, "id": identity}
+                put_document(database, _STAMP_TABLE, stamp)
             put_document(database, _TABLE, document)
             database.storage.write((database.storage.read() or {}) | (other_tables or {}))
+        if was_protected and is_replaced:
+            self.on_notice(f"The write-protected save {name} has been replaced. Its backup has the former version.")
         return path
 
     def rename(self, name: str, new_name: str) -> None:
@@ -295,7 +338,11 @@ class Saves:
             _move(found.path, self._get_path(new_name))
             return
         with self.lock(found.name):
-            self.write(new_name, self.read(name), other_tables=self.read_other_tables(name))
+            identity = self.get_entry(name).identity
+            path = self.write(new_name, self.read(name), other_tables=self.read_other_tables(name), identity=identity)
+            if _is_protected(found.path):
+                with explain_errors(path, "cannot be write-protected: %s"):
+                    path.chmod(stat.S_IRUSR)
             self._delete(found)
 
     def move_aside(self, name: str, wanted: str) -> str:
@@ -351,7 +398,8 @@ class Saves:
         database = open_save_file(source)
         document = _get_run(database, source)
         name = self.choose_name(source) if name is None else check_name(name)
-        self.write(name, document, overwrite=overwrite, other_tables=get_other_tables(database))
+        tables = get_other_tables(database)
+        self.write(name, document, overwrite=overwrite, other_tables=tables, identity=make_identity())
         return name
 
     def delete(self, name: str) -> Path:
@@ -406,6 +454,14 @@ def _name_saves(directory: Path) -> dict[str, Path]:
 def _move(path: Path, target: Path) -> None:
     with explain_errors(path, "cannot be renamed: %s", is_writing=True):
         path.rename(target)
+
+
+def _is_protected(path: Path) -> bool:
+    """Return whether a file is write-protected. The system doesn't enforce that, since files are replaced whole."""
+    try:
+        return not path.stat().st_mode & stat.S_IWUSR
+    except OSError:
+        return False
 
 
 def _get_position(entry: SaveEntry) -> tuple[bool, str, str]:

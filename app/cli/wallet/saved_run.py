@@ -17,6 +17,7 @@ from app.cli.run import check_is_free, reopen
 from app.cli.scenario_options import protocol_file_option
 from app.cli.sources import is_path, read_save, run_to
 from app.run.address_holders import Holders
+from app.run.bookmarks import Bookmarks
 from app.run.last_run import extend_document
 from app.run.run_cache import cache_run
 from app.run.session import Session
@@ -61,7 +62,7 @@ class SavedRun(NamedTuple):
         count = simulation.world.node_count
         if self.node >= count:
             raise InvalidInput("node", self.node, f"0 to {count - 1}")
-        session = Session(simulation, cursor_us=simulation.now_us, bookmarks=list(replay.document.bookmarks))
+        session = Session(simulation, cursor_us=simulation.now_us, bookmarks=Bookmarks(replay.document.bookmarks))
         return Payments(session, wallets, self.node)
 
     def check_can_go_on(self) -> None:

@@ -62,7 +62,7 @@ async def touch_board(room: Classroom, number: int, control: str, value: str) ->
     board = describe_board(room)
     if progress is None or board is None or board.number != number or not session.is_at_work:
         raise Refusal("", GONE_ON)
-    marks = session.bookmarks
+    marks = tuple(session.bookmarks)
     progress.is_watched = True
     room.lessons.notes.is_demonstrated = progress.is_demonstrated
     driver = progress.get_driver(session)

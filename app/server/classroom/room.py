@@ -282,11 +282,11 @@ class Classroom:
     async def go_back(self, span_us: int) -> None:
         """Return the class to a past moment, with the clock paused."""
         now_us = self.host.now_us  # the bookmark keeps the run's save, even if another one is longer, as of a lesson
-        self.host.session.replace_bookmark(None, Bookmark(now_us, "bookmark 1", "The class went back from here."))
+        self.host.session.bookmarks.add(Bookmark(now_us, "bookmark 1", "The class went back from here."))
         at_us = max(0, now_us - max(1, span_us))
         message = f"The teacher has gone back to {format_clock(at_us)[:-4]}. What came later is undone."
         left = await self.rewind(at_us, message)
-        self.host.session.replace_bookmark(None, Bookmark(TimeUs(at_us), message, values={UNDONE: left.now_us}))
+        self.host.session.bookmarks.add(Bookmark(TimeUs(at_us), message, values={UNDONE: left.now_us}))
         await self.host.store()
 
     async def rewind(self, at_us: int, notice: str) -> Session:

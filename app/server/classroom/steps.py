@@ -151,7 +151,7 @@ def end_step(room: Classroom) -> None:
     """Go on to the next step of a lesson, after one that each person does. The others can still catch up."""
     if (progress := room.get_progress()) is not None and progress.is_personal:
         text = f"The class has finished with step {progress.number}."
-        room.host.session.replace_bookmark(None, progress.build_end(room.host.now_us, text).build_bookmark())
+        room.host.session.bookmarks.add(progress.build_end(room.host.now_us, text).build_bookmark())
 
 
 def find_own_step(room: Classroom, node: int) -> Step | None:

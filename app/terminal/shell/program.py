@@ -190,6 +190,9 @@ class Program(BaseApp):
     def follow_run(self) -> None:
         """Process the run's new events."""
 
+    async def write_journal(self) -> None:
+        """Append the run's latest changes to its journal."""
+
     def follow_captions(self, *, is_asked: bool = False) -> None:
         """Go to the screen of the caption at the cursor. Unless the user has asked for it, they may stay elsewhere."""
 

@@ -31,11 +31,12 @@ def ask_caption(app: WalletProgram) -> None:
 def _edit(app: WalletProgram, mark: Bookmark | None, location: Location, at_us: TimeUs | None = None) -> None:
     """Edit a bookmark, or a new one. What has changed is saved when the dialog closes."""
     session = app.run_shown
-    before = session.bookmarks
+    before = tuple(session.bookmarks)
 
     def keep() -> None:
         if session.bookmarks != before and not app.is_following and (name := keep_captions(app.saves, session)):
             app.show_notice(f"The change is saved in {name}.")
+            app.run_worker(app.write_journal())  # at once, or after a crash the run would not know its save
 
     def close(_: object) -> None:
         app.attempt(keep)
@@ -51,17 +52,18 @@ def _set_mark(session: Session, at_us: TimeUs | None = None) -> Bookmark:
 def _find_mark(app: WalletProgram, location: Location) -> Bookmark | None:
     """Return the bookmark that the user is looking at. One of this moment with another subject is another slide."""
     session = app.run_shown
+    slide = session.bookmarks.slide
 
     def is_here(mark: Bookmark) -> bool:
         own = read_location(mark)
         has_subject = own.screen not in PAGES or bool(PAGES[own.screen].kinds)
         is_same = own.screen == location.screen and (own.subject in ("", location.subject) or not has_subject)
-        is_stepped_to = mark is session.slide and not session.is_on_way  # a refused command has moved the cursor
+        is_stepped_to = mark is slide and not session.is_on_way  # a refused command has moved the cursor
         is_now = mark.time_us == session.cursor_us or is_stepped_to
         return is_now and read_mark(mark) is None and (is_same or not can_show(app, own))
 
     found = [mark for mark in session.bookmarks if is_here(mark)]
-    return session.slide if find_index(found, session.slide) is not None else next(reversed(found), None)
+    return slide if find_index(found, slide) is not None else next(reversed(found), None)
 
 
 def _build_form(app: WalletProgram, mark: Bookmark, location: Location) -> Form:
@@ -72,12 +74,12 @@ def _build_form(app: WalletProgram, mark: Bookmark, location: Location) -> Form:
             raise Refused("Write a caption, or press esc.", "name")
         name = values["name"] or (f"bookmark {len(session.bookmarks)}" if is_caption(mark) else mark.name)
         written = put_location(replace(mark, name=name, note=values.get("note", mark.note)), location)
-        session.replace_bookmark(mark, written)
+        session.bookmarks.replace(mark, written)
         if is_caption(written) and not session.is_playing and session.cursor_us == written.time_us:
-            session.slide = written
+            session.bookmarks.slide = written
 
     def remove(_: Values) -> bool:
-        session.replace_bookmark(mark, None)
+        session.bookmarks.remove(mark)
         return True
 
     def add_another(values: Values) -> bool:

@@ -149,7 +149,7 @@ class FollowPage(RunScreen):
         glow_us = max(1, round(GLOW_S * session.speed * SECOND))
         self.map.show(build_map(self._presenter, journey, glow_us, has_links=self.map.node_layout != "map"))
         subject = (traveller.signed.id, journey.stage, journey.dead_end, journey.view.confirmations, session.is_playing)
-        if self._words_pace.is_due(session, *subject, session.slide):
+        if self._words_pace.is_due(session, *subject, session.bookmarks.slide):
             holders = get_holders(self.app, world)
             self.rail.show(build_heading(holders, journey.view), build_stops(world, journey))
             self.card.show(Captioner(world, holders, journey).build(), self._build_prompt(session, journey))
@@ -178,7 +178,7 @@ class FollowPage(RunScreen):
     def _build_prompt(self, session: Session, journey: Journey) -> str:
         """Return what the user can do, if nothing more happens without them."""
         world = session.simulation.world
-        if self.has_invitation or session.slide is not None:  # the tour or the clicker leads on
+        if self.has_invitation or session.bookmarks.slide is not None:  # the tour or the clicker leads on
             return ""
         if journey.dead_end and find_rival(journey.view) is not None:
             return f"Press {_name_key('thing.open')} to follow that one."

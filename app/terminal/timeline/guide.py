@@ -244,7 +244,7 @@ class TourGuide:
         names = (STORY if number == 1 else f"{STORY} {number}" for number in count(1))
         name = next(name for name in names if name not in taken)
         session.own_from = 0  # the story is all of the run, for its author as for those who get its line
-        session.found_family()
+        session.save.found_family(session.simulation)
         save_session(app.saves, session, name)
         self._remember("story", name)
         await replay_under(app, choose_rival(app.world))

@@ -13,7 +13,7 @@ from app.base.background import run_beside
 from app.base.commands import NOW_KEY
 from app.base.formatting import format_clock, format_span
 from app.base.models import Choice, WorkView
-from app.base.storage.errors import ExistingFile
+from app.base.storage.errors import ExistingFile, MissingFile
 from app.base.storage.file_names import has_suffix
 from app.base.storage.import_export import read_path, read_text
 from app.base.storage.saves import LAST, SUFFIX, Saves, check_name, is_left
@@ -24,6 +24,7 @@ from app.run.erasing import erase_save
 from app.run.index import get_index
 from app.run.last_run import find_own, find_saved_futures, is_continued, is_own, open_source
 from app.run.protocols.presentation import get_presentation
+from app.run.save_state import link_save
 from app.run.saving import propose_name, save_session
 from app.run.session import Session
 from app.run.sharing import is_line
@@ -49,6 +50,7 @@ def ask_save(app: WalletProgram) -> None:
         if name:
             purpose = "replay or present" if has_slides(session) else "replay"
             app.show_notice(f"Saved as {name}. Press {describe_way(app, 'run.open')} to {purpose} it.")
+            app.run_worker(app.write_journal())  # at once, or after a crash the run would not know its save
 
     save = partial(save_session, app.saves, session)
     where = f"Saves are kept in {app.saves.directory}."
@@ -85,7 +87,7 @@ class OpenDialog(ChoiceDialog):
         """Return the lines, without earlier states of runs that are listed or on screen."""
         saves = self.app.saves
         choices = build_choices(saves)
-        hidden = {f"{LIVE}/{LAST}"} if self.app.run_shown.saved is not None else set()
+        hidden = {f"{LIVE}/{LAST}"} if self.app.run_shown.save.changes_in_last is not None else set()
         with suppress(ChainroomError):  # there may be no last run
             last = saves.read(LAST)
             left = [choice.key for choice in choices if choice.is_possible and is_left(choice.key)]
@@ -133,30 +135,29 @@ class OpenDialog(ChoiceDialog):
         self.app.push_screen(NameDialog("Rename the run", "", name, rename, "Rename"))
 
     def _rename(self, name: str, new_name: str) -> None:
+        identity = self.app.saves.get_entry(name).identity
         try:
             self.app.saves.rename(name, new_name)
         except ExistingFile:
             raise ExistingFile(f"A run named {new_name} already exists. Choose another name.") from None
-        self._follow_change(name, new_name)
+        self._follow_change(identity, new_name)
 
     def _ask_to_delete(self) -> None:
         name = self._get_own_name()
 
         def delete(_: Values) -> bool:
+            identity = self.app.saves.get_entry(name).identity
             erase_save(self.app.saves, name)
-            self._follow_change(name, "")
+            self._follow_change(identity, "")
             return True
 
         lead = f"“{name}” will be deleted for good. Your wallet and your other runs stay as they are."
         self.app.push_screen(Dialog(Form("Delete the run?", lead, button="Delete", act=delete, variant="error")))
 
-    def _follow_change(self, name: str, new_name: str) -> None:
+    def _follow_change(self, identity: str, new_name: str) -> None:
         """Update the list and the open futures after a save was renamed, or deleted."""
         for future in self.app.futures:
-            if future.name == name:
-                future.name = new_name
-            if future.origin == name:
-                future.origin = new_name
+            future.save.rename(identity, new_name)
         choices = self._list_runs()
         self.show_choices(choices, next((key for key, own in self._own.items() if own == new_name), ""))
 
@@ -244,7 +245,8 @@ async def _open_saved_futures(app: WalletProgram) -> None:
 
 def _continue_future(saves: Saves, name: str, wait: Wait) -> Session:
     future = open_source(Source(LIVE, name), saves, lambda percent: wait.report(percent / 100))
-    future.name = "" if name == LAST else name
+    if name != LAST:
+        future.save.future = link_save(saves, name, saves.read(name))
     future.is_playing = False
     get_index(future.simulation.world)
     return future
@@ -294,17 +296,23 @@ async def _go(app: WalletProgram, future: Session) -> None:
 
 def _forget(app: WalletProgram, future: Session) -> None:
     """Remove a future and delete its save. Raises StorageError."""
-    if future.name:
-        erase_save(app.saves, future.name)
+    link = future.save.future
+    if entry := app.saves.find_entry(link.identity, link.name):
+        erase_save(app.saves, entry.name)
     app.futures.remove(future)
 
 
 def _rename(app: WalletProgram, future: Session) -> None:
-    def rename(name: str) -> None:
-        app.saves.rename(future.name, name)
-        future.name = name
+    link = future.save.future
 
-    app.push_screen(NameDialog("Rename the future", "This also renames its save.", future.name, rename))
+    def rename(name: str) -> None:
+        entry = app.saves.find_entry(link.identity, link.name)
+        if entry is None:
+            raise MissingFile("This future has no save.")
+        app.saves.rename(entry.name, name)
+        future.save.rename(link.identity, check_name(name))
+
+    app.push_screen(NameDialog("Rename the future", "This also renames its save.", link.name, rename))
 
 
 async def _compare(app: WalletProgram, future: Session) -> None:
@@ -333,11 +341,12 @@ def _get_title(app: WalletProgram, future: Session) -> str:
     if future.replay is not None:
         return "the recording"
     protocols = [other.simulation.world.consensus.name for other in app.futures]
-    is_named = bool(future.name) and FUTURE not in future.name and not is_left(future.name)
+    name = future.save.future.name
+    is_named = bool(name) and FUTURE not in name and not is_left(name)
     if not is_named and protocols.count(future.simulation.world.consensus.name) == 1 < len(protocols):
         scenario = future.simulation.scenario
         return f"{scenario.title or scenario.name} under {name_protocol(future.simulation.world.consensus.name)}"
-    return future.name or ("on screen" if future is app.session else f"future {app.futures.index(future) + 1}")
+    return name or ("on screen" if future is app.session else f"future {app.futures.index(future) + 1}")
 
 
 def _describe(future: Session) -> str:

@@ -65,7 +65,7 @@ class SlideShow:
             return
         if direction < 0:
             step_back(session)
-        elif not step_on(session) and not (app.is_presenting and session.slide is not None):  # then the bar says it
+        elif not step_on(session) and not (app.is_presenting and session.bookmarks.slide):  # then the bar says it
             way = describe_way(app, "run.start")
             app.show_notice(f"There is no later caption. Press {way} to begin again.", lasts_s=HINT_S)
         app.follow_captions(is_asked=True)
@@ -104,7 +104,7 @@ class SlideShow:
             self._screen = "contracts" if session.has_story else session.first_view
         if app.screen.is_modal or not self.is_on or not (session.is_on_way or _is_computed(session)):
             return None
-        slide = session.slide if session.is_on_way else find_slide(session)
+        slide = session.bookmarks.slide if session.is_on_way else find_slide(session)
         location = Location() if slide is None else read_location(slide)
         if app.life_cycle.is_starting and location.screen not in ("", *PAGES) and app.get_view(location.screen) is None:
             return None  # its view is still to be mounted

@@ -75,7 +75,8 @@ class Pacer:
         session = self.session
         start_us = journey.starts_us.get(Stage.BLOCK)
         is_tick = 0 < journey.at_us - self._seen_us <= LONGEST_TICK_S * session.speed * SECOND
-        is_free = session.is_playing and session.slide is None  # a seek would give up the way to a caption, or its wait
+        # A seek would give up the way to a caption, or its wait.
+        is_free = session.is_playing and session.bookmarks.slide is None
         if start_us is not None and is_free and is_tick and self._seen_us < start_us:
             session.seek(TimeUs(start_us))
 

@@ -105,7 +105,7 @@ async def test_a_moment_is_copied_and_opened_again(
 async def test_a_bookmark_and_its_caption_take_one_command(story_app: Opened) -> None:
     async with story_app() as (program, pilot):
         session = program.run_shown
-        session.bookmarks = []
+        session.bookmarks.replace_all([])
         await pilot.press(*in_menu("Bookmark"))
         assert [bookmark.name for bookmark in session.bookmarks] == ["bookmark 1"]
         assert "bookmark" not in build_caption(session)

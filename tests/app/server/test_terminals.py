@@ -228,7 +228,7 @@ async def test_a_terminal_follows_the_decisions_of_the_class(host: SessionHost, 
 
 
 async def test_a_terminal_gets_the_teachers_caption_but_not_its_note(host: SessionHost, joined: Joined) -> None:
-    host.session.replace_bookmark(None, Bookmark(host.now_us, "Aloud", "Whispered"))
+    host.session.bookmarks.add(Bookmark(host.now_us, "Aloud", "Whispered"))
 
     def read_lines() -> str:
         joined._connection.receive()

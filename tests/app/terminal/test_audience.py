@@ -59,7 +59,7 @@ async def test_shows_the_caption_stepped_to_without_its_note(still_app: type[Cha
     session.simulation.run_until(TimeUs(20 * SECOND))
     first = Bookmark(TimeUs(10 * SECOND), "On the map", "Ask first.")
     second = put_location(Bookmark(first.time_us, "One node", "Ask again."), Location("node", "node 4"))
-    session.bookmarks = [first, second]
+    session.bookmarks.replace_all([first, second])
     go_to_slide(session, second)
     journal = Journal(tmp_path / "saves")
     journal.write(journal.build_line(session, "network"))

@@ -222,7 +222,7 @@ async def test_a_read_only_disk_shows_the_run_of_a_killed_program(
             await pilot.press("escape", "q")
             await app.wait_until(lambda: isinstance(app.screen, Dialog))
             await pilot.press("enter")
-            app.run_shown.replace_bookmark(mark, None)
+            app.run_shown.bookmarks.remove(mark)
             await pilot.press("q")  # nothing has been done that the journal doesn't have
             await app.wait_until(lambda: app.return_code is not None)
     assert [path.suffix for path in (tmp_path / "saves").iterdir()] == [".journal"]

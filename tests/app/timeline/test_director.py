@@ -65,7 +65,7 @@ def test_a_speed_chosen_by_hand_ends_the_hurry(story):
 
 def test_a_recording_with_captions_keeps_its_pace(story):
     session = open_replay(story[0])
-    session.bookmarks = [Bookmark(MINUTE, "Watch n03.")]
+    session.bookmarks.replace_all([Bookmark(MINUTE, "Watch n03.")])
     session.seek(4 * MINUTE)
     Director(session).pace(TICK_S)
     assert session.current_speed == session.speed

@@ -9,6 +9,7 @@ from quiet_pilot import in_menu
 
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import read_save_file
+from app.run.bookmarks import Bookmarks
 from app.run.session import Session
 from app.run.starting import build_session, read_shipped_scenario, record_session
 from app.timeline.captions import ON_WAY, build_caption, build_view, number_slide
@@ -47,7 +48,7 @@ MARKS = (
 def session() -> Session:
     run = build(read_shipped_scenario("quiet"), 1)
     run.run_until(END_US)
-    session = build_session(None, None, record_session(Session(run, bookmarks=list(MARKS))))
+    session = build_session(None, None, record_session(Session(run, bookmarks=Bookmarks(MARKS))))
     session.is_playing = False
     while not session.is_at_rest:
         session.tick(0)
@@ -191,14 +192,14 @@ def test_a_bookmark_completes_the_microsecond_that_a_step_has_begun() -> None:
 
 def test_a_caption_about_a_screen_ends_with_the_next_command() -> None:
     live = Session(build(read_shipped_scenario("quiet"), 1), is_playing=False)
-    live.replace_bookmark(None, put_location(Bookmark(0, "All nodes run."), Location("network")))
+    live.bookmarks.add(put_location(Bookmark(0, "All nodes run."), Location("network")))
     assert build_caption(live) == "All nodes run."
     live.submit(StopNode(1))
     assert "n01" in build_caption(live)
 
 
 def test_an_edited_caption_keeps_its_place_among_those_of_its_moment(session: Session) -> None:
-    session.replace_bookmark(session.bookmarks[2], Bookmark(HOUR, "This side"))
+    session.bookmarks.replace(session.bookmarks[2], Bookmark(HOUR, "This side"))
     assert [mark.name for mark in session.bookmarks[2:4]] == ["This side", "The other side"]
 
 
@@ -227,7 +228,7 @@ def test_a_location_that_cannot_be_read_names_nothing(location: object) -> None:
 async def test_the_list_of_runs_presents_a_save_which_can_be_saved_again(start_still: Any, story: Any) -> None:
     marks = [Bookmark(0, "Welcome", "Ask first.")]
     async with start_still((80, 24), 0, "quiet", ("network",)) as (app, pilot):
-        app.saves.write("monday", record_session(Session(story.simulation, bookmarks=marks)))
+        app.saves.write("monday", record_session(Session(story.simulation, bookmarks=Bookmarks(marks))))
         await pilot.press("o", "f5")
         await app.wait_until(lambda: "Welcome" in app.get_text())
         session = app.run_shown
@@ -246,12 +247,12 @@ def test_the_marks_of_attacks_on_contracts_are_no_stops_in_an_authors_story() ->
     session.is_playing = False
     while not session.is_at_rest:
         session.tick(0)
-    written = session.bookmarks
-    session.bookmarks = []
+    written = list(session.bookmarks)
+    session.bookmarks.replace_all([])
     mark_attacks(session)
-    found = session.bookmarks
+    found = list(session.bookmarks)
     assert list_slides(session) == found != []
-    session.replace_bookmark(None, written[0])
+    session.bookmarks.add(written[0])
     assert list_slides(session) == written[:1]
 
 

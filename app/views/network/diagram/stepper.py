@@ -139,7 +139,8 @@ class Stepper:
             self._begun_at_us = session.cursor_us
             self._traced = self._goal = None
         traced_us = self._traced.until_us if self._traced is not None else 0
-        end_us = session.now_us if session.slide is None else min(session.now_us, session.slide.time_us)
+        slide = session.bookmarks.slide
+        end_us = session.now_us if slide is None else min(session.now_us, slide.time_us)
         wanted = _Extent(max(traced_us, min(end_us, session.cursor_us + AHEAD_US)), len(session.simulation.log))
         if self._goal is None and wanted == self._traced:
             return True
@@ -158,7 +159,7 @@ class Stepper:
     def _is_astray(self) -> bool:
         """Return whether the cursor is so far from the trace that a new one is needed. One for a caption ends there."""
         cursor_us = self.session.cursor_us
-        slide = self.session.slide
+        slide = self.session.bookmarks.slide
         if self._whole is None or self._traced is None:
             return cursor_us < self._begun_at_us
         is_before = cursor_us < self._whole.since_us and cursor_us != self._begun_at_us

@@ -77,8 +77,8 @@ def put_slides(app: Any, *locations: Location) -> None:
     """Give the run a caption for each location, all at the moment on screen, and present them."""
     session = app.run_shown
     marks = [Bookmark(session.cursor_us, f"Slide {number}", NOTE) for number in range(len(locations) + 1)]
-    session.bookmarks = [marks[0], *map(put_location, marks[1:], locations)]
-    session.slide = marks[0]
+    session.bookmarks.replace_all([marks[0], *map(put_location, marks[1:], locations)])
+    session.bookmarks.slide = marks[0]
 
 
 @in_module
@@ -141,7 +141,7 @@ async def test_a_list_keeps_the_page_keys_unless_captions_are_presented(story_ap
     async with story_app((80, 24)) as (app, pilot):
         await pilot.press("pagedown")
         assert "This run has no captions." in app.get_text()
-        app.run_shown.bookmarks = [Bookmark(story.moments["lost"], "Lost")]
+        app.run_shown.bookmarks.replace_all([Bookmark(story.moments["lost"], "Lost")])
         app.action_page("views.explorer.lists:open_list", "events")
         await pilot.pause()
         await pilot.press("pagedown")
@@ -234,8 +234,8 @@ async def test_a_recording_waits_for_its_readers_and_its_presenter_hears_refusal
         waits_s = Counter[str]()
         while session.is_playing:
             session.tick(app.clock.pace_replay(session, 0.1))
-            if session.slide is not None:
-                waits_s[session.slide.name] += 0.1
+            if session.bookmarks.slide is not None:
+                waits_s[session.bookmarks.slide.name] += 0.1
         assert list(waits_s) == [mark.name for mark in session.bookmarks]
         assert all(wait_s > len(text) / 15 for text, wait_s in waits_s.items())
 
