@@ -303,6 +303,18 @@ def test_a_save_of_an_earlier_release_is_known_after_a_restart_and_a_new_name(sa
     assert [write_caption(saves, session, text) for text in "AB"] == ["Tuesday", "Tuesday"]
 
 
+async def test_a_save_that_leaving_has_brought_up_to_date_is_known_after_a_restart(
+    saves: Saves, tmp_path: Path
+) -> None:
+    desk = Desk(saves, tmp_path, 0)
+    save_session(saves, desk.session, "Monday")
+    desk.show(open_source(Source(LIVE, "Monday"), saves, ignore), desk.run)
+    advance(desk.session, 2 * STEP_US)
+    assert write_caption(saves, desk.session, "A", 2 * STEP_US) == ""
+    await desk.restart()
+    assert write_caption(saves, desk.session, "B", 2 * STEP_US) == "Monday"
+
+
 def test_a_run_that_was_left_keeps_its_captions_and_its_save(saves: Saves) -> None:
     session = begin()
     write_caption(saves, session, "A")
