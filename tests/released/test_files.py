@@ -214,7 +214,7 @@ def test_homework_gets_the_same_grade(chainroom: Any, files: Path, release: str,
     assert result.exit_code == 0, result.output
     rows = csv.DictReader((files / "grades.csv").read_text(encoding="utf-8-sig").splitlines())
     [row] = (row for row in rows if row["FILE"])
-    if row["RESULT"] == "wrong":  # up to 0.6.0, a missed task was called not done
+    if (grade["result"], row["RESULT"]) == ("not done", "wrong"):  # up to 0.6.0, a missed task was called not done
         assert (grade["percent"], grade["lesson"][:5]) == ("0", "exam-")
         row["RESULT"] = "not done"
     assert {column: row[column.upper()] for column in grade} == grade
