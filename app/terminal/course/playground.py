@@ -41,7 +41,6 @@ class PlaygroundScreen(Screen[None]):
     PlaygroundScreen .play-row { height: 1; padding: 0 1; }
     PlaygroundScreen .play-row Label { width: 12; color: $muted; }
     PlaygroundScreen .play-row Input { width: 1fr; height: 1; border: none; padding: 0 1; background: $panel; }
-    PlaygroundScreen .play-row Input:focus { background: $boost; }
     PlaygroundScreen .play-row Input.-given { background: transparent; }
     PlaygroundScreen #play-boxes { height: auto; padding: 1 0 0 0; }
     PlaygroundScreen #play-buttons { height: auto; padding: 0 1; }

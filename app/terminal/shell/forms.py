@@ -175,7 +175,6 @@ class Form(VerticalScroll, can_focus=False):
     Form .in-full { height: 2; margin-right: 1; color: $foreground; }
     Form > .in-full { dock: bottom; }
     Form > PlainInput, Field PlainInput, Form SelectCurrent { width: 1fr; padding: 0 1; background: $panel; }
-    Form > PlainInput:focus, Field PlainInput:focus { background: $primary 25%; }
     Field { height: auto; margin-bottom: 1; }
     Field Label { width: 20; color: $muted; }
     Field Select { width: 1fr; }

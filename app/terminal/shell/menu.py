@@ -99,7 +99,7 @@ class MenuScreen(Modal[Act]):
         max-width: 100%; max-height: 100%; padding: 0 1; background: $surface;
         border: round $primary; border-title-color: $primary; border-title-style: bold; border-subtitle-color: $muted;
     }
-    MenuScreen Input, MenuScreen Input:focus { background: $surface; background-tint: transparent; }
+    MenuScreen Input, MenuScreen Input:focus { background: $surface !important; background-tint: transparent; }
     MenuScreen #search { height: 2; border-bottom: solid $line; }
     MenuScreen OptionList {
         height: 1fr; max-height: 100%; background: $surface;

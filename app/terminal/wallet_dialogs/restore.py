@@ -64,7 +64,6 @@ class PhraseFields(Vertical):
     PhraseFields .-wrong Label { color: $error; text-style: bold; }
     PhraseFields .-right Label { color: $success; }
     PhraseFields PlainInput { width: 1fr; background: $panel; }
-    PhraseFields PlainInput:focus { background: $primary 25%; }
     PhraseFields #suggestions { color: $accent; min-height: 1; }
     """
     BINDINGS = [

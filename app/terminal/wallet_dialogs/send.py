@@ -79,7 +79,6 @@ class SendForm(Vertical):
     SendForm Horizontal { height: 1; }
     SendForm Label { width: 8; color: $muted; }
     SendForm Input { width: 1fr; height: 1; border: none; padding: 0 1; background: $panel; }
-    SendForm Input:focus { background: $primary 25%; }
     SendForm #send-to { width: 26; }
     SendForm #send-amount { width: 18; }
     SendForm #send-memo { max-width: 40; }

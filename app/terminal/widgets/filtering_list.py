@@ -11,6 +11,7 @@ from textual.widgets.option_list import Option
 from app.base.search import Terms, search
 from app.base.text import clean
 from app.terminal.widgets.internals import SelectCurrent, SelectOverlay
+from app.terminal.widgets.plain_input import FOCUSED_FIELD
 
 NOTHING_FOUND: Final = "Nothing found. Try another word."
 
@@ -73,6 +74,8 @@ class _Overlay(SelectOverlay, FilteringList):
 
 class DropDown(Select[Any]):
     """One of several values. Enter lists them, and typing lists those that match."""
+
+    DEFAULT_CSS = f"DropDown:focus > SelectCurrent {{ {FOCUSED_FIELD} }}"
 
     def __init__(self, choices: Any, value: object, **settings: Any) -> None:
         super().__init__(choices, value=value, allow_blank=False, **{"compact": True} | settings)

@@ -18,6 +18,8 @@ from textual.widgets import Input, TextArea
 
 from app.terminal.widgets.internals import get_key_bindings
 
+FOCUSED_FIELD: Final = "background: $primary 25% !important;"
+"""The style of the field with the focus. It wins over the background that a screen gives to its fields."""
 SELECT_ALL: Final = Binding("ctrl+a", "select_all", "Select the text", show=False)
 """As in browsers and editors. Terminals go to the beginning, which the home key does, too."""
 _DANGEROUS: Final = {"Cc", "Cf", "Cs", "Co", "Cn", "Zl", "Zp"}
@@ -42,7 +44,10 @@ class PlainInput(Input):
     """A line to type or paste into."""
 
     BINDINGS = [SELECT_ALL, Binding("alt+delete", "delete_right_word", "Delete the next word", show=False)]
-    DEFAULT_CSS = "PlainInput > .input--placeholder { text-style: italic; }"
+    DEFAULT_CSS = f"""
+    PlainInput > .input--placeholder {{ text-style: italic; }}
+    PlainInput:focus {{ {FOCUSED_FIELD} }}
+    """
 
     def __init__(self, value: str = "", take_paste: Callable[[str], bool] | None = None, **options: Any) -> None:
         """``take_paste`` may deal with a pasted text itself; it returns whether it did."""

@@ -60,7 +60,6 @@ class ContractForm(Vertical):
         width: 24; max-width: 60%; color: $muted; text-wrap: nowrap; text-overflow: ellipsis;
     }
     ContractForm Input { width: 1fr; height: 1; border: none; padding: 0 1; background: $panel; }
-    ContractForm Input:focus { background: $primary 25%; }
     ContractForm #form-caller { height: 1; margin-bottom: 1; }
     ContractForm #form-caller Label { margin-right: 1; color: $muted; }
     ContractForm #form-from { max-width: 24; text-wrap: nowrap; text-overflow: ellipsis; }

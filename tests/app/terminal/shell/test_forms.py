@@ -11,7 +11,9 @@ from typing import Any
 import pytest
 from conftest import Opened
 from textual import events
-from textual.widgets import Button, Input, OptionList, TextArea
+from rich.style import Style
+from textual.widget import Widget
+from textual.widgets import Button, Input, OptionList, Select, TextArea
 
 import app
 from app.base.models import Choice
@@ -29,7 +31,7 @@ from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog, bui
 from app.terminal.shell.forms import Dialog, FormButton
 from app.terminal.timeline.new_run import NewRunScreen
 from app.terminal.timeline.saved_runs import OpenDialog
-from app.terminal.views.contracts.editor import ArtifactDialog
+from app.terminal.views.contracts.editor import ArtifactDialog, ContractEditor
 from app.terminal.views.manual.manual import ManualContents
 from app.terminal.views.network.faults import FaultDialog
 from app.terminal.views.network.strikes import StrikeDialog
@@ -203,6 +205,43 @@ async def test_a_dialog_receives_typed_and_pasted_text(
                 assert not field.placeholder or " " in field.placeholder, (
                     "a hint is in words: nobody takes it for a value"
                 )
+
+
+def read_style(control: Widget) -> Style:
+    """Return the style of the cell in the middle of a control."""
+    return control.screen.get_style_at(*map(int, control.region.center))
+
+
+def is_distinct(one: Style, other: Style) -> bool:
+    """Return whether two cells differ at a glance."""
+    pairs = ((one.color, other.color), (one.bgcolor, other.bgcolor))
+    colours = [(first.get_truecolor(), second.get_truecolor()) for first, second in pairs if first and second]
+    steps = [abs(left - right) for first, second in colours for left, right in zip(first, second, strict=True)]
+    is_marked = (bool(one.reverse), bool(one.underline)) != (bool(other.reverse), bool(other.underline))
+    return is_marked or max(steps) >= 20
+
+
+@pytest.mark.parametrize("theme", ["chainroom-dark", "chainroom-light"])
+async def test_every_control_shows_the_focus(story_app: Opened, wallets: Wallets, theme: str) -> None:
+    faint = []
+    async with story_app((80, 24)) as (program, pilot):
+        own_theme = program.theme
+        program.theme = theme
+        for name, build in (DIALOGS | {"editor": lambda _: ContractEditor("", "mine", lambda _: None)}).items():
+            await program.push_screen(screen := build(World(program, wallets)))
+            await pilot.pause()
+            controls = [control for control in screen.focus_chain if isinstance(control, Input | Select | Button)]
+            for control in controls if len(screen.focus_chain) > 1 else ():
+                control.focus().scroll_visible(animate=False, immediate=True)
+                await pilot.pause()
+                focused = read_style(control)
+                screen.set_focus(next(other for other in reversed(screen.focus_chain) if other is not control), False)
+                await pilot.pause()
+                if not is_distinct(focused, read_style(control)):
+                    faint.append((name, control))
+            await program.pop_screen()
+        program.theme = own_theme
+    assert faint == []
 
 
 @pytest.mark.parametrize("name", ["choice", "recipient"])
