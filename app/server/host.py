@@ -22,7 +22,7 @@ from app.run.run_cache import cache_run
 from app.run.session import Session
 from app.run.sharing import describe_failure
 from chain.errors import ChainroomError, CommandRefused, InvalidTransaction
-from chain.simulation.commands import Command
+from chain.simulation.commands import Command, TakeNode
 from chain.simulation.simulation import Failure
 from chain.simulation.world import World
 from chain.units import TimeUs
@@ -30,6 +30,7 @@ from chain.units import TimeUs
 TICKS_PER_S: Final = 30
 NOTE_EVERY_S: Final = 2.0  # between journal lines when no command is waiting
 MAX_NEWS: Final = 100  # events per message
+ON_HOLD: Final = "The network is paused while the teacher's terminal shows another run or moment. Try again later."
 log: Final = logging.getLogger("chainroom.server")
 
 
@@ -52,6 +53,8 @@ class SessionHost:
         """Experiments (app/server/routes/jobs.py)."""
         self.on_tick: Callable[[], None] = lambda: None
         """Called after each tick, before what has happened is stored."""
+        self.is_on_hold: Callable[[], bool] = lambda: False
+        """Whether the program that moves the run has turned away from its present, and may return to a saved copy."""
         self._broadcast_count = len(session.simulation.history.records)
         self._journal = Journal(saves.directory)
         self._waiting: list[asyncio.Future[None]] = []
@@ -75,6 +78,11 @@ class SessionHost:
     def now_us(self) -> TimeUs:
         """Virtual time."""
         return self.session.now_us
+
+    @property
+    def is_playing(self) -> bool:
+        """Whether the clock runs for the clients."""
+        return self.session.is_playing and not self.is_on_hold()
 
     async def run(self) -> None:
         """Advance the clock until cancelled."""
@@ -166,6 +174,9 @@ class SessionHost:
         for command in commands:
             await self.settle()
             session = self.session
+            is_carried_over = isinstance(command, TakeNode) and session.is_live  # seats go with the class
+            if self.is_on_hold() and not is_carried_over:
+                raise CommandRefused("session/past", ON_HOLD)
             earlier = session.failure
             try:
                 subject = session.submit(command)

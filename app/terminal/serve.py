@@ -72,6 +72,11 @@ class _SessionLink:
             await self._move_class(opened)
         host.follow()
 
+    def is_on_hold(self) -> bool:
+        """Return whether the program shows something else than the class's present, so that its clock stands."""
+        is_shared = self._room.host.session is self._shared  # otherwise the program is about to follow the server
+        return is_shared and not (self._app.session is self._shared and self._shared.is_live)
+
     def drop_class(self) -> None:
         """Let go of the runs of a class that has been replaced, or the program would save them again."""
         self._app.session = self._shared = self._room.host.session
@@ -82,7 +87,7 @@ class _SessionLink:
             larger = await self._room.enlarge(opened)
         except ChainroomError:
             self._rejected = opened
-            notice = "This run has too few nodes for your class, which continues in its own network."
+            notice = "This run has too few nodes for your class, which waits in its own network."
             self._app.show_notice(notice, "warning")
             return
         if self._app.session is opened:
@@ -115,6 +120,7 @@ def _start(app: "Program") -> None:
     server = Server(build_api(host, access, {*LOOPBACK, *names}, room))
     link = _SessionLink(app, room)
     room.on_new_class = link.drop_class
+    host.is_on_hold = link.is_on_hold
 
     async def serve() -> None:
         clock = app.set_interval(1 / TICKS_PER_S, link.follow)

@@ -111,7 +111,7 @@ def explain_closed(room: Classroom) -> str:
     """Return why taps don't count now, or an empty string."""
     if not room.host.world.consensus.rules.proposes_on_demand:
         return "In this network, nodes take turns to make blocks."
-    if not room.host.session.is_playing and room.get_progress() is None:  # a lesson may ask for blocks at one moment
+    if not room.host.is_playing and room.get_progress() is None:  # a lesson may ask for blocks at one moment
         return PAUSED
     try:
         check_control(room, "mining")

@@ -228,7 +228,7 @@ class Classroom:
         """Return a result that is the same for all clients, cached for a moment."""
         host = self.host
         records = self.host.world.history.records
-        changes = len(records), len(host.session.bookmarks), self.mining.race.round.number, host.session.is_playing
+        changes = len(records), len(host.session.bookmarks), self.mining.race.round.number, host.is_playing
         moment = id(host.session), changes, host.now_us // SECOND, int(4 * time.monotonic())
         if self._known[0] != moment:
             self._known = moment, {}

@@ -121,8 +121,8 @@ def describe_person(room: Classroom, node: int) -> dict[str, Any]:
 
 def describe_all(room: Classroom, node: int | None = None, *, is_teacher: bool = False) -> dict[str, Any]:
     question = room.questions.show(node, is_teacher=is_teacher)
-    session = room.host.session
-    about: dict[str, Any] = {"is_playing": session.is_playing, "speed": session.speed, "question": question}
+    host = room.host
+    about: dict[str, Any] = {"is_playing": host.is_playing, "speed": host.session.speed, "question": question}
     progress = room.get_progress()
     about["is_ended"] = room.controls.is_ended
     about["present"] = len(room.list_present())

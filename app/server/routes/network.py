@@ -69,7 +69,8 @@ async def get_run(host: Run, grant: Annotated[Grant, Depends(find_grant)]) -> Ru
     session = host.session
     run = host.session.simulation
     sources = (run.scenario, session, run, host.world.setup.ledger, host.world)
-    return fill(RunModel, get_canonical(host.world, host.now_us), *sources, role=grant.role, seed=run.seed)
+    head = get_canonical(host.world, host.now_us)
+    return fill(RunModel, head, *sources, role=grant.role, seed=run.seed, is_playing=host.is_playing)
 
 
 @run.post("/tokens", status_code=201, dependencies=is_teacher)

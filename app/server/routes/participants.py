@@ -341,7 +341,7 @@ async def _send(room: Classroom, node: int, action: Action, since: int | None, g
     signed = sign_action(world, used, action, signer, gas=gas)
     account = world.view(used).get_account_state().get_account(signer.address)
     if account.balance == account.nonce == 0:
-        is_playing = room.host.session.is_playing
+        is_playing = room.host.is_playing
         missing = (
             "Try again after the next block." if is_playing else "They come once your teacher resumes the network."
         )

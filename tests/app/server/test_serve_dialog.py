@@ -10,9 +10,48 @@ from quiet_pilot import in_menu, wait_until
 
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import Saves
+from app.run.starting import Source
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Dialog
 from tests.app.server.test_class_lifecycle import find_traces
+
+
+@pytest.mark.parametrize("way", ["recording", "past"])
+async def test_a_class_is_paused_while_the_terminal_shows_something_else(
+    way: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
+    for name, value in {"find_addresses": tuple, "EVERYWHERE": "127.0.0.1", "PORT": 0}.items():
+        monkeypatch.setattr(f"app.terminal.serve.{name}", value)
+    program = ChainroomApp("class", saves=lambda: Saves(tmp_path, get_shipped_saves()))
+    async with program.run_test(size=(100, 40)) as pilot:
+        await wait_until(lambda: program.session)
+        await pilot.press(*in_menu("Let others join"))
+        await wait_until(lambda: isinstance(program.screen, Dialog))
+        _, _, url, _, _, _, code = program.screen.form.lead.rstrip(".").split()
+        await pilot.press("escape")
+        async with httpx2.AsyncClient(base_url=f"{url}/api/v1", timeout=None) as client:
+            for name in ("Ben", "Ana"):
+                token = (await client.post("/join", json={"code": code, "name": name})).json()
+            client.headers["Authorization"] = f"Bearer {token}"
+            room = program.session.notes
+            program.session.speed = 100
+            await wait_until(lambda: len(room.host.world.tree) > 6)
+            if way == "recording":
+                program.open_run(Source("save", "a-fork"))
+                await wait_until(lambda: program.session.replay)
+            else:
+                program.session.speed = 0.1
+                program.session.seek(0)
+            payment = {"to": "Ben", "amount": "3"}
+            assert "The network is paused" in (await client.post("/class/me/payments", json=payment)).text
+            assert not (await client.get("/class/me")).json()["is_playing"]
+            assert not (await client.get("/run")).json()["is_playing"]
+
+            await pilot.press("O" if way == "recording" else "end")
+            await wait_until(lambda: program.session is room.host.session and program.session.is_live)
+            assert (await client.post("/class/me/payments", json=payment)).status_code == 201
+            assert (await client.get("/class/me")).json()["is_playing"]
 
 
 async def test_others_join_the_run_on_screen(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 from conftest import Opened
-from textual import events
 from rich.style import Style
+from textual import events
 from textual.widget import Widget
 from textual.widgets import Button, Input, OptionList, Select, TextArea
 
