@@ -7,6 +7,7 @@ own (``World.get_used_node``). For keys, see keys.py.
 
 import hmac
 import re
+from collections import Counter
 from collections.abc import Collection
 from contextlib import suppress
 from typing import Any, Final, NamedTuple
@@ -14,7 +15,8 @@ from typing import Any, Final, NamedTuple
 from msgspec.structs import replace
 
 from app.base.formatting import plural
-from app.run.index import get_index
+from app.run.heads import get_canonical, get_finalized, get_node_head
+from app.run.index import get_including_block, get_index
 from app.run.journal import NotStored
 from app.run.session import Session
 from app.server.authentication import Authenticator, Grant
@@ -27,14 +29,18 @@ from app.server.classroom.notes import Notes
 from app.server.host import SessionHost
 from app.server.join_codes import UNKNOWN_MACHINE, JoinCodes, Machine
 from chain.adversary.selfish_mining import Selfish
+from chain.consensus.block_tree import BlockRecord
 from chain.errors import CommandRefused, InvalidTransaction
 from chain.simulation.commands import LeaveNode, RequestCoins, TakeNode, TurnByzantine
 from chain.simulation.double_spend_attack import get_people
+from chain.simulation.facts import is_ancestor
 from chain.simulation.signer import Signer
 from chain.simulation.world import World
 from chain.units import COIN, Address, NodeId
 
 WELCOME: Final = 100 * COIN
+GIFT_TRIES: Final = 10
+"""Requests for one account after which the class gives up, since a network may refuse the faucet for good."""
 NAMES_PER_DEVICE: Final = 5
 """Enough for a shared tablet. Each new name gets coins, so leaving and joining must not go on forever."""
 _IN_CLASS: Final = "~"
@@ -63,6 +69,35 @@ def _has_been_here(session: Session, address: Address) -> bool:
     return any(payment.signed.sender == world.faucet.address for payment in payments)
 
 
+def _send_gift(session: Session, node: int, address: Address) -> None:
+    """Ask the faucet for a participant's first coins."""
+    world = session.simulation.world
+    for giver in (_find_informed(world, node), world.get_used_node(node)):
+        with suppress(CommandRefused, InvalidTransaction):  # if the faucet is busy, the teacher can give coins
+            session.submit(RequestCoins(giver, address, WELCOME * world.setup.ledger.gwei))
+            return
+
+
+def _can_get_gift(world: World, address: Address, final: BlockRecord) -> bool:
+    """Return whether a payment of the faucet to an account is in the chain, or can still get in after a block."""
+    faucet = world.faucet.address
+    next_nonce = world.ledger.state(final.hash).get_account(faucet).nonce
+    expired_us = final.published_us - world.ledger.parameters.expiry_us
+    head = get_canonical(world, world.now_us)
+    payments = get_index(world).get_payments(address, world.now_us)
+    for gift in (payment for payment in payments if payment.signed.sender == faucet):
+        is_open = gift.signed.transaction.nonce >= next_nonce and gift.submitted_us > expired_us
+        if is_open or get_including_block(world, gift, world.now_us, head) is not None:
+            return True
+    return False
+
+
+def _is_agreed(world: World, block: BlockRecord) -> bool:
+    """Return whether all nodes that are switched on have a block in their chain."""
+    online = (NodeId(node) for node in range(world.node_count) if world.network.links.is_online(node, world.now_us))
+    return all(is_ancestor(world, block, get_node_head(world, node, world.now_us)) for node in online)
+
+
 def _find_absentee(people: list[Absentee], name: str) -> Absentee | None:
     return next((one for one in people if are_confusable(name, one.name) or are_confusable(name, one.first_name)), None)
 
@@ -79,6 +114,7 @@ class Members:
         self._devices = notes.devices
         """Identifies the device from which each owner joined. It can join again if the response was lost."""
         self._names: tuple[object, dict[bytes, str]] = (None, {})
+        self._checked_final: BlockRecord | None = None
         self._wallets = self._guess_wallets() if notes.wallets is None else set(notes.wallets)
         self.codes = JoinCodes(access, controls, self._salt)
         self.waiting = WaitingRoom()
@@ -208,14 +244,35 @@ class Members:
                 self.host.session.submit(TakeNode(node, absent.first_name, address))
         with suppress(NotStored):  # the journal catches up, and no one must be left without coins or a token
             await self.host.submit(TakeNode(node, name, address))
-        if _has_been_here(self.host.session, address) or has_staged_blocks(self.host.session.simulation):
-            return node
-        for giver in (_find_informed(world, node), world.get_used_node(node)):
-            with suppress(CommandRefused, InvalidTransaction):  # if the faucet is busy, the teacher can give coins
-                with suppress(NotStored):
-                    await self.host.submit(RequestCoins(giver, address, WELCOME * world.setup.ledger.gwei))
-                break
+        await self.host.settle()
+        if not (_has_been_here(self.host.session, address) or has_staged_blocks(self.host.session.simulation)):
+            _send_gift(self.host.session, node, address)
+            with suppress(NotStored):
+                await self.host.store()
         return node
+
+    def repeat_lost_gifts(self) -> None:
+        """Send the first coins again to those whom they can no longer reach.
+
+        In a split, the faucet can sign one nonce on both sides, and only one of these gifts survives. Which one is
+        certain only once all nodes build on the same final block.
+        """
+        session = self.host.session
+        world = self.host.world
+        if not world.tables.owners or not session.is_at_work or session.is_busy:
+            return
+        final = get_finalized(world, world.now_us)
+        if final is self._checked_final:
+            return
+        self._checked_final = final
+        owed = [owner for owner in world.tables.owners.values() if not _can_get_gift(world, owner.address, final)]
+        if not owed or not _is_agreed(world, final):
+            return
+        commands = (entry.command for entry in session.simulation.log)
+        tries = Counter(command.address for command in commands if isinstance(command, RequestCoins))
+        for owner in owed:
+            if 0 < tries[owner.address] < GIFT_TRIES:
+                _send_gift(session, owner.node, owner.address)
 
     def _identify(self, device: str) -> str:
         """Return what saved runs contain instead of a device's secret. It is the same on another computer."""
@@ -361,7 +418,6 @@ class Members:
         """Give all participants their nodes in another run, with coins if they are new there."""
         owners = self.host.world.tables.owners
         there = session.simulation.world.tables
-        coins = WELCOME * session.simulation.world.setup.ledger.gwei
         gives_coins = not has_staged_blocks(session.simulation)
         for node, owner in there.owners.items():
             if node not in owners or owners[node].address != owner.address:  # has left since
@@ -373,6 +429,4 @@ class Members:
                 if is_new or there.owners[node] != owner:
                     session.submit(owner)
                 if is_new and gives_coins and not _has_been_here(session, owner.address):
-                    with suppress(CommandRefused):
-                        giver = _find_informed(session.simulation.world, node)
-                        session.submit(RequestCoins(giver, owner.address, coins))
+                    _send_gift(session, node, owner.address)

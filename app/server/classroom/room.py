@@ -175,6 +175,7 @@ class Classroom:
         self.poll_voters.store(self.questions.list_poll_voters())
         self.lessons.follow()
         self.mining.follow()
+        self.members.repeat_lost_gifts()
 
     def _attach(self, session: Session) -> None:
         """Make a run the class's latest one, even if this computer's clock is behind."""
