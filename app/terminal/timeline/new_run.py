@@ -3,6 +3,7 @@
 The current run continues until the new one starts, and is saved then.
 """
 
+import re
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
@@ -146,7 +147,9 @@ def _check(scenario: Scenario, key: str, values: Values) -> None:
 
 
 def _read(key: str, text: str) -> str:
-    return str(parse_hash_rate(text)) if key == HASH_RATE else text
+    if key == HASH_RATE:
+        return str(parse_hash_rate(text))
+    return re.sub(r"(?<=\d) +(?=[a-z]+$)", "", text)  # screens write a space before the unit
 
 
 def _show(parameter: RunParameter) -> str:

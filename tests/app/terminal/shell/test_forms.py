@@ -28,7 +28,7 @@ from app.terminal.course.course_map import CourseMap, UnitDialog
 from app.terminal.course.questions import GuessDialog, SummaryDialog
 from app.terminal.course.welcome import FirstRunScreen
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog, build_save_dialog
-from app.terminal.shell.forms import Dialog, FormButton
+from app.terminal.shell.forms import Dialog, Field, FormButton
 from app.terminal.timeline.new_run import NewRunScreen
 from app.terminal.timeline.saved_runs import OpenDialog
 from app.terminal.views.contracts.editor import ArtifactDialog, ContractEditor
@@ -257,3 +257,13 @@ async def test_a_click_selects_the_row_under_the_mouse(story_app: Opened, wallet
             y = next(y for y, line in enumerate(program.get_text().split("\n")) if f"  {text} " in line)
             await pilot.click(offset=(options.region.x + 2, y))
             assert [getattr(value, "name", None) or str(value) * 3 for value in chosen] == [text]
+
+
+async def test_new_run_takes_an_interval_as_screens_write_it(story_app: Opened) -> None:
+    async with story_app() as (program, pilot):
+        await program.push_screen(dialog := NewRunScreen())
+        field = next(field for field in dialog.query(Field) if field.label == "interval")
+        field.control.focus()
+        await pilot.press("ctrl+a", "3", "space", "s")
+        assert field.read() == "3 s"
+        assert "✖" not in program.get_text()
