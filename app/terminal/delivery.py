@@ -10,6 +10,8 @@ a tick   the run                            it is left out, and its time is not 
 drawing  the top screen and the run         it is left out, and only the progress of saving is shown
 a write  the run                            it is left out, and the next one includes it
 ======== ================================== =========================================================
+
+Before anything reaches another run than the last time, all screens forget the former one.
 """
 
 import time
@@ -18,14 +20,18 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from textual import events
+from textual.widget import Widget
 
 from app.terminal.shell.pointer import RIGHT_BUTTON, select_at
 from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen
+from app.terminal.widgets.internals import list_screens
 from app.terminal.widgets.phase import Phase
+from app.terminal.widgets.run_memory import forget_run
 
 if TYPE_CHECKING:
     from app.run.session import Session
+    from chain.simulation.world import World
 
 
 class Delivery:
@@ -34,6 +40,8 @@ class Delivery:
     def __init__(self, app: Program, draw_bars: "Callable[[RunScreen, Session], None]") -> None:
         self._app = app
         self._draw_bars = draw_bars
+        self._run: tuple[Session, World] | None = None
+        """What the screens remember things of. A session gets another world when it is turned into a replay."""
         self.input_s = 0.0
         """When the latest key or click came, by ``time.perf_counter``."""
 
@@ -44,7 +52,19 @@ class Delivery:
 
     def _find_run(self) -> "Session | None":
         """Return the run on screen if it is ready."""
-        return self._app.session if self._app.life_cycle.phase is Phase.READY else None
+        if self._app.life_cycle.phase is not Phase.READY:
+            return None
+        former = self._run
+        self._run = self._app.run_shown, self._app.world
+        if former not in (None, self._run):
+            self._forget_run()
+        return self._app.session
+
+    def _forget_run(self) -> None:
+        for screen in list_screens(self._app):
+            if isinstance(screen, RunScreen):
+                for widget in screen.walk_children(Widget, with_self=True):
+                    forget_run(widget)
 
     def send_input(self, event: events.InputEvent | events.Paste) -> None:
         """Queue a key, a paste or an event of the mouse. An escape that cancels a thread's work acts at once."""

@@ -218,6 +218,7 @@ class Switcher:
         calm_collector(app)
         app.follow_run()
         app.action_go("network")
+        app.show()  # the views forget the former run before they prepare for this one
         self._home.begin()
         app.arrange_lesson()
         app.follow_captions()

@@ -23,9 +23,9 @@ Nodes = npt.NDArray[np.intp]
 """Node indices, or one index per node."""
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class BlockRecord:
-    """A published block, with its arrival and finality at each node."""
+    """A published block, with its arrival and finality at each node. It belongs to one run, and equals only itself."""
 
     index: int
     """Position in order of publication; genesis is 0."""

@@ -1,6 +1,7 @@
 """The strip of blocks, fed by the open run."""
 
-from typing import Any, Final
+from functools import cached_property
+from typing import Final
 
 from app.base.models import ChainPicture
 from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
@@ -10,6 +11,7 @@ from app.run.tree import build_intake, build_tree, list_followers, list_own_tran
 from app.terminal.shell.panels import Pace
 from app.terminal.shell.program import Program
 from app.terminal.widgets.block_strip import BlockStrip
+from app.terminal.widgets.run_memory import OfRun
 
 WINDOW_HEIGHTS: Final = 40
 """Only so many heights on each side of the selected block are read, so long chains are as fast as short ones."""
@@ -23,13 +25,13 @@ class LiveStrip(BlockStrip):
     """The chain at the cursor, with the user's transactions marked."""
 
     app: Program
+    _node: OfRun[int | None] = None
+    _read: OfRun[object] = None
+    """What the blocks were built from."""
 
-    def __init__(self, **options: Any) -> None:
-        super().__init__(**options)
-        self._node: int | None = None
-        self._read: object = None
-        """What the blocks were built from."""
-        self._waiting_pace = Pace(WAITING_EVERY)
+    @cached_property
+    def _waiting_pace(self) -> OfRun[Pace]:
+        return Pace(WAITING_EVERY)
 
     def show_run(self, session: Session, node: int | None = None) -> None:
         """Show the blocks that a node knows, and its mempool. Without a node: all blocks, and the user's mempool."""
@@ -44,7 +46,7 @@ class LiveStrip(BlockStrip):
         middle = (chosen or head).height
         commands = len(world.history.commands)  # people who join give their names to blocks
         addresses = self.app.own_addresses if commands else ()  # without a command, the wallet needn't be loaded
-        read = (world, node, head.index, final.index, world.tree.count_published(at_us), middle, commands, addresses)
+        read = (node, head.index, final.index, world.tree.count_published(at_us), middle, commands, addresses)
         watched = self._choose_node(session) if node is None else node
         emptied_by = get_node_head(world, watched, at_us).index if session.speed < FAST else None
         is_waiting_due = self._waiting_pace.is_due(session, node, watched, commands, emptied_by)

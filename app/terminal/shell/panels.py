@@ -29,6 +29,7 @@ from app.terminal.widgets.canvas import LinesWidget
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import build_key_link
 from app.terminal.widgets.node_panel import NodePanel
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.timeline import Timeline
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.terminal.widgets.vote_grid import VoteGrid
@@ -89,7 +90,7 @@ REST: Final = 4
 
 
 class Pace:
-    """Decides when to update: every few frames during playback, otherwise at once."""
+    """Decides when to update: every few frames during playback, otherwise at once. Each run needs one of its own."""
 
     def __init__(self, frames: int) -> None:
         self.frames = frames
@@ -99,8 +100,7 @@ class Pace:
 
     def is_due(self, session: Session, *subject: object) -> bool:
         """Return whether to update now. A change of ``subject``, such as the selection, always does."""
-        world = session.simulation.world
-        seen = (world, *subject), (session.cursor_us, len(world.history.records))
+        seen = subject, (session.cursor_us, len(session.simulation.world.history.records))
         self._count += 1
         is_early = self._count % self.frames or time.perf_counter() < self._rest_until_s
         is_same = self._seen is not None and self._seen[0] == seen[0]
@@ -128,7 +128,7 @@ class Choosing(_Base):
     """Frames between updates of its slow parts while the run is playing."""
 
     @cached_property
-    def pace(self) -> Pace:
+    def pace(self) -> OfRun[Pace]:
         """Decides when to update the slow parts."""
         return Pace(self.FRAMES)
 

@@ -4,7 +4,7 @@ The main screen calls ``show`` up to 12 times a second, only on the visible view
 ``session.cursor_us``, submit commands with ``Program.submit``, and open pages with ``Program.open_entity``.
 """
 
-from typing import Any
+from functools import cached_property
 
 from textual.containers import Container
 from textual.widget import Widget
@@ -12,14 +12,15 @@ from textual.widget import Widget
 from app.run.session import Session
 from app.terminal.shell.panels import Choosing
 from app.terminal.widgets.phase import Phased
+from app.terminal.widgets.run_memory import OfRun
 
 
 class View(Choosing, Phased, Container):
     """A numbered view."""
 
-    def __init__(self, **options: Any) -> None:
-        super().__init__(**options)
-        self._parts: dict[str, object] = {}
+    @cached_property
+    def _parts(self) -> OfRun[dict[str, object]]:
+        return {}
 
     @property
     def is_built(self) -> bool:
@@ -27,7 +28,7 @@ class View(Choosing, Phased, Container):
         return self.is_mounted and all(part.is_mounted for part in self.walk_children(Widget))
 
     def is_new(self, part: str, value: object) -> bool:
-        """Remember a part's value. Return whether it has changed."""
+        """Remember a part's value. Return whether it has changed, or is the first of this run."""
         is_new = part not in self._parts or self._parts[part] != value
         self._parts[part] = value
         return is_new

@@ -4,6 +4,7 @@ It borrows the run's clock: it goes back to the signature, and sets the speed fo
 to the moment and the speed from before. A replay that opens the page keeps the clock to itself.
 """
 
+from functools import cached_property
 from typing import Any, Final
 
 from textual import getters, on
@@ -27,6 +28,7 @@ from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.block_strip import BlockStrip
 from app.terminal.widgets.journey import CaptionCard, StageRail
 from app.terminal.widgets.network_map import NetworkMap
+from app.terminal.widgets.run_memory import OfRun
 from app.timeline.follow.captions import Captioner
 from app.timeline.follow.journey import Journey, Stage, build_journey, find_rival
 from app.timeline.follow.pacing import Pacer, is_shared
@@ -69,6 +71,10 @@ class FollowPage(RunScreen):
     card = getters.query_one(CaptionCard)
     map = getters.query_one(NetworkMap)
     strip = getters.query_one(BlockStrip)
+    journey: OfRun[Journey | None] = None
+    """The state at the cursor; None before the signature."""
+    _is_in_run: OfRun[bool] = False
+    """Whether the transaction has been found in the open run, or found to be missing."""
 
     def __init__(self, session: Session, traveller: Submission, *, is_from_start: bool = True) -> None:
         super().__init__()
@@ -77,13 +83,18 @@ class FollowPage(RunScreen):
         self.traveller = traveller
         self._signed_us = traveller.submitted_us
         """NEVER in a future that doesn't have the transaction."""
-        self.journey: Journey | None = None
-        """The state at the cursor; None before the signature."""
         self._opened_in = session
         self._return_us = None if session.is_live else session.cursor_us
         self._pacer = Pacer(session, is_overruled=session.replay is not None and not is_from_start)
-        self._presenter = NetworkPresenter(session.simulation.world)
-        self._words_pace = Pace(WORDS_EVERY)
+        self._is_in_run = True
+
+    @cached_property
+    def _presenter(self) -> OfRun[NetworkPresenter]:
+        return NetworkPresenter(self.app.world)
+
+    @cached_property
+    def _words_pace(self) -> OfRun[Pace]:
+        return Pace(WORDS_EVERY)
 
     def compose_body(self) -> ComposeResult:
         """Yield the rail, the caption beside the map, and the blocks."""
@@ -133,7 +144,7 @@ class FollowPage(RunScreen):
     def show_body(self, session: Session) -> None:
         """Update the pictures to the cursor, and set the speed for this stage."""
         world = session.simulation.world
-        if world is not self._presenter.world:
+        if not self._is_in_run:
             self._move_to(session)
         self.set_class(0 < self.rail.size.width < SIDE_BY_SIDE_FROM, "-stacked")
         traveller = self.traveller
@@ -160,7 +171,7 @@ class FollowPage(RunScreen):
     def _move_to(self, session: Session) -> None:
         """Go on in another future, which may not have the transaction."""
         self._pacer.move_to(session)
-        self._presenter = NetworkPresenter(session.simulation.world)
+        self._is_in_run = True
         found = find_submission(session.simulation.world, self.traveller.id, session.now_us)
         self.traveller = found or self.traveller
         self._signed_us = TimeUs(NEVER) if found is None else found.submitted_us

@@ -15,6 +15,7 @@ from app.terminal.widgets.block_layout import compute_lanes
 from app.terminal.widgets.block_painter import NEXT, StripPainter, Viewpoint
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 
 LEAP: Final = 10
 """Blocks that an arrow with shift passes."""
@@ -37,16 +38,16 @@ class BlockStrip(CanvasWidget, can_focus=True):
         bind("minus", "zoom(-1)", "blocks.out", "Smaller blocks"),
         bind("enter", "open", "blocks.open", "Open the selected block", show=True),
     ]
-    picture = ChainPicture()
-    chosen: reactive[str | None] = reactive(None)
+    picture: OfRun[ChainPicture] = ChainPicture()
+    chosen: OfRun[reactive[str | None]] = reactive(None)
     """The block that is held in view; None follows the tip."""
-    is_on_next: reactive[bool] = reactive(False)
+    is_on_next: OfRun[reactive[bool]] = reactive(False)
     """Whether the cursor has moved beyond the tip, to the block that is still to come."""
     is_always_marked = False
     """Whether the tip is shown as selected even without the focus."""
     _largest = LARGE
     _drawn_rows = LARGE.rows
-    _first = 0
+    _first: OfRun[int] = 0
     _activity = ""
 
     @dataclass

@@ -23,6 +23,7 @@ from app.base.glyphs import to_ascii
 from app.terminal.widgets.internals import get_dirty_lines, has_cached_lines
 from app.terminal.widgets.keys import Offer
 from app.terminal.widgets.pens import PEN, build_pens
+from app.terminal.widgets.run_memory import OfRun
 
 _FINGER: Final = ((0, 0), (0, -1), (0, 1), (-1, 0), (1, 0), (-2, 0), (2, 0))
 """The cells that a finger can mean, relative to the one it touches."""
@@ -281,7 +282,7 @@ class CanvasWidget(PaintedWidget):
 class LinesWidget(PaintedWidget):
     """A list of lines with a cursor."""
 
-    cursor: reactive[int] = reactive(0)
+    cursor: OfRun[reactive[int]] = reactive(0)
 
     @property
     def count(self) -> int:

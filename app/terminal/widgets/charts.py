@@ -17,6 +17,7 @@ from app.base.text import clean, cut, fit
 from app.base.ticks import get_ticks
 from app.terminal.widgets.braille import BrailleCanvas
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from app.terminal.widgets.run_memory import OfRun
 
 _LABEL_CELLS: Final = 6
 _FEES: Final = 5
@@ -26,8 +27,8 @@ class LineChart(CanvasWidget):
     """A line chart. ``is_area`` fills the area below the first line; ``markers`` are drawn as points."""
 
     empty = "No data yet"
-    series: reactive[tuple[Series, ...]] = reactive(())
-    markers: reactive[tuple[Series, ...]] = reactive(())
+    series: OfRun[reactive[tuple[Series, ...]]] = reactive(())
+    markers: OfRun[reactive[tuple[Series, ...]]] = reactive(())
 
     def __init__(
         self,

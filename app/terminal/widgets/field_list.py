@@ -15,6 +15,7 @@ from app.base.models import NamedValue
 from app.base.text import clean, fit
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget, get_first_line
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 
 _MAX_LABEL_CELLS: Final = 14
 _HASH: Final = re.compile(r"(0x)?[0-9a-f]{64}")
@@ -31,8 +32,8 @@ class FieldList(LinesWidget, CanvasWidget, can_focus=True):
         bind("y", "copy", "fields.copy", "Copy the value", show=True),
     ]
     empty = "Nothing chosen"
-    fields: reactive[tuple[NamedValue, ...]] = reactive(())
-    _top = 0
+    fields: OfRun[reactive[tuple[NamedValue, ...]]] = reactive(())
+    _top: OfRun[int] = 0
 
     class CopyAsked(Message):
         """The user copied the selected field. The screen decides what to copy, and confirms it."""

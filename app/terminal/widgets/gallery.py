@@ -7,6 +7,7 @@ from textual.message import Message
 from app.base.text import wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import LASTING
 
 PICTURE_CELLS: Final = 22
 PICTURE_ROWS: Final = 5
@@ -44,6 +45,7 @@ class Gallery(LinesWidget, CanvasWidget, can_focus=True):
         bind("down", "move_rows(1)", "gallery.down", "Choose the card below"),
         bind("enter", "open", "gallery.open", "Open the selected card", show=True),
     ]
+    DEFAULT_CLASSES = LASTING
     exhibits: tuple[Exhibit, ...] = ()
 
     class ExhibitChosen(Message):

@@ -28,6 +28,7 @@ from textual.dom import DOMNode
 from textual.geometry import Region
 from textual.keys import _character_to_key
 from textual.notifications import Notification
+from textual.reactive import Reactive
 from textual.screen import Screen
 from textual.strip import Strip
 from textual.widget import Widget
@@ -242,6 +243,17 @@ def mount_installed_screen(app: App[Any], name: str) -> Screen[Any]:
     """Return an installed screen. On first use, mount it without showing it."""
     screen, _ = app._get_screen(name)
     return screen
+
+
+def list_screens(app: App[Any]) -> list[Screen[Any]]:
+    """Return the open screens, and the installed ones that are not open."""
+    installed = [screen for screen in app._installed_screens.values() if isinstance(screen, Screen)]
+    return list(dict.fromkeys((*app.screen_stack, *installed)))
+
+
+def get_default(attribute: Reactive[Any]) -> Any:
+    """Return the value with which a reactive attribute begins."""
+    return attribute._default
 
 
 def list_notifications(app: App[Any]) -> list[Notification]:

@@ -12,6 +12,7 @@ from app.base.models import Milestone, NamedValue
 from app.base.text import clean, cut
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 
 LABEL_CELLS: Final = 10
 
@@ -25,8 +26,8 @@ class NodePanel(CanvasWidget, can_focus=True):
         bind("enter", "open", "panel.open", "Open what the node saw"),
     ]
     fields: tuple[NamedValue, ...] = ()
-    events: tuple[Milestone, ...] = ()
-    chosen: reactive[Milestone | None] = reactive(None)
+    events: OfRun[tuple[Milestone, ...]] = ()
+    chosen: OfRun[reactive[Milestone | None]] = reactive(None)
     """None follows the newest event."""
 
     def show(self, fields: tuple[NamedValue, ...], events: tuple[Milestone, ...]) -> None:

@@ -9,6 +9,7 @@ from app.base.models import Milestone
 from app.base.text import clean
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 
 TIME_CELLS: Final = 12
 
@@ -25,7 +26,7 @@ class Timeline(LinesWidget, CanvasWidget, can_focus=True):
         bind("end", "move(9999)", "timeline.last", "Choose the last event"),
         bind("enter", "open", "timeline.open", "Open what the event names"),
     ]
-    events: reactive[tuple[Milestone, ...]] = reactive(())
+    events: OfRun[reactive[tuple[Milestone, ...]]] = reactive(())
 
     @property
     def count(self) -> int:

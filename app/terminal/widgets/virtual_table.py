@@ -16,6 +16,7 @@ from app.base.models import Cell, Column, Table
 from app.base.text import clean, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, LinesWidget
 from app.terminal.widgets.keys import bind, find_offer
+from app.terminal.widgets.run_memory import OfRun
 
 Row = Sequence[Cell | str]
 HEADER_ROWS = 1
@@ -41,7 +42,9 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         bind("enter", "open", "table.open", "Open the selected row", show=True),
     ]
     empty = "Nothing here yet"
-    count = 0
+    count: OfRun[int] = 0
+    get_row: OfRun[Callable[[int], Row]] = staticmethod(lambda _: ())
+    model: OfRun[Table[Any]] = Table("", (), (), list)
     cursor: reactive[int] = reactive(0, repaint=False)
 
     @dataclass
@@ -70,7 +73,6 @@ class VirtualTable(LinesWidget, ScrollView, can_focus=True):
         self.columns = tuple(columns)
         self.count = count
         self.get_row = get_row
-        self.model: Table[Any] = Table("", self.columns, (), list)
 
     def show(self, count: int, get_row: Callable[[int], Row] | None = None) -> None:
         """Update the rows and repaint."""

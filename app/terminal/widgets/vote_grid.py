@@ -14,6 +14,7 @@ from app.base.models import Grid, GridCell, GridRow
 from app.base.text import clean, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, get_first_line
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 
 MAX_LABEL_CELLS: Final = 16
 _JOINED: Final = "\xa0"
@@ -29,9 +30,9 @@ class VoteGrid(CanvasWidget, can_focus=True):
         bind("right", "move(0, 1)", "grid.right", "Choose the cell to the right"),
         bind("enter", "open", "grid.open", "Open what the cell stands for", show=True),
     ]
-    grid: reactive[Grid] = reactive(Grid())
-    row: reactive[int] = reactive(0)
-    column: reactive[int] = reactive(0)
+    grid: OfRun[reactive[Grid]] = reactive(Grid())
+    row: OfRun[reactive[int]] = reactive(0)
+    column: OfRun[reactive[int]] = reactive(0)
     has_title = False
     """Whether the first row says what the grid shows, because its frame doesn't."""
     _top = _left = 0

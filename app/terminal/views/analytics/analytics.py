@@ -20,6 +20,7 @@ from app.terminal.shell.next_slice import SLICE_S, NextSlice
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.analytics.widgets import BlockInclusion, GradeTiles, HistoryChart, InclusionStrip, VerdictPanel
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.analysed_run import AnalysedRun, find_analysed_us
 from app.timeline.locations import Location
@@ -77,14 +78,14 @@ class AnalyticsView(Panels, View):
     """
     _table = getters.query_one(VirtualTable)
     _chart = getters.query_one(HistoryChart)
-    _readings: Readings
-    _shown: object = None
+    _readings: OfRun[Readings]
+    _shown: OfRun[object] = None
     _weights = WEIGHTS
-    _unfolded: frozenset[MetricGroup] = frozenset()
-    _rest_until_s = 0.0
-    _node: int | None = None
+    _unfolded: OfRun[frozenset[MetricGroup]] = frozenset()
+    _rest_until_s: OfRun[float] = 0.0
+    _node: OfRun[int | None] = None
     """The node whose diagnosis the user has asked for."""
-    _wanted: Location | None = None
+    _wanted: OfRun[Location | None] = None
     """A caption's selection, until the run has been read."""
 
     @cached_property
@@ -92,7 +93,7 @@ class AnalyticsView(Panels, View):
         return NextSlice(self.app, self)
 
     @cached_property
-    def _run(self) -> AnalysedRun:
+    def _run(self) -> OfRun[AnalysedRun]:
         return AnalysedRun()
 
     def compose(self) -> ComposeResult:

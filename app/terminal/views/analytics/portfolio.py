@@ -21,6 +21,7 @@ from app.terminal.wallet_dialogs.manage import need_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.canvas import Canvas
 from app.terminal.widgets.charts import LineChart
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.analysed_run import AnalysedRun, find_analysed_us
 from app.timeline.locations import Location
@@ -97,8 +98,8 @@ class PortfolioPage(Panels, RunScreen):
     _tokens = getters.query_one("#portfolio-tokens", VirtualTable)
     _mixes = getters.query_one("#portfolio-mixes", VirtualTable)
     _test = getters.query_one("#portfolio-test", VirtualTable)
-    _analysis: Analysis | None = None
-    _allocation: Allocation | None = None
+    _analysis: OfRun[Analysis | None] = None
+    _allocation: OfRun[Allocation | None] = None
     _holder = "Holdings"
 
     @cached_property
@@ -106,7 +107,7 @@ class PortfolioPage(Panels, RunScreen):
         return NextSlice(self.app, self)
 
     @cached_property
-    def _run(self) -> AnalysedRun:
+    def _run(self) -> OfRun[AnalysedRun]:
         return AnalysedRun()
 
     def get_location(self) -> Location:

@@ -14,6 +14,7 @@ from app.base.text import clean, cut, set_in, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.charts import LineChart
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 from app.views.analytics.readings import Readings
 from app.views.analytics.tables import draw_trend
 from app.views.analytics.verdict import (
@@ -50,8 +51,8 @@ class VerdictPanel(CanvasWidget, can_focus=True):
         bind("down", "move(1)", "table.down", "Choose the row below"),
         bind("enter", "open", "table.open", "Open the selected row", show=True),
     ]
-    verdict = NetworkVerdict(Finding("Reading the chain …"), "muted")
-    cursor = 0
+    verdict: OfRun[NetworkVerdict] = NetworkVerdict(Finding("Reading the chain …"), "muted")
+    cursor: OfRun[int] = 0
 
     @property
     def findings(self) -> tuple[Finding, ...]:
@@ -110,7 +111,7 @@ class VerdictPanel(CanvasWidget, can_focus=True):
 class GradeTiles(CanvasWidget):
     """A tile for each of the first grades: its letter, a meter, a sparkline and its weakest part."""
 
-    readings: Readings | None = None
+    readings: OfRun[Readings | None] = None
 
     @dataclass
     class GradeChosen(Message):
@@ -200,11 +201,11 @@ class InclusionStrip(CanvasWidget, can_focus=True):
         bind("down", "app.focus_next", "table.down", "Choose the row below"),
         bind("enter", "open", "blocks.open", "Open the selected block", show=True),
     ]
-    blocks: tuple[BlockInclusion, ...] = ()
-    overdue = 0
+    blocks: OfRun[tuple[BlockInclusion, ...]] = ()
+    overdue: OfRun[int] = 0
     """The number of blocks that have failed to come since the last one."""
 
-    _height: int | None = None
+    _height: OfRun[int | None] = None
     """Of the selected block. None follows the newest one."""
     empty = "Reading the chain …"
 
@@ -294,7 +295,7 @@ def _draw_block(canvas: Canvas, inclusion: BlockInclusion, x: int) -> None:
 class HistoryChart(LineChart):
     """A chart over time, with a mark for each fault or attack. That of grades has their letters on its axis."""
 
-    marks: tuple[float, ...] = ()
+    marks: OfRun[tuple[float, ...]] = ()
     has_letters = False
 
     def draw(self, canvas: Canvas) -> None:

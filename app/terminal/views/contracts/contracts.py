@@ -41,6 +41,7 @@ from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import build_key_link
+from app.terminal.widgets.run_memory import LASTING, OfRun
 from app.terminal.widgets.source_view import SourceView
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import Location, read_key
@@ -90,21 +91,21 @@ class ContractsView(Panels, View):
     """
 
     app: WalletProgram
+    _address: OfRun[Address | None] = None
+    _deployed: OfRun[tuple[Deployed, ...]] = ()
+    _is_fresh: OfRun[bool] = True
+    """Whether the user has yet to select a contract; until then, the run's first one is shown."""
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
         self.library = get_library()
         self.active = PANELS.index("source")
         self._chosen_name = ""
-        """The contract selected in the library; empty if a deployed one is selected."""
-        self._address: Address | None = None
-        self._deployed: tuple[Deployed, ...] = ()
+        """The contract selected in the library. It is shown unless a deployed one is selected."""
         self._drafts = read_own(lambda text: self.app.show_notice(text, "error"))[1]
         """Unfinished sources from the editor, by name."""
         self._compiled: dict[str, NewContract] = {}
         """What has been added since the program started, with the compiler's warnings."""
-        self._is_fresh = True
-        """Whether the user has yet to select a contract; until then, the run's first one is shown."""
         self._has_lists = True
         self._has_moved = False
         """Whether Solidity has taken the user to the workshop. Whoever comes back wants to stay."""
@@ -117,7 +118,7 @@ class ContractsView(Panels, View):
                 classes="panel",
                 empty="None yet. Deploy one from the library.",
             )
-            yield VirtualTable(LIBRARY_COLUMNS, id="contracts-library", classes="panel")
+            yield VirtualTable(LIBRARY_COLUMNS, id="contracts-library", classes=f"panel {LASTING}")
         with Vertical(id="contracts-right"):
             yield CompilerNotes()
             yield StoryPanel(id="panel-story", classes="panel")
@@ -153,18 +154,14 @@ class ContractsView(Panels, View):
     def begin(self, session: Session) -> bool:
         """Switch to another run. Show its story and return True if it has one."""
         name = session.simulation.scenario.name
-        if name == WORKSHOP and self._address is None and self._panel != "use" and self._chosen_name in self._compiled:
-            self.pace.reset()  # the user has just been brought here with this contract
-            self.call_after_refresh(self._choose_to_deploy, self._chosen_name)
+        if name == WORKSHOP and self._panel != "use" and self._chosen_name in self._compiled:
+            self.call_after_refresh(self._choose_to_deploy, self._chosen_name)  # it has brought the user here
             return True
-        if self._panel == "use" and self._address is None and name in (LARGE_BLOCKS, WORKSHOP):
-            self.pace.reset()  # what the user wants to deploy may fit here
+        if self._panel == "use" and name in (LARGE_BLOCKS, WORKSHOP):  # what the user wants to deploy may fit here
+            self.choose(self._chosen_name)
             self.query_one(ContractDesk).forget_refusal()
             self.call_after_refresh(self.query_one(ContractDesk).enter)
             return True
-        self._is_fresh = True
-        self._address = None
-        self.pace.reset()
         self.show_panel("story" if session.has_story else "source")
         return session.has_story
 
@@ -205,7 +202,6 @@ class ContractsView(Panels, View):
         if self._address is not None and self.get_deployed() is None:
             self._address = None
             self._is_fresh = True  # the cursor is before its deployment
-            self._chosen_name = self._chosen_name or self.library.get_names()[0]
         self._show_chosen(state, holders)
         self.query_one("#contracts-left").display = self._has_lists
 
@@ -312,7 +308,7 @@ class ContractsView(Panels, View):
     # Choosing --------------------------------------------------------------------------------------------------------
 
     def choose(self, name: str = "", address: Address | None = None) -> None:
-        self._chosen_name = name
+        self._chosen_name = name or self._chosen_name
         self._address = address
         self._is_fresh = False
         self.show(self.app.run_shown)

@@ -36,6 +36,7 @@ from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import build_key_link
 from app.terminal.widgets.line_picker import LinePicker
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.source_view import SourceView
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import Location
@@ -92,6 +93,8 @@ class DebuggerScreen(Panels, RunScreen):
     app: WalletProgram
     call_title = "this call, which was not sent"
     """What is debugged, if it has no block in this run."""
+    _block: OfRun[BlockRecord | None] = None
+    _debugger: OfRun[Debugger | None] = None
 
     def __init__(
         self,
@@ -142,10 +145,15 @@ class DebuggerScreen(Panels, RunScreen):
         self.query_one(SourceView).focus()
         self.call_after_refresh(self._open)
 
+    @property
+    def _is_orphaned(self) -> bool:
+        """Whether the transaction's run has been exchanged for another."""
+        return self._block is None and self._debugger is None
+
     def _open(self) -> None:
         session = self.app.run_shown
         known = self._debugger
-        if not self.is_attached:
+        if not self.is_attached or self._is_orphaned:
             return
         world = session.simulation.world
         library = self._library
@@ -214,7 +222,9 @@ class DebuggerScreen(Panels, RunScreen):
 
     def show_body(self, session: Session) -> None:
         """Draw the first step. After that, only moves change the screen, not the clock."""
-        if self._shown is None and self._debugger is not None and self._job is None:
+        if self._is_orphaned:
+            self.action_back()
+        elif self._shown is None and self._debugger is not None and self._job is None:
             self._show_step()
 
     def _show_step(self) -> None:

@@ -20,6 +20,7 @@ from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.charts import LineChart
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 from app.views.contracts.reader import Chart, Story
 
 MAX_CELLS: Final = 200
@@ -98,7 +99,7 @@ class StoryPanel(Vertical):
     StoryPanel.-stacked Horizontal { layout: vertical; }
     StoryPanel.-plain #story-right { display: none; }
     """
-    _story: Story | None = None
+    _story: OfRun[Story | None] = None
     _has_audience = False
     _value = 0
     """Where the figure has been dragged to."""

@@ -24,6 +24,7 @@ from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import OVERVIEW, Location, read_key, read_location
 from app.timeline.slides import find_slide
@@ -72,8 +73,8 @@ class ChainView(Panels, View):
     _merkle = getters.query_one(MerkleTree)
     _transactions = getters.query_one(VirtualTable)
     _overview = getters.query_one(Overview)
-    _chosen: BlockRecord | None = None
-    _picked = ""
+    _chosen: OfRun[BlockRecord | None] = None
+    _picked: OfRun[str] = ""
     """The block that the user has moved to last. A tip that is merely followed isn't their choice."""
 
     def compose(self) -> ComposeResult:
@@ -92,9 +93,6 @@ class ChainView(Panels, View):
         """Update the strip and the block to the cursor."""
         world = session.simulation.world
         at_us = session.cursor_us
-        if self.is_new("world", world):
-            self._parts.pop("block", None)
-            self._chosen = None
         if self.is_new("presenting", self.app.is_presenting):
             self._turn_for_audience(session)
         if self.active != OVERVIEW.panel:

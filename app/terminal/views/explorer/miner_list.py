@@ -8,6 +8,7 @@ from app.base.glyphs import BLOCK
 from app.base.text import clean, cut, fit
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget, get_first_line
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 from app.views.explorer.mining import MinerRow, Race
 
 NAME_CELLS: Final = 10
@@ -51,7 +52,7 @@ class MinerList(LinesWidget, CanvasWidget, can_focus=True):
         bind("enter", "open", "miners.open", "Open the selected miner's page", show=True),
         bind("question_mark", "screen.why", "miners.why", "Show the whole hash, and what was hashed", show=True),
     ]
-    race: Race | None = None
+    race: OfRun[Race | None] = None
     _top = 0
 
     @property

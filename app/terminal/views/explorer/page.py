@@ -20,6 +20,7 @@ from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.pens import get_style
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.timeline import Timeline
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.views.explorer.model import NotThere, Page
@@ -43,11 +44,11 @@ class PageScreen(Panels, RunScreen):
     PageScreen.-empty #page-none { display: block; }
     PageScreen.-folded FieldList.panel { max-width: 100%; }
     """
+    _page: OfRun[Page | None] = None
 
     def __init__(self, entity: Entity) -> None:
         super().__init__()
         self._entity = entity
-        self._page: Page | None = None
 
     def build_page(self, session: Session) -> Page | NotThere:
         """Return what to show at the cursor."""

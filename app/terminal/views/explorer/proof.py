@@ -13,6 +13,7 @@ from app.terminal.shell.dialogs import build_save_dialog
 from app.terminal.shell.panels import Panel
 from app.terminal.views.explorer.merkle_tree import MerkleTree
 from app.terminal.views.explorer.page import PageScreen
+from app.terminal.widgets.run_memory import OfRun
 from app.views.explorer.model import NotThere, Page
 from app.views.explorer.proof import Proof, build_proof, build_proof_page, encode_document, tamper_with
 
@@ -23,12 +24,12 @@ class ProofPage(PageScreen):
     AUTO_FOCUS = "Timeline"
     LIFE = "Steps"
     BINDINGS = get_bindings("proof")
+    _proof: OfRun[Proof | None] = None
+    _is_changed: OfRun[bool] = False
 
     def __init__(self, entity: Entity) -> None:
         super().__init__(entity)
         self.active = 1  # the steps come first
-        self._proof: Proof | None = None
-        self._is_changed = False
 
     def compose_panels(self) -> ComposeResult:
         """Yield the standard panels and the Merkle tree."""

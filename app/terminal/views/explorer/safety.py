@@ -11,6 +11,7 @@ from app.base.text import wrap
 from app.terminal.widgets.braille import BrailleCanvas
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 from app.views.explorer.transaction_safety import SafetyCurve
 
 Build = Callable[[int], SafetyCurve]
@@ -25,10 +26,10 @@ class SafetyChart(CanvasWidget, can_focus=True):
         bind("left", "change_share(-1)", "safety.weaker", "Assume a weaker attacker", show=True),
         bind("right", "change_share(1)", "safety.stronger", "Assume a stronger attacker", show=True),
     ]
-    curve: reactive[SafetyCurve | None] = reactive(None)
+    curve: OfRun[reactive[SafetyCurve | None]] = reactive(None)
     percent = 0
     """The selected attacker's share; 0 for the default."""
-    _build: Build | None = None
+    _build: OfRun[Build | None] = None
 
     def show(self, build: Build | None) -> None:
         """Show the curve that ``build`` returns for the selected share."""

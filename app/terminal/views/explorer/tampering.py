@@ -30,6 +30,7 @@ from app.terminal.shell.run_screen import RunScreen
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.transport_bar import TransportBar
 from app.timeline.locations import Location
 from app.views.explorer.tampering import (
@@ -67,6 +68,13 @@ class TamperPage(Panels, RunScreen):
     _chain = getters.query_one(FigureView)
     _fields = getters.query_one("#tamper-fields", FieldList)
     _cost = getters.query_one("#tamper-cost", FieldList)
+    _copy: OfRun[StoredCopy | None] = None
+    _problem = ""
+    _height = 0
+    """That of the selected block. Until there is an edit, the copy begins with it."""
+    _head: OfRun[BlockRecord | None] = None
+    """The node's head when the copy was made."""
+    _is_mining = False
 
     def __init__(self, block: Hash, node: int = 0, payment: Hash | None = None) -> None:
         """``payment`` is the one to begin with."""
@@ -74,13 +82,6 @@ class TamperPage(Panels, RunScreen):
         self._block = block
         self._node = node
         self._payment = payment
-        self._copy: StoredCopy | None = None
-        self._problem = ""
-        self._height = 0
-        """That of the selected block. Until there is an edit, the copy begins with it."""
-        self._head: BlockRecord | None = None
-        """The node's head when the copy was made."""
-        self._is_mining = False
 
     def compose_body(self) -> ComposeResult:
         """Lay out the title and buttons above the chain, the fields and the cost."""
@@ -115,7 +116,7 @@ class TamperPage(Panels, RunScreen):
     def show_body(self, session: Session) -> None:
         """Take the node's new blocks, unless that would discard an edit."""
         world = session.simulation.world
-        is_edited = self._copy is not None and self._copy.world is world and self._copy.is_changed
+        is_edited = self._copy is not None and self._copy.is_changed
         if is_edited or not self.pace.is_due(session):
             return
         self._node %= world.node_count

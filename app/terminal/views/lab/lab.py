@@ -9,7 +9,7 @@ import asyncio
 import time
 import tomllib
 from collections.abc import Sequence
-from functools import cache
+from functools import cache, cached_property
 from pathlib import Path
 from typing import Final
 
@@ -36,6 +36,7 @@ from app.terminal.widgets.charts import Histogram
 from app.terminal.widgets.gallery import Exhibit, Gallery
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
+from app.terminal.widgets.run_memory import LASTING, OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.views.lab import scoreboard as present
 from app.views.lab.experiments import COMPARE, EXPERIMENTS, Experiment, summarize_scores
@@ -76,18 +77,17 @@ class LabView(Panels, View):
     _choice = getters.query_one("#lab-protocols", VirtualTable)
     _board = getters.query_one("#lab-board", VirtualTable)
     _chosen: Sequence[str] = FIRST_CHOICE
-    _comparison: Comparison | None = None
-    _worker: Worker[None] | None = None
-    _scores: Sequence[present.Score] = ()
-    _first = 0
-    _scenario = ""
+    _comparison: OfRun[Comparison | None] = None
+    _worker: OfRun[Worker[None] | None] = None
+    _scores: OfRun[Sequence[present.Score]] = ()
+    _first: OfRun[int] = 0
 
     def compose(self) -> ComposeResult:
         """Lay out the experiments and the initially hidden comparison."""
         yield ExperimentMenu()
         with Horizontal():
             with Vertical(id="lab-choice", classes="panel"):
-                yield VirtualTable((Column("protocol", 24, is_flexible=True),), id="lab-protocols")
+                yield VirtualTable((Column("protocol", 24, is_flexible=True),), id="lab-protocols", classes=LASTING)
                 yield Static("duration of each run", markup=False)
                 yield PlainInput(DEFAULT_SPAN, placeholder="20m, 2h, 1d", max_length=12, compact=True)
                 yield Static(id="lab-state", markup=False)
@@ -107,10 +107,9 @@ class LabView(Panels, View):
 
     def show(self, session: Session) -> None:
         """Update the progress of a comparison and the experiments."""
-        name = session.simulation.scenario.name
-        if name != self._scenario:
-            self._scenario = name
-            self.fold()
+        if self.is_new("run", None):
+            self._show_state()
+            self._show_board()
         if self._worker is not None:
             self._show_state()
         if not self.has_class("-comparing"):
@@ -161,7 +160,7 @@ class LabView(Panels, View):
 
     def get_panels(self) -> list[Panel]:
         """Return the selection and the scoreboard."""
-        board = f"Side by side · {self._scenario}" if self._scenario else "Side by side"
+        board = f"Side by side · {self.app.run_shown.simulation.scenario.name}"
         shown = len(self._board.columns) - 1
         if len(self._scores) > shown:
             board += f" · [ ] {self._first + 1}–{self._first + shown} of {len(self._scores)}"
@@ -352,10 +351,11 @@ class ExperimentMenu(Vertical):
     ExperimentMenu.-tried #lab-result { display: block; }
     """
 
-    def __init__(self) -> None:
-        super().__init__()
-        self._pace = Pace(FRAMES_PER_MEASUREMENT)
-        self._known = set[str]()
+    _known: OfRun[frozenset[str]] = frozenset()
+
+    @cached_property
+    def _pace(self) -> OfRun[Pace]:
+        return Pace(FRAMES_PER_MEASUREMENT)
 
     def compose(self) -> ComposeResult:
         yield Gallery(read_sketches(), id="lab-experiments")

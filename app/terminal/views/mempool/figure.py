@@ -7,6 +7,7 @@ from app.terminal.figures import queue
 from app.terminal.figures.layout import paint_figures, paint_foot
 from app.terminal.figures.rows import FigureRows
 from app.terminal.widgets.canvas import Canvas
+from app.terminal.widgets.run_memory import OfRun
 from app.views.mempool.bids import Bids, build_queue
 from chain.units import Hash
 
@@ -20,9 +21,9 @@ class BidQueue(FigureRows):
     Until a bid is chosen, the cursor is on the user's own, or else where the block ends.
     """
 
-    bids: Bids | None = None
-    _holders: Holders
-    _chosen: Hash | None = None
+    bids: OfRun[Bids | None] = None
+    _holders: OfRun[Holders]
+    _chosen: OfRun[Hash | None] = None
     _middle = 0
     """The position around which rows are shown. It stays while the cursor moves among them."""
 

@@ -4,7 +4,8 @@ Select a node with ``[`` and ``]`` or in the table. While the run is playing, th
 frame, and the lists less often.
 """
 
-from typing import Any, Final
+from functools import cached_property
+from typing import Final
 
 from textual import getters, on
 from textual.app import ComposeResult
@@ -29,6 +30,7 @@ from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.charts import Histogram, LineChart
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.plain_input import PlainInput
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import Location, read_key
 from app.views.mempool.bids import read_bids
@@ -63,13 +65,13 @@ class MempoolView(Panels, View):
     """
 
     queue = getters.query_one(BidQueue)
+    _node: OfRun[NodeId] = NodeId(0)
+    _mempool: OfRun[Mempool | None] = None
+    _tip: int | None = None
 
-    def __init__(self, **options: Any) -> None:
-        super().__init__(**options)
-        self._node = NodeId(0)
-        self._list_pace = Pace(FRAMES_PER_LIST)
-        self._mempool: Mempool | None = None
-        self._tip: int | None = None
+    @cached_property
+    def _list_pace(self) -> OfRun[Pace]:
+        return Pace(FRAMES_PER_LIST)
 
     def compose(self) -> ComposeResult:
         """Lay out the strip, and below it the panels, of which one is visible."""
@@ -99,7 +101,6 @@ class MempoolView(Panels, View):
         """Update the panels to the cursor."""
         world = session.simulation.world
         at_us = session.cursor_us
-        self._node = NodeId(min(self._node, world.node_count - 1))
         if is_due := self.pace.is_due(session, self._node, self._tip, self.active):
             self._mempool = get_mempool(world, self._node, at_us)
         mempool = self._mempool

@@ -36,6 +36,7 @@ from app.terminal.wallet_dialogs.pay import review_and_send
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import Row, VirtualTable
 from app.terminal.widgets.vote_grid import VoteGrid
 from app.timeline.locations import Location, read_key, write_subject
@@ -92,13 +93,13 @@ class ConsensusPage(Panels, RunScreen):
     _grid = getters.query_one(VoteGrid)
     _members = getters.query_one("#consensus-members", VirtualTable)
     _events = getters.query_one("#consensus-events", VirtualTable)
-    _node: int | None = None
+    _node: OfRun[int | None] = None
     """Whose view is shown."""
-    _chosen: int | None = None
+    _chosen: OfRun[int | None] = None
     """The member that the buttons apply to."""
-    _board: Board | None = None
-    _changes: tuple[NodeChange, ...] = ()
-    _shown_events: Sequence[MemberEvent] = ()
+    _board: OfRun[Board | None] = None
+    _changes: OfRun[tuple[NodeChange, ...]] = ()
+    _shown_events: OfRun[Sequence[MemberEvent]] = ()
 
     def compose_body(self) -> ComposeResult:
         """Lay out the panels and a row of buttons."""

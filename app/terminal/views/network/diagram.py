@@ -16,6 +16,7 @@ from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.network.diagram_view import DiagramView, describe_failure
 from app.terminal.widgets.keys import bind
+from app.terminal.widgets.run_memory import OfRun
 from app.views.network.diagram.stepper import Stepper
 from app.views.network.diagram.words import explain_step
 from chain.trace import model
@@ -33,7 +34,7 @@ class DiagramPage(RunScreen):
     DEFAULT_CSS = "DiagramPage DiagramView { width: 1fr; height: 1fr; }"
 
     _view = getters.query_one(DiagramView)
-    _stepper: Stepper | None = None
+    _stepper: OfRun[Stepper | None] = None
     _is_explained = False
     """Whether it is known if the run is a failure, and why."""
     _is_explaining = False
@@ -44,7 +45,7 @@ class DiagramPage(RunScreen):
         return NextSlice(self.app, self)
 
     @cached_property
-    def _pace(self) -> Pace:
+    def _pace(self) -> OfRun[Pace]:
         return Pace(3)
 
     def compose_body(self) -> ComposeResult:
@@ -57,7 +58,7 @@ class DiagramPage(RunScreen):
         if not can_trace(world):  # another future has another protocol
             self.action_back()
             return
-        if self._stepper is None or self._stepper.session is not session or self._stepper.world is not world:
+        if self._stepper is None:
             self._stepper = Stepper(session)
             self._is_explained = not session.is_failure
             self._is_explaining = False

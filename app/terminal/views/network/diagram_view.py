@@ -12,6 +12,7 @@ from app.base.glyphs import CUT
 from app.base.text import clean, cut, fit, wrap
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import Offer, bind
+from app.terminal.widgets.run_memory import OfRun
 from app.views.network.diagram.layout import Picture, Role, Stroke, Style, count_rows, lay_out, order_lanes
 from app.views.network.diagram.stepper import Stepper
 from app.views.network.diagram.waves import Wave, build_waves, is_action
@@ -72,9 +73,9 @@ class DiagramView(CanvasWidget, can_focus=True):
         bind("down", "lane(1)", "diagram.down", "Go to the node below"),
         bind(ALL_KEY, "toggle_all", "diagram.all", "Show all messages, or only those that matter", show=True),
     ]
-    stepper: Stepper | None = None
-    _waves: tuple[Trace, list[Wave]] | None = None
-    _picture: tuple[tuple[object, ...], Picture] | None = None
+    stepper: OfRun[Stepper | None] = None
+    _waves: OfRun[tuple[Trace, list[Wave]] | None] = None
+    _picture: OfRun[tuple[tuple[object, ...], Picture] | None] = None
     """With what it was made from."""
     _left: int | None = None
     """The first column of the picture that is in view."""

@@ -3,6 +3,7 @@
 The map is drawn in every frame. The node panel needs a mempool query, so it is updated only once per second.
 """
 
+from functools import cached_property
 from typing import Any, Final
 
 from msgspec.structs import replace
@@ -19,6 +20,7 @@ from app.terminal.shell.panels import Pace, Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.widgets.network_map import LAYOUTS, NetworkMap
 from app.terminal.widgets.node_panel import NodePanel
+from app.terminal.widgets.run_memory import OfRun
 from app.timeline.locations import Location, read_key
 from app.views.network.map import NetworkPresenter, compute_mining, describe_mining
 from app.views.network.node import MAX_EVENTS, build_events, build_fields, describe_node
@@ -46,16 +48,24 @@ class NetworkView(Panels, View):
     .-wide NetworkView NodePanel.panel { width: 46; }
     .-narrow NetworkView NodePanel.panel { width: 1fr; }
     """
+    _presenter: OfRun[NetworkPresenter | None] = None
+    _mean_us = 0
+    _laid_out: object = None
+    """The scenario whose layout the map was given. Its branches keep the one that the user has chosen."""
 
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
         self._map = NetworkMap(classes="panel")
         self._panel = NodePanel(classes="panel")
         self._strip = LiveStrip(classes="panel")
-        self._presenter: NetworkPresenter | None = None
-        self._mean_us = 0
-        self._strip_pace = Pace(STRIP_EVERY)
-        self._panel_pace = Pace(PANEL_EVERY)
+
+    @cached_property
+    def _strip_pace(self) -> OfRun[Pace]:
+        return Pace(STRIP_EVERY)
+
+    @cached_property
+    def _panel_pace(self) -> OfRun[Pace]:
+        return Pace(PANEL_EVERY)
 
     def compose(self) -> ComposeResult:
         """Lay out the map beside the panel, with the strip below."""
@@ -70,7 +80,7 @@ class NetworkView(Panels, View):
         """Update map, strip and panel to the cursor."""
         world = session.simulation.world
         at_us = session.cursor_us
-        if self._presenter is None or self._presenter.world is not world:
+        if self._presenter is None:
             self._begin(session)
         assert self._presenter is not None
         pace = FAST_PACE if session.speed >= FAST else 1
@@ -115,13 +125,12 @@ class NetworkView(Panels, View):
             self._map.border_subtitle = self._map.node_layout
 
     def _begin(self, session: Session) -> None:
-        """Switch to another run."""
-        is_new = self._presenter is None or self._presenter.world.setup is not session.simulation.world.setup
         self._presenter = NetworkPresenter(session.simulation.world)
-        if is_new:
-            scenario: Any = session.simulation.scenario
+        self._map.choose(self.app.own_node)
+        scenario: Any = session.simulation.scenario
+        if scenario != self._laid_out:
+            self._laid_out = scenario
             self._map.node_layout = scenario.view.layout
-            self._map.choose(self.app.own_node)
 
     def get_node(self) -> int:
         """Return the node selected on the map."""

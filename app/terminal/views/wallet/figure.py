@@ -12,6 +12,7 @@ from app.terminal.figures.sheet import Sheet
 from app.terminal.figures.wallet import paint_assets, paint_row
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, get_first_line
 from app.terminal.widgets.keys import find_offer
+from app.terminal.widgets.run_memory import OfRun
 
 STILL: Final = WalletFigure(sentence="", title="", assets=())
 """What a sheet needs of a figure in which nothing is a control."""
@@ -34,9 +35,9 @@ class Balances(CanvasWidget):
 class History(FigureRows):
     """The payments, newest first."""
 
-    count = 0
-    _build_entry: Callable[[int], Entry]
-    _first = 0
+    count: OfRun[int] = 0
+    _build_entry: OfRun[Callable[[int], Entry]]
+    _first: OfRun[int] = 0
 
     def show(self, count: int, build_entry: Callable[[int], Entry], cursor: int) -> None:
         self.count = count

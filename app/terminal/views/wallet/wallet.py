@@ -56,6 +56,7 @@ from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines, Span
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.keys import Offer, bind, build_key_link
+from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import Location, write_subject
 from app.views.wallet.balances import AccountView
@@ -141,11 +142,11 @@ class WalletView(Panels, View):
     form = getters.query_one(SendForm)
     history = getters.query_one("#wallet-history", History)
     numbers = getters.query_one("#wallet-numbers", FieldList)
-    view: AccountView | None = None
+    view: OfRun[AccountView | None] = None
     """The selected account at the cursor."""
-    shown: tuple[Payment, ...] = ()
+    shown: OfRun[tuple[Payment, ...]] = ()
     """Its listed payments, newest first, filtered by ``words``."""
-    words = ""
+    words: OfRun[str] = ""
     """The search text."""
     _title = ""
     _is_sending = False
@@ -341,7 +342,7 @@ class WalletView(Panels, View):
         tokens = self.app.contract_lookup.list_tokens(account.address)
         self.numbers.show(list_numbers(payments.world, payments.node, account, view.balance, tokens))
         names = holders.labels, holders.participants
-        if self.is_new("known", (names, self.app.wallets.accounts, account, id(session.simulation))):
+        if self.is_new("known", (names, self.app.wallets.accounts, account)):
             self.form.offer(self._list_recipients(holders, account))
         self.form.show(account, view.balance, self._fees, hindrance)
 

@@ -1,0 +1,51 @@
+"""What widgets remember of the open run, which goes when that run is exchanged for another.
+
+An attribute that is declared as ``OfRun[...]`` then returns to the default of its class. What is the user's and not the
+run's, such as the open tab or a typed text, is declared as usual, and stays.
+"""
+
+from collections.abc import Iterator
+from functools import cache, cached_property
+from inspect import get_annotations
+from typing import Annotated, Final, TypeAlias, TypeVar
+
+from textual.reactive import Reactive
+from textual.widget import Widget
+from textual.worker import Worker
+
+from app.terminal.widgets.internals import get_default
+
+T = TypeVar("T")
+_OF_RUN: Final = "of the run"
+OfRun: TypeAlias = Annotated[T, _OF_RUN]
+"""The type of such an attribute, or of what such a cached property returns."""
+LASTING: Final = "lasting"
+"""The CSS class of a list whose rows have nothing to do with the run."""
+
+
+def forget_run(widget: Widget) -> None:
+    """Drop what a widget remembers of the run, and stop the workers among that."""
+    names = () if widget.has_class(LASTING) else _list_remembered(type(widget))
+    for name in names:
+        declared = getattr(type(widget), name, None)
+        if isinstance(declared, Reactive):
+            widget.set_reactive(declared, get_default(declared))
+        elif isinstance(dropped := vars(widget).pop(name, None), Worker):
+            dropped.cancel()
+    if names:
+        widget.scroll_to(0, 0, animate=False, immediate=True)
+        widget.refresh()
+
+
+@cache
+def _list_remembered(kind: type) -> tuple[str, ...]:
+    own = [base for base in kind.__mro__ if not base.__module__.startswith("textual.")]
+    declared = [pair for base in own for pair in _iter_types(base)]
+    return tuple({name: None for name, type_ in declared if _OF_RUN in getattr(type_, "__metadata__", ())})
+
+
+def _iter_types(kind: type) -> Iterator[tuple[str, object]]:
+    yield from get_annotations(kind).items()
+    for name, value in vars(kind).items():
+        if isinstance(value, cached_property):
+            yield name, get_annotations(value.func).get("return")
