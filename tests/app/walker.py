@@ -115,20 +115,10 @@ class Walker:
 
     async def use_program(self):
         """Get coins, a contract, a fault, captions and a save, and payments that are final, in a block and waiting."""
-        for action in [
-            "get_coins",
-            "wait",
-            "pay",
-            "deploy",
-            "wait",
-            "write_caption",
-            "pay",
-            "add_fault",
-            "wait",
-            "pay",
-            "write_caption",
-            "save",
-        ]:
+        await self.follow("get_coins wait pay deploy wait write_caption pay add_fault wait pay write_caption save")
+
+    async def follow(self, script):
+        for action in script.split():
             await self.do(action)
 
     async def walk(self, count):

@@ -52,8 +52,9 @@ class CommandButtons(Horizontal):
                 )
 
     def on_resize(self, event: events.Resize) -> None:
-        """Hide buttons that don't fit. Their keys still work."""
+        """Hide buttons that don't fit. Their keys still work. Which ones are displayed at all is up to the page."""
         room = event.size.width
         for button in self.query(Button):
-            room -= max(8, Content.from_text(button.label).cell_length + PADDING)
-            button.display = room >= 0
+            if button.display:
+                room -= max(8, Content.from_text(button.label).cell_length + PADDING)
+            button.visible = room >= 0

@@ -1,7 +1,7 @@
 """Seeded walks through a used program, under every protocol (tests/app/walker.py).
 
-After each action, nothing has been raised, and no widget holds an object of a former run. After an exchange of runs, the
-screens say what they say in a program that has just been started on that run and moment.
+After each action, nothing has been raised, and no widget holds an object of a former run. After an exchange of runs,
+the screens say what they say in a program that has just been started on that run and moment.
 
 A failure prints its seed and actions. ``CHAINROOM_FULL=1`` walks 10 000 actions.
 """
@@ -229,6 +229,5 @@ async def test_a_long_walk_shows_only_the_open_run(still_app, tmp_path, protocol
 @pytest.mark.quick
 async def test_a_short_walk_shows_only_the_open_run(still_app, tmp_path):
     async with Walker(still_app, tmp_path, "proof-of-work", 0, Laws(still_app)) as walker:
-        for action in ["get_coins", "wait", "compare", "branch", "begin_lesson", "return_to_own"]:
-            await walker.do(action)
+        await walker.follow("get_coins wait compare branch begin_lesson return_to_own")
         await walker.walk(6)
