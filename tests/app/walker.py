@@ -171,7 +171,8 @@ class Walker:
 
     def _is_working(self):
         app = self.app
-        is_opening = any(worker.group == "open" for worker in app.workers)
+        groups = ("open",) if app.screen.is_modal else ("open", "ask")  # the latter also waits for its dialogs
+        is_opening = any(worker.group in groups for worker in app.workers)
         is_replaying = app.screen.is_modal and "esc cancel" in get_text(app) and REPLAYING in get_text(app)
         return is_opening or is_replaying or app.waits.shown is not None
 

@@ -126,7 +126,10 @@ class Laws:
             self._worlds.append(app.world)
         self._check_holdings(app)
         if is_exchanged and not app.screen.is_modal:
+            was_playing = app.session.is_playing
+            app.session.is_playing = False  # otherwise, slow panels are not updated in every frame
             await self._compare_with_new_program(walker)
+            app.session.is_playing = was_playing
 
     def _check_holdings(self, app):
         """Dialogs are left out: those that compare two runs name both."""
