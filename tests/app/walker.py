@@ -38,7 +38,7 @@ PAGES = ("go.consensus", "go.safety", "go.access", "go.lists", "go.find", "run.m
 NAMED = "up down left right home end pageup pagedown tab shift+tab enter escape space backspace f1 f2 ctrl+p ctrl+s"
 KEYS = (*"abcdefghijklmnoprstuvwxyzABCDEFGHIJKLMNOPRSTUVWXYZ0123456789[]<>{},./?+-", *NAMED.split())
 PASTES = ("cr1qqqq", "abandon about", "12,5", "[/red]", "{}", "\n\n", "x" * 5000)
-SIZES = ((80, 24), (120, 36), (120, 36), (160, 48), (60, 18), (50, 10))
+SIZES = ((80, 24), (120, 36), (80, 24), (160, 48), (60, 18), (50, 10))
 WEIGHTS = {
     "look": 10,
     "open_row": 6,
@@ -89,7 +89,7 @@ class Walker:
     async def __aenter__(self):
         Keystore(self._home / "wallet.json", cost=CHEAPEST).create(Secret(PHRASE), Secret(PASSWORD), label="Maya")
         scenario = set_protocol(apply_settings(read_shipped_scenario("sandbox"), SMALL), self._protocol)
-        await self._start(scenario=scenario, seed=self._seed)
+        await self._start(self.luck.choice(SIZES[:2]), scenario=scenario, seed=self._seed)
         return self
 
     async def __aexit__(self, kind, error, trace):
@@ -104,7 +104,7 @@ class Walker:
             if error is not None:
                 error.add_note("\n".join([f"{self._protocol}, seed {self._seed}, after:", *self.actions, screen]))
 
-    async def _start(self, size=(120, 36), **options):
+    async def _start(self, size, **options):
         self.app = self._still_app(**options)
         self.app.keystore = Keystore(self._home / "wallet.json", cost=CHEAPEST)
         self.app.animation_level = "none"

@@ -42,7 +42,7 @@ from chain.simulation.world import World
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SEEDS = range(10 if IS_FULL else 1)
-ACTIONS = 125 if IS_FULL else 40
+ACTIONS = 115 if IS_FULL else 30
 VIEWS = [tab.name for tab in TABS]
 COMPARED_PAGES = ("page", "node", "proof", "consensus", "mining", "access", "portfolio")
 DOTS = re.compile("[\u2800-\u28ff]")

@@ -50,6 +50,7 @@ from app.terminal.views.contracts.sender import choose_sender
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.pay import review_and_send
 from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.run_memory import OfRun
 from app.views.contracts.console_log import list_logs, read_log
 from app.views.contracts.ether import WORKSHOP, explain_ether
 from app.views.contracts.linking import explain_missing, list_products
@@ -76,6 +77,7 @@ class ContractDesk(ContractForm):
     """The functions of the selected contract: fill one in, try it, then send it."""
 
     app: WalletProgram
+    _tried: OfRun[Debugger | None] = None
 
     def __init__(self, library: ContractLibrary, **options: Any) -> None:
         super().__init__(**options)
@@ -87,7 +89,6 @@ class ContractDesk(ContractForm):
         """The addresses of the external libraries that the contract needs, as far as they are deployed."""
         self.misfit: Misfit | None = None
         """Why the library contract doesn't fit into this run's blocks."""
-        self._tried: Debugger | None = None
         self._tried_when = ""
         """When the latest dry run ran, if that was later than now."""
         self.ether_warning = ""

@@ -21,6 +21,7 @@ from app.base.text import clean
 from app.run.contracts.values import get_placeholder, iter_fields, name_type
 from app.terminal.widgets.keys import bind
 from app.terminal.widgets.plain_input import PlainInput
+from app.terminal.widgets.run_memory import OfRun
 from chain.contracts.abi import Function, Parameter
 
 DEPLOY = "deploy"
@@ -76,6 +77,8 @@ class ContractForm(Vertical):
     BINDINGS = [
         bind("escape", "leave", "form.leave", "Back to the list; your input is kept"),
     ]
+    _about: OfRun[tuple[object, ...]] = ()
+    """Holds the subject of the answer, once there is one."""
 
     class Left(Message):
         """The user left the form."""
@@ -83,7 +86,6 @@ class ContractForm(Vertical):
     def __init__(self, **options: Any) -> None:
         super().__init__(**options)
         self.functions: tuple[Function, ...] = ()
-        self._about: object = None
         self._chosen: Function | None = None
         self._typed: dict[Function, tuple[str, ...]] = {}
 
@@ -107,8 +109,8 @@ class ContractForm(Vertical):
 
     def show(self, functions: tuple[Function, ...], subject: object = None) -> None:
         """Show a contract's functions. The input is kept if they are the same as before; the answer is not."""
-        if subject != self._about:
-            self._about = subject
+        if (subject,) != self._about:
+            self._about = (subject,)
             self.answer("")
         if len(functions) == len(self.functions) and all(map(is_, functions, self.functions)):
             return
