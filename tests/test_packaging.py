@@ -1,5 +1,6 @@
 """What the package declares and credits, and what its wheel and source distribution contain."""
 
+import os
 import re
 import shutil
 import subprocess
@@ -8,6 +9,7 @@ import tarfile
 import tomllib
 from importlib.metadata import packages_distributions
 from pathlib import Path
+from string import Template
 from zipfile import ZipFile
 
 import pytest
@@ -62,21 +64,52 @@ def test_nothing_is_pinned_to_a_pre_release(name: str) -> None:
     assert [version for version in of_npm if "-" in version] == []
 
 
-def test_refuses_an_old_python_in_one_sentence() -> None:
+@pytest.mark.parametrize("script", ["setup.py", "tools/prepare_venv.py"])
+def test_refuses_an_old_python_in_one_sentence(script: str, tmp_path: Path) -> None:
     program = """
-import collections, runpy, sys
+import collections, pathlib, runpy, subprocess, sys
 sys.version_info = collections.namedtuple("Version", "major minor micro")(3, 10, 13)
-runpy.run_path("setup.py")
+runpy.run_path(sys.argv[1], run_name="__main__")
 """
-    ended = subprocess.run([sys.executable, "-c", program], cwd=ROOT, capture_output=True, text=True, check=False)
+    command = [sys.executable, "-c", program, str(ROOT / script)]
+    ended = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     [sentence] = ended.stderr.splitlines()
     assert ended.returncode == 1
     assert f"needs Python {PROJECT['requires-python'].removeprefix('>=')} or newer, not 3.10" in sentence
+    assert not (tmp_path / ".venv").exists()
 
 
-@pytest.mark.parametrize("name", ["README.md", "docs/installing.md", "app/web/static/site/front.js"])
-def test_a_repeated_start_command_replaces_the_environment_of_another_python(name: str) -> None:
-    assert set(re.findall(r"-m venv (\S+)", read(name))) == {"--clear"}
+def find_install_command(location: str) -> str:
+    """Return a command of the README by its marker, or the page's."""
+    if location != "page":
+        return read("README.md").partition(f"<!-- {location} -->\n```sh\n")[2].partition("\n")[0]
+    [line] = re.findall(r'"macOS and Linux": `(.*)`', read("app/web/static/site/front.js"))
+    return Template(line).substitute(VENV=".venv", BIN=".venv/bin/", SITE="site/")
+
+
+@pytest.mark.e2e
+@pytest.mark.needs("Unix shells")
+@pytest.mark.parametrize("location", ["start", "test", "page"])
+@pytest.mark.parametrize("is_working", [True, False])
+def test_a_failed_install_command_keeps_an_installation_that_works_and_replaces_any_other(
+    location: str, is_working: bool, tmp_path: Path
+) -> None:
+    scripts = {
+        ".venv/bin/chainroom": "#!/bin/sh" if is_working else "#!/removed/python",
+        ".venv/bin/pip": "#!/bin/sh\nexit 1",
+        "python3": f'#!/bin/sh\nexec "{sys.executable}" "$@"',
+    }
+    (tmp_path / ".venv/bin").mkdir(parents=True)
+    for name, text in scripts.items():
+        (tmp_path / name).write_text(f"{text}\n")
+        (tmp_path / name).chmod(0o755)
+    (tmp_path / "tools").mkdir()
+    shutil.copy(ROOT / "tools/prepare_venv.py", tmp_path / "tools")
+    variables = os.environ | {"PATH": f"{tmp_path}:{os.defpath}", "PIP_NO_INDEX": "1"}
+    ended = subprocess.run(["sh", "-c", find_install_command(location)], cwd=tmp_path, env=variables, check=False)
+    assert ended.returncode != 0
+    assert (tmp_path / ".venv/bin/chainroom").exists() == is_working
+    assert (tmp_path / ".venv/pyvenv.cfg").exists() != is_working
 
 
 def test_the_notice_names_every_test_vector_and_only_files_that_exist() -> None:
@@ -106,10 +139,11 @@ def read_wheel(folder: Path) -> dict[str, bytes]:
 @pytest.mark.e2e
 def test_a_build_in_a_used_folder_has_its_data_inside_app_no_stale_files_and_no_tests(tmp_path: Path) -> None:
     pytest.importorskip("uv")
-    documents = {"README.md", "CHANGELOG.md", "requirements.lock", *PROJECT["license-files"]}
+    documents = {"README.md", "CHANGELOG.md", "requirements.lock", "tools/prepare_venv.py", *PROJECT["license-files"]}
     shipped = {"docs/protocols/raft.md", "docs/starter.py", "saves/a.json", "themes/a.toml", "try/packages-1/a.pack"}
     left_out = {"docs/screenshots/a.svg", "saves/a.bak", "try/packages-1/soljson.js", "tests/test_kept.py"}
     (tmp_path / GPL_FOLDER).mkdir(parents=True)
+    (tmp_path / "tools").mkdir()
     for name in ("pyproject.toml", "setup.py", "MANIFEST.in", "pytest_chainroom.py", *documents):
         shutil.copy(ROOT / name, tmp_path / name)
     for name in ("app/kept.py", "build/lib/app/deleted.py", *shipped, *left_out):

@@ -5,11 +5,13 @@ import { openOwn } from "./engine.js";
 import { SITE } from "./routes.js";
 import { store } from "./state.js";
 
-// --clear replaces an environment that too old a Python has made. It empties the folder, so that must not be a clone.
+// Unless chainroom works there, --clear empties the folder, which too old a Python may have made. It must not be a clone.
 const VENV = "chainroom-venv";
+const BIN = `${VENV}/bin/`;
+const SCRIPTS = `${VENV}\\Scripts\\`;
 const INSTALL = {
-  "macOS and Linux": `python3 -m venv --clear ${VENV} && ${VENV}/bin/pip install -q ${SITE}program.zip && ${VENV}/bin/chainroom`,
-  "Windows (cmd)": `py -m venv --clear ${VENV} && ${VENV}\\Scripts\\pip install -q ${SITE}program.zip && ${VENV}\\Scripts\\chainroom`,
+  "macOS and Linux": `${BIN}chainroom --version 2>/dev/null || python3 -m venv --clear ${VENV} && ${BIN}pip install -q ${SITE}program.zip && ${BIN}chainroom`,
+  "Windows (cmd)": `(${SCRIPTS}chainroom --version 2>nul || py -m venv --clear ${VENV}) && ${SCRIPTS}pip install -q ${SITE}program.zip && ${SCRIPTS}chainroom`,
 };
 const STORAGE =
   "Everything happens in this tab, and nothing you do leaves your browser. The browser keeps your network, lessons and " +
@@ -30,7 +32,7 @@ function Installation() {
     { class: "door" },
     h("summary", null, "Install it"),
     h("p", null, "With Python 3.11 or newer, one line installs it and starts it in a terminal."),
-    h("p", null, "Next time, run only the part after the last &&. The whole line installs it afresh."),
+    h("p", null, "Next time, run only the part after the last &&. The whole line also upgrades it."),
     Object.entries(INSTALL).map(drawLine),
   );
 }
