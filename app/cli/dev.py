@@ -283,6 +283,7 @@ def dev(
     **given: Any,
 ) -> None:
     """Run a development chain for Ethereum's tools, with Anvil's flags. The SAVE "last" continues the last one."""
+    from app.base.storage.saves import LAST
     from app.cli.serve import write_log
     from app.cli.served_run import ServeRequest, open_served
     from app.cli.sources import is_scenario
@@ -292,7 +293,8 @@ def dev(
     from app.server.rpc.caller import Service
 
     flags = DevFlags(**given)
-    flags.check(is_new=is_scenario(source))
+    is_last = source == LAST  # looking it up would take a killed chain's journal from open_served, which reports on it
+    flags.check(is_new=not is_last and is_scenario(source))
     startup = flags.build_startup()
     if has_log:
         write_log()

@@ -159,7 +159,9 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
             data = build_png(text) if suffix == ".png" else text.encode()
             (write_whole if force else write_new)(target, data, mode=SHARED_MODE)
     else:
-        target = open_saves().export(name, target, overwrite=force)
+        from app.cli.sources import open_saves_for
+
+        target = open_saves_for(name).export(name, target, overwrite=force)
         if _is_class(name):
             note("The file has no keys, so you can share it. To move the class to another computer, add --with-keys.")
     print_text(f"exported to {target}", target)

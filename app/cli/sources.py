@@ -19,7 +19,7 @@ from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.file_names import has_suffix, remove_suffix
 from app.base.storage.installation import name_program
 from app.base.storage.paths import get_shipped_scenarios
-from app.base.storage.saves import SaveDocument, Saves, read_save_file
+from app.base.storage.saves import BEFORE, LAST, SaveDocument, Saves, read_save_file
 from app.base.storage.texts import read_text
 from app.cli.base import PROTOCOL_KEY, note, open_saves, show_progress
 from app.cli.idle_keys import note_idle_keys
@@ -156,7 +156,23 @@ def read_save(source: str) -> SaveDocument:
         line.check()
         cache_run(line.simulation, checkpoints)
         return record(line.simulation)
-    return read_save_file(Path(source)) if is_path(source, _SAVE_SUFFIX) else open_saves().read(source)
+    return read_save_file(Path(source)) if is_path(source, _SAVE_SUFFIX) else open_saves_for(source).read(source)
+
+
+def open_saves_for(name: str) -> Saves:
+    """Open the saves to look a name up. The runs of killed programs are saved first, if that changes what it means.
+
+    Otherwise their journals stay, so that a server which is started again continues its run.
+    """
+    saves = open_saves()
+    if remove_suffix(name, _SAVE_SUFFIX) in (LAST, BEFORE):
+        from app.run.last_run import save_killed  # slow to import
+
+        try:
+            save_killed(saves)
+        except StorageError as error:  # the folder may be read-only
+            note(str(error))
+    return saves
 
 
 def link_source(saves: Saves, source: str, document: SaveDocument) -> SaveLink:
@@ -213,7 +229,7 @@ def is_scenario(source: str) -> bool:
 
 def _is_saved(name: str) -> bool:
     try:
-        open_saves().get_entry(name)
+        open_saves_for(name).get_entry(name)
     except (MissingFile, InvalidInput):
         return False
     return True

@@ -15,7 +15,7 @@ from app.base.storage.saves import get_other_tables, open_save_file
 from app.cli.base import note, open_saves, print_result, saves_option
 from app.cli.run import check_is_free, reopen
 from app.cli.scenario_options import protocol_file_option
-from app.cli.sources import is_path, read_save, run_to
+from app.cli.sources import is_path, open_saves_for, read_save, run_to
 from app.run.address_holders import Holders
 from app.run.bookmarks import Bookmarks
 from app.run.last_run import extend_document
@@ -73,7 +73,7 @@ class SavedRun(NamedTuple):
         parse_span(self.span)
         if self.new_name is not None:
             check_is_free(self.new_name)
-        elif is_path(self.name) or open_saves().get_entry(self.name).is_shipped:
+        elif is_path(self.name) or open_saves_for(self.name).get_entry(self.name).is_shipped:
             raise StorageError(
                 f"{self.name} is not one of your saved runs. Use --save to save the result under a name."
             )

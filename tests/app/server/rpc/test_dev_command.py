@@ -1,6 +1,7 @@
 """Each flag of ``chainroom dev`` takes effect, or is refused by name."""
 
 import json
+import shutil
 from collections.abc import Callable
 from pathlib import Path
 
@@ -52,6 +53,23 @@ def test_the_flags_shape_the_chain_and_a_saved_one_continues(start_node: Callabl
     assert node.ask("eth_getBlockByNumber", "0x1")["hash"] == block["hash"]
     assert node.ask("anvil_getAutomine") is False
     node.wait_until(lambda: int(node.ask("eth_blockNumber"), 16) > 3)
+
+
+def test_every_command_finds_a_killed_first_chain_as_last(start_node: Callable[..., Node], tmp_path: Path) -> None:
+    node = start_node()
+    node.ask("anvil_mine", 5)
+    node.wait_until(lambda: any(b"ine" in path.read_bytes() for path in tmp_path.glob("home/saves/*.journal")))
+    node.process.kill()
+    node.process.wait()
+    commands = (["saves", "show", "last"], ["analyse", "last"], ["saves", "export", "last", str(tmp_path / "a.json")])
+    for number, command in enumerate(commands):
+        saves = shutil.copytree(tmp_path / "home/saves", tmp_path / f"saves-{number}")
+        result = CliRunner().invoke(cli, [*command, "--saves", str(saves)])
+        assert result.exit_code == 0, result.output
+
+    node = start_node("last")
+    assert node.ask("eth_blockNumber") == "0x5"
+    assert "did not end properly continues" in node.output.read_text(encoding="utf-8")
 
 
 @pytest.mark.parametrize(
