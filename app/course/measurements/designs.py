@@ -1,4 +1,8 @@
-"""Designs for the seed's four proposals. A design has keepers, `a` to `d`, and `anchors`, or is `public`."""
+"""In the challenge “proposals”, a learner designs a shared record for each of four cases, which the seed draws.
+
+A design is a list of words: `a` to `d` for those who keep the record, and `anchors` if its hashes go to a public chain.
+The design `public` puts the record itself there.
+"""
 
 from typing import Final
 
