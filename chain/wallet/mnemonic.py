@@ -47,7 +47,9 @@ _ELECTRUM_VERSIONS: Final = ("01", "100", "101", "102")
 """Prefixes of the version hash of Electrum phrases (electrum/version.py)."""
 _AROUND_WORDS: Final = string.digits + string.punctuation.replace("?", "") + "•·–—“”‘’„«»\u200b\ufeff"
 """Excludes the question mark, which replaces damaged characters."""
-_PRINTED: Final = re.compile(r"^words {2}([^\n]+)|^-{60,}\n(.+?)\n\n", re.MULTILINE | re.DOTALL)
+_PRINTED: Final = re.compile(
+    r"^words {2}([^\n]+)|^-{60,}\n(.+?)(?:^passphrase|\n\n(?!\n*\d))", re.MULTILINE | re.DOTALL
+)
 """The words in the output of ``wallet export --show-words`` and ``wallet paper --show-words``."""
 _UNSPACED: Final = re.compile(r"(?<![\u4e00-\u9fff])[\u4e00-\u9fff]{12,24}(?![\u4e00-\u9fff])")
 """A Chinese phrase without spaces, in which each character is a word."""
@@ -164,7 +166,7 @@ def split_words(text: str) -> list[str]:
 
     Numbered words are sorted by their numbers. From chainroom's own printouts, only the words are returned.
     """
-    whole = _normalize(text)
+    whole = "".join(f"{line.strip()}\n" for line in _normalize(text).splitlines())  # copying adds spaces to lines
     if printed := _PRINTED.search(whole):
         whole = printed[1] or printed[2]
     numbered = list[tuple[str, str]]()

@@ -53,8 +53,9 @@ def build_paper(
     if any(account.policy for account in accounts):
         lines += [
             "For a time lock or a multisig account, choose New multisig account in",
-            "the menu, and enter the lines below its address. If an account that",
-            f"signs for it is missing, press {name_key('wallet.add')} to add that too.",
+            "the menu, and replace the form's text with the lines below the",
+            "account's address. If an account that signs for it is missing, press",
+            f"{name_key('wallet.add')} to add accounts until its address appears.",
         ]
     return Secret("\n".join(lines) + "\n")
 
@@ -82,7 +83,7 @@ def describe_unrestored(accounts: Sequence[WalletAccount]) -> str:
 
 def names_passphrase(text: str) -> bool:
     """Return whether a printed backup says that its wallet has a passphrase."""
-    return re.search("^passphrase(  |: there is)", text, re.MULTILINE) is not None
+    return re.search(r"^[^\S\n]*passphrase([^\S\n]{2}|:\s+there\sis)", text, re.MULTILINE | re.IGNORECASE) is not None
 
 
 def _build_words(phrase: Secret[str] | None) -> list[str]:

@@ -65,7 +65,7 @@ def _describe_kind(account: WalletAccount) -> str:
             return " (watch)"
         return " (0x)" if account.is_ethereum else ""
     count = len(account.policy.public_keys)
-    return f" ({account.policy.threshold} of {count})" if count > 1 else " (locked)"
+    return f" ({account.policy.threshold} of {count})" if count > 1 else " (time lock)"
 
 
 def describe_keys(account: WalletAccount) -> str:
@@ -74,7 +74,7 @@ def describe_keys(account: WalletAccount) -> str:
     if policy is None:
         return "no key" if account.is_watch_only else ""
     count = len(policy.public_keys)
-    lock = f"locked until {format_clock(policy.not_before_us)[:-4]}" if policy.not_before_us else ""
+    lock = f"can pay from {format_clock(policy.not_before_us)[:-4]}" if policy.not_before_us else ""
     return ", ".join(filter(None, (f"{policy.threshold} of {count} keys" if count > 1 else "", lock))) or "1 key"
 
 

@@ -619,7 +619,7 @@ async def test_a_timelocked_account_pays_only_after_it_unlocks(home: Path) -> No
         await player.see("Name the account")
         await fill(player, "Later")
         await player.home_again()
-        await player.see("Later · unlocked", "locked until 00:02:04")
+        await player.see("Later · unlocked", "can pay from 00:02:04")
         assert wallets.account is not None
         assert wallets.account.policy is not None
         await player.press("f")
@@ -630,6 +630,7 @@ async def test_a_timelocked_account_pays_only_after_it_unlocks(home: Path) -> No
         await player.press("escape")
         await player.home_again()
         await player.advance(130)
+        await player.see("can pay from 00:02:04")
         await player.pay("cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l", "5")
         await player.sign()
         await player.until(lambda: len(player.payments) == 2, "sent")
