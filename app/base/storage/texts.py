@@ -49,9 +49,14 @@ def decode_text(data: bytes, name: str = "this text") -> str:
 
 def read_text(path: str | Path, limit_bytes: int) -> str:
     """Read a text file, or standard input for ``-``. Raises MissingFile, StorageError."""
+    return decode_text(*read_data(path, limit_bytes))
+
+
+def read_data(path: str | Path, limit_bytes: int) -> tuple[bytes, str]:
+    """Return the content and the name of a file, or of standard input for ``-``. Raises MissingFile, StorageError."""
     if not _STREAM.fullmatch(str(path)):
         found = find_path(str(path))
-        return decode_text(read_whole(found, limit_bytes), str(found))
+        return read_whole(found, limit_bytes), str(found)
     name = "standard input" if str(path) == STANDARD_STREAM else str(path)
     with explain_errors(Path(path), "cannot be read: %s"):
         if str(path) == STANDARD_STREAM:
@@ -61,7 +66,7 @@ def read_text(path: str | Path, limit_bytes: int) -> str:
                 data = file.read(limit_bytes + 1)
     if len(data) > limit_bytes:
         raise StorageError(f"{name} is longer than the {limit_bytes:,} bytes allowed")
-    return decode_text(data, name)
+    return data, name
 
 
 def fold_heading(heading: str) -> str:

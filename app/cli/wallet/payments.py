@@ -9,7 +9,8 @@ import click
 
 from app.base.formatting import MOMENTS, format_clock, format_coins, parse_moment, plural, read_amount
 from app.base.storage.atomic import FILE_MODE
-from app.base.storage.texts import read_text
+from app.base.storage.list_table import UNICODE, check_is_plain, detect_encodings, to_plain_lines
+from app.base.storage.texts import read_data
 from app.cli.base import json_option, note, print_result, print_text
 from app.cli.secrets import PasswordSource, password_options
 from app.cli.sources import run_to
@@ -239,7 +240,13 @@ def _build_action(
 def _read_many(to: str | None, many: Path, ledger: LedgerParameters, find_address: FindAddress) -> Transfer | Batch:
     if to is not None:
         raise click.UsageError("Use either TO and AMOUNT, or --many FILE")
-    reading = parse_payments(read_text(many, LIMIT_BYTES), find_address, ledger)
+    data, name = read_data(many, LIMIT_BYTES)
+    encoding = detect_encodings(data, is_prose=True)[0]
+    reading = parse_payments(to_plain_lines(data.decode(encoding)), find_address, ledger)
+    if reading.problems:
+        check_is_plain(data, name)
+    if encoding not in UNICODE:
+        note(f"{name} is not in UTF-8; it was read as {encoding}. If that garbles a name or memo, save it as UTF-8.")
     for text in (*reading.notes, *reading.problems[1:]):
         note(text)
     if reading.problems or not reading.payments:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Final, NamedTuple
 
 from app.base.storage.errors import StorageError
-from app.course.homework.list_table import ListRow, ListTable, read_table, to_plain_lines
+from app.base.storage.list_table import ListRow, ListTable, read_table, to_plain_lines
 from app.course.homework.members import Member, list_members
 
 HEADINGS: Final = {

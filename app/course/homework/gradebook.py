@@ -12,8 +12,8 @@ from unicodedata import normalize
 
 from app.base.formatting import plural
 from app.base.storage.errors import StorageError
+from app.base.storage.list_table import ListRow
 from app.course.homework.class_list import ClassList
-from app.course.homework.list_table import ListRow
 from app.run.csv_export import make_harmless
 
 DEFAULT_POINTS: Final = 100

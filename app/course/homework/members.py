@@ -9,7 +9,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from app.course.homework.list_table import ListRow, ListTable
+from app.base.storage.list_table import ListRow, ListTable
 from app.course.students import Student, split_name
 from chain.crypto.hashing import digest
 

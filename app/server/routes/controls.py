@@ -11,8 +11,8 @@ from starlette.requests import HTTPConnection
 
 from app.base.formatting import format_coins
 from app.base.storage.errors import StorageError
+from app.base.storage.list_table import parse_table
 from app.course.homework.class_list import find_students
-from app.course.homework.list_table import parse_table
 from app.run.address_holders import Holders
 from app.server.authentication import is_teacher
 from app.server.classroom.controls import MAX_CLASS_NAME, Naming, SavedClass, tidy_class_name

@@ -1,17 +1,23 @@
 """Parse several payments, typed or copied from a spreadsheet, one per line: ``recipient, amount, memo``.
 
-The recipient is an address or a known name. The memo is optional and can contain commas. Cells are separated by tabs,
-semicolons or commas, and can be quoted. Empty rows and rows that begin with ``#`` or ``sep=`` are left out. Under a
-heading, the columns can be in any order, and there can be others. A first row is a heading only if it has a word for
-“amount”: any other one may be a payment with mistakes.
+The recipient is an address or a known name. The memo is optional and can contain commas. Empty rows and rows that begin
+with ``#`` or ``sep=`` are left out. Under a heading, the columns can be in any order, and there can be others. A row is
+a heading only if it has a word for “amount”: any other one may be a payment with mistakes.
+
+The list has one delimiter. Since lines are also typed and pasted together, one that is no payment under that delimiter
+may have another.
 """
 
 import csv
 import re
-from collections.abc import Callable
-from typing import NamedTuple
+from collections.abc import Callable, Iterator
+from functools import cache, partial
+from itertools import takewhile
+from typing import Final, NamedTuple
 
 from app.base.formatting import read_amount
+from app.base.storage.list_table import DELIMITERS, WrittenRow, split_rows, split_table
+from app.base.text import clean
 from app.run.advice import explain_mistake
 from app.views.wallet.payment_columns import PaymentColumns, UnclearHeading, find_columns, is_heading
 from chain.errors import ChainroomError, InvalidInput
@@ -21,8 +27,11 @@ from chain.units import Address
 
 FindAddress = Callable[[str], Address]
 """Name or address → address; raises ChainroomError."""
-Line = tuple[int, str]
-"""A line's number, from 1, and its text."""
+IsKnown = Callable[[str], bool]
+"""Whether a text is an address or a known name."""
+_AMOUNT_START: Final = re.compile(r"\D{0,4}\d")
+_SEARCHED_CELLS: Final = 40
+"""How many cells of a row are looked up as names before its columns are known."""
 
 
 class ParsedPayments(NamedTuple):
@@ -43,35 +52,48 @@ class ParsedPayments(NamedTuple):
 
 
 class _Layout(NamedTuple):
-    """Where the parts of a payment are in a line."""
+    """Where the parts of a payment are in a row."""
 
     heading: tuple[str, ...] = ()
-    separator: str = ","
+    """Without the empty cells at its end."""
     columns: PaymentColumns = PaymentColumns()
+    width: int = 0
+    """The number of the heading's cells, with the empty ones."""
 
     @property
     def is_usual(self) -> bool:
-        """Whether lines are recipient, amount and memo, which may be typed with any separator."""
-        return self.columns == PaymentColumns() and len(self.heading) <= 3
+        """Whether rows are a recipient, an amount and at most one more column."""
+        return self.columns[:2] == (0, 1) and len(self.heading) <= 3
 
     @property
-    def may_cut_amounts(self) -> bool:
-        """Whether the end of an amount with a comma would be taken for the memo."""
-        return self.is_usual or (self.separator == "," and self.columns.memo == self.columns.amount + 1)
+    def is_memo_last(self) -> bool:
+        """Whether the memo is the last of three columns, where it can contain delimiters."""
+        return self.columns.memo == 2 and len(self.heading) <= 3
 
-    def pick(self, line: str) -> list[str]:
-        """Return the recipient, amount and memo of a line."""
-        if self.is_usual:
-            return _split(line, _find_separator(line), 3)
-        cells = _split(line, self.separator, len(self.heading)) + [""] * len(self.heading)
-        return ["" if column is None else cells[column] for column in self.columns]
+    def pick(self, row: WrittenRow) -> list[str]:
+        """Return the recipient, amount and memo of a row."""
+        cells = row.cells + [""] * max(len(self.heading), 3)
+        has_untitled_columns = len(row.cells) == self.width > 3
+        if self.is_memo_last and not has_untitled_columns:
+            parts = row.cells if '"' in row.text else row.text.split(row.delimiter)  # that keeps the spaces
+            cells[2] = row.delimiter.join(parts[2:]).strip()
+        picked = ("" if column is None else cells[column] for column in self.columns)
+        return [" ".join(cell.rstrip(row.delimiter).rstrip().splitlines()) for cell in picked]
 
-    def check_width(self, line: str) -> None:
-        """Raise ChainroomError if a stray separator may have shifted a line's cells. A last memo can contain some."""
-        width = len(self.heading)
-        is_memo_last = self.columns.memo == width - 1 and width == 3
-        if not (self.is_usual or is_memo_last) and any(_split(line, self.separator, width + 1)[width:]):
-            raise ChainroomError(f"it has more cells than the heading; put those with a “{self.separator}” in quotes")
+    def check_cells(self, row: WrittenRow) -> None:
+        """Raise ChainroomError if a stray delimiter may have shifted the cells of a row, or cut its amount."""
+        if not (self.is_usual or self.is_memo_last) and any(row.cells[len(self.heading) :]):
+            raise ChainroomError(f"it has more cells than the heading; put those with a “{row.delimiter}” in quotes")
+        _, column, memo = self.columns
+        amount, rest = [*row.cells[column:], "", ""][:2]
+        is_whole = re.fullmatch(r"\d[\d\s]*(\.\d{3})?", amount)
+        is_end = re.fullmatch(r"(\d+|\d{3}\.\d+)( ?CR)?", rest)  # 2,5 would pay 2, and 1,000.50 only 1
+        is_unnoticed = row.delimiter == "," and (self.is_usual or memo == column + 1)
+        if is_unnoticed and is_whole and is_end and f"{amount},{rest}" in row.text:
+            raise ChainroomError(
+                f"in “{clean(row.text.strip(), 120)}”, {amount},{rest} could be one number. If it is, write it like "
+                "1000 or 2.5; if not, put a space after that comma"
+            )
 
     def describe(self) -> str:
         """Say which columns are used."""
@@ -85,111 +107,134 @@ class _Layout(NamedTuple):
 
 def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameters) -> ParsedPayments:
     """Parse a text into payments and errors by line."""
-    lines = [(number, line) for number, line in enumerate(text.splitlines(), 1) if line.strip(" \t;,")]
-    if huge := [number for number, line in lines if len(line) > csv.field_size_limit()]:
-        return ParsedPayments(
-            (), (f"line {huge[0]}: it has more than {csv.field_size_limit():,} characters",), bad_line=huge[0]
-        )
-    start = _find_heading(lines, find_address)
-    notes = [f"Left out line {number}, {_name_skipped(line)}" for number, line in lines[: start or 0]]
+    is_known = cache(partial(_is_known, find_address=find_address))
+    try:
+        rows = [row for row in _iter_rows(text, is_known) if any(cell.strip(" \t;,") for cell in row.cells)]
+    except csv.Error:
+        return ParsedPayments((), (f"a cell has more than {csv.field_size_limit():,} characters",))
     layout = _Layout()
-    if start is not None:
-        number, heading = lines[start]
-        lines = lines[start + 1 :]
+    notes: list[str] = []
+    heading = _find_heading(rows, is_known)
+    if heading is not None:
+        notes = [f"Left out line {row.line}, {_name_skipped(row)}" for row in rows if row.line < heading.line]
+        rows = [row for row in rows if row.line > heading.line]
         try:
-            layout = _read_layout(heading, lines, find_address)
+            layout = _read_layout(heading, rows, is_known)
         except UnclearHeading as error:
-            return ParsedPayments((), (f"line {number}: {error}",), bad_line=number)
-        notes.append(f"Left out line {number}, the heading. {layout.describe()}")
-    comments = {number for number, line in lines if _is_comment(line, layout, find_address)}
-    notes += [f"Left out line {number}, a comment" for number in sorted(comments)]
-    lines = [(number, line) for number, line in lines if number not in comments]
-    rows = [(number, layout.pick(line)) for number, line in lines]
+            return ParsedPayments((), (f"line {heading.line}: {error}",), bad_line=heading.line)
+        notes.append(f"Left out line {heading.line}, the heading. {layout.describe()}")
+    comments = {row.line for row in rows if _is_comment(row, layout, is_known)}
+    notes += [f"Left out line {line}, a comment" for line in sorted(comments)]
+    rows = [row for row in rows if row.line not in comments]
     if len(rows) > MAX_TRANSFERS:
         return ParsedPayments((), (f"a transaction can have at most {MAX_TRANSFERS} payments, not {len(rows)}",))
-    has_commas = any("," in "".join(cells[1:2]) for _, cells in rows)
-    has_commas |= ";" in {
-        layout.separator,
-        *(_find_separator(line) for _, line in lines),
-    }  # usual in locales with decimal commas
+    rows = [_choose_reading(row, layout, is_known) for row in rows]
+    has_commas = any(row.delimiter == ";" or "," in layout.pick(row)[1] for row in rows)  # ; goes with decimal commas
     payments: list[Transfer] = []
     problems: dict[int, str] = {}  # by line
-    for (number, line), (_, cells) in zip(lines, rows, strict=True):
+    for row in rows:
         try:
-            layout.check_width(line)
-            if has_commas and re.fullmatch(r"\d{1,3}\.\d{3}", "".join(cells[1:2])):
-                raise InvalidInput("amount", cells[1], "unambiguous in a list with decimal commas: 1000 or 1,0")
-            payments.append(_read_row(cells, layout, find_address, ledger))
+            payments.append(_read_row(row, layout, find_address, ledger, has_commas=has_commas))
         except ChainroomError as error:
-            is_first = start is None and number == lines[0][0]
-            may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", "".join(cells))
+            is_first = heading is None and row is rows[0]
+            may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", row.text)
             advice = " (if this is a heading, begin it with #)" if may_be_heading else ""
-            problems[number] = f"line {number}: {explain_mistake(error, 40)}{advice}"
+            problems[row.line] = f"line {row.line}: {explain_mistake(error, 40)}{advice}"
     return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems, default=0))
 
 
-def _find_heading(lines: list[Line], find_address: FindAddress) -> int | None:
-    """Return the index of the heading. Only comments and titles, which have a single cell, can be above it."""
-    for index, (_, line) in enumerate(lines[:-1][:MAX_TRANSFERS]):
-        cells = _split_all(line)
-        if _is_known(cells[0], find_address):
-            return None
-        if _is_marked(line) and not (cells[0] == "#" and len(cells) > 2):  # that is the heading of a row's number
-            continue
-        if is_heading(cells):
-            return index
-        if len(cells) > 1:
-            return None
-    return None
+def _iter_rows(text: str, is_known: IsKnown) -> Iterator[WrittenRow]:
+    """Yield the rows of a list. A stray quotation mark doesn't swallow the lines after it."""
+    delimiter, rows = split_table(text, lambda cells: _has_payment(cells, is_known) or is_heading(cells))
+    for row in rows:
+        numbered = enumerate(row.text.splitlines(keepends=True), row.line)
+        lines = [split_rows(line, delimiter, number)[0] for number, line in numbered]
+        whole_lines = (line for line in lines if _is_marked(line) or _is_payment(line, is_known))
+        is_stray = len(lines) > 1 and (row.text.count('"') % 2 or len([*whole_lines]) > 1)
+        yield from lines if is_stray else [row]
 
 
-def _read_layout(heading: str, lines: list[Line], find_address: FindAddress) -> _Layout:
-    """Return the layout of the lines under a heading. Raises UnclearHeading."""
-    titles = _split_all(heading)
-    separator = _find_separator(heading)
-    rows = [_split(line, separator, len(titles)) for _, line in lines[:MAX_TRANSFERS]]
+def _list_readings(row: WrittenRow) -> list[WrittenRow]:
+    """Return a row, and what it would be with each other delimiter that it contains."""
+    others = (sign for sign in DELIMITERS if sign != row.delimiter and sign in row.text)
+    return [row, *(split_rows(row.text, sign, row.line)[0] for sign in others if len(row.text.splitlines()) == 1)]
+
+
+def _choose_reading(row: WrittenRow, layout: _Layout, is_known: IsKnown) -> WrittenRow:
+    """Return the first reading of a row that is most like a payment."""
+
+    def rate(reading: WrittenRow) -> tuple[bool, bool]:
+        recipient, amount, _ = layout.pick(reading)
+        return is_known(recipient), bool(_AMOUNT_START.match(amount))
+
+    return max(_list_readings(row), key=rate)
+
+
+def _has_payment(cells: list[str], is_known: IsKnown) -> bool:
+    return len(cells) > 1 and any(map(_AMOUNT_START.match, cells)) and any(map(is_known, cells[:_SEARCHED_CELLS]))
+
+
+def _is_payment(row: WrittenRow, is_known: IsKnown) -> bool:
+    return any(_has_payment(reading.cells, is_known) for reading in _list_readings(row))
+
+
+def _find_heading(rows: list[WrittenRow], is_known: IsKnown) -> WrittenRow | None:
+    """Return the heading. Only comments and titles can be above it."""
+
+    def is_title(row: WrittenRow) -> bool:
+        """Whether a row is no payment, not even one to a misspelled name."""
+        recipient, amount, _ = _Layout().pick(_choose_reading(row, _Layout(), is_known))
+        has_amount = recipient and re.fullmatch(r"\d+([.,]\d+)?( ?CR)?", amount)
+        return not is_known(recipient) and (_is_marked(row) or not has_amount)
+
+    top = list(takewhile(is_title, rows[:-1][:MAX_TRANSFERS]))
+    # Where the recipient is in a later column, payments look like titles too, and a memo may look like a heading.
+    unpaid = [row for row in top if not _is_payment(row, is_known)]
+    other_readings = [reading for row in unpaid for reading in _list_readings(row)[1:]]
+    return next(filter(_is_heading, [*top, *other_readings]), None)
+
+
+def _is_heading(row: WrittenRow) -> bool:
+    titles = _list_titles(row)
+    is_numbered = titles[:1] == ["#"] and len(titles) > 2  # that is the heading of a row's number
+    return (is_numbered or not _is_marked(row)) and is_heading(titles)
+
+
+def _read_layout(heading: WrittenRow, rows: list[WrittenRow], is_known: IsKnown) -> _Layout:
+    """Return the layout of the rows under a heading. Raises UnclearHeading."""
 
     def count_known(column: int) -> int:
-        return sum(_is_known(cells[column], find_address) for cells in rows if column < len(cells))
+        return sum(is_known(row.cells[column]) for row in rows[:MAX_TRANSFERS] if column < len(row.cells))
 
-    return _Layout(tuple(titles), separator, find_columns(titles, count_known))
-
-
-def _is_marked(line: str) -> bool:
-    return line.lstrip().lower().startswith(("#", "sep="))
-
-
-def _name_skipped(line: str) -> str:
-    return "a comment" if _is_marked(line) else "above the heading"
+    titles = _list_titles(heading)
+    columns = find_columns(titles, count_known)
+    if len(heading.cells) == 2 and columns[:2] == (0, 1):  # there is no other column, but a memo can be typed
+        return _Layout(tuple(titles))
+    return _Layout(tuple(titles), columns, len(heading.cells))
 
 
-def _is_comment(line: str, layout: _Layout, find_address: FindAddress) -> bool:
-    """Return whether a line is a comment. A contact's name or another first cell can begin with # too."""
-    return _is_marked(line) and not _is_known(layout.pick(line)[0], find_address)
+def _list_titles(row: WrittenRow) -> list[str]:
+    """Return the cells of a row on one line each, without the empty ones at its end."""
+    titles = [" ".join(cell.split()) for cell in row.cells]
+    while titles and not titles[-1]:
+        titles.pop()
+    return titles
 
 
-def _find_separator(line: str) -> str:
-    if "\t" in line:
-        return "\t"
-    return ";" if ";" in line and "," not in line.partition(";")[0] else ","
+def _is_marked(row: WrittenRow) -> bool:
+    return row.text.lstrip().lower().startswith(("#", "sep="))
 
 
-def _split(line: str, separator: str, most: int) -> list[str]:
-    """Split a line into at most so many cells. The last keeps its separators, but loses empty cells at the end."""
-    if '"' in line:
-        cells = next(csv.reader([line], delimiter=separator, skipinitialspace=True))
-        cells[most - 1 :] = [separator.join(cells[most - 1 :])]
-    else:
-        cells = line.split(separator, most - 1)
-    return [cell.strip().rstrip(separator).rstrip() for cell in cells]
+def _name_skipped(row: WrittenRow) -> str:
+    return "a comment" if _is_marked(row) else "above the heading"
 
 
-def _split_all(line: str) -> list[str]:
-    """Return the cells of a line, without the empty ones at its end."""
-    cells = _split(line, _find_separator(line), len(line) + 1)
-    while len(cells) > 1 and not cells[-1]:
-        cells.pop()
-    return cells
+def _is_comment(row: WrittenRow, layout: _Layout, is_known: IsKnown) -> bool:
+    """Return whether a row is a comment. A contact's name or another first cell can begin with # too."""
+    if not _is_marked(row):
+        return False
+    readings = _list_readings(row) if layout.is_usual else [row]
+    return not any(is_known(layout.pick(reading)[0]) for reading in readings)
 
 
 def _is_known(whom: str, find_address: FindAddress) -> bool:
@@ -200,16 +245,15 @@ def _is_known(whom: str, find_address: FindAddress) -> bool:
     return True
 
 
-def _read_row(cells: list[str], layout: _Layout, find_address: FindAddress, ledger: LedgerParameters) -> Transfer:
-    is_alike = len(cells) > 1 and re.match(r"\D{0,4}\d", cells[1])
-    if len(cells) < 2 or not (is_alike or _is_known(cells[0], find_address)):
+def _read_row(
+    row: WrittenRow, layout: _Layout, find_address: FindAddress, ledger: LedgerParameters, *, has_commas: bool
+) -> Transfer:
+    recipient, amount, memo = layout.pick(row)
+    if len(row.cells) < 2 or not (_AMOUNT_START.match(amount) or _is_known(recipient, find_address)):
         raise InvalidInput("payment", "", "a recipient and an amount are needed")  # it may be a password
-    memo = cells[2] if len(cells) > 2 else ""
-    is_cut = re.match(r"\d[\d.]*( ?CR)?(,|$)", memo)  # 2,5 would pay 2 with the memo 5, and 1,000.50 only 1
-    if is_cut and layout.may_cut_amounts and re.fullmatch(r"\d[\d\s]*(\.\d{3})?", cells[1]):
-        raise InvalidInput(
-            "payment", ",".join(cells), "unambiguous: write 2.5 or quote the amount, and begin the memo with a word"
-        )
-    transfer = Transfer(find_address(cells[0]), read_amount(cells[1], ledger), memo)
+    layout.check_cells(row)
+    if has_commas and re.fullmatch(r"\d{1,3}\.\d{3}", amount):
+        raise InvalidInput("amount", amount, "unambiguous in a list with decimal commas: 1000 or 1,0")
+    transfer = Transfer(find_address(recipient), read_amount(amount, ledger), memo)
     transfer.check(ledger)
     return transfer

@@ -24,6 +24,9 @@ MEMO: Final = (
     r"causale|omschrijving|tytuł|назначение|メモ|备注|메모"
 )
 REMARK: Final = r"notes?|comments?|description|reason|remarks?|details|text|for|notiz|kommentar|bemerkung|nota"
+THIRD_MEMO: Final = r"subject|label|what|why|referenz|beschreibung|grund|buchungstext|objet|communication|referencia"
+BESIDE_MEMO: Final = rf"number|no|nr|line|public|optional|{RECIPIENT}"
+"""These name a memo only where one is expected: in the last of three columns, as in “Reference number”."""
 FILLER: Final = r"pay|paid|payment|send|transfer|full|of|the|s|in|cr"
 """Words that don't change what a heading means, as in “Pay to”."""
 
@@ -60,7 +63,8 @@ def find_columns(cells: Sequence[str], count_known: Callable[[int], int]) -> Pay
     recipients = _find_recipients(cells)
     is_short = len(cells) <= 3
     if is_short and 1 in amounts and (0 in recipients or not recipients):
-        return PaymentColumns()
+        is_memo = _find_named(cells[2:], f"{MEMO}|{REMARK}|{THIRD_MEMO}", BESIDE_MEMO)
+        return PaymentColumns(memo=2 if is_memo else None)
     amount, *other_amounts = amounts
     if other_amounts:
         raise UnclearHeading(f"“{cells[amount]}” and “{cells[other_amounts[0]]}” could both be the amounts; rename one")

@@ -288,9 +288,8 @@ def test_every_printed_form_of_the_phrase_restores_the_wallet(
     address = json.loads(do("create", *made, "--words", "24", stdin=PASSWORD))["account"]["address"]
     for command in "paper", "export":
         printed = tmp_path / f"{command}.txt"
-        printed.write_text(
-            do("--wallet", "A b 1. c", command, "--show-words", "--password-stdin", stdin=PASSWORD), encoding="utf-16"
-        )
+        sheet = do("--wallet", "A b 1. c", command, "--show-words", "--password-stdin", stdin=PASSWORD)
+        printed.write_text("".join(f"  {line}  \n\n" for line in sheet.splitlines()), encoding="utf-16")
         restore = ("restore", "--name", command, "--words-file", printed, "--password-stdin", "--json")
         check_failure(chainroom("wallet", *restore, stdin=PASSWORD), "This backup also has a passphrase")
         shown = do(*restore, "--passphrase-file", secret, stdin=PASSWORD)
@@ -323,9 +322,14 @@ def test_contacts_are_paid_by_name(
     payments.write_text("zoe, 2.5, lunch\nMain, 1")
     send = ("send", "--many", payments, "--run", run, "--password-stdin", "--json")
     assert json.loads(do(*send, stdin=PASSWORD))["to"][0] == TO
+    for memo in ("4711", "à 5 €"):
+        payments.write_text(f";May;\nName;Amount;Reference\nZoë;15;{memo}\n", encoding="cp1252")
+        assert json.loads(do(*send, "--for", "1s", stdin=PASSWORD))["to"] == TO
+        assert memo in [row["memo"] for row in json.loads(do("history", "--run", run, "--json"))]
     for line, reason in (
         ("Fauset, 2.5", "line 1: Nobody has this name. Did you mean Faucet? Write lines such as"),
-        ("Faucet, 1,000.50, rent", "it must be unambiguous"),
+        ("Faucet, 1,000.50, rent", "in “Faucet, 1,000.50, rent”, 1,000.50 could be one number"),
+        ("PK\3\4", "is not plain text"),
         (
             "Faucet; 2,5\nFaucet; 1.000",
             "line 2: amount '1.000': it must be unambiguous in a list with decimal commas: 1000",

@@ -4,6 +4,7 @@ import csv
 import io
 import json
 from pathlib import Path
+from random import Random
 
 import pytest
 from hypothesis import given
@@ -253,6 +254,61 @@ def test_reads_payment_lists_saved_by_spreadsheets(text: str) -> None:
     assert parse_payments(text, find_address, NINE_DECIMALS)[:2] == ((paid,), ())
 
 
+@pytest.mark.parametrize(
+    ("text", "memos"),
+    [
+        ("Bakery, 2, rent; May\nBakery; 2; a, b\nBakery\t2\tc|d", ["rent; May", "a, b", "c|d"]),
+        ("to, amount\nBakery;2;rent\nBakery;2", ["rent", ""]),
+        ('Bakery, 2, "rent\nBakery, 2, nails of 5"\nBakery, 2, "open\n# end', ["rent", 'nails of 5"', "open"]),
+        ("Bakery, 2, two  spaces <a@b.org>", ["two  spaces <a@b.org>"]),
+        ('Bakery, 2, 4711\nBakery,"2",5\nBakery,2,02.03.2026', ["4711", "5", "02.03.2026"]),
+        ("Name;Amount;Reference number\nBakery;2;4711", ["4711"]),
+        ("Name;Amount;Email\nBakery;2;a@b.org", [""]),
+        ("Name;Amount;\nBakery;2;a@b.org", [""]),
+        ("Name;Amount;Memo;\nBakery;2;rent;a@b.org", ["rent"]),
+    ],
+)
+def test_a_memo_is_paid_as_it_is_written_and_no_other_column_becomes_one(text: str, memos: list[str]) -> None:
+    paid = tuple(Transfer(BAKERY, 2 * COIN, memo) for memo in memos)
+    assert parse_payments(text, find_address, NINE_DECIMALS)[:2] == (paid, ())
+
+
+def write_in_any_dialect(payments: list[tuple[str, str]], random: Random) -> str:
+    """Return amounts and memos for the bakery, as some spreadsheet would save them."""
+    delimiter = random.choice(",;\t")
+    point = random.choice(".,")
+    titles = ["Name", "Amount", "Reference", *random.sample(["Email", "Date"], random.randrange(3))]
+    if random.randrange(2):
+        random.shuffle(titles)
+    rows = [*random.choice([[], [["Wages, May"]], [["", "Wages"], []], [["Exported", "02.03.2026"]]]), titles]
+    for amount, memo in payments:
+        cells = {"Name": "Bakery", "Email": "a@b.org", "Date": "02.03.2026"}
+        cells["Amount"] = amount.replace(".", point)
+        cells["Reference"] = memo.replace(" ", random.choice(" \n"))
+        rows += [[cells[title] for title in titles], *[[]] * random.randrange(2)]
+    width = len(titles) + random.randrange(3)
+    is_cut = delimiter == "," and any(memo.isdecimal() for _, memo in payments)  # unquoted, 15,4711 is ambiguous
+    quoting = csv.QUOTE_ALL if is_cut or random.randrange(2) else csv.QUOTE_MINIMAL
+    text = io.StringIO()
+    text.write(random.choice(["", f"sep={delimiter}\n"]))
+    writer = csv.writer(text, delimiter=delimiter, quoting=quoting, lineterminator=random.choice(["\n", "\r\n"]))
+    writer.writerows(row + [""] * (width - len(row)) for row in rows)
+    return text.getvalue()
+
+
+def test_a_list_gives_the_same_payments_in_any_dialect() -> None:
+    amounts = ("15", "2.5", "1200", "0.25", "3 CR")
+    memos = ("", "4711", "02.03.2026", "rent, May", "a; b", 'the "big" one', "für März", "total", "5 rolls")
+    for seed in range(300):
+        random = Random(seed)
+        payments = [(random.choice(amounts), random.choice(memos)) for _ in range(random.randint(1, 4))]
+        clean = "\n".join(f"Bakery, {amount}, {memo}" for amount, memo in payments)
+        expected = parse_payments(clean, find_address, NINE_DECIMALS).payments
+        assert len(expected) == len(payments)
+        text = write_in_any_dialect(payments, random)
+        assert parse_payments(text, find_address, NINE_DECIMALS)[:2] == (expected, ()), text
+
+
 def test_rejects_a_list_with_too_many_lines() -> None:
     assert parse_payments("nobody\n" * 50_000, find_address, NINE_DECIMALS).problems == (
         "a transaction can have at most 100 payments, not 50000",
@@ -292,7 +348,9 @@ def test_columns_are_found_by_their_headings(text: str) -> None:
         ("a,amount,b,c\nBakery,1,x,y", "line 1: no column is named for the recipients"),
         ("memo,to,amount\nrent,Bakery,2,5", "line 2: "),
         ("to,amount,team,memo\nBakery,2,5,sales,rent", "line 2: it has more cells than the heading"),
-        ("id,to,amount,memo\n1,Bakery,2,5", "write 2.5 or quote the amount"),
+        ("id,to,amount,memo\n1,Bakery,2,5", "in “1,Bakery,2,5”, 2,5 could be one number"),
+        ("to,amount,email\nBakery,2,5", "could be one number"),
+        ("Bakry,2\nto,amount\nBakery,2", "line 1: "),
         ("Bakry,2,total\nBakery,2", "line 1: "),
     ],
 )
@@ -323,4 +381,4 @@ def test_reports_lines_that_are_not_payments() -> None:
 
 def test_rejects_a_huge_line_with_a_short_message() -> None:
     problems = parse_payments(f'Bakery,1,"{"x" * 200_000}"', find_address, NINE_DECIMALS).problems
-    assert problems == ("line 1: it has more than 131,072 characters",)
+    assert problems == ("a cell has more than 131,072 characters",)

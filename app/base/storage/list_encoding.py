@@ -1,4 +1,4 @@
-"""Guess the legacy encoding of a list of names.
+"""Guess the legacy encoding of a list of names, which may also have some prose, such as memos.
 
 A few names are too little text for statistics alone. So the readings with the fewest characters that names don't have
 are chosen first, and chardet ranks only those.
@@ -18,14 +18,16 @@ ENCODINGS: Final = (
 SAMPLE_CHARACTERS: Final = 20_000
 CLEAR_LEAD: Final = 1.2
 """Factor by which another encoding has to be more likely than the most common one."""
+_PROSE_SIGNS: Final = re.compile(r"(?<![^\W\d])[€£¥§°×½„“‘«¿¡—]|[€£¥°ºª×½²³®™“”»…—](?![^\W\d])")
+"""Signs that can stand before a word, and those that can stand after one."""
 
 
-def rank_encodings(data: bytes) -> list[str]:
+def rank_encodings(data: bytes, *, is_prose: bool) -> list[str]:
     """Return the encodings in which a text makes sense, the most likely one first. There is at least one."""
     oddities = {}
     for encoding in ENCODINGS:
         try:
-            oddities[encoding] = _count_oddities(data.decode(encoding)[:SAMPLE_CHARACTERS])
+            oddities[encoding] = _count_oddities(data.decode(encoding)[:SAMPLE_CHARACTERS], is_prose=is_prose)
         except UnicodeDecodeError:
             continue
     plausible = [encoding for encoding, count in oddities.items() if count == min(oddities.values())]
@@ -53,13 +55,16 @@ def _estimate(data: bytes, encodings: list[str]) -> dict[str, float]:
     return {codecs.lookup(guess["encoding"]).name: guess["confidence"] for guess in guesses if guess["encoding"]}
 
 
-def _count_oddities(text: str) -> int:
+def _count_oddities(text: str, *, is_prose: bool) -> int:
     """Count what names don't have: symbols, capitals in the wrong place, and two scripts in one word."""
+    if is_prose:
+        text = _PROSE_SIGNS.sub(" ", text)
     count = sum(unicodedata.category(letter)[0] not in "LMZ" for letter in re.sub(r"[\0-\x7f’–·・]", "", text))
-    for word in re.findall(r"[^\W\d_]+", text):
-        if word.isascii():
-            continue
-        count += word[0].islower() and not word[0].isascii()
+    words = [word for word in re.findall(r"[^\W\d_]+", text) if not word.isascii()]
+    if is_prose and all(len(word) == 1 for word in words):  # a lone “à” is more likely than a lone Cyrillic letter
+        count += sum(not unicodedata.name(word, "").startswith("LATIN") for word in words)
+    for word in words:
+        count += not is_prose and word[0].islower() and not word[0].isascii()
         count += len({unicodedata.name(letter, "").startswith("LATIN") for letter in word}) > 1
         if not word.isupper():
             count += sum(after.isupper() and not (before + after).isascii() for before, after in pairwise(word))

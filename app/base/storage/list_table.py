@@ -1,17 +1,20 @@
-"""The file of a class list as a table. Cells can be filled in while every other byte stays as it was."""
+"""Read a list of students or payments, with one encoding and one delimiter for the whole file.
+
+Cells of a class list can be filled in while every other byte stays as it was.
+"""
 
 import csv
 import re
 import unicodedata
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Final, NamedTuple
 
 from app.base.storage.atomic import read_whole
 from app.base.storage.errors import StorageError
+from app.base.storage.list_encoding import rank_encodings
 from app.base.storage.texts import decode_text, find_path
 from app.base.text import clean
-from app.course.homework.list_encoding import rank_encodings
 from chain.errors import InvalidInput
 
 LIMIT_BYTES: Final = 1024 * 1024
@@ -19,6 +22,19 @@ DOCUMENTS: Final = b"PK\3\4", b"\xd0\xcf\x11\xe0", b"<", b"%PDF", b"{\\rtf", b"\
 """First bytes of workbooks and other documents. Some school software writes web pages that end with .xls."""
 UNICODE: Final = ("utf-8", "utf-16-le", "utf-16-be", "utf-32-le", "utf-32-be")
 """Under these names, a byte-order mark is read as a character, and so is written again."""
+DELIMITERS: Final = "\t;|,"
+"""The comma is last, since it is also common inside cells."""
+SAMPLE_LINES: Final = 30
+
+
+class WrittenRow(NamedTuple):
+    """A row as it is in the file."""
+
+    line: int
+    text: str
+    """It has several lines if a quoted cell has line breaks."""
+    delimiter: str
+    cells: list[str]
 
 
 class ListRow(NamedTuple):
@@ -78,11 +94,12 @@ def read_table(path: Path, encoding: str = "") -> ListTable:
 
 def parse_table(data: bytes, name: str, encoding: str = "") -> ListTable:
     """Read the content of a file with this name. Raises StorageError, and InvalidInput for an unknown encoding."""
-    if data.startswith(DOCUMENTS):
-        raise StorageError(f"{name} is not plain text. Open it in your spreadsheet, save it as CSV, and use that file")
+    check_is_plain(data, name)
     notes: list[str] = []
     if not encoding:
-        encoding, notes = _detect_encoding(data, name)
+        encodings = detect_encodings(data)
+        encoding = encodings[0]
+        notes = [] if encoding in UNICODE else [_describe_guess(data, encodings, name)]
     text = _decode(data, encoding, name)
     try:
         delimiter, rows = _split(unicodedata.normalize("NFC", to_plain_lines(text)))
@@ -98,15 +115,54 @@ def to_plain_lines(text: str) -> str:
     return text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
 
 
-def _detect_encoding(data: bytes, name: str) -> tuple[str, list[str]]:
-    """Return the encoding of a file, and what to check if it had to be guessed."""
+def check_is_plain(data: bytes, name: str) -> None:
+    """Raise StorageError for a workbook or another document."""
+    if data.startswith(DOCUMENTS):
+        raise StorageError(f"{name} is not plain text. Open it in your spreadsheet, save it as CSV, and use that file")
+
+
+def detect_encodings(data: bytes, *, is_prose: bool = False) -> list[str]:
+    """Return the encoding of a file if it is one of ``UNICODE``, or else guesses, the most likely one first."""
     try:
-        text = decode_text(data, name)
+        text = decode_text(data)
     except StorageError:
-        encodings = rank_encodings(data)
-        return encodings[0], [_describe_guess(data, encodings, name)]
+        return rank_encodings(data, is_prose=is_prose)
     matching = (encoding for encoding in UNICODE if to_plain_lines(data.decode(encoding, "replace")) == text)
-    return next(matching, UNICODE[0]), []
+    return [next(matching, UNICODE[0])]
+
+
+def split_table(text: str, is_expected: Callable[[list[str]], bool] = lambda _: False) -> tuple[str, list[WrittenRow]]:
+    """Return the delimiter and the rows. Raises csv.Error for a huge cell.
+
+    The delimiter is the one that gives the most lines the expected cells. If none does, it is the one that a first line
+    such as ``sep=;`` names, or else the one that is in the most lines.
+    """
+    lines = text.splitlines(keepends=True)
+    signs = DELIMITERS
+    named = re.fullmatch(r'"?sep=([^"])"?[;,\t]*', "".join(lines[:1]).strip(), re.IGNORECASE)
+    if named:
+        signs = named[1] + signs
+        lines[0] = "\n"
+    sample = [line[: csv.field_size_limit()] for line in lines[:SAMPLE_LINES]]
+    counts = {sign: sum(is_expected(split_rows(line, sign)[0].cells) for line in sample) for sign in signs}
+    if not (named or any(counts.values())):
+        unquoted = re.sub(r'"[^"]*"', "", text).splitlines()
+        counts = {sign: sum(sign in line for line in unquoted) for sign in signs}
+    delimiter = max(counts, key=counts.__getitem__) if named or any(counts.values()) else ","
+    return delimiter, split_rows("".join(lines), delimiter)
+
+
+def split_rows(text: str, delimiter: str, first_line: int = 1) -> list[WrittenRow]:
+    """Return the rows of a text, also the empty ones. Raises csv.Error for a huge cell."""
+    lines = text.splitlines(keepends=True)
+    reader = csv.reader(lines, delimiter=delimiter, skipinitialspace=True)
+    rows = []
+    start = 0
+    for cells in reader:
+        written = "".join(lines[start : reader.line_num])
+        rows.append(WrittenRow(first_line + start, written, delimiter, [cell.strip() for cell in cells]))
+        start = reader.line_num
+    return rows
 
 
 def _describe_guess(data: bytes, encodings: list[str], name: str) -> str:
@@ -139,20 +195,10 @@ def _drop_open_quote(text: str) -> str:
 
 
 def _split(text: str) -> tuple[str, list[ListRow]]:
-    """Return the delimiter and the rows. Raises csv.Error for a huge cell."""
-    text = _drop_open_quote(re.sub(r"\0| ?<[^<>\s@]+@[^<>\s]+>", "", text))
-    lines = text.splitlines(keepends=True)
-    if lines and (separator := re.fullmatch(r'"?sep=(.)"?[;,\t]*', lines[0].strip(), re.IGNORECASE)):
-        delimiter = separator[1]
-        lines[0] = "\n"
-    else:
-        unquoted = re.sub(r'"[^"]*"', "", text).splitlines()
-        counts = {sign: sum(sign in line for line in unquoted) for sign in "\t;|,"}
-        delimiter = max(counts, key=counts.__getitem__) if any(counts.values()) else ","
-    table = csv.reader(lines, delimiter=delimiter, skipinitialspace=True)
+    """Return the delimiter and the rows of a class list. Raises csv.Error for a huge cell."""
+    delimiter, written = split_table(_drop_open_quote(re.sub(r"\0| ?<[^<>\s@]+@[^<>\s]+>", "", text)))
     rows = []
-    line = 1
-    for cells in table:
-        rows.append(ListRow(line, table.line_num, [" ".join(cell.split()) for cell in cells]))
-        line = table.line_num + 1
+    for row in written:
+        last_line = row.line + len(row.text.splitlines()) - 1
+        rows.append(ListRow(row.line, last_line, [" ".join(cell.split()) for cell in row.cells]))
     return delimiter, rows
