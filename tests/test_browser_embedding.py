@@ -145,7 +145,7 @@ async def test_says_that_a_file_needs_a_server(host: Host, desktop: Page) -> Non
 PLATFORM = """<!doctype html><script src="scorm12.js"></script>
 <script>
   var API = new Scorm12API({ logLevel: 5 }), written = [], committed = {}, errors = [], outage = "";
-  const sent = KEPT;
+  const sent = KEPT, STATUS = "cmi.core.lesson_status";
   API.loadFromFlattenedJSON(sent);
   // As in Moodle, a request has only what differs from the one before, which may never have arrived.
   function request() {
@@ -162,6 +162,9 @@ PLATFORM = """<!doctype html><script src="scorm12.js"></script>
       const answer = call(...values);
       if (API.LMSGetLastError() !== "0") errors.push([name, ...values]);
       if (name === "LMSSetValue") written.push(values);
+      // As in Moodle, a visit of any kind that ends without a status has completed the attempt.
+      const hasStatus = STATUS in sent || written.some(([element]) => element === STATUS);
+      if (name === "LMSFinish" && !hasStatus) written.push([STATUS, "completed"]);
       return ["LMSCommit", "LMSFinish"].includes(name) ? request() : answer;
     };
   }
@@ -179,6 +182,7 @@ ALLOWED = {
 }
 """SCORM 1.2's types for the elements that a package writes. scorm-again accepts longer texts than the standard."""
 STUDENT = "s-1042"
+STATUS = "cmi.core.lesson_status"
 
 
 @pytest.fixture(scope="session")
@@ -198,7 +202,11 @@ async def pick_miner(frame: FrameLocator, forks: Lesson, step: int, values: Valu
 
 
 class Platform:
-    """A learning platform with one package and one student. It keeps only what has been committed."""
+    """A learning platform with one package and one student. It keeps only what has been committed.
+
+    Like Moodle, it keeps that in every mode, gives credit only in the normal one, and opens a completed attempt only
+    for review.
+    """
 
     def __init__(self, other: Host, open_page: OpenPage) -> None:
         self.other = other
@@ -209,9 +217,14 @@ class Platform:
         zipfile.ZipFile(io.BytesIO(content)).extractall(self.other.folder)
         (self.other.folder / "scorm12.js").write_bytes(runtime)
 
-    async def launch(self, *, has_storage: bool = True) -> FrameLocator:
+    async def launch(self, mode: str = "normal", credit: str = "", *, has_storage: bool = True) -> FrameLocator:
         """Open the package on a device that has never seen it."""
-        (self.other.folder / "lms.html").write_text(PLATFORM.replace("KEPT", json.dumps(self.kept)), encoding="utf-8")
+        if mode == "normal" and self.kept.get(STATUS) == "completed":
+            mode = "review"
+        credit = credit or ("credit" if mode == "normal" else "no-credit")
+        self.is_graded = (mode, credit) == ("normal", "credit")
+        given = self.kept | {"cmi.core.lesson_mode": mode, "cmi.core.credit": credit}
+        (self.other.folder / "lms.html").write_text(PLATFORM.replace("KEPT", json.dumps(given)), encoding="utf-8")
         self.page = await self.open_page(DESKTOP)
         if not has_storage:
             await deny_storage(self.page)
@@ -228,8 +241,9 @@ class Platform:
         assert errors == []
         for name, value in written:
             assert re.fullmatch(ALLOWED[re.sub(r"\d+", "n", name)], value), name
-        assert committed.pop("cmi.core.exit") == "suspend"
-        del committed["cmi.core.session_time"]
+        if self.is_graded:
+            assert committed.pop("cmi.core.exit") == "suspend"
+        committed.pop("cmi.core.session_time", None)
         self.kept |= committed
         await self.page.context.close()
 
@@ -337,21 +351,33 @@ async def test_a_package_has_no_score_until_the_exam_is_begun(reporting: Platfor
     assert [reporting.kept.get(f"cmi.{name}.score.raw") for name in ("core", "objectives.1")] == [score, score]
 
 
-@pytest.mark.parametrize(
-    ("mode", "credit", "student", "state"),
-    [("browse", "credit", "preview", ""), ("normal", "no-credit", "preview", ""), ("review", "credit", STUDENT, "1.2")],
-)
-async def test_a_package_stores_nothing_that_does_not_count(reporting: Platform, mode, credit, student, state) -> None:
-    reporting.kept |= {"cmi.core.lesson_mode": mode, "cmi.core.credit": credit, "cmi.suspend_data": "1.2"}
-    await reporting.launch()
-    page = reporting.page
-    await page.frames[2].wait_for_function("state => window.resumed === state", arg=state)
-    assert page.frames[2].url.endswith(f"&student={student}")
+UNGRADED = [("browse", "no-credit"), ("browse", "credit"), ("normal", "no-credit"), ("review", "credit")]
+
+
+@pytest.mark.parametrize(("mode", "credit"), UNGRADED)
+async def test_a_visit_that_does_not_count_leaves_a_begun_attempt_as_it_is(reporting: Platform, mode, credit) -> None:
+    reporting.kept |= {STATUS: "incomplete", "cmi.suspend_data": "1.2", "cmi.core.score.raw": "25"}
+    before = dict(reporting.kept)
+    student, state = (STUDENT, "1.2") if mode == "review" else ("preview", "")
+    await reporting.launch(mode, credit)
+    site = reporting.page.frames[2]
+    await site.wait_for_function("state => window.resumed === state", arg=state)
+    assert site.url.endswith(f"&student={student}")
     await report(reporting, LAST_ANSWER)
     await expect(reporting.player.get_by_role("alert")).to_contain_text("nothing that you do here is stored")
-    await page.evaluate("course.src = 'about:blank'")
-    await page.wait_for_function("API.isTerminated()")
-    assert await page.evaluate("[written, errors]") == [[], []]
+    await reporting.leave()
+    assert reporting.kept == before
+
+
+@pytest.mark.parametrize(("mode", "credit"), [*UNGRADED, ("normal", "credit")])
+async def test_a_first_visit_that_is_left_at_once_leaves_the_attempt_open(reporting: Platform, mode, credit) -> None:
+    await reporting.launch(mode, credit)
+    await reporting.leave()
+    for score in (75, 100):  # the second is too late
+        await reporting.launch()
+        await report(reporting, LAST_ANSWER | {"state": f"1.2;{score}", "percent": score})
+        await reporting.leave()
+        assert (reporting.kept[STATUS], reporting.kept.get("cmi.core.score.raw")) == ("completed", "75")
 
 
 async def test_a_package_without_a_platform_says_that_nothing_is_graded(host: Host, other: Host, desktop: Page) -> None:

@@ -18,7 +18,7 @@ const api = findApi(window) ?? findApi(window.top?.opener) ?? findApi(window.ope
 let suspended = "";
 /** @type {Record<string, string>} All that the platform should hold, by the names of its elements. */
 const wanted = {};
-/** Whether the work counts. Otherwise, nothing is written to the platform. */
+/** Whether the work counts. Otherwise, none of it is written to the platform. */
 let isGraded = false;
 /** Whether the platform may lack some of that. */
 let isInDoubt = false;
@@ -137,16 +137,19 @@ function connect() {
   addEventListener("pagehide", finish, { once: true });
   const mode = getValue("cmi.core.lesson_mode"); // optional, so it may be empty
   isGraded = !["browse", "review"].includes(mode) && getValue("cmi.core.credit") !== "no-credit";
+  // In any mode, Moodle takes leaving without a status for completion, and then opens the attempt only for review.
+  const status = getValue("cmi.core.lesson_status") || "not attempted";
+  if (isGraded) beginStoring(status);
+  else if (status === "not attempted") commit({ "cmi.core.lesson_status": "browsed" });
   // With the student's own numbers, a preview would be a free try at the exam.
   if (!isGraded && mode !== "review") return PREVIEW_STUDENT;
   suspended = kept;
-  if (isGraded) beginStoring();
   return getStudent();
 }
 
-function beginStoring() {
-  const isNew = ["not attempted", "browsed", ""].includes(getValue("cmi.core.lesson_status"));
-  // Without "suspend", a platform may drop the progress. Without a status, it may take leaving for completion.
+function beginStoring(status) {
+  const isNew = ["not attempted", "browsed"].includes(status);
+  // Without "suspend", a platform may drop the progress.
   Object.assign(wanted, { "cmi.core.exit": "suspend" }, isNew && { "cmi.core.lesson_status": "incomplete" });
   isInDoubt = !commit(wanted);
   probe()?.then(
