@@ -25,6 +25,8 @@ SHARED_HEADING: Final = re.compile(r"course|section|class|group|school|team|teac
 UNHEADED_ID: Final = re.compile(r"[^\W\d_]{0,4}-?\d{4,}[^\W\d_]?")
 CLASS: Final = re.compile(r"\d{1,2} ?[^\W\d_]{1,3}\d?")
 """Such as ``7b``."""
+WHOLE_NUMBER: Final = re.compile(r"(\d+)[.,]00?")
+"""Such as ``1001.0``, which a spreadsheet has made of the ID 1001."""
 TAG_LETTERS: Final = 6
 
 
@@ -42,6 +44,8 @@ class Member(NamedTuple):
     """All that identifies them, which they may type or a platform may name."""
     is_by_position: bool = False
     """Whether only the order of the list tells them from a namesake."""
+    numbers: tuple[str, ...] = ()
+    """Their IDs with any leading zeros, even if only those tell them from a classmate's."""
 
     def assign(self, code: str) -> Student:
         """Return the student as their personal link has them."""
@@ -71,11 +75,17 @@ def list_members(
     lines = table.text.splitlines()
     members = []
     for row, name, unique in zip(rows, names, numbered, strict=True):
-        numbers = [cell for cell in map(row.get, columns) if any(map(str.isalnum, cell)) and "@" not in cell]
+        cells = [cell for cell in map(row.get, columns) if any(map(str.isalnum, cell)) and "@" not in cell]
+        numbers = tuple(map(_drop_decimals, cells))
         written = " ".join(lines[row.line - 1 : row.last_line])  # cells have lost “<ana@example.org>”
         emails = [email for email in _find_emails(written) if email not in map(row.get, shared)]
-        members.append(Member(name, name, unique, keys=(*numbers[:1], *emails[:1]), ids=(*numbers, *emails)))
+        ids = tuple(dict.fromkeys((*numbers, *emails, *cells)))  # up to 0.6.1, links kept the decimals
+        members.append(Member(name, name, unique, keys=(*numbers[:1], *emails[:1]), ids=ids, numbers=numbers))
     return _distinguish(_drop_shared_keys(members), rows)
+
+
+def _drop_decimals(cell: str) -> str:
+    return number[1] if (number := WHOLE_NUMBER.fullmatch(cell)) else cell
 
 
 def _find_emails(text: str) -> list[str]:
@@ -86,7 +96,8 @@ def _find_id_columns(titles: Sequence[str], rows: Sequence[ListRow]) -> list[int
     """Return the columns with IDs. Without such a heading, those in which everyone has another long number."""
     if headed := [column for column, title in enumerate(titles) if ID_HEADING.search(title.casefold())]:
         return headed
-    columns = [[row.get(column) for row in rows] for column in range(max(len(row.cells) for row in rows))]
+    width = max(len(row.cells) for row in rows)
+    columns = [[_drop_decimals(row.get(column)) for row in rows] for column in range(width)]
     return [
         column
         for column, cells in enumerate(columns)

@@ -48,6 +48,15 @@ def is_same_name(one: str, other: str, *, keeps_accents: bool = False) -> bool:
     return _is_reordered(_split(one, keeps_accents=keeps_accents), _split(other, keeps_accents=keeps_accents))
 
 
+def _has_exactly(member: Member, ids: Sequence[str]) -> bool:
+    return bool(ids) and {*ids} <= {*member.numbers}
+
+
+def _prefer_exact(members: list[Member], ids: Sequence[str]) -> list[Member]:
+    """Let leading zeros decide a tie, such as between 00417 and 417."""
+    return [member for member in members if _has_exactly(member, ids)] or members
+
+
 class Roster:
     """The students of a class."""
 
@@ -72,7 +81,7 @@ class Roster:
     def list_identified(self, text: str) -> list[Member]:
         """Return the students with this ID or email address."""
         folded = fold_id(text)
-        return [member for member, ids in self._ids.items() if folded in ids]
+        return _prefer_exact([member for member, ids in self._ids.items() if folded in ids], [text])
 
     def list_called(self, typed: str) -> list[Member]:
         """Return the students whom a name, an ID, or both together may mean."""
@@ -82,7 +91,10 @@ class Roster:
         ids = [word for word in re.split(r"[\s(),;/]+", typed) if re.search(r"[\d@]", word)]
         name = " ".join(word for word in re.split(r"[\s();/]+", typed) if word.strip(",") not in ids).strip(" ,")
         wanted = {*map(fold_id, ids)}
-        return [member for member in self.list_namesakes(name) if wanted <= self._ids[member] or not member.ids]
+        named = _prefer_exact(self.list_namesakes(name), ids)
+        return [
+            member for member in named if wanted <= self._ids[member] or not member.ids or _has_exactly(member, ids)
+        ]
 
     def _list_authors(self, author: Student) -> list[Member]:
         """Return the students whose homework a run may be."""

@@ -11,6 +11,7 @@ from app.cli.root import cli
 from app.course.catalogue import find_lesson
 from app.course.homework.assignment import choose_seed
 from app.course.homework.links import add_student, read_set
+from app.course.homework.members import compute_tag
 from app.course.homework.tries import Answer, Try, compute_joint_percent, is_taken_twice
 from app.course.students import Student
 from app.course.syllabus import list_exams
@@ -125,6 +126,25 @@ def test_what_a_student_types_counts_only_if_it_fits_one_student(typed: str, own
         assert read_marks() == {"1002": "1"}
 
 
+@pytest.mark.parametrize("owner", ["00417", "417"])
+@pytest.mark.parametrize("emails", [("", ""), ("a@a.org", "b@a.org")])
+def test_leading_zeros_decide_between_namesakes(owner: str, emails: tuple[str, str]) -> None:
+    rows = [f"Anna Weber,00417,{emails[0]}", f"Anna Weber,417,{emails[1]}"]
+    grade({"a.zip": sit(enter(f"Anna Weber {owner}"))}, write_list(rows, "Name,ID,Email"))
+    assert read_marks() == {owner: "1"}
+
+
+@pytest.mark.parametrize("heading", ["Name,ID", "Name,Kód"])
+def test_a_spreadsheets_decimals_change_no_link(heading: str) -> None:
+    assert assign(write_list([f"{row}.0" for row in ROWS], heading)) == assign(write_list(ROWS, heading))
+
+
+def test_a_link_that_was_made_with_the_decimals_keeps_its_mark() -> None:
+    link = f"set={EXAM.name}&code=k7-{compute_tag('k7', '1002.0')}&student=Anna Schmidt"
+    grade({"a.zip": sit(link)}, write_list([f"{row}.0" for row in ROWS]))
+    assert read_marks() == {"1002.0": "1"}
+
+
 def test_namesakes_who_type_the_same_are_asked_about_apart() -> None:
     link = enter("Anna Schmidt")
     files = {"a.zip": sit(link), "b.zip": sit(link, right=(), wrong=(FIRST,))}
@@ -188,6 +208,14 @@ def test_homework_of_a_release_without_codes_still_counts() -> None:
     earlier = Path(__file__).parents[3] / "released/files/991971ae/homework/forks Ana Ruiz.json"
     run_grade({"a.json": earlier.read_bytes()}, "Name,ID\nAna Ruiz,1\n", "--code", "k7")
     assert read_marks() == {"1": "100"}
+
+
+def test_a_lesson_with_the_code_voids_no_exam_from_before_there_were_codes() -> None:
+    exam = Path(__file__).parents[3] / "released/files/991971ae/sets/exam-voting Ana Ruiz.zip"
+    files = {"exam.zip": exam.read_bytes(), "lesson.json": play_homework("Ana Ruiz\tk7", "fingerprints")}
+    result = run_grade(files, "Name,ID\nAna Ruiz,1\n", "--set", "fingerprints,exam-voting", "--code", "k7")
+    assert "not counted" not in result.output
+    assert "1" in read_marks()
 
 
 @pytest.mark.parametrize("options", [(), ("--set", "fingerprints")])
