@@ -43,6 +43,12 @@ UNTRUSTED: Final = "untrusted"
 SLOW_LESSON: Final = "This lesson came in a link, and needs a lot of computing."
 
 
+class StoryWords(msgspec.Struct, frozen=True):
+    """A lesson's story without its picture."""
+
+    says: tuple[str, ...]
+
+
 class Heading(msgspec.Struct, frozen=True):
     """The fields of a lesson that lists show and search."""
 
@@ -53,9 +59,18 @@ class Heading(msgspec.Struct, frozen=True):
     words: str = ""
     number: int | None = None
     part: str = ""
+    story: StoryWords | None = None
 
 
 Listed = TypeVar("Listed", Lesson, Heading)
+
+
+def get_teaser(lesson: Lesson | Heading) -> str:
+    """Return what may be shown of a lesson before it begins. After a story, the idea is often the guess's answer."""
+    if lesson.story is None:
+        return lesson.idea
+    opening = lesson.story.says[0]
+    return "" if "{" in opening else opening  # only a run can fill in the dice
 
 
 def get_own() -> Path:
@@ -156,10 +171,12 @@ def _is_shipped(path: Path) -> bool:
 
 
 def _read_heading(path: Path) -> Heading:
-    """Return the heading of a lesson. Of a shipped one, only the keys above its first table are parsed."""
+    """Return the heading of a lesson. Of a shipped one, only the story and the keys above all tables are parsed."""
     if not _is_shipped(path):
         return msgspec.convert(read_lesson(path), Heading, from_attributes=True)
-    with TomlReader(InvalidLesson, read_text(path, MAX_BYTES).partition("\n[")[0], path.name) as reader:
+    top, *tables = read_text(path, MAX_BYTES).split("\n[")
+    text = "\n[".join([top, *(table for table in tables if table.startswith("story]"))])
+    with TomlReader(InvalidLesson, text, path.name) as reader:
         heading = reader.convert(reader.parse() | {"name": path.stem}, Heading)
     return _number(heading)
 

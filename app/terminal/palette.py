@@ -15,14 +15,16 @@ TERM: Final = 0.7
 
 def list_offers(app: WalletProgram) -> list[MenuEntry]:
     """Return what takes a moment to read, and is therefore asked for only when a search needs it."""
-    from app.course.catalogue import list_headings
+    from app.course.catalogue import get_teaser, list_headings
     from app.course.glossary import read_glossary
     from app.terminal.course.lesson import open_listed
 
     if not app.offers("go.lesson"):  # a program without a run of its own
         return []
     lessons = (
-        _build_offer(f"Lesson: {lesson.title}", partial(open_listed, app, lesson.name), lesson.idea, lesson.words)
+        _build_offer(
+            f"Lesson: {lesson.title}", partial(open_listed, app, lesson.name), get_teaser(lesson), lesson.words
+        )
         for lesson in list_headings()
     )
     terms = (

@@ -11,7 +11,7 @@ from typing import Any, Final, NamedTuple
 
 import resvg_py
 
-from app.course.catalogue import find_names, read_lesson
+from app.course.catalogue import find_names, get_teaser, read_lesson
 from app.web.files import read_colours
 from app.web.nodes import WIDTH
 
@@ -80,7 +80,8 @@ def write_lesson_pages(folder: Path, addresses: Addresses) -> None:
     folder.mkdir(exist_ok=True)
     for lesson in map(read_lesson, find_names().values()):
         link = f"../#lesson={lesson.name}"
-        head = f'<script>location.replace("{link}")</script>\n{build_head(addresses, lesson.title, lesson.idea, "../")}'
+        preview = build_head(addresses, lesson.title, get_teaser(lesson), "../")
+        head = f'<script>location.replace("{link}")</script>\n{preview}'
         body = f'<main><a href="{link}">{escape(lesson.title)}</a></main>'
         (folder / f"{lesson.name}.html").write_text(build_document(head, body), encoding="utf-8")
 

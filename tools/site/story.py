@@ -11,7 +11,7 @@ import msgspec
 
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import Saves
-from app.course.catalogue import iter_lessons
+from app.course.catalogue import get_teaser, iter_lessons
 from app.course.editions.answers import NUMBERS
 from app.course.forms import is_offered
 from app.course.lesson import Lesson, Story, fill_lesson
@@ -169,6 +169,7 @@ def list_units() -> list[dict[str, Any]]:
             "name": lesson.name,
             "title": lesson.title,
             "idea": lesson.idea,
+            "teaser": get_teaser(lesson),
             "kind": lesson.kind,
             "needsProgram": not all(map(is_offered, lesson.step)),
             "firstView": describe_first_view(lesson),

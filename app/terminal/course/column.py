@@ -11,6 +11,7 @@ from textual.widgets import Button
 from app.base.background import IS_POSSIBLE
 from app.base.commands import get_command, get_key
 from app.base.text import clean_lines
+from app.course.catalogue import get_teaser
 from app.course.editions.answers import find_way
 from app.course.glossary import find_terms
 from app.course.lesson import Lesson, Step
@@ -64,15 +65,15 @@ def build_column(app: Program) -> Content | None:
     elif reached == len(lesson.step):
         needed = _build_ending(session, attempt, app.saves.directory)
     elif attempt.stage in ("story", "rule"):
-        optional.append((lesson.idea, PROSE))
+        optional.append((get_teaser(lesson), PROSE))
         needed = [(find_rule(attempt), PROSE), _build_button("Begin")]
     elif attempt.stage != "guess" or lesson.question is None:
         text, *needed = _build_step(app, attempt, reached)
         optional.append(text)
     elif lesson.step[0].button:
-        needed = [(lesson.idea, PROSE), (lesson.question.ask, "bold"), _build_button("Make a guess")]
+        needed = [(get_teaser(lesson), PROSE), (lesson.question.ask, "bold"), _build_button("Make a guess")]
     else:
-        needed = [(lesson.idea, PROSE), (lesson.question.ask, PROSE), (f"{LESSON}  make a guess", OFFER)]
+        needed = [(get_teaser(lesson), PROSE), (lesson.question.ask, PROSE), (f"{LESSON}  make a guess", OFFER)]
     if takes_enter(app, attempt):
         needed = [*map(_mark_enter, needed)]
     return _fit(optional, needed, app.size.height)

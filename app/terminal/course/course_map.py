@@ -6,7 +6,7 @@ from typing import Final
 from textual.content import Content
 
 from app.base.models import Choice
-from app.course.catalogue import Heading
+from app.course.catalogue import Heading, get_teaser
 from app.course.marks import Independence
 from app.course.sets import EXAM_RULE
 from app.course.syllabus import Exam, Unit, find_exam_after, list_exams, read_short_path, read_units
@@ -68,7 +68,8 @@ def _build_unit_line(number: int, unit: Unit, marks: Marks, results: Results) ->
 
 def _build_lesson_line(lesson: Heading, marks: Marks) -> Choice:
     title = f"{DOTS[marks.get(lesson.name)]} {lesson.title}"
-    return Choice(f"next/{lesson.name}", title, lesson.part, more=f"{lesson.name} {lesson.words}", detail=lesson.idea)
+    words = f"{lesson.name} {lesson.words}, {lesson.idea}"
+    return Choice(f"next/{lesson.name}", title, lesson.part, more=words, detail=get_teaser(lesson))
 
 
 def _build_exam_line(exam: Exam, results: Results) -> Choice:

@@ -5,7 +5,7 @@ from typing import Final
 
 from app.base.commands import name_key
 from app.base.models import Choice
-from app.course.catalogue import find_lesson, list_headings
+from app.course.catalogue import find_lesson, get_teaser, list_headings
 from app.course.editions.answers import find_question
 from app.course.glossary import find_entries, find_terms
 from app.course.hints import count_hints, iter_entries
@@ -310,7 +310,7 @@ def show_course(app: Program) -> None:
     if waiting in exams:
         first = Choice(f"next/{waiting}", f"{verb}: {exams[waiting].title}", detail=EXAM_RULE)
     else:
-        first = Choice(f"next/{waiting}", f"{verb}: {lessons[waiting].title}", detail=lessons[waiting].idea)
+        first = Choice(f"next/{waiting}", f"{verb}: {lessons[waiting].title}", detail=get_teaser(lessons[waiting]))
     if attempt is not None and attempt.is_closed:
         first = Choice("open", f"Continue: {attempt.lesson.title}", "Show it again.")
     elif begun is not None and begun.lesson in lessons and begun.lesson != present:

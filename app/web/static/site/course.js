@@ -21,7 +21,7 @@ function List(title, texts) {
 function Trail(visits, entries) {
   const next = findNextLesson(visits);
   const invitation = countFinished(visits, LESSONS) ? "next" : "start here";
-  const drawEntry = ({ name, title, idea, kind, needsProgram }) => {
+  const drawEntry = ({ name, title, idea, teaser, kind, needsProgram }) => {
     const mark = visits.finished[name];
     const isNext = name === next.name && !mark;
     const tags = [
@@ -33,7 +33,7 @@ function Trail(visits, entries) {
     return h(
       "li",
       { key: name, class: classes(mark && "finished", isNext && "next", kind !== "lesson" && "challenge") },
-      h("a", { href: linkToLesson(name), title: idea }, words),
+      h("a", { href: linkToLesson(name), title: teaser }, words),
     );
   };
   return h("ol", { class: "trail" }, entries.filter(Boolean).map(drawEntry));

@@ -28,7 +28,7 @@ export function writeEmbedCode(/** @type {string} */ url, /** @type {string} */ 
  * @param {string} title
  */
 export function Cover(route, title) {
-  const idea = route.kind === "lesson" && findListed(route.name)?.idea;
+  const teaser = route.kind === "lesson" && findListed(route.name)?.teaser;
   const onclick = () => {
     window.focus(); // Safari doesn't focus a button that is clicked
     store.update({ isWaiting: false });
@@ -38,7 +38,7 @@ export function Cover(route, title) {
     { id: "cover" },
     h("p", { class: "name" }, "chainroom"),
     h("h1", null, route.kind === "program" ? "Look inside a blockchain" : title),
-    idea && h("p", null, idea),
+    teaser && h("p", null, teaser),
     h("button", { type: "button", class: "main", onclick }, "Start"),
     h("p", { class: "weak" }, "This loads a simulated blockchain, which runs on your device."),
     !store.state.hosted && h("a", { href: location.href, target: "_blank" }, "Open it in a tab of its own"),

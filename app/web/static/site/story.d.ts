@@ -16,6 +16,7 @@ type Listed = {
   name: string;
   title: string;
   idea: string;
+  teaser?: string;
   kind: string;
   needsProgram: boolean;
   firstView?: FirstView | null;

@@ -5,7 +5,7 @@ from functools import partial
 import pytest
 from learner import begin_lesson
 
-from app.course.catalogue import find_lesson
+from app.course.catalogue import find_lesson, list_headings
 from app.course.lesson import Lesson
 from app.figures.model import Drag
 from tests.app.lesson_files import choose_sample, list_second_edition, sample_course, sample_tasks
@@ -72,6 +72,7 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
         await learner.read_on()
         await learner.press("enter")
         assert "Next: " in learner.read_screen()
+        assert not [lesson.name for lesson in list_headings() if lesson.idea[:40] in learner.read_screen()]
         assert not [notice for notice in learner.app.notices if "too fast" in notice]
     assert flaws == []
 
