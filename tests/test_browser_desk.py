@@ -184,6 +184,7 @@ async def test_from_an_assigned_exam_to_one_wrong_answer(site: None, desktop: Pa
         task = find_lesson(exam.task_names[0])
         task = roll_lesson(task, choose_seed(task, read_set(phone.url.partition("#")[2])[1]))
         await phone.wait_for_selector("#lesson[data-stage=step] .figure-step")
+        facts = await phone.locator(".figure-boxes").text_content()
         async for _ in Player(phone, Tab(phone)).commit(task.wrong[0].values):
             pass
         answer = await phone.inner_text("#task .given")
@@ -200,8 +201,34 @@ async def test_from_an_assigned_exam_to_one_wrong_answer(site: None, desktop: Pa
         await cell.press("Enter")
         await expect(desktop.get_by_role("dialog")).to_contain_text(task.step[0].task)
         await expect(desktop.locator("#desk-answered .given")).to_have_text(answer.removeprefix(RECORDED).strip(" ."))
+        await expect(desktop.locator("#desk-asked .figure-boxes")).to_have_text(facts)
         await expect(desktop.locator("#desk-answered .setback")).to_be_visible()
         await expect(desktop.locator("#desk-solved .happened")).to_be_visible()
         await expect(desktop.locator("#desk-solved .figure").first).to_be_visible()
         await desktop.keyboard.press("Escape")
         await expect(cell).to_be_focused()
+
+
+async def test_a_classmate_with_other_accents_is_asked_first(site: None, phone: Page, request) -> None:
+    with serve_folder(request.config.rootpath / "try") as host:
+        link = f"{host.url}#set={LESSON.name},forks&code=k7"
+        await enter_name(phone, link, "Hùng Trần")
+        await expect(phone.locator("#done")).to_be_visible()
+        await expect(phone.get_by_role("link", name="Teach")).to_have_count(0)
+        await phone.get_by_role("link", name="Start: ").tap()
+        await make_guess(phone)
+        await phone.wait_for_selector("#lesson[data-stage=step]")
+
+        await phone.goto(f"{host.url}#lesson={LESSON.name}&code=k7&student=Hung Tran")
+        await expect(phone.get_by_role("alert")).to_contain_text("Hùng Trần has begun")
+        await expect(phone.locator(".figure-step")).to_have_count(0)
+        await phone.get_by_role("link", name="Yes, go on").tap()
+        await expect(phone.locator(".figure-step")).to_be_visible()
+
+        await phone.goto(f"{link}&student=Hưng Trần")
+        await expect(phone.get_by_role("alert")).to_contain_text("Hùng Trần has begun")
+        await expect(phone.locator(".trail")).to_have_count(0)
+        await phone.get_by_role("link", name="I am someone else").tap()
+        await expect(phone.get_by_role("link", name="Teach")).to_have_count(0)
+        await enter_name(phone, link, "Hưng Trần 12")
+        await expect(phone.get_by_role("link", name="Start: ")).to_be_visible()

@@ -105,6 +105,23 @@ def find_spelling(student: str, known: Sequence[str]) -> str:
     return next((other for other in known if _identify_loosely(other) == _identify_loosely(student)), student)
 
 
+def find_other_accents(student: str, own: Sequence[str]) -> str:
+    """Return the name in the saves that a student would go on with, if it has other accents; otherwise nothing.
+
+    It may be a classmate's, unless a personal link has the student's ID.
+    """
+    parts = read_student(student)
+    names = [read_student(other).name for other in own]
+    if parts.tags or not names or any(_has_same_accents(parts.name, name) for name in names):
+        return ""
+    return names[0]
+
+
+def _has_same_accents(name: str, other: str) -> bool:
+    words, other_words = (split_name(either, keeps_accents=True) for either in (name, other))
+    return sorted(words) == sorted(other_words) or "".join(words) == "".join(other_words)
+
+
 def is_same_student(student: str, other: str) -> bool:
     """Return whether a student would go on with another text's work."""
     return identify(find_spelling(student, [other])) == identify(other)

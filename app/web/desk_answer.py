@@ -1,4 +1,4 @@
-"""A student's task as the teacher opens it: as it was answered, and as it is solved with the same numbers."""
+"""A student's task as the teacher opens it: as it was asked, answered, and solved with the same numbers."""
 
 import sys
 from dataclasses import dataclass
@@ -24,6 +24,8 @@ class OpenedTask:
     """What site/desk-answer.js draws."""
 
     title: str
+    asked: StepView
+    """An outcome may replace the facts on a figure."""
     answered: StepView
     solved: StepView | None
     """None if the answer was right."""
@@ -34,13 +36,12 @@ def open_task(path: Path) -> OpenedTask:
     own = _open(continue_document(read_save_file(path, MAX_SAVE_BYTES), lambda _: None, sys.maxsize))
     while own.progress.is_behind(own.world):
         own.follow()
-    task = OpenedTask(own.lesson.title, _describe(own), None)
-    if own.is_missed:
-        run = own.session.simulation
-        start = build_start(own.progress.source, run.seed, rules_version=run.rules_version)
-        model = _open(Session(start, cursor_us=start.now_us))
-        if solve_step(model):
-            task.solved = _describe(model)
+    run = own.session.simulation
+    start = build_start(own.progress.source, run.seed, rules_version=run.rules_version)
+    model = _open(Session(start, cursor_us=start.now_us))
+    task = OpenedTask(own.lesson.title, describe_step(model, 0), _describe(own), None)
+    if own.is_missed and solve_step(model):
+        task.solved = _describe(model)
     return task
 
 

@@ -20,7 +20,8 @@ def describe_report(report: ClassReport, class_list: ClassList | None, *, is_set
     students = [student for student in dict.fromkeys((*listed, *(grade.student for grade in report.grades))) if student]
     titles = {lesson.name: _name_column(lesson) for lesson in report.lessons}
     if not is_set:
-        titles = {grade.lesson: grade.title for grade in report.grades if grade.is_accepted} | titles
+        others = (grade for grade in report.grades if grade.is_accepted and grade.lesson not in titles)
+        titles = {grade.lesson: grade.title for grade in others} | titles
     grades = {(grade.student, grade.lesson): grade for grade in report.grades}
     totals = _list_total_columns(report, is_set)
     rows = []
@@ -74,7 +75,7 @@ def _list_total_columns(report: ClassReport, is_set: bool) -> dict[str, dict[str
         if outcome and outcome.possible:
             cell = _build_cell(MISSING, None)
             if total.mark is not None:
-                cell = _build_cell(grade, total.mark, f"{total.mark:.0f} %", outcome.describe_points())
+                cell = _build_cell(grade, total.mark, _write_percent(total.mark), outcome.describe_points())
             marks.setdefault(_name_mark(total) if is_set else grade.title, {})[grade.student] = cell
     return {"Lessons completed": completed} | marks if completed else marks
 
@@ -82,6 +83,10 @@ def _list_total_columns(report: ClassReport, is_set: bool) -> dict[str, dict[str
 def _name_mark(total: Total) -> str:
     has_marked_lessons = total.lesson_set.revision in MARKED_REVISIONS and total.outcome and total.outcome.lessons
     return "Mark" if has_marked_lessons else "Exam"
+
+
+def _write_percent(percent: float) -> str:
+    return f"{round(percent, 1):g} %"
 
 
 def _build_cell(grade: HomeworkGrade, percent: float | None, label: str = "", detail: str = "") -> Cell:
@@ -96,5 +101,5 @@ def _describe_grade(grade: HomeworkGrade) -> Cell:
         return _build_cell(grade, grade.percent, grade.verdict) | {"submission": grade.submission}
     progress = grade.help if grade.result == "done" else f"{grade.steps} steps"
     if grade.is_mark:
-        return _build_cell(grade, grade.percent, f"{grade.percent:.0f} %", progress)
+        return _build_cell(grade, grade.percent, _write_percent(grade.percent), progress)
     return _build_cell(grade, grade.percent, "completed" if grade.result == "done" else "begun", progress)

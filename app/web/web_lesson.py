@@ -29,7 +29,7 @@ from app.web.history import read_visits
 from app.web.page_run import PageRun, Values
 from app.web.payments import list_payments
 from app.web.scene import build_scene
-from app.web.web_set import find_list, find_onward
+from app.web.web_set import find_begun_as, find_list, find_onward
 from chain.errors import ChainroomError
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.commands import RequestCoins, SubmitTransaction
@@ -78,6 +78,7 @@ class WebLesson(PageRun):
         self._saved: object = None
         """The number of commands and the bookmarks when the run was last saved."""
         self._list = find_list(self._link, self._assignment)
+        self._begun_as = ""
         if not is_prepared_later:
             finish(self.prepare())
 
@@ -88,6 +89,7 @@ class WebLesson(PageRun):
         """Compute the run that the page begins with. Raises ChainroomError."""
         attempts = self._list_attempts()
         self._assignment = resume_assignment(self._link, attempts)
+        self._begun_as = find_begun_as(attempts, self._assignment.student)
         try:
             document = self._saves.read(gather_attempt(self._saves, attempts, *self._assignment))
             self._open(continue_document(document, lambda _: None, sys.maxsize))
@@ -236,6 +238,7 @@ class WebLesson(PageRun):
         view = describe(self.run)
         page: dict[str, Any] = msgspec.to_builtins(view)
         page["list"] = self._list
+        page["begun_as"] = self._begun_as
         if view.stage == "summary" or self.run.is_task_over:
             self._way_on = self._way_on or self._find_way_on()
             page |= self._way_on

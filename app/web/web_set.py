@@ -8,12 +8,13 @@ from urllib.parse import quote
 import msgspec
 
 from app.base.storage.saves import Saves
-from app.course.history import SavedAttempt, read_attempts
+from app.course.history import SavedAttempt, list_own, read_attempts
 from app.course.homework.assignment import Assignment
 from app.course.homework.links import LESSON_KEY, SET_KEY, read_set, write_set_target
 from app.course.lesson import Lesson
 from app.course.saving import save_lesson
 from app.course.sets import describe_set, resume_set, revise_set
+from app.course.students import find_other_accents
 from app.run.session import Session
 from app.web.history import read_visits
 
@@ -33,7 +34,13 @@ def describe_list(target: str, saves: Saves) -> dict[str, Any]:
     lesson_set = resume_set(lesson_set, attempts, student)
     last = lesson_set.lessons[-1]
     page: dict[str, Any] = msgspec.to_builtins(describe_set(lesson_set, attempts, student))
+    page["begun_as"] = find_begun_as(attempts, student)
     return page | {"onward": read_visits(saves, last.exam_name or last.name).next}
+
+
+def find_begun_as(attempts: Sequence[SavedAttempt], student: str) -> str:
+    """Return the spelling that the page asks about before a student goes on with its work; usually nothing."""
+    return find_other_accents(student, [attempt.student for attempt in list_own(attempts, student)])
 
 
 def retake_exam(target: str, saves: Saves) -> None:

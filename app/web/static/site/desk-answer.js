@@ -12,20 +12,18 @@ export function openTask(/** @type {number} */ submission) {
   byId("desk-answer").showModal();
 }
 
-function Panel(id, heading, step) {
-  return h("section", { id }, h("h3", null, heading), Outcome(step), Figures({ figures: step.figures }));
+function Panel(id, heading, step, words = Outcome(step)) {
+  return h("section", { id }, h("h3", null, heading), words, Figures({ figures: step.figures }));
 }
 
-function Task({ answered, solved }) {
-  return [
-    Asked(answered),
-    h(
-      "div",
-      { class: "desk-panels" },
-      Panel("desk-answered", "The student's answer", answered),
-      solved && Panel("desk-solved", "The solution", solved),
-    ),
-  ];
+function Task({ asked, answered, solved }) {
+  return h(
+    "div",
+    { class: "desk-panels" },
+    Panel("desk-asked", "The question", asked, Asked(asked)),
+    Panel("desk-answered", "The student's answer", answered),
+    solved && Panel("desk-solved", "The solution", solved),
+  );
 }
 
 /** @param {State["desk"]} desk */

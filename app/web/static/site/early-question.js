@@ -48,7 +48,7 @@ export function guessEarly(question, /** @type {number} */ choice) {
 
 /** @param {State} state */
 export function passOnGuess({ earlyGuess, page: { view } }) {
-  if (!earlyGuess || !view) return;
+  if (!earlyGuess || !view || view.begun_as) return;
   const { question, choice, isSent } = earlyGuess;
   if (!isAsking(view, question)) {
     remember({ earlyGuess: null });

@@ -27,6 +27,7 @@ import { Playground } from "./playground.js";
 import { findListed, linkToLesson } from "./routes.js";
 import { ShareButton } from "./share.js";
 import { store } from "./state.js";
+import { SamePerson } from "./who.js";
 
 /** @import {State} from "./state.js" */
 
@@ -195,11 +196,12 @@ function build(state, { name, student }) {
     return { words: [alert, MainLink("#course", "Choose a lesson")] };
   }
   if (question) return { words: Preparing(state.engine, state.page) };
+  if (view?.begun_as) return { words: SamePerson(view.begun_as) };
   const early = findEarlyView(state);
   if (early) return { words: EarlyQuestion(state, early) };
   if (!view?.stage) {
     const waiting = Preparing(state.engine, state.page) || Loading(state.engine);
-    return { words: [h("p", { class: "idea" }, findListed(name)?.idea), waiting] };
+    return { words: [h("p", { class: "idea" }, findListed(name)?.teaser), waiting] };
   }
   if (view.stage === "summary") return Summary(view, student);
   if (view.stage === "review")
@@ -235,13 +237,14 @@ export function LessonPage(state, route) {
   const { problem } = state.unsaved;
   const early = findEarlyView(state);
   const shown = early ? { ...early, ...view, stage: early.stage } : view;
-  const isStory = shown?.stage === "story" && !question;
-  const hasFigures = isOnFigures(view) && !question;
+  const isAsking = question || view?.begun_as;
+  const isStory = shown?.stage === "story" && !isAsking;
+  const hasFigures = isOnFigures(view) && !isAsking;
   const data = { "data-stage": view && shown.stage, "data-step": view?.number, "data-busy": state.busy.length > 0 };
   return h(
     "section",
     { id: "lesson", class: (hasFigures || isStory) && "on-figures", ...data },
-    LessonHeader(route, getLessonTitle(route.name, view), shown),
+    LessonHeader(route, getLessonTitle(route.name, view), view?.begun_as ? null : shown),
     problem && h("p", { class: "unsaved", role: "alert" }, `Not saved: ${problem}`),
     isStory && Opening(state, early),
     hasFigures && FigureStep(state, view),

@@ -44,9 +44,10 @@ function WebPage(state) {
     isResuming = true;
   };
   const resume = visits.resume && h("a", { id: "back", href: `#${visits.resume}`, onclick }, "Go on where you stopped");
+  const isHomework = route.kind === "who" || (route.kind === "set" && Boolean(route.student));
   const links = [
     h("a", { href: "#course" }, "Course"),
-    h("a", { href: "#desk" }, "Teach"),
+    !isHomework && h("a", { href: "#desk" }, "Teach"), // the desk would show the solutions
     resume || h("a", { href: "manual/" }, "Manual"),
   ];
   const hasFooter = ["front", "course"].includes(route.kind);

@@ -4,6 +4,7 @@ import { call } from "./engine.js";
 import { HandIn, Student } from "./lesson-frame.js";
 import { LinkButton, Loading, MainLink } from "./parts.js";
 import { linkToLesson } from "./routes.js";
+import { SamePerson } from "./who.js";
 
 /** @import {State} from "./state.js" */
 
@@ -54,8 +55,10 @@ function build({ page: { view, problem }, engine }, route) {
   }
   if (!view?.sections) return Loading(engine);
   const advice = "This downloads one file for all of it. Upload or send it to your teacher yourself.";
+  const done = h("p", { id: "done", class: "weak" }, `${view.done} of ${view.count} done`);
+  if (view.begun_as) return [done, SamePerson(view.begun_as)];
   return [
-    h("p", { id: "done", class: "weak" }, `${view.done} of ${view.count} done`),
+    done,
     h("progress", { "aria-labelledby": "done", max: view.count, value: view.done }),
     h("div", { class: "row" }, Lead(route, view)),
     route.student && !view.next && h("p", { class: "weak" }, advice),

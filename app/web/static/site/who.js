@@ -1,6 +1,6 @@
 // What a link for a whole class opens: the student says who they are, and goes on with a link of their own.
 import { byId, h } from "../components/dom.js";
-import { MainLink } from "./parts.js";
+import { LinkButton, MainLink } from "./parts.js";
 import { store } from "./state.js";
 
 /** @import {State} from "./state.js" */
@@ -72,6 +72,21 @@ function Confirmation({ code, target }, /** @type {string} */ name, /** @type {b
       { class: "row minor" },
       h("button", { type: "button", onclick }, isKnown ? "I am someone else" : "Correct it"),
     ),
+  );
+}
+
+/** Asks before a name goes on with the work of one that has other accents. */
+export function SamePerson(/** @type {string} */ begunAs) {
+  const code = new URLSearchParams(location.hash.slice(1)).get("code") ?? "";
+  const classLink = location.hash.replace(/&student=[^&]*/g, "");
+  const ownLink = `${classLink}&student=${encodeURIComponent(begunAs)}`;
+  return h(
+    "div",
+    { id: "same-person" },
+    h("p", { role: "alert" }, h("bdi", { translate: "no" }, begunAs), " has begun this homework here. Is that you?"),
+    h("p", { class: "weak" }, "If not, add your student ID to your name. If you have no ID, add any number."),
+    h("div", { class: "row" }, LinkButton(ownLink, "Yes, go on", { onclick: () => keep(code, begunAs) })),
+    h("div", { class: "row" }, LinkButton(classLink, "I am someone else", { onclick: () => keep(code, "") })),
   );
 }
 

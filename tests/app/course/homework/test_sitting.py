@@ -31,7 +31,8 @@ IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 EXAM = list_exams()["exam-short-path"]
 FIRST, SECOND = EXAM.task_names[:2]
 SAMPLE = [FIRST, "exam-short-path-race", "exam-foundations-rumour"]
-TASKS = [name for exam in list_exams().values() for name in exam.task_names] if IS_FULL else SAMPLE
+ALL_TASKS = [name for exam in list_exams().values() for name in exam.task_names]
+TASKS = ALL_TASKS if IS_FULL else SAMPLE
 RELEASED = Path(__file__).parents[3] / "released/files"
 ANA = "code=k7&student=Ana"
 OWN_EXAM = (
@@ -181,6 +182,26 @@ def test_another_spelling_continues_the_same_try(begun: str, typed: str, is_same
     assert describe_list(f"set={EXAM.name}&code=k8&student={quote(begun)}", saves)["done"] == 0
 
 
+@pytest.mark.parametrize(
+    ("begun", "typed", "code", "is_asked"),
+    [
+        ("Hùng Trần", "Hưng Trần", "k7", True),
+        ("Dung Le", "Le, Dũng", "k7", True),
+        ("Đào Le", "Dào Le", "k7", True),
+        ("Hùng Trần", "TRẦN, hùng", "k7", False),
+        ("Zoë O'Neil", "zoë o neil", "k7", False),
+        ("Hùng Trần", "Hưng Trần 2", "k7", False),
+        ("Hùng Trần", "Hung Tran", "k7-1a2b3c", False),  # a personal link knows its student by the ID
+    ],
+)
+def test_the_page_names_work_begun_under_other_accents(begun, typed, code, is_asked, tmp_path: Path) -> None:
+    saves = open_saves(tmp_path)
+    answer(WebLesson(f"{FIRST}&code={code}&student={quote(begun)}", saves), is_right=False)
+    other = f"code={code}&student={quote(typed)}"
+    views = describe_list(f"set={EXAM.name}&{other}", saves), WebLesson(f"{SECOND}&{other}", saves).describe()
+    assert [view["begun_as"] for view in views] == 2 * [begun if is_asked else ""]
+
+
 def test_a_miss_stays_where_two_spellings_have_left_saves(tmp_path: Path) -> None:
     saves = open_saves(tmp_path)
     saves.directory.mkdir(parents=True, exist_ok=True)
@@ -226,10 +247,35 @@ def test_the_desk_shows_what_practice_would_with_the_students_numbers(name: str,
         assert task[key] | {"answer": ""} == {part: step[part] for part in task[key]}
 
 
+@pytest.mark.parametrize("name", ALL_TASKS)
+def test_the_desk_shows_the_question_as_the_student_saw_it(name: str, tmp_path: Path) -> None:
+    page = WebLesson(f"{name}&{ANA}", open_saves(tmp_path))
+    seen = page.describe()["step"]
+    answer(page, is_right=False)
+    [path] = tmp_path.glob("saves/*.json")
+    [(_, task)] = iter_opened({(path.name,): path.read_bytes()})
+    assert seen["figures"]
+    for part in ("text", "task", "figures"):
+        assert task["asked"][part] == seen[part]
+
+
+def test_the_desk_has_the_tasks_in_order_and_halves_in_the_mark() -> None:
+    desk = Desk("https://example.org/")
+    for name in (SECOND, "fingerprints", FIRST):
+        desk.add_hand_in((f"{name}.json",), play_homework("Ana\tk7", name, is_careless=name == FIRST))
+    while desk.is_grading:
+        desk.grade_next()
+    results = desk.describe()["results"]
+    desk.close()
+    assert [column["title"] for column in results["columns"]][2:] == [f"Task {number}" for number in range(1, 9)]
+    assert results["rows"][0]["cells"][0]["label"] == "12.5 %"
+
+
 @pytest.mark.parametrize("path", sorted(RELEASED.glob("*/sets/exam-*.zip")), ids=lambda path: path.stem)
 def test_the_desk_opens_the_tasks_of_earlier_releases(path: Path) -> None:
     opened = [*iter_opened({(path.name,): path.read_bytes()})]
     assert opened
     for verdict, task in opened:
+        assert task["asked"]["figures"]
         assert task["answered"]["figures"]
         assert (task["solved"] if verdict == "wrong" else task["answered"])["happened"]
