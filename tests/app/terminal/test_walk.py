@@ -45,7 +45,7 @@ SEEDS = range(10 if IS_FULL else 1)
 ACTIONS = 115 if IS_FULL else 30
 VIEWS = [tab.name for tab in TABS]
 COMPARED_PAGES = ("page", "node", "proof", "consensus", "mining", "access", "portfolio")
-DOTS = re.compile("[\u2800-\u28ff]")
+DRAWN = re.compile("[▀-▟⠀-⣿]")
 ENGINE = (World, BlockRecord, TransactionRecord)
 CHOICES = {
     Input: ("value",),
@@ -106,9 +106,9 @@ def belongs_to(thing, world):
 
 
 def read_body(app):
-    """Return the rows above the bars, without the dots of maps and curves."""
+    """Return the rows above the bars, without maps, curves and scroll bars."""
     end = app.screen.query_one(TransportBar).region.y
-    return [DOTS.sub(" ", row) for row in get_text(app).splitlines()[:end]]
+    return [DRAWN.sub(" ", row) for row in get_text(app).splitlines()[:end]]
 
 
 class Laws:
