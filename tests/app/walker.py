@@ -40,7 +40,7 @@ KEYS = (*"abcdefghijklmnoprstuvwxyzABCDEFGHIJKLMNOPRSTUVWXYZ0123456789[]<>{},./?
 PASTES = ("cr1qqqq", "abandon about", "12,5", "[/red]", "{}", "\n\n", "x" * 5000)
 SIZES = ((80, 24), (120, 36), (80, 24), (160, 48), (60, 18), (50, 10))
 WEIGHTS = {
-    "look": 10,
+    "show_view": 10,
     "open_row": 6,
     "open_page": 3,
     "pay": 3,
@@ -199,7 +199,7 @@ class Walker:
 
     # Actions ---------------------------------------------------------------------------------------------------------
 
-    async def look(self, name=""):
+    async def show_view(self, name=""):
         await self.close_dialogs()
         names = [tab.name for tab in TABS]
         await self.press(str(names.index(name or self.luck.choice(names)) + 1))
@@ -208,7 +208,7 @@ class Walker:
 
     async def open_row(self):
         """Open a row, and go on to its proof, its debugger or the like."""
-        await self.look(self.luck.choice(("network", "chain", "wallet", "wallet", "mempool")))
+        await self.show_view(self.luck.choice(("network", "chain", "wallet", "wallet", "mempool")))
         await self.press(*self.luck.choices(("down", "down", "left", "]"), k=self.luck.randrange(3)), "enter")
         if not self.app.screen.is_modal:
             await self.press(*self.luck.choice(("", "p", "pk", "t", "d", "F", "]", "v")))
@@ -218,7 +218,7 @@ class Walker:
         await self.press(*self.luck.choice(((), ("enter",), ("down", "enter"), ("d",), ("]",))))
 
     async def get_coins(self):
-        await self.look("wallet")
+        await self.show_view("wallet")
         await self.press("f")
 
     async def pay(self):
@@ -233,7 +233,7 @@ class Walker:
                 await self.press("escape")
 
     async def deploy(self):
-        await self.look("contracts")
+        await self.show_view("contracts")
         await self.press("F")
         await self.answer("naive vault", "enter", "enter")
         if self.app.get_view_name() == "contracts" and not self.app.screen.is_modal:
@@ -307,7 +307,7 @@ class Walker:
 
     async def compare(self):
         """Compare protocols in the Lab. Sometimes the walk goes on before the result is there."""
-        await self.look("lab")
+        await self.show_view("lab")
         await self.press("c")
         if self.luck.random() < 0.7:
             await wait_until(lambda: not self.app.get_view("lab").is_comparing)

@@ -5,9 +5,11 @@ from itertools import permutations
 import numpy as np
 import pytest
 
+from app.run.starting import read_shipped_scenario
 from chain.consensus.block_tree import BlockRecord, BlockTree
 from chain.ledger.block import Block, Header
-from chain.units import Address, Hash, NodeId, TimeUs
+from chain.scenario import build
+from chain.units import SECOND, Address, Hash, NodeId, TimeUs
 
 NODES = 3
 Entry = tuple[str, str, int, int, tuple[int, ...]]
@@ -80,3 +82,12 @@ def test_a_block_is_known_once_its_parent_is() -> None:
     assert made["b"].known_us.tolist() == [15, 90, 15]
     assert get_heads(entries, 89)[1] == made["g"].hash
     assert get_heads(entries, 90)[1] == made["b"].hash
+
+
+def test_a_block_of_another_run_is_another_record():
+    runs = [build(read_shipped_scenario("classroom"), 7) for _ in range(2)]
+    for run in runs:
+        run.run_until(60 * SECOND)
+    one, other = (run.world.get_canonical() for run in runs)
+    assert one.hash == other.hash
+    assert one != other

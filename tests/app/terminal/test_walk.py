@@ -154,7 +154,7 @@ class Laws:
         elif location.screen not in COMPARED_PAGES or not can_show(app, location):
             return
         app.clear_notifications()
-        used = [await look_at(app, walker.pilot, name) for name in names]
+        used = [await read_screen(app, walker.pilot, name) for name in names]
         new = self._still_app("quiet")
         new.views = tuple(name for name in names if name in VIEWS) or ("network",)
         new.keystore = app.keystore
@@ -166,7 +166,7 @@ class Laws:
             new.autosave.is_on = False
             await show_location(new, Location(location.screen, location.subject if len(names) == 1 else ""))
             for name, (stage, rows) in zip(names, used, strict=True):
-                _, expected = await look_at(new, pilot, name, like=stage)
+                _, expected = await read_screen(new, pilot, name, like=stage)
                 difference = "\n".join(unified_diff(expected, rows, "new program", "used program", n=0, lineterm=""))
                 assert not difference, difference
         if location.screen in VIEWS:
@@ -191,7 +191,7 @@ def list_parts(view, kind):
     return [widget for widget in view.walk_children(with_self=True) if isinstance(widget, kind)]
 
 
-async def look_at(app, pilot, name, like=None):
+async def read_screen(app, pilot, name, like=None):
     """Return a view or the open page, and its rows. Those of the Lab include its comparison."""
     if name in VIEWS:
         app.action_go(name)
