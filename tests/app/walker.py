@@ -18,6 +18,7 @@ from app.run.new_run import set_protocol
 from app.run.protocols.presentation import rank_protocols
 from app.run.starting import read_shipped_scenario
 from app.terminal.main_screen import TABS
+from app.terminal.shell.run_screen import RunScreen
 from app.terminal.timeline.switching import TITLE as REPLAYING
 from app.terminal.widgets.transport_bar import TransportBar
 from chain.scenario import apply_settings
@@ -155,9 +156,9 @@ class Walker:
         await self._wait_for_work()
 
     async def close_dialogs(self):
-        """Leave dialogs, fields and a lesson's screen. Pages stay open, so that runs are also exchanged below them."""
+        """Leave dialogs, fields, playgrounds and lessons. Pages stay open, so that runs are also exchanged below them."""
         for _ in range(8):
-            if not (self.app.screen.is_modal or self.app.is_in_lesson):
+            if isinstance(self.app.screen, RunScreen) and not self.app.is_in_lesson:
                 break
             await self.press("escape")
         if getattr(self.app.focused, "cursor_position", None) is not None:
@@ -236,7 +237,7 @@ class Walker:
         await self.show_view("contracts")
         await self.press("F")
         await self.answer("naive vault", "enter", "enter")
-        if self.app.get_view_name() == "contracts" and not self.app.screen.is_modal:
+        if self.app.get_view_name() == "contracts" and self.app.screen is self.app.home:
             self.app.screen.query_one("#form-send").focus()
             await self.press("enter")
             await self.answer("", "enter")
