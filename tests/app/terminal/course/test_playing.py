@@ -71,8 +71,9 @@ async def test_arrows_and_enter_finish_a_lesson_on_figures(lesson: Lesson, still
         assert "You said" not in learner.read_screen().partition(review.reveal[:20])[0]
         await learner.read_on()
         await learner.press("enter")
-        assert "Next: " in learner.read_screen()
-        assert not [lesson.name for lesson in list_headings() if lesson.idea[:40] in learner.read_screen()]
+        menu = learner.read_screen().replace("│ │ ", "")
+        assert "Next: " in menu
+        assert not [other.name for other in list_headings() if other.idea[:40] in menu], "it may be the answer"
         assert not [notice for notice in learner.app.notices if "too fast" in notice]
     assert flaws == []
 
