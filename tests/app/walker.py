@@ -156,7 +156,7 @@ class Walker:
         await self._wait_for_work()
 
     async def close_dialogs(self):
-        """Leave dialogs, fields, playgrounds and lessons. Pages stay open, so that runs are also exchanged below them."""
+        """Leave dialogs, fields, playgrounds and lessons. Pages stay open, so that runs are exchanged below them."""
         for _ in range(8):
             if isinstance(self.app.screen, RunScreen) and not self.app.is_in_lesson:
                 break

@@ -34,7 +34,7 @@ def forget_run(widget: Widget) -> None:
             dropped.cancel()
     if names:
         widget.scroll_to(0, 0, animate=False, immediate=True)
-        widget.refresh()
+        widget.refresh(layout=True)
 
 
 @cache
