@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from app.run.given_commands import iter_commands
-from app.run.heads import get_node_head
+from app.run.heads import get_node_tip
 from app.run.index import get_index
 from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
@@ -14,7 +14,7 @@ from chain.units import TimeUs
 
 
 def _get_head(world: World, at_us: TimeUs, node: int | None) -> BlockRecord:
-    return world.get_canonical(at_us) if node is None else get_node_head(world, node, at_us)
+    return world.get_canonical(at_us) if node is None else get_node_tip(world, node, at_us)
 
 
 def iter_sent(world: World, since_us: TimeUs, at_us: TimeUs, *, is_gift: bool = False) -> Iterator[TransactionRecord]:

@@ -1,14 +1,16 @@
 """The branches of a run at a moment: those that nodes follow, those that are secret, and the blocks that are lost."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from itertools import takewhile
 from typing import NamedTuple
 
+from app.run.heads import get_running_heads
 from app.run.index import get_index
+from app.run.known_chain import KnownChain
 from chain.adversary.selfish_mining import SecretMiner
 from chain.consensus.block_tree import BlockRecord
-from chain.simulation.facts import get_online_heads, is_ancestor
+from chain.simulation.facts import is_ancestor
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -32,9 +34,9 @@ def list_branches(world: World, at_us: TimeUs) -> list[Branch]:
     labels = world.network.links.compute_groups(at_us).tolist()
     secret = [*_iter_secret(world, at_us)]
     groups: dict[int, dict[int, BlockRecord]] = defaultdict(dict)
-    for node, index in get_online_heads(world, at_us).items():
+    for node, head in get_running_heads(world, at_us).items():
         if not any(node in branch.followers for branch in secret):
-            groups[labels[node]][node] = world.tree.records[index]
+            groups[labels[node]][node] = head
     public = [branch for heads in groups.values() for branch in _iter_followed(world, heads)]
     return [*sorted(public, key=lambda branch: branch.followers), *secret]
 
@@ -69,12 +71,12 @@ def list_blocks(world: World, tip: BlockRecord, lowest: int) -> list[BlockRecord
     return [*takewhile(lambda record: record.height >= lowest, world.tree.iter_branch(tip))][::-1]
 
 
-def list_lost(world: World, at_us: TimeUs, branches: Sequence[Branch], lowest: int) -> list[BlockRecord]:
-    """Return the published blocks from a height on that are on no branch, at most one for each height."""
-    tips = (world.get_canonical(at_us), *(branch.tip for branch in branches))
-    kept = {record.index for tip in tips for record in list_blocks(world, tip, lowest)}
+def list_lost(world: World, at_us: TimeUs, lowest: int) -> list[BlockRecord]:
+    """Return the lost blocks from a height on, at most one for each height. A failed proposal is none."""
+    known = KnownChain(world, at_us)
     index = get_index(world)
     published = (
         record for height in range(lowest, len(index.heights)) for record in index.get_at_height(height, at_us)
     )
-    return [*{record.height: record for record in published if record.index not in kept}.values()]
+    lost = (record for record in published if known.get_status(record) == "lost" and known.has_joined(record))
+    return [*{record.height: record for record in lost}.values()]

@@ -1,13 +1,15 @@
 """Canonical and per-node heads and final blocks.
 
-See chain/simulation/facts.py for the heads of all nodes.
+A head is the last block of a chain. Where nodes vote on each block, that is the last accepted one, although a node may
+already build on proposals above it: on its *tip*. Elsewhere, head and tip are the same.
 """
 
 from app.base.glyphs import RIVAL
 from app.run.cache import per_world
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.protocol_file import find_file_name
-from chain.simulation.facts import is_ancestor, is_never_final
+from chain.simulation.facts import compute_heads, is_ancestor, is_never_final
+from chain.simulation.joining import Joining, is_voted
 from chain.simulation.world import World
 from chain.trace.notation import write_letters
 from chain.units import TimeUs
@@ -22,7 +24,7 @@ def _get_moment(world: World, at_us: TimeUs) -> tuple[BlockRecord, BlockRecord]:
     moment = known.get(key)
     if moment is None:
         known.clear()
-        moment = known[key] = world.get_canonical(at_us), world.get_finalized(at_us)
+        moment = known[key] = Joining(world).get_head(at_us), world.get_finalized(at_us)
     return moment
 
 
@@ -61,9 +63,10 @@ def get_letter(world: World, record: BlockRecord, at_us: TimeUs) -> str:
 
 
 def name_block(world: World, record: BlockRecord, at_us: TimeUs) -> str:
-    """Return a block's name: ``#812``, or ``#812′`` if it is not canonical, and ``#812c′`` among several rivals."""
-    is_canonical = is_ancestor(world, record, get_canonical(world, at_us))
-    return f"#{record.height}{get_letter(world, record, at_us)}{'' if is_canonical else RIVAL}"
+    """Return a block's name: ``#812``, or ``#812′`` if it is beside the chain, and ``#812c′`` among several rivals."""
+    head = get_canonical(world, at_us)
+    is_in_line = is_ancestor(world, record, head) or is_ancestor(world, head, record)
+    return f"#{record.height}{get_letter(world, record, at_us)}{'' if is_in_line else RIVAL}"
 
 
 def get_finalized(world: World, at_us: TimeUs) -> BlockRecord:
@@ -77,5 +80,24 @@ def get_node_finalized(world: World, node: int, at_us: TimeUs) -> BlockRecord:
 
 
 def get_node_head(world: World, node: int, at_us: TimeUs) -> BlockRecord:
-    """Return the block that a node builds on."""
+    """Return the last block of a node's chain."""
+    return world.view(node, at_us).get_finalized() if is_voted(world) else get_node_tip(world, node, at_us)
+
+
+def get_node_tip(world: World, node: int, at_us: TimeUs) -> BlockRecord:
+    """Return the block that a node builds on. Lessons measure by it, since released marks depend on that."""
     return world.view(node, at_us).get_head()
+
+
+def list_node_heads(world: World, at_us: TimeUs) -> list[BlockRecord]:
+    """Return the head of each node."""
+    if is_voted(world):
+        return [world.view(node, at_us).get_finalized() for node in range(world.node_count)]
+    records = world.tree.records
+    return [records[index] for index in compute_heads(world, at_us).tolist()]
+
+
+def get_running_heads(world: World, at_us: TimeUs) -> dict[int, BlockRecord]:
+    """Return the heads of the nodes that are switched on."""
+    heads = list_node_heads(world, at_us)
+    return {node: heads[node] for node in world.network.links.get_online(at_us).tolist()}

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from app.base.formatting import format_coins
 from app.run.cache import per_world
-from app.run.heads import get_node_head
+from app.run.heads import get_node_tip
 from app.run.reasons import NodeRefusal
 from chain.ledger.parameters import LedgerParameters
 from chain.ledger.transaction import SignedTransaction, decode_transaction
@@ -38,7 +38,7 @@ def describe_shortfall(cost: int, balance: int, ledger: LedgerParameters) -> str
 def _reword(world: World, signed: SignedTransaction, result: Record) -> str:
     if result.rule != "ledger/balance":
         return result.reason
-    head = get_node_head(world, NodeId(result.node), result.time_us)
+    head = get_node_tip(world, NodeId(result.node), result.time_us)
     balance = world.ledger.state(head.hash).get_account(signed.sender).balance
     cost = signed.transaction.compute_max_cost()
     is_short = balance < cost  # unless a block of the same microsecond has brought the coins

@@ -7,7 +7,7 @@ may lose their stake there. tests/app/run/test_sides.py holds all this against t
 from collections.abc import Collection, Mapping, Sequence
 from typing import Final, Literal, NamedTuple
 
-from app.run.heads import get_canonical
+from app.run.heads import get_canonical, get_node_head
 from app.run.liveness import HALTED_INTERVALS, Liveness, get_groups, get_interval_us
 from app.run.reasons import Turnout
 from chain.access import Right
@@ -124,7 +124,7 @@ def _build_sides(world: World, at_us: TimeUs, online: list[int], groups: IntArra
 def _find_blocks(world: World, at_us: TimeUs, nodes: Sequence[int]) -> tuple[BlockRecord, BlockRecord]:
     """Return a side's head and final block. A few nodes are asked, since one may lag, and all would take long."""
     views = [world.view(node, at_us) for node in sorted({nodes[0], nodes[len(nodes) // 2], nodes[-1]})]
-    heads = [view.get_head() for view in views]
+    heads = [get_node_head(world, view.node, at_us) for view in views]
     if len(nodes) == world.node_count:
         heads.insert(0, get_canonical(world, at_us))
     finals = [view.get_finalized() for view in views]

@@ -2,7 +2,7 @@
 
 =========  ============================================================================================
 refused    its node did not take it
-pending    in the mempool, and a block could take it
+pending    in the mempool, and a block could take it; or in a block that is not decided yet
 queued     in the mempool, waiting for an earlier nonce, funds or a lower base fee
 replaced   another transaction with its nonce took its place
 expired    waited too long and was dropped from the mempools
@@ -14,7 +14,6 @@ final      in a final block; under proof of work, it can still be undone at a co
 Making a view costs a few lookups. Everything else is computed when it is asked for.
 """
 
-from bisect import bisect_left
 from collections.abc import Mapping
 from functools import cached_property
 from itertools import count
@@ -25,21 +24,20 @@ from msgspec import Struct
 from app.run import reasons
 from app.run.block_projection import iter_fillings
 from app.run.cache import per_world
-from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
+from app.run.heads import get_node_head
 from app.run.index import get_including_block, get_index, get_submitted
+from app.run.known_chain import KnownChain
 from app.run.liveness import Liveness, get_interval_us
 from app.run.movements import AssetMovement, get_coin_changes, has_run_code, read_token_movement, trace_coins
 from app.run.refusals import RefusedTransaction, list_refused
 from app.run.token_approvals import Approval, read_approval
-from app.run.tree import get_conflicting, get_rivals
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.actions import Action, Deposit
 from chain.ledger.block import Receipt
 from chain.ledger.transaction import SignedTransaction
 from chain.node.mempool import NodeMempool, compute_mempool
 from chain.node.transaction_records import TransactionRecord
-from chain.simulation.facts import is_ancestor, is_never_final
-from chain.simulation.joining import Joining
+from chain.simulation.facts import is_never_final
 from chain.simulation.world import World
 from chain.units import Address, Hash, NodeId, TimeUs
 
@@ -51,8 +49,6 @@ Turn = reasons.NextBlock | reasons.Outbid | reasons.CrowdedOut
 
 _positions = per_world(dict[tuple[int, Hash], int])
 """Positions of transactions in blocks, by the block's index."""
-_final_times = per_world(dict[int, int])
-"""When blocks became final, by index. Finding it takes dozens of fork choices."""
 
 
 class TransactionView(Struct, frozen=True, dict=True, eq=False):
@@ -135,7 +131,7 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
     @property
     def confirmations(self) -> int:
         """Blocks from the one that includes it to the observer's head, inclusive."""
-        return 0 if self.block is None else self.observer.head.height - self.block.height + 1
+        return 0 if self.block is None else self.observer.known.count_confirmations(self.block)
 
     @property
     def nodes_reached(self) -> int:
@@ -143,17 +139,8 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
 
     @property
     def final_us(self) -> int | None:
-        """When its block became final on the canonical branch; None if it is not final."""
-        if self.block is None or self.standing != "final":
-            return None
-        world = self.observer.world
-        known = _final_times(world)
-        block = self.block
-        if block.index not in known or known[block.index] > self.observer.at_us:
-            times = range(block.published_us, self.observer.at_us + 1)
-            index = bisect_left(times, block.height, key=lambda time_us: world.get_finalized(TimeUs(time_us)).height)
-            known[block.index] = times[min(index, len(times) - 1)]
-        return known[block.index]
+        """Since when its block has been final; None if it is not."""
+        return None if self.block is None else self.observer.known.find_final_us(self.block)
 
     @cached_property
     def undecided_block(self) -> BlockRecord | None:
@@ -168,12 +155,7 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
     @property
     def was_only_proposed(self) -> bool:
         """Whether the lost block was a proposal that never got decided, and so was in nobody's chain."""
-        lost = self.lost_block
-        world = self.observer.world
-        joining = Joining(world)
-        if lost is None or not joining.is_voted:
-            return False
-        return joining.compute_times(world.tree.records[lost.index :])[0] > self.observer.at_us
+        return self.lost_block is not None and not self.observer.known.has_joined(self.lost_block)
 
     @property
     def is_undone(self) -> bool:
@@ -181,17 +163,15 @@ class TransactionView(Struct, frozen=True, dict=True, eq=False):
         lost = self.lost_block
         if lost is None or self.block is not None or self.was_only_proposed:
             return False
-        world = self.observer.world
-        node = self.submission.origin if self.observer.node is None else self.observer.node
-        heads = [get_node_head(world, node, TimeUs(min(self.observer.at_us, lost.get_known_us(node))))]
+        observers = [self.observer.known]
         if self.observer.node is None:
-            heads.append(world.get_canonical(lost.published_us))
-        return any(is_ancestor(world, lost, head) for head in heads)
+            observers.append(KnownChain(self.observer.world, self.observer.at_us, self.submission.origin))
+        return any(known.list_turns(lost) for known in observers)
 
     def _list_other_blocks(self) -> list[BlockRecord]:
         indices = () if self.record is None else self.record.blocks
         blocks = (self.observer.world.tree.records[index] for index in reversed(indices))
-        return [block for block in blocks if block is not self.block and self.observer.has_block(block)]
+        return [block for block in blocks if block is not self.block and self.observer.known.knows(block)]
 
     # What it cost and moved ------------------------------------------------------------------------------------------
 
@@ -310,9 +290,8 @@ class TransactionViews:
         self.world = world
         self.at_us = at_us
         self.node = node
-        self.head = get_canonical(world, at_us) if node is None else get_node_head(world, node, at_us)
-        final = get_finalized(world, at_us) if node is None else get_node_finalized(world, node, at_us)
-        self._final_height = final.height
+        self.known = KnownChain(world, at_us, node)
+        self.head = self.known.head
         self._sent: dict[tuple[NodeId, Address], tuple[NodeMempool, Mapping[Hash, Standing]]] = {}
         self._queues: dict[NodeId, dict[Hash, Turn]] = {}
 
@@ -323,13 +302,14 @@ class TransactionViews:
         block = get_including_block(self.world, submission, self.at_us, self.head)
         if block is not None:
             return TransactionView(
-                self, submission, "final" if block.height <= self._final_height else "confirmed", block
+                self, submission, "final" if self.known.get_status(block) == "final" else "confirmed", block
             )
         signed = submission.signed
         if signed.transaction.nonce < self._get_nonce(signed.sender):
             return TransactionView(self, submission, "replaced")
         if self.at_us - submission.submitted_us >= self.world.ledger.parameters.expiry_us:
-            return TransactionView(self, submission, "expired")
+            proposed = TransactionView(self, submission, "pending")  # a block that has it doesn't expire
+            return proposed if proposed.undecided_block is not None else TransactionView(self, submission, "expired")
         _, standings = self._read_sent(self._get_asked(submission), signed.sender)
         return TransactionView(self, submission, standings.get(submission.id, "pending"))
 
@@ -343,16 +323,9 @@ class TransactionViews:
         """Of the next block, in units per gas."""
         return self.world.ledger.next_base_fee(self.head.hash)
 
-    def has_block(self, block: BlockRecord) -> bool:
-        """Return whether the observer knows a block."""
-        return (block.published_us if self.node is None else block.get_known_us(self.node)) <= self.at_us
-
     def is_undecided(self, block: BlockRecord) -> bool:
         """Return whether a block that is not on the observer's branch may still get there."""
-        world = self.world
-        if self.node is not None:
-            return is_ancestor(world, self.head, block)  # a proposal
-        return block.index in get_rivals(world, self.head, self.at_us) | get_conflicting(world, self.at_us)
+        return self.known.get_status(block) != "lost"
 
     # A sender's transactions -----------------------------------------------------------------------------------------
 

@@ -20,6 +20,7 @@ from app.course.homework.links import prepare_link, read_assignment
 from app.course.runs import get_student
 from app.course.saving import resume_lesson
 from app.run.address_holders import Holders
+from app.run.heads import get_canonical
 from app.run.journal import SUFFIX, read_journal
 from app.run.last_run import choose_own
 from app.run.session import Session
@@ -192,7 +193,7 @@ async def report_state(start: ProgramStart, opening: Opening) -> None:
 def _describe_screen(app: ChainroomApp) -> dict[str, Any]:
     world = app.world
     state: dict[str, Any] = {
-        "height": world.get_canonical(app.run_shown.cursor_us).height,
+        "height": get_canonical(world, app.run_shown.cursor_us).height,
         "digest": bytes(world.history.short_digests[-SHORT_DIGEST_BYTES:]).hex(),
         "isHomework": bool(get_student(app.run_shown.simulation)),
         "hasThrowaway": app.wallets.throwaway is not None,

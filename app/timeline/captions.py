@@ -9,6 +9,7 @@ from app.base.commands import name_key
 from app.base.formatting import format_amount, format_clock, join_names, name_maker, plural
 from app.base.models import CaptionView
 from app.run.command_words import describe_recorded, find_transaction
+from app.run.heads import get_canonical, get_running_heads
 from app.run.last_run import is_own
 from app.run.lesson_marks import read_mark
 from app.run.protocols.events import get_log
@@ -22,7 +23,7 @@ from app.views.network.map import get_newest, get_spread
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.parameters import TRANSFER_GAS
 from chain.simulation.commands import MineBlock, RequestCoins, SubmitTransaction, TakeNode, TurnByzantine
-from chain.simulation.facts import find_recovery, find_rival_chains, get_online_heads, is_ancestor
+from chain.simulation.facts import find_recovery, find_rival_chains, is_ancestor
 from chain.simulation.world import World
 from chain.units import NEVER, SECOND, TimeUs
 
@@ -138,7 +139,9 @@ def _describe_run(session: Session, since_us: int, *, has_commands: bool) -> Run
         change = None  # that the sides disagree is no news
     changed = (change.time_us, f"{change.text}.") if change is not None else NOTHING
     story = find_shown_story(session)
-    fork = NOTHING if is_disrupted(sides) else _describe_fork(world, at_us, stays_us, has_short=story is None)
+    fork = NOTHING
+    if len(sides) == 1:  # a halt or overdue finality says more than an open fork, but less than its end
+        fork = _describe_fork(world, at_us, stays_us, has_short=story is None, has_open=not is_disrupted(sides))
     if fork[0] < since_us or fork[0] < at_us < changed[0] + stays_us:  # forks are frequent, while changes are rare
         fork = NOTHING
     time_us, text = max(fork, changed, key=lambda candidate: candidate[0])  # the first one wins a tie
@@ -204,15 +207,17 @@ def _find_command(session: Session) -> tuple[int, int | None]:
     return given_us, recent[0]
 
 
-def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: bool) -> tuple[int, str]:
+def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: bool, has_open: bool) -> tuple[int, str]:
     """Return the time and description of the latest fork."""
-    head = world.get_canonical(at_us)
+    head = get_canonical(world, at_us)
     rivals = find_rival_chains(world, at_us, head)
     tip, fork = next(rivals, (head, head))
     if fork is head:
         return NOTHING
     over_us = _find_end(world, tip, fork, head)
     if over_us is None or over_us > at_us:
+        if not has_open:
+            return NOTHING
         if tip.height - fork.height > 1:
             text = _count_blocks(world, at_us, fork, head)
         elif not has_short:
@@ -222,15 +227,14 @@ def _describe_fork(world: World, at_us: TimeUs, stays_us: int, *, has_short: boo
             makers = f"{_name_makers(world, first)} {'both' if len(first) == 2 else 'all'} {get_making(world)}"
             text = f"A fork: {makers} a block {tip.height}. What comes next decides which stays."
         return max(tip.published_us, at_us - STAYS_US + 1), text
-    for other, base in islice(rivals, MAX_RIVALS):  # several branches may end at once; show the longest
-        is_longer = other.height - base.height > tip.height - fork.height
-        if is_longer and _find_end(world, other, base, head) == over_us:
-            tip = other
-            fork = base
+    others = (rival for rival in islice(rivals, MAX_RIVALS) if _find_end(world, *rival, head) == over_us)
+    ended = [(tip, fork), *others]  # several branches may end at once
+    tip, fork = max(ended, key=lambda rival: rival[0].height - rival[1].height)
+    undone = {record for end, base in ended for record in islice(world.tree.iter_branch(end), end.height - base.height)}
     if tip.height - fork.height == 1 and not has_short:
         return NOTHING
     is_long = tip.height - fork.height > 1 and at_us - over_us < stays_us
-    return at_us if is_long else over_us, _describe_loss(world, tip, fork, head, at_us)
+    return at_us if is_long else over_us, _describe_loss(world, tip, fork, undone, at_us)
 
 
 def _find_end(world: World, tip: BlockRecord, fork: BlockRecord, head: BlockRecord) -> TimeUs | None:
@@ -241,8 +245,7 @@ def _find_end(world: World, tip: BlockRecord, fork: BlockRecord, head: BlockReco
 def _count_blocks(world: World, at_us: TimeUs, fork: BlockRecord, best: BlockRecord) -> str:
     """Return the number of nodes and blocks on each branch after a fork. Empty if all nodes are on one."""
     sides: dict[int, list[BlockRecord]] = {}
-    for index in get_online_heads(world, at_us).values():
-        head = world.tree.records[index]
+    for head in get_running_heads(world, at_us).values():
         tip = head if head.height > fork.height else best  # nodes that are behind count with the longest branch
         sides.setdefault(tip.get_ancestor(fork.height + 1).index, []).append(head)
     if len(sides) < 2:
@@ -272,9 +275,9 @@ def _name_makers(world: World, blocks: list[BlockRecord]) -> str:
     return join_names([name_maker(world, block) for block in blocks])
 
 
-def _describe_loss(world: World, tip: BlockRecord, fork: BlockRecord, head: BlockRecord, at_us: TimeUs) -> str:
-    """Return what was lost with an abandoned branch."""
-    rival, winner = (end.get_ancestor(fork.height + 1) for end in (tip, head))
+def _describe_loss(world: World, tip: BlockRecord, fork: BlockRecord, undone: set[BlockRecord], at_us: TimeUs) -> str:
+    """Return what was lost with an abandoned branch. ``undone`` also has the blocks of others that ended with it."""
+    rival, winner = (end.get_ancestor(fork.height + 1) for end in (tip, get_canonical(world, at_us)))
     lost = tip.height - fork.height
     healed = [
         fault.sides
@@ -289,11 +292,12 @@ def _describe_loss(world: World, tip: BlockRecord, fork: BlockRecord, head: Bloc
         return f"The fork is over: all nodes build on {kept}, and {end}."
     if lost == 1 and all(sides[winner.origin] == sides[rival.origin] for sides in healed):
         return "All nodes follow one chain again."
-    made = [world.ledger.execution(record.hash) for record in islice(world.tree.iter_branch(tip), lost)]
+    made = [world.ledger.execution(record.hash) for record in undone]
     coins = format_amount(sum(execution.subsidy + execution.tips for execution in made), world.setup.ledger, 1)
+    which, pronoun = ("other one is", "it") if len(undone) == lost else ("others are", "they")
     return (
-        f"All nodes follow one chain again. The other one is lost: {plural(lost, 'block is', 'blocks are')} undone, "
-        f"the {coins} coins earned there are gone, and payments that only it had wait again."
+        f"All nodes follow one chain again. The {which} lost: {plural(len(undone), 'block is', 'blocks are')} undone, "
+        f"the {coins} coins earned there are gone, and payments that only {pronoun} had wait again."
     )
 
 

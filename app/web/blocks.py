@@ -7,7 +7,7 @@ from typing import Final, Literal
 from app.base.formatting import FULL_CELLS, name_maker, name_node
 from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
 from app.run.index import get_index
-from app.run.tree import get_rivals
+from app.run.known_chain import KnownChain
 from app.views.network.map import compute_groups
 from chain.adversary.selfish_mining import SecretMiner
 from chain.consensus.block_tree import BlockRecord
@@ -65,7 +65,7 @@ def list_blocks(world: World, now_us: TimeUs, leader: BlockRecord, node: int | N
     final = get_finalized(world, now_us) if node is None else get_node_finalized(world, node, now_us)
     secret = [] if node is None else _list_secret(world, NodeId(node))
     top = max(head.height, best.height, *(block.height for block in secret))
-    rivals = get_rivals(world, head, now_us)
+    known = KnownChain(world, now_us, node)
     found = []
 
     def get_state(record: BlockRecord) -> BlockState:
@@ -73,7 +73,7 @@ def list_blocks(world: World, now_us: TimeUs, leader: BlockRecord, node: int | N
             return "unheard"
         if index.is_on_branch(record, head):
             return "final" if index.is_on_branch(record, final) else "chain"
-        return "rival" if record.index in rivals else "lost"
+        return "lost" if known.get_status(record) == "lost" else "rival"
 
     for height in range(max(0, top - HEIGHTS + 1), top + 1):
         records = index.get_at_height(height, now_us)

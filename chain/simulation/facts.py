@@ -27,14 +27,12 @@ from chain.consensus.gasper import GasperRules
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.world import World
-from chain.units import NEVER, SECOND, NodeId, TimeUs
+from chain.units import NEVER, NodeId, TimeUs
 
 LOOKBACK_BLOCKS: Final = 400
 """Number of recent blocks that are searched for reverted ones."""
 RECENT_BLOCKS: Final = 128
 """Blocks examined for the heads of all nodes at once. Nodes that know none of them are processed one by one."""
-SOON_US: Final = 10 * SECOND
-"""A node that receives a block within this time isn't cut off from it."""
 
 Indices = npt.NDArray[np.int64]
 
@@ -206,23 +204,25 @@ def is_ancestor(world: World, record: BlockRecord, head: BlockRecord) -> bool:
 def list_competing_tips(
     world: World, head: BlockRecord, same_height: Iterable[BlockRecord], at_us: TimeUs
 ) -> list[BlockRecord]:
-    """Return the tips of the branches that may still replace that of ``head``, given the blocks at its height.
+    """Return the tips of the branches that may replace or extend that of ``head``, given the blocks at its height.
 
-    These are branches as heavy as the head's, and those of nodes that will not receive the head soon, such as the other
-    side of a partition. Under protocols without a heaviest-branch rule, they are the branches that running nodes
-    follow, and proposals above the head.
+    These are the branches that running nodes follow, those that are as good as the head's, and blocks on top of it.
     """
-    records = world.tree.records
-    if is_heaviest_followed(world):
-        tips = [tip for tip in same_height if tip.weight == head.weight and tip is not head]
-        is_apart = head.known_us > at_us + SOON_US
-        if is_apart.any():
-            tips += [records[index] for node, index in get_online_heads(world, at_us).items() if is_apart[node]]
-        return tips
-    stop = world.tree.count_published(at_us)
-    above = [record for record in records[head.index + 1 : stop] if record.height > head.height]
-    heads = dict.fromkeys(compute_heads(world, at_us).tolist()) if stop > head.index + 1 else {}
-    return [*above, *(records[index] for index in heads)]
+    tree = world.tree
+    if is_voted(world):
+        tips = []
+    elif is_heaviest_followed(world):
+        tips = [tip for tip in same_height if tip.weight == head.weight]
+        if head is tree.get_best(at_us) and (head.known_us <= at_us).all():  # asking every node would take longer
+            return tips
+    else:
+        tips = [tip for tip in same_height if tip.parent is head.parent]
+    on_top = {head.index: head}
+    for record in tree.records[head.index + 1 : tree.count_published(at_us)]:
+        if record.parent is not None and record.parent.index in on_top:
+            on_top[record.index] = record
+    followed = dict.fromkeys(get_online_heads(world, at_us).values())
+    return [*tips, *on_top.values(), *(tree.records[index] for index in followed)]
 
 
 # Payments and rewards --------------------------------------------------------------------------------------------

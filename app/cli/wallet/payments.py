@@ -20,6 +20,7 @@ from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_op
 from app.run.address_holders import Holders
 from app.run.csv_export import write_csv
 from app.run.fee_estimates import NORMAL_TIP
+from app.run.heads import get_node_head
 from app.run.payment import format_change, read_payment
 from app.run.transaction_words import describe_why, name_approval
 from app.views.wallet.batch_payments import FindAddress, parse_payments
@@ -202,7 +203,7 @@ def _wait_for(payments: Payments, text: str) -> None:
         raise InvalidInput("moment", text, "in the future")
     if at_us is not None:
         run_to(simulation, at_us)
-    while height is not None and (reached := simulation.world.view(node).get_head().height) < height:
+    while height is not None and (reached := get_node_head(simulation.world, node, simulation.now_us).height) < height:
         if simulation.now_us >= start_us + MAX_WAIT_US:
             allowed = f"a height reached within a day; n{node:02d} is at {reached}"
             raise InvalidInput("moment", text, allowed)

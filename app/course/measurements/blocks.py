@@ -3,7 +3,7 @@
 from itertools import pairwise
 
 from app.course.probe import Probe
-from app.run.heads import get_node_finalized, get_node_head
+from app.run.heads import get_node_finalized, get_node_tip
 from chain.simulation.facts import compute_wait, find_strays, get_online_heads
 from chain.units import SECOND, TimeUs
 
@@ -15,7 +15,7 @@ def measure_height(probe: Probe) -> int:
 
 def measure_height_at(probe: Probe, node: str) -> int:
     """Return the height of the block that a node builds on."""
-    return get_node_head(probe.world, probe.read_node(node), probe.at_us).height
+    return get_node_tip(probe.world, probe.read_node(node), probe.at_us).height
 
 
 def measure_new_blocks(probe: Probe) -> int:
@@ -67,14 +67,14 @@ def measure_deepest_reorg_at(probe: Probe, node: str) -> int:
     index = probe.read_node(node)
     arrivals = {TimeUs(int(record.known_us[index])) for record in probe.world.tree.records}
     times = sorted(time_us for time_us in arrivals if probe.since_us < time_us <= probe.at_us)
-    heads = [get_node_head(probe.world, index, time_us) for time_us in (probe.since_us, *times)]
+    heads = [get_node_tip(probe.world, index, time_us) for time_us in (probe.since_us, *times)]
     tree = probe.world.tree
     return max((old.height - tree.get_fork_point(old, new).height for old, new in pairwise(heads)), default=0)
 
 
 def measure_largest_block_at(probe: Probe, node: str) -> int:
     """Return the gas used by the largest block of a node's chain."""
-    head = get_node_head(probe.world, probe.read_node(node), probe.at_us)
+    head = get_node_tip(probe.world, probe.read_node(node), probe.at_us)
     return max(record.block.header.gas_used for record in probe.world.tree.iter_branch(head))
 
 

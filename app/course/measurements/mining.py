@@ -11,7 +11,7 @@ from app.course.probe import Probe
 from app.run.actions.language import TERAHASH
 from app.run.attacks.war_game import GRACE_US
 from app.run.cache import per_world
-from app.run.heads import get_node_head
+from app.run.heads import get_node_tip
 from app.run.protocols.presentation import get_hash_rate
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.difficulty import compute_work, decode_compact
@@ -176,7 +176,7 @@ def _list_rates(probe: Probe) -> list[int]:
 
 
 def _get_head(probe: Probe, node: str, at_us: TimeUs) -> BlockRecord:
-    return get_node_head(probe.world, probe.read_node(node), at_us)
+    return get_node_tip(probe.world, probe.read_node(node), at_us)
 
 
 def _count_apart(probe: Probe, head: BlockRecord, other: BlockRecord) -> int:

@@ -4,7 +4,7 @@ from collections import defaultdict
 from typing import Final
 
 from app.course.probe import Probe
-from app.run.heads import get_node_head
+from app.run.heads import get_node_tip
 from chain.simulation.commands import LongRange
 from chain.units import SECOND, TimeUs, parse_span
 
@@ -22,7 +22,7 @@ def measure_keys_cost(probe: Probe, prices: str) -> int:
 
 def measure_last_shared_height(probe: Probe, node: str) -> int:
     """Return the height of the newest block that a node's chain shares with the canonical one."""
-    head = get_node_head(probe.world, probe.read_node(node), probe.at_us)
+    head = get_node_tip(probe.world, probe.read_node(node), probe.at_us)
     return probe.world.tree.get_fork_point(head, probe.head).height
 
 

@@ -7,7 +7,7 @@ import numpy as np
 
 from app.course.probe import Probe
 from app.run.actions.language import TERAHASH, find_address
-from app.run.heads import get_node_head
+from app.run.heads import get_node_tip
 from app.run.protocols.presentation import get_hash_rate
 from app.views.network.branches import number_node
 from chain.ledger.actions import Transfer
@@ -23,7 +23,7 @@ MAX_CONFIRMATIONS: Final = 1000
 def measure_confirmations_at(probe: Probe, node: str, name: str) -> int:
     """Return the confirmations of the latest payment to an account in a node's chain; 0 if it has none."""
     address = find_address(probe.world, name)
-    head = get_node_head(probe.world, probe.read_node(node), probe.at_us)
+    head = get_node_tip(probe.world, probe.read_node(node), probe.at_us)
     for record in probe.world.tree.iter_branch(head):
         actions = (signed.transaction.action for signed in record.block.transactions)
         if any(isinstance(action, Transfer) and action.recipient == address for action in actions):

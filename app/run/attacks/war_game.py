@@ -12,6 +12,7 @@ import numpy as np
 from msgspec.structs import replace
 
 from app.base.formatting import plural
+from app.run.heads import get_canonical
 from chain.simulation import commands as c
 from chain.simulation.world import World
 from chain.units import MINUTE, SECOND, TimeUs, parse_span
@@ -65,7 +66,7 @@ def _compute_scores(world: World, at_us: int, *_: int) -> list[Score]:
     since_us, game = next((game for game in reversed(world.tables.games) if game[0] <= at_us), (0, None))
     if game is None or not game.teams:
         return []
-    branch = world.tree.iter_branch(world.get_canonical(TimeUs(at_us)))
+    branch = world.tree.iter_branch(get_canonical(world, TimeUs(at_us)))
     blocks = [*takewhile(lambda block: block.published_us >= since_us, branch)]
     due_us = np.array([block.published_us + GRACE_US for block in blocks])
     known_us = np.array([block.known_us for block in blocks]).reshape(len(blocks), world.node_count)

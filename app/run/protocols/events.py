@@ -15,7 +15,7 @@ from app.run.cache import per_world
 from app.run.protocols.finality import describe_undone, get_promise
 from app.run.protocols.presentation import EventKind, get_presentation
 from chain.consensus.block_tree import BlockRecord
-from chain.simulation.facts import find_undone, get_least_branch, is_never_final
+from chain.simulation.facts import find_final_conflict, find_undone, get_least_branch, is_never_final
 from chain.simulation.reorgs import find_reorgs
 from chain.simulation.world import World
 from chain.units import Hash, TimeUs
@@ -48,6 +48,8 @@ class MemberEvent(NamedTuple):
     block: Hash
     why: str
     """The evidence, as a sentence."""
+    noticed_us: TimeUs = TimeUs(0)
+    """When it came to light, if that was later."""
 
     @property
     def tone(self) -> Tone:
@@ -90,6 +92,8 @@ class EventLog:
         undone = find_undone(world, record.published_us, best)
         self._is_contradicted = undone is not None and undone.is_kept
         if undone is not None and (undone.first, undone.is_kept) not in self._undone:
+            if undone.is_kept and find_final_conflict(world, record.published_us, range(world.node_count)) is None:
+                return  # the heaviest branch is final for nobody: a pile of proposals, or a side without the quorum
             self._undone.add((undone.first, undone.is_kept))
             text = describe_undone(world, undone) + (", not for others" if undone.is_kept else ", then undone")
             block = undone.final.hash
@@ -99,11 +103,21 @@ class EventLog:
                 earliest_us = self.events[-1].time_us if self.events else 0
                 left = (reorg.time_us for reorg in find_reorgs(world) if reorg.node == undone.node)
                 time_us = max((left_us for left_us in left if earliest_us <= left_us <= time_us), default=time_us)
-            self.events.append(MemberEvent(time_us, "finality undone", text, node=undone.node, block=block, why=why))
+            self.events.append(
+                MemberEvent(
+                    time_us,
+                    "finality undone",
+                    text,
+                    node=undone.node,
+                    block=block,
+                    why=why,
+                    noticed_us=record.published_us,
+                )
+            )
 
     def get_until(self, at_us: TimeUs) -> list[MemberEvent]:
-        """Return the events up to a point in time."""
-        return self.events[: bisect_right(self.events, at_us, key=lambda event: event.time_us)]
+        """Return the events that were known at a point in time."""
+        return self.events[: bisect_right(self.events, at_us, key=lambda event: max(event.time_us, event.noticed_us))]
 
 
 get_log = per_world(EventLog, EventLog.update)

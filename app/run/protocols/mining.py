@@ -11,6 +11,7 @@ from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.formatting import format_count, format_hashes, format_quantity, format_span, name_maker, plural
 from app.base.models import Cell, GridCell
+from app.run.known_chain import KnownChain
 from app.run.protocols.board import Board, Member, format_share
 from app.run.protocols.presentation import get_hash_rate
 from app.run.sides import Side
@@ -120,10 +121,11 @@ def _add_miners(board: Board, running: dict[int, int], stale: Counter[int]) -> N
 
 def _find_aside(board: Board) -> list[BlockRecord]:
     """Return the stale blocks that the viewer knows, from the oldest block of the branch on."""
-    kept = {record.index for record in board.branch}
     tree = board.world.tree
-    records = tree.records[min(kept, default=len(tree)) : tree.count_published(board.at_us)]
-    return [record for record in records if record.index not in kept and board.view.get_known_us(record) <= board.at_us]
+    first = min((record.index for record in board.branch), default=len(tree))
+    known = KnownChain(board.world, board.at_us, board.node)
+    records = filter(known.knows, tree.records[first : tree.count_published(board.at_us)])
+    return [record for record in records if record not in board.branch and known.get_status(record) == "lost"]
 
 
 def _draw_grid(board: Board, aside: list[BlockRecord], uncles: dict[bytes, int]) -> None:

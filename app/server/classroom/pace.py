@@ -4,6 +4,7 @@ from typing import Final
 
 from app.base.formatting import format_span, plural
 from app.run.given_commands import iter_commands
+from app.run.heads import get_canonical
 from chain.adversary.byzantine import Byzantine
 from chain.adversary.selfish_mining import SecretMiner
 from chain.consensus.difficulty import compute_work, decode_compact
@@ -72,7 +73,7 @@ def _get_hash_rates(world: World) -> dict[int, int]:
 
 def describe_stall(world: World, now_us: TimeUs) -> str:
     """Return what holds up the chain. Empty while blocks come, and if there is no reason but chance."""
-    head = world.get_canonical(now_us)
+    head = get_canonical(world, now_us)
     interval_us = world.consensus.rules.interval_us
     waited_us = now_us - head.published_us
     if waited_us < STALL_INTERVALS * interval_us:

@@ -4,6 +4,7 @@ from typing import NamedTuple
 
 from app.base.formatting import plural
 from app.run.csv_export import format_number
+from app.run.heads import get_canonical
 from app.run.index import get_index
 from app.server.classroom.ballots import FirstVote
 from app.server.classroom.questions import ClassQuestion
@@ -58,7 +59,7 @@ def list_results(room: Classroom, world: World) -> list[PersonResult]:
 
     While the podium is shown, they stay as they were when it appeared.
     """
-    head = world.get_canonical(TimeUs(min(world.now_us, get_stage(room).podium_us or world.now_us)))
+    head = get_canonical(world, TimeUs(min(world.now_us, get_stage(room).podium_us or world.now_us)))
     state = world.ledger.state(head.hash)
     scored = list_scored(room)
     results = []

@@ -14,7 +14,7 @@ from msgspec import Raw, convert
 from msgspec.json import encode
 
 from app.run.cache import per_world
-from app.run.heads import get_node_finalized
+from app.run.heads import get_node_finalized, get_node_head
 from app.run.index import follow_branch
 from app.server.rpc.pending import PendingBlock
 from app.server.rpc.values import AUTHORIZATION, NOT_FOUND, REFUSED, RpcError, Table, is_hash, read_bytes, read_number
@@ -129,7 +129,7 @@ class ChainReader:
     @cached_property
     def head(self) -> BlockRecord:
         """Head of the node's canonical chain."""
-        return self.view.get_head()
+        return get_node_head(self.world, self.node, self.now_us)
 
     @cached_property
     def mempool(self) -> NodeMempool:

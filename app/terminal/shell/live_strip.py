@@ -4,8 +4,9 @@ from functools import cached_property
 from typing import Final
 
 from app.base.models import ChainPicture
-from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
-from app.run.index import get_block
+from app.run.heads import get_node_head
+from app.run.index import get_block, get_index
+from app.run.known_chain import KnownChain
 from app.run.session import Session
 from app.run.tree import build_intake, build_tree, list_followers, list_own_transactions
 from app.terminal.shell.panels import Pace
@@ -28,6 +29,7 @@ class LiveStrip(BlockStrip):
     _node: OfRun[int | None] = None
     _read: OfRun[object] = None
     """What the blocks were built from."""
+    _contest: OfRun[object] = None
 
     @cached_property
     def _waiting_pace(self) -> OfRun[Pace]:
@@ -38,24 +40,26 @@ class LiveStrip(BlockStrip):
         self._node = node
         world = session.simulation.world
         at_us = session.cursor_us
-        head = get_canonical(world, at_us) if node is None else get_node_head(world, node, at_us)
-        final = get_finalized(world, at_us) if node is None else get_node_finalized(world, node, at_us)
+        known = KnownChain(world, at_us, node)
+        head = known.head
         chosen = get_block(world, self.chosen, at_us) if self.chosen is not None else None
         if chosen is None:
             self.chosen = None
         middle = (chosen or head).height
         commands = len(world.history.commands)  # people who join give their names to blocks
         addresses = self.app.own_addresses if commands else ()  # without a command, the wallet needn't be loaded
-        read = (node, head.index, final.index, world.tree.count_published(at_us), middle, commands, addresses)
+        read = (node, head.index, known.final.index, world.tree.count_published(at_us), middle, commands, addresses)
         watched = self._choose_node(session) if node is None else node
         emptied_by = get_node_head(world, watched, at_us).index if session.speed < FAST else None
         is_waiting_due = self._waiting_pace.is_due(session, node, watched, commands, emptied_by)
-        if read == self._read and not is_waiting_due:
+        if is_waiting_due:  # a fork may end between two blocks, as the winner reaches the nodes
+            self._contest = self._read_contest(known, middle)
+        if (read, self._contest) == self._read and not is_waiting_due:
             return
         picture = self.picture
         mine = list_own_transactions(world, addresses, at_us)
-        if read != self._read:
-            self._read = read
+        if (read, self._contest) != self._read:
+            self._read = read, self._contest
             low = middle - WINDOW_HEIGHTS
             blocks = build_tree(world, at_us, low=low, high=middle + WINDOW_HEIGHTS, node=node, mine=mine)
             picture = picture._replace(blocks=blocks)
@@ -66,6 +70,12 @@ class LiveStrip(BlockStrip):
                 intake=build_intake(world, watched, at_us, mine),
             )
         self.show(picture)
+
+    def _read_contest(self, known: KnownChain, middle: int) -> object:
+        """Return the status of each known block that is shown beside the chain."""
+        heights = get_index(known.world).heights[max(0, middle - WINDOW_HEIGHTS) : middle + WINDOW_HEIGHTS + 1]
+        shown = (record for records in heights for record in records if known.knows(record))
+        return [(record.index, known.get_status(record)) for record in shown if not known.is_on_chain(record)]
 
     def _choose_node(self, session: Session) -> int:
         """Return the user's node or, while that is off, a running one: its mempool would say that nothing waits."""

@@ -31,7 +31,7 @@ from app.timeline.locations import read_location
 from app.timeline.slides import go_to_slide, list_slides
 from app.timeline.timeline import TimelineEntry, get_timeline
 from app.views.wallet.payment_history import describe_payment
-from chain.simulation.reorgs import ObservedReorg, ReorgFinder, find_forks, find_reorgs
+from chain.simulation.reorgs import ForkFinder, ObservedReorg, ReorgFinder, find_reorgs
 from chain.simulation.world import World
 from chain.units import NEVER, TimeUs
 
@@ -158,8 +158,8 @@ def _go(app: WalletProgram, moment: TimelineEntry) -> None:
         blocks = get_index(app.world).get_branch(get_canonical(app.world, moment.time_us))
         block = blocks[min(moment.height, len(blocks) - 1)]
         if moment.kind in ("fork", "reorg"):
-            *_, fork = find_forks(app.world, stop=app.world.tree.count_published(moment.time_us))
-            block = fork.rival
+            forks = ForkFinder().list_new(app.world)
+            block = next((fork.rival for fork in reversed(forks) if fork.time_us <= moment.time_us), block)
         app.screen_stack[0].query_one(ChainView).choose(block)
 
 

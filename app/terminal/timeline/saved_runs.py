@@ -21,6 +21,7 @@ from app.run.attacks import describe_attack
 from app.run.branches import SUFFIX as FUTURE
 from app.run.branches import compare, find_parting
 from app.run.erasing import erase_save
+from app.run.heads import get_canonical
 from app.run.index import get_index
 from app.run.last_run import find_own, find_saved_futures, is_continued, is_own, open_source
 from app.run.protocols.presentation import get_presentation
@@ -352,5 +353,5 @@ def _get_title(app: WalletProgram, future: Session) -> str:
 def _describe(future: Session) -> str:
     world = future.simulation.world
     began = f"began at {format_clock(future.began_us)} · " if future.began_us else ""
-    height = world.get_canonical().height
+    height = get_canonical(world, future.now_us).height
     return f"{get_presentation(world).title} · {began}now {format_clock(future.now_us)} · block {height}"

@@ -7,15 +7,14 @@ from app.base.journey_models import Caption, Gauge
 from app.run import reasons
 from app.run.address_holders import Holders
 from app.run.advice import get_advice
-from app.run.heads import get_canonical
+from app.run.heads import get_canonical, name_block
 from app.run.index import get_index
 from app.run.liveness import get_interval_us
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import describe_role, get_presentation
 from app.run.transaction_words import describe_deed, describe_why, name_reason
-from app.run.tree import get_rivals
 from app.timeline.follow.journey import Journey, Stage, estimate_final_us
-from app.timeline.follow.wording import get_wording, name_carrier
+from app.timeline.follow.wording import get_wording
 from app.views.explorer.status import get_block_status
 from app.views.network.consensus import build_board
 from chain.consensus.block_tree import BlockRecord
@@ -131,7 +130,7 @@ class Captioner:
         news = f"{role.capitalize()} {name_maker(world, block)} in {city} put it into the block, {company}."
         lesson = self._describe_fork(block) or "Now the block spreads, and each node checks it."
         reached = self._count_nodes("reached", world.spreads[block.hash].count_known(self.at_us))
-        title = f"{self.wording.made.capitalize()} in block {name_carrier(world, block, self.at_us)}"
+        title = f"{self.wording.made.capitalize()} in block {name_block(world, block, self.at_us)}"
         return Caption(title, "good", news, lesson, (reached,))
 
     def _describe_confirming(self, block: BlockRecord) -> Caption:
@@ -167,12 +166,8 @@ class Captioner:
 
     def _describe_fork(self, block: BlockRecord) -> str:
         """Return which block competes with this one, if any."""
-        world = self.world
-        head = get_canonical(world, self.at_us)
-        rivals = get_rivals(world, head, self.at_us)
-        index = get_index(world)
-        for other in index.get_at_height(block.height, self.at_us):
-            if other is not block and (other.index in rivals or index.is_on_branch(other, head)):
+        for other in get_index(self.world).get_at_height(block.height, self.at_us):
+            if other is not block and self.view.observer.known.get_status(other) != "lost":
                 return f"There is a fork: {self._name(other)} competes with it."
         return ""
 
@@ -182,7 +177,7 @@ class Captioner:
         return Gauge("fee", format_coins(self.view.fee, self.holders.ledger, 6))
 
     def _name(self, block: BlockRecord) -> str:
-        return f"block {name_carrier(self.world, block, self.at_us)} by {name_maker(self.world, block)}"
+        return f"block {name_block(self.world, block, self.at_us)} by {name_maker(self.world, block)}"
 
     def _count_reached(self) -> Gauge:
         return self._count_nodes("seen by", self.view.nodes_reached)

@@ -11,7 +11,7 @@ from app.base.journey_models import Heading, RailStop
 from app.base.models import ChainPicture, MapKey, MapView, Pulse
 from app.run.action_words import describe_action
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical, get_node_finalized
+from app.run.heads import get_canonical, get_node_finalized, list_node_heads
 from app.run.transaction_view import TransactionView, TransactionViews
 from app.run.transaction_words import name_cancelled
 from app.run.tree import build_intake, build_tree, list_followers
@@ -21,7 +21,7 @@ from app.views.network.map import MAX_FLIGHTS, MAX_TRAILS, NetworkPresenter, bui
 from chain.consensus.block_tree import BlockRecord
 from chain.network.propagation import Spread
 from chain.node.transaction_records import TransactionRecord
-from chain.simulation.facts import compute_heads, is_ancestor
+from chain.simulation.facts import is_ancestor
 from chain.simulation.world import World
 from chain.units import NodeId, TimeUs
 
@@ -138,8 +138,8 @@ def _list_states(world: World, journey: Journey) -> list[str]:
     blocks = [block for block in blocks if block.published_us <= at_us]
     if not blocks:
         return states
-    for node, head in enumerate(compute_heads(world, at_us).tolist()):
-        followed = next((block for block in blocks if is_ancestor(world, block, world.tree.records[head])), None)
+    for node, head in enumerate(list_node_heads(world, at_us)):
+        followed = next((block for block in blocks if is_ancestor(world, block, head)), None)
         if followed is not None:
             states[node] = "final" if _is_final_for(world, journey, node, followed) else "block"
         elif journey.block is not None and not journey.view.confirmations and journey.block.known_us[node] <= at_us:
@@ -169,7 +169,7 @@ def build_chain(world: World, journey: Journey) -> ChainPicture:
     mine = () if view.record is None else (view.record,)
     end_us = TimeUs(journey.starts_us.get(Stage.FINAL, at_us))  # later blocks are not part of the journey
     head = get_canonical(world, at_us)
-    top = min(head.height, world.get_canonical(end_us).height) if end_us < at_us else head.height
+    top = min(head.height, get_canonical(world, end_us).height) if end_us < at_us else head.height
     is_current = top == head.height
     low = top - SHOWN_HEIGHTS
     blocks = build_tree(world, at_us, low=low, high=top + SHOWN_HEIGHTS if is_current else top, mine=mine)

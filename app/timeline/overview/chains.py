@@ -164,7 +164,7 @@ class _Chains:
 
     def _iter_lost(self) -> Iterator[Lane]:
         """Yield the lane of the blocks that nobody builds on, if any are in view."""
-        lost = list_lost(self.world, self.at_us, self.branches, self.lowest)
+        lost = list_lost(self.world, self.at_us, self.lowest)
         lost = [record for record in lost if record.height < self.lowest + self.columns]
         if not lost:
             return

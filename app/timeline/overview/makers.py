@@ -93,7 +93,7 @@ def _find_difficulty(world: World, at_us: TimeUs) -> TallyFigure | None:
 
 def _find_rewards(world: World, at_us: TimeUs, node: int, since_us: TimeUs) -> TallyFigure | None:
     """Return a selfish miner's share of the rewards against that of the hash rate, once that is more than chance."""
-    blocks = get_canonical(world, at_us).height - world.get_canonical(since_us).height
+    blocks = get_canonical(world, at_us).height - get_canonical(world, since_us).height
     if blocks < SIGNIFICANT_BLOCKS:
         return None
     name = name_node(world, node)

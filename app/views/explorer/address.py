@@ -15,6 +15,7 @@ from app.run.contracts.contracts import Deployed, get_deployed, get_library
 from app.run.contracts.tokens import get_token
 from app.run.heads import get_canonical
 from app.run.index import Selection, get_index
+from app.run.known_chain import KnownChain
 from app.run.payment import Payment, format_change, read_payment
 from app.run.transaction_view import TransactionViews
 from app.run.transaction_words import STATE_MARKS
@@ -110,7 +111,9 @@ def _build_fields(
         fields.append(NamedValue("node", "node", name_node(world, node), "accent", note=city, entity=entity))
     if blocks:
         count, units = index.get_earnings(address, head)
-        note = plural(count, "block") + (f", {len(blocks) - count} lost" if len(blocks) > count else "")
+        known = KnownChain(world, at_us)
+        lost = sum(known.get_status(block) == "lost" and known.has_joined(block) for block in blocks)
+        note = plural(count, "block") + (f", {lost} lost" if lost else "")
         fields.append(NamedValue("rewards", "rewards", format_coins(units, ledger), "good", note=note, why=_REWARDS))
     creation = index.contracts.get(address)
     if contract is not None and creation is not None:

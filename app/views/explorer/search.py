@@ -17,7 +17,7 @@ from app.base.text import clean
 from app.run.address_holders import Holders
 from app.run.contracts.contracts import get_deployed, get_library
 from app.run.contracts.tokens import list_tokens
-from app.run.heads import get_canonical, name_block
+from app.run.heads import get_canonical, get_node_head, name_block
 from app.run.index import PrefixIndex, RunIndex, get_block, get_index, get_submitted
 from app.views.explorer.pages import LISTS
 from app.views.explorer.status import get_block_status
@@ -181,7 +181,7 @@ def _find_nodes(world: World, _holders: Holders, query: str, at_us: TimeUs) -> l
 
 def _build_node(world: World, node: int, at_us: TimeUs) -> SearchResult:
     is_online = world.network.links.is_online(node, at_us)
-    head = world.view(node, at_us).get_head()
+    head = get_node_head(world, node, at_us)
     note = f"{world.network.places[node].city} · on #{head.height}" if is_online else "switched off"
     return SearchResult(
         entity=Entity("node", node),

@@ -8,16 +8,15 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import plural, shorten_hash
 from app.base.models import BlockState, Tone
-from app.run.heads import get_canonical, get_finalized, get_letter
+from app.run.heads import get_letter
 from app.run.index import get_index
+from app.run.known_chain import KnownChain
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_presentation
 from app.run.transaction_view import TransactionView, TransactionViews
 from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_reason
-from app.run.tree import get_conflicting, get_rivals
 from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
-from chain.simulation.joining import is_voted
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -55,20 +54,18 @@ class BlockStatus(NamedTuple):
 
 def get_block_status(world: World, record: BlockRecord, at_us: TimeUs) -> BlockStatus:
     """Return the status of a block."""
-    head = get_canonical(world, at_us)
-    if not get_index(world).is_on_branch(record, head):
-        return _get_side_status(world, record, at_us)
-    last = get_finalized(world, at_us) if is_voted(world) else head
-    if record.height > last.height:
-        return BlockStatus("pending", 0, "proposed", get_promise(world).waits)
-    confirmations = last.height - record.height + 1
+    known = KnownChain(world, at_us)
+    head = known.head
+    confirmations = known.count_confirmations(record)
+    if not confirmations:
+        return _get_side_status(known, record)
     if record.parent is None:
         meaning = "All nodes start from this block, which is agreed on in advance."
         return BlockStatus("final", confirmations, "genesis", meaning)
     promise = get_promise(world)
     presentation = get_presentation(world)
     cost = presentation.describe_cost(world, record, head)
-    if record.height <= get_finalized(world, at_us).height:
+    if known.get_status(record) == "final":
         meaning = f"{promise.keeps} {cost}".strip()
         return BlockStatus("final", confirmations, promise.describe_final(confirmations), meaning)
     words = promise.describe_progress(confirmations)
@@ -80,19 +77,20 @@ def get_block_status(world: World, record: BlockRecord, at_us: TimeUs) -> BlockS
     return BlockStatus("canonical", confirmations, words, f"{promise.waits} {cost}".strip())
 
 
-def _get_side_status(world: World, record: BlockRecord, at_us: TimeUs) -> BlockStatus:
-    head = get_canonical(world, at_us)
+def _get_side_status(known: KnownChain, record: BlockRecord) -> BlockStatus:
+    world = known.world
+    head = known.head
     index = get_index(world)
-    if record.index in get_conflicting(world, at_us):
+    if known.is_conflicting(record):
         meaning = (
             "Some nodes consider this block final, and others a different one. Neither side gives way, so finality "
             "has failed: only people can decide which chain counts."
         )
         return BlockStatus("pending", 0, "conflict: final for some nodes", meaning, is_conflicting=True)
-    if record.index in get_rivals(world, head, at_us):
-        if record.height > head.height or is_voted(world):
-            return BlockStatus("pending", 0, "proposed", get_promise(world).waits)
-        meaning = f"Some nodes follow it, others #{head.height} {shorten_hash(head.hash)}. The next blocks decide."
+    if known.get_status(record) == "proposed":
+        return BlockStatus("pending", 0, "proposed", get_promise(world).waits)
+    if known.get_status(record) == "undecided":
+        meaning = f"It competes with the chain of #{head.height} {shorten_hash(head.hash)}. The next blocks decide."
         return BlockStatus("pending", 0, "undecided fork", meaning)
     fork = record  # walk down from the stale block, because the head may be far above
     while fork.parent is not None and not index.is_on_branch(fork, head):

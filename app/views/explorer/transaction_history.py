@@ -1,6 +1,6 @@
 """The timeline on a transaction's page: submission, propagation, blocks, reorganizations and confirmations."""
 
-from bisect import bisect_left
+from collections.abc import Iterator
 
 import numpy as np
 
@@ -15,8 +15,9 @@ from app.base.formatting import (
     shorten_hash,
 )
 from app.base.models import Milestone, Tone
-from app.run.heads import get_canonical, get_letter, name_block
+from app.run.heads import get_canonical, name_block
 from app.run.index import get_index
+from app.run.known_chain import KnownChain
 from app.run.protocols.finality import get_promise
 from app.run.transaction_view import TransactionView
 from app.run.transaction_words import name_reason
@@ -25,7 +26,7 @@ from app.views.explorer.status import Status
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
-from chain.simulation.facts import is_ancestor
+from chain.simulation.joining import is_voted
 from chain.simulation.world import World
 from chain.units import TimeUs
 
@@ -87,7 +88,8 @@ def _list_end(world: World, status: Status) -> list[Milestone]:
             ]
         return steps
     if view.is_waiting:
-        text = "waiting for a block" if view.obstacle is None else f"waiting for a block: {name_reason(view.obstacle)}"
+        waiting = "waiting for a block" if view.undecided_block is None else "waiting for a decision"
+        text = waiting if view.obstacle is None else f"{waiting}: {name_reason(view.obstacle)}"
         return [Milestone("◌", "", text, status.tone)]
     return [Milestone(mark="✗", time="", text=status.words, tone="bad", note=status.meaning)]
 
@@ -98,6 +100,7 @@ def _list_confirmations(world: World, view: TransactionView, block: BlockRecord)
     finality = world.consensus.rules.finality
     depth = world.consensus.depth if finality is Finality.DEPTH else 0
     branch = get_index(world).get_branch(head)
+    joined_us = view.observer.known.list_turns(block)[-1].time_us  # until then, its blocks confirmed nothing
     steps = []
     for count in range(2, min(depth, view.confirmations) + 1):
         on_top = branch[block.height + count - 1]
@@ -109,7 +112,7 @@ def _list_confirmations(world: World, view: TransactionView, block: BlockRecord)
         steps.append(
             Milestone(
                 mark=mark,
-                time=format_clock(on_top.published_us),
+                time=format_clock(max(on_top.published_us, joined_us)),
                 text=text,
                 tone=tone,
                 note=f"#{on_top.height}",
@@ -133,33 +136,33 @@ def _build_decision(world: World, view: TransactionView) -> Milestone:
 
 
 def _list_blocks(world: World, record: TransactionRecord, at_us: TimeUs) -> list[Timed]:
-    """Return each block that included it, and any reorganization that removed that block."""
+    """Return each block that included it, and what became of that block, in the order of time."""
+    known = KnownChain(world, at_us)
     steps: list[Timed] = []
-    for block_index in record.blocks:
-        block = world.tree.records[block_index]
-        if block.published_us <= at_us:
-            steps.append((block.published_us, _build_inclusion(world, record, block, at_us)))
-            if not get_index(world).is_on_branch(block, get_canonical(world, at_us)):
-                steps.append(_build_reorg(world, block, at_us))
-    return steps
+    for block in filter(known.knows, (world.tree.records[index] for index in record.blocks)):
+        steps.append((block.published_us, _build_inclusion(world, record, block, at_us)))
+        steps += _iter_turns(known, block)
+    return sorted(steps, key=lambda step: step[0])
 
 
-def _build_reorg(world: World, block: BlockRecord, at_us: TimeUs) -> Timed:
-    """Return when a block stopped being canonical."""
-
-    def is_lost(time_us: TimeUs) -> bool:
-        return not is_ancestor(world, block, world.get_canonical(time_us))
-
-    if is_lost(block.published_us):
-        text = f"block #{block.height}{get_letter(world, block, at_us)}′ stayed out of the main chain"
-        return block.published_us, Milestone("□", format_clock(block.published_us), text, "stale")
-    records = world.tree.records[block.index + 1 : world.tree.count_published(at_us)]
-    times = [record.published_us for record in records]
-    index = bisect_left(times, True, key=is_lost)
-    time_us = times[index] if index < len(times) else block.published_us
-    winner = world.get_canonical(time_us)
-    text = f"block #{block.height}{get_letter(world, block, at_us)}′ went stale: back in the mempools"
-    note = f"reorg to #{winner.height} {shorten_hash(winner.hash)}"
-    return time_us, Milestone(
-        mark="□", time=format_clock(time_us), text=text, tone="stale", note=note, entity=Entity("block", winner.hash)
-    )
+def _iter_turns(known: KnownChain, block: BlockRecord) -> Iterator[Timed]:
+    """Yield when a block left the chain, and when it got there late. A decision by vote is among the last steps."""
+    world = known.world
+    title = f"block {name_block(world, block, known.at_us)}"
+    status = known.get_status(block)
+    turns = known.list_turns(block)
+    for turn in turns:
+        clock = format_clock(turn.time_us)
+        if not turn.is_on_chain:
+            winner = get_canonical(world, turn.time_us)
+            is_over = status == "lost" and turn is turns[-1]
+            text = f"{title} went stale: back in the mempools" if is_over else f"{title} left the main chain"
+            note = f"reorg to #{winner.height} {shorten_hash(winner.hash)}"
+            yield turn.time_us, Milestone("□", clock, text, "stale", note=note, entity=Entity("block", winner.hash))
+        elif turn is not turns[0] or (turn.time_us > block.published_us and not is_voted(world)):
+            yield turn.time_us, Milestone("■", clock, f"{title} joined the main chain", "good")
+    if status in ("proposed", "undecided"):
+        yield known.at_us, Milestone("◌", "", f"{title} is undecided", "pending")
+    elif not turns:
+        outcome = "stayed out of the main chain" if known.has_joined(block) else "was a proposal that failed"
+        yield block.published_us, Milestone("□", format_clock(block.published_us), f"{title} {outcome}", "stale")

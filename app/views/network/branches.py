@@ -10,8 +10,8 @@ from app.base.formatting import plural
 from app.figures.model import Part, State
 from app.figures.network import CAMPS, Branch, Link, Message, NetworkFigure, Node
 from app.run.heads import get_node_head
+from app.run.known_chain import KnownChain
 from app.views.network.map import iter_hops
-from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.tendermint_rules import TendermintRules
 from chain.simulation.facts import get_online_heads, is_ancestor
@@ -190,8 +190,7 @@ class Branches:
         world = self.world
         if any(is_ancestor(world, record, head) for head in self.heads.values()):
             return "plain"
-        is_voted = world.consensus.rules.finality is Finality.INSTANT
-        return "pending" if is_voted and is_ancestor(world, world.get_canonical(self.at_us), record) else "faded"
+        return "pending" if KnownChain(world, self.at_us).get_status(record) == "proposed" else "faded"
 
     def _iter_messages(self) -> Iterator[Message]:
         for number, camp in enumerate(self.camps):

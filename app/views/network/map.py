@@ -15,13 +15,12 @@ from app.base.commands import name_key
 from app.base.formatting import format_span, name_node, plural
 from app.base.models import BlockSpread, HeadGroup, MapFlight, MapLink, MapNode, MapView, Pulse
 from app.run.byzantine import list_dishonest
-from app.run.heads import get_canonical, name_block
+from app.run.heads import get_canonical, list_node_heads, name_block
 from app.run.liveness import get_interval_us, is_halted
 from app.run.protocols.presentation import count_proposers, get_hash_rate, get_making, get_presentation
 from chain.adversary.double_spending import DoubleSpending
 from chain.consensus.block_tree import BlockRecord
 from chain.network.propagation import Spread
-from chain.simulation.facts import compute_heads
 from chain.simulation.world import World
 from chain.units import HOUR, MINUTE, NEVER, SECOND, Hash, NodeId, TimeUs
 
@@ -71,11 +70,11 @@ def _list_online(world: World, at_us: TimeUs) -> list[bool]:
 
 def compute_groups(world: World, at_us: TimeUs) -> Groups:
     """Group the nodes by head. The canonical head comes first, so it always gets the first glyph and colour."""
-    heads = compute_heads(world, at_us)
+    heads = [head.index for head in list_node_heads(world, at_us)]
     records = world.tree.records
     is_online = _list_online(world, at_us)
     counts: dict[int, int] = {}
-    for head, online in zip(heads.tolist(), is_online, strict=True):
+    for head, online in zip(heads, is_online, strict=True):
         counts[head] = counts.get(head, 0) + online
     canonical = get_canonical(world, at_us).index
     order = sorted(
@@ -84,7 +83,7 @@ def compute_groups(world: World, at_us: TimeUs) -> Groups:
     rank = {head: number for number, head in enumerate(order)}
     shown = [records[head] for head in order if counts[head]]
     groups = tuple(HeadGroup(name_block(world, record, at_us), counts[record.index]) for record in shown)
-    return Groups(tuple(rank[head] for head in heads.tolist()), groups, tuple(shown), is_online.count(False))
+    return Groups(tuple(rank[head] for head in heads), groups, tuple(shown), is_online.count(False))
 
 
 class NetworkPresenter:

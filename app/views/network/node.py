@@ -27,8 +27,9 @@ from app.base.glyphs import get_sparkline
 from app.base.models import Cell, Column, Explanation, Milestone, NamedValue, Table, Tone
 from app.run.byzantine import list_twins
 from app.run.command_words import describe_recorded
-from app.run.heads import get_canonical, get_node_finalized, get_node_head, name_block
+from app.run.heads import get_canonical, get_node_finalized, get_node_head, get_node_tip, name_block
 from app.run.index import get_index
+from app.run.known_chain import KnownChain
 from app.run.protocols.presentation import describe_role, get_hash_rate, get_power
 from app.run.session import Session
 from app.run.transaction_view import TransactionViews
@@ -41,6 +42,7 @@ from chain.ledger.fees import compute_effective_tip
 from chain.network.regions import REGIONS, YEARS
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.commands import SetLag
+from chain.simulation.joining import is_voted
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import HOUR, MILLISECOND, NodeId, TimeUs
@@ -84,7 +86,7 @@ def build_fields(simulation: Simulation, node: int, at_us: TimeUs) -> tuple[Name
         NamedValue("head", "head", f"{name_block(world, head, at_us)} {shorten_hash(head.hash)}", "strong", note=age),
         _build_final(world, node, at_us) if is_file else _build_hash_rate(world, node, at_us),
         *_iter_twins(world, node, at_us),
-        _build_mempool(world, node, at_us, head),
+        _build_mempool(world, node, at_us, get_node_tip(world, node, at_us)),
         _build_peers(simulation, node, at_us),
         _build_rewards(world, node, head),
     )
@@ -98,14 +100,15 @@ def _build_state(world: World, node: int, at_us: TimeUs) -> NamedValue:
     best = get_canonical(world, at_us)
     head = get_node_head(world, node, at_us)
     shared = world.tree.get_fork_point(best, head)
+    final = get_node_finalized(world, node, at_us)
+    is_for_good = shared is best or is_voted(world)  # otherwise it may just be on the losing side of a split
+    if is_for_good and world.tree.get_fork_point(best, final) is not final:
+        return NamedValue("state", "state", "✕ final on another branch", "bad", has_why=True)
     if shared is not best:
         late = best.height - head.height
         forked = " · forked" if head is not shared else ""
         text = f"◆ {plural(late, 'block')} behind{forked}" if late > 0 else "◆ on another branch"
         return NamedValue("state", "state", text, "warning", has_why=True)
-    final = get_node_finalized(world, node, at_us)
-    if world.tree.get_fork_point(best, final) is not final:
-        return NamedValue("state", "state", "✕ final on another branch", "bad", has_why=True)
     return NamedValue("state", "state", "● up to date", "good", has_why=True)
 
 
@@ -361,18 +364,16 @@ def _format_moment(time_us: int) -> str:
 
 def _see_blocks(world: World, node: int, at_us: TimeUs) -> Iterator[Timed]:
     published = world.tree.count_published(at_us)
-    head = get_node_head(world, node, at_us)
-    index = get_index(world)
+    known = KnownChain(world, at_us, node)
 
     def build_milestone(record: BlockRecord, seen_us: int) -> Milestone:
         is_own = record.origin == node
-        is_kept = index.is_on_branch(record, head)
         source = "found" if is_own else f"from {name_node(world, world.spreads[record.hash].parent_of(node))}"
         delay = format_delay(seen_us - record.published_us)
         note = plural(len(record.block.transactions), "tx", "tx") if is_own else delay
-        tone: Tone = "stale"
-        if is_kept:
-            tone = "good" if is_own else "strong"
+        tone: Tone = "good" if is_own else "strong"
+        if not known.is_on_chain(record):
+            tone = "stale" if known.get_status(record) == "lost" else "pending"
         text = f"block {name_block(world, record, at_us)} {source}"
         return Milestone(mark="", time="", text=text, tone=tone, note=note, entity=Entity("block", record.hash))
 

@@ -11,6 +11,7 @@ from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.formatting import format_clock, name_node, plural, shorten_hash
 from app.base.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Table, Tone
+from app.run.heads import get_canonical
 from app.run.index import get_index
 from app.run.private_network import explain_anchor
 from app.run.signing import sign_action
@@ -252,7 +253,7 @@ def describe_kind(world: World, at_us: TimeUs) -> str:
     sent = len(anchoring.get_sent(at_us))
     return (
         f"{text} Outsiders see {plural(sent, 'anchor')} in the public chain "
-        f"(#{public.get_canonical(at_us).height}, {public.node_count} nodes)."
+        f"(#{get_canonical(public, at_us).height}, {public.node_count} nodes)."
     )
 
 

@@ -17,6 +17,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.storage.errors import WalletLocked
 from app.run.advice import get_advice
 from app.run.fee_estimates import FeeChoice, compute_fees
+from app.run.heads import get_node_head
 from app.run.outlook import Outlook, compute_outlook
 from app.run.payment import FAUCET_AMOUNT
 from app.run.refusals import describe_shortfall
@@ -338,7 +339,7 @@ class Payments:
         entries = self.get_scheduled()
         if not entries or not session.is_at_work:
             return None
-        height = session.simulation.world.view(self.node, session.now_us).get_head().height
+        height = get_node_head(self.world, self.node, session.now_us).height
         entry = next((entry for entry in entries if entry.is_due(session.now_us, height)), None)
         if entry is None:
             return None

@@ -87,7 +87,7 @@ def test_too_few_validators_keep_a_payment_from_finality_until_they_return(case)
     payer.run(60)
     for node in (None, 0):
         view = payer.view(payment, node)
-        assert view.state == ("confirmed" if makes_blocks else "pending") or case == "snowman"
+        assert view.state == ("confirmed" if makes_blocks else "pending")
         assert view.state != "final"
         assert explain(view).startswith(sentence)
     payer.start(off)

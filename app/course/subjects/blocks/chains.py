@@ -83,7 +83,7 @@ class Subject(BaseSubject, frozen=True):
         lanes = palette.build_lanes(shown, labels, planned)
         if self.pays and any(planned):
             lanes = [_mark_planned(moment, palette, *pair) for pair in zip(lanes, shown, strict=True)]
-        lost = list_lost(probe.world, probe.at_us, branches, max(first, root + 1))
+        lost = list_lost(probe.world, probe.at_us, max(first, root + 1))
         if lost and len(lanes) < MAX_LANES:
             lanes.append(palette.build_lost(lost))
         ruler, drag = build_ruler(moment, self.drag, self.unit) if self.drag else (None, None)

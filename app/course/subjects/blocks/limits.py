@@ -51,7 +51,7 @@ class Subject(BaseSubject, frozen=True):
             replace(lane, limit=SMALL_SIZE) if strict.issuperset(branch.followers) else lane
             for lane, branch in zip(lanes, branches, strict=True)
         ]
-        lost = list_lost(probe.world, probe.at_us, branches, first)
+        lost = list_lost(probe.world, probe.at_us, first)
         if lost and len(lanes) < MAX_LANES and not moment.is_open:
             lanes.append(palette.build_lost(lost))
         caption = self._describe(probe, len(branches))

@@ -9,7 +9,7 @@ from app.course.subjects.subject import Moment
 from app.course.subjects.tally._roster import MAX_MEMBERS, Roster, Stack
 from app.figures.model import State
 from app.run.actions.language import TERAHASH
-from app.run.heads import get_node_head
+from app.run.heads import get_node_tip
 from app.run.protocols.presentation import get_hash_rate
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
@@ -46,7 +46,7 @@ def weigh(roster: Roster, moment: Moment, seen_by: str = "") -> tuple[dict[str, 
         return dict.fromkeys(map(_name, nodes), 1), roster.unit or "nodes"
     block = probe.head
     if seen_by and probe.world.network.links.is_online(probe.read_node(seen_by), probe.at_us):
-        block = get_node_head(probe.world, probe.read_node(seen_by), probe.at_us)
+        block = get_node_tip(probe.world, probe.read_node(seen_by), probe.at_us)
     amounts, unit = _weigh_nodes(probe, block.get_ancestor(0) if roster.weight == "genesis" else block)
     return {_name(node): amounts.get(node, 0) for node in nodes}, roster.unit or unit
 

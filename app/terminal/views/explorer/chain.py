@@ -13,6 +13,7 @@ from app.base.entities import Entity
 from app.base.models import Explanation
 from app.run.heads import get_canonical, get_finalized
 from app.run.index import get_block
+from app.run.known_chain import KnownChain
 from app.run.session import Session
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.live_strip import LiveStrip
@@ -31,7 +32,6 @@ from app.timeline.slides import find_slide
 from app.views.explorer.block import build_block_fields, build_transactions_table
 from chain.consensus.block_tree import BlockRecord
 from chain.crypto.merkle import compute_levels
-from chain.simulation.joining import Joining
 
 
 class ChainStrip(LiveStrip):
@@ -100,9 +100,10 @@ class ChainView(Panels, View):
         elif self.pace.is_due(session):
             self._overview.show(world, at_us)
         head = get_canonical(world, at_us)
-        chosen = get_block(world, self._strip.chosen or "", at_us) or Joining(world).get_head(at_us)
+        chosen = get_block(world, self._strip.chosen or "", at_us) or head
         final = get_finalized(world, at_us)
-        if self.is_new("block", (chosen.index, world.tree.count_published(at_us), head.index, final.index)):
+        status = KnownChain(world, at_us).get_status(chosen)
+        if self.is_new("block", (chosen.index, world.tree.count_published(at_us), head.index, final.index, status)):
             self._show_block(session, chosen)
 
     def _turn_for_audience(self, session: Session) -> None:

@@ -1,0 +1,151 @@
+"""Every screen tells the same story of a block and a payment, under every protocol and seeded random faults.
+
+The nodes are asked directly while the run is live. What screens would show is held against their answers.
+"""
+
+import os
+from random import Random
+from typing import NamedTuple
+
+import pytest
+from test_proposals import FILES, VARIANTS, VOTED, load
+
+from app.base.formatting import format_clock
+from app.run.faults import add_faults
+from app.run.protocols.events import get_log
+from app.run.starting import read_shipped_scenario
+from app.run.transaction_view import TransactionViews
+from app.run.tree import build_tree
+from app.views.explorer.status import get_block_status, get_status
+from app.views.explorer.transaction_history import build_history
+from app.views.wallet.balances import compute_account
+from chain.consensus.registry import PROTOCOLS
+from chain.replay import Replay, record
+from chain.scenario import apply_settings, build
+from chain.units import SECOND
+
+SEEDS = range(12 if os.environ.get("CHAINROOM_FULL") else 2)
+NODES = 6
+END_S = 70
+MOMENTS = 36
+
+
+def draw_faults(luck, protocol):
+    kinds = ["partition half", "partition half", "partition n00 n01", "stop half", "stop n02", "stop n03 n04"]
+    if protocol == "tendermint":
+        kinds.append("collude half")
+    starts_s = [luck.randint(4, 15), luck.randint(20, 35)]
+    return [f"{start_s}s {luck.choice(kinds)} for {luck.randint(8, 25)}s" for start_s in starts_s]
+
+
+def list_chain(head):
+    chain = set()
+    while head is not None:
+        chain.add(head.hash)
+        head = head.parent
+    return chain
+
+
+class Answers(NamedTuple):
+    """What the nodes say at a moment, as sets of blocks."""
+
+    followed: set
+    """What running nodes build on."""
+    chains: list
+    finals: list
+
+
+def ask_nodes(world, protocol):
+    views = [world.view(node) for node in range(NODES)]
+    running = world.network.links.get_online(world.now_us).tolist()
+    finals = [list_chain(view.get_finalized()) for view in views]
+    tips = [list_chain(view.get_head()) for view in views]
+    return Answers(set().union(*(tips[node] for node in running)), finals if protocol in VOTED else tips, finals)
+
+
+def read_screens(world, at_us):
+    """Return the facts of a moment that strips, pages, wallets and the event log state."""
+    sent = [payment for payment in world.transactions.records if payment.submitted_us <= at_us]
+    blocks = world.tree.records[: world.tree.count_published(at_us)]
+    observers = [TransactionViews(world, at_us, node) for node in (0, NODES - 1)]
+    statuses = {payment.id: get_status(world, payment, at_us) for payment in sent}
+    return {
+        "strips": {node: build_tree(world, at_us, 0, 999, node) for node in (None, 0, NODES - 1)},
+        "blocks": {block.hash: get_block_status(world, block, at_us) for block in blocks},
+        "confirmations": {
+            (views.node, payment.id): views.get(payment).confirmations for views in observers for payment in sent
+        },
+        "payments": {key: (status.words, status.view.confirmations) for key, status in statuses.items()},
+        "histories": {payment.id: build_history(world, payment, statuses[payment.id], at_us) for payment in sent},
+        "events": [event.text for event in get_log(world).get_until(at_us)],
+    }
+
+
+def check_moment(world, shown, answers):
+    lost = {key for key, status in shown["blocks"].items() if status.state == "stale"}
+    drawn_lost = {
+        bytes.fromhex(block.block) for strip in shown["strips"].values() for block in strip if block.state == "stale"
+    }
+    assert not (lost | drawn_lost) & answers.followed
+    for (node, payment), confirmations in shown["confirmations"].items():
+        carriers = [world.tree.records[index] for index in world.transactions.get(payment).blocks]
+        heights = [block.height for block in carriers if block.hash in answers.chains[node]]
+        assert confirmations == sum(len(answers.chains[node]) - height for height in heights)
+    payer = world.transactions.records[0].signed.sender if shown["payments"] else None
+    if payer is not None:
+        head = max(answers.chains[0], key=lambda key: world.tree[key].height)
+        balance = compute_account(world, 0, world.now_us, payer).balance
+        assert balance.confirmed == world.ledger.state(head).get_account(payer).balance
+    return lost
+
+
+def was_on_chain(history, at_us, *, is_voted):
+    """Return whether a payment's history says that its block was on the chain at an earlier moment."""
+    if is_voted:
+        return any(step.mark == "✔" and step.time <= format_clock(at_us) for step in history)
+    steps = [
+        step for step in history if step.time and step.time <= format_clock(at_us) and " block #" in f" {step.text}"
+    ]
+    return steps[-1].mark == "■"
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("protocol", [*PROTOCOLS, *FILES])
+def test_screens_agree_with_the_nodes_live_rewound_and_from_the_save(protocol, seed):
+    luck = Random(f"{protocol} {seed}")
+    faults = draw_faults(luck, protocol)
+    print(faults)
+    name = load(FILES[protocol]) if protocol in FILES else protocol
+    settings = [f"consensus.protocol={name}", f"network.nodes={NODES}", "consensus.interval=2s"]
+    settings += ["traffic.rate_per_s=0.15", *VARIANTS.get(protocol, ())]
+    run = build(add_faults(apply_settings(read_shipped_scenario("sandbox"), settings), faults), seed)
+    world = run.world
+    live = {}
+    called_lost = set()
+    for at_us in sorted(luck.randrange(SECOND, END_S * SECOND) for _ in range(MOMENTS)):
+        run.run_until(at_us)
+        live[at_us] = read_screens(world, at_us)
+        called_lost |= check_moment(world, live[at_us], ask_nodes(world, protocol))
+    run.run_until(END_S * SECOND)
+    if protocol in VOTED:
+        assert not called_lost & set().union(*ask_nodes(world, protocol).finals)
+
+    for event in get_log(world).events:
+        if "not for others" in event.text:
+            finals = [list_chain(world.view(node, event.time_us).get_finalized()) for node in range(NODES)]
+            assert any(one - other and other - one for one in finals for other in finals)
+
+    last = read_screens(world, run.now_us)
+    for payment in world.transactions.records:
+        for at_us, shown in live.items() if len(payment.blocks) == 1 else ():
+            block = world.tree.records[payment.blocks[0]]
+            if block.published_us <= at_us:
+                is_shown = was_on_chain(last["histories"][payment.id], at_us, is_voted=protocol in VOTED)
+                assert is_shown == bool(shown["payments"][payment.id][1])
+
+    replay = Replay(record(run))
+    while not replay.is_finished:
+        replay.advance(10_000)
+    for at_us, shown in live.items():
+        assert read_screens(world, at_us) == shown
+        assert read_screens(replay.simulation.world, at_us) == shown
