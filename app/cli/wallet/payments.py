@@ -98,8 +98,9 @@ def show_balance(account: str | None, as_json: bool, run: SavedRun) -> None:
     accounts = wallets.keystore.get_accounts() if account is None else [wallets.keystore.get_account(account)]
     world = run.open(wallets).world
     view = world.view(run.node)
-    state = view.get_account_state()
-    mempool = view.compute_mempool()
+    head = get_node_head(world, run.node, world.now_us)
+    state = view.get_account_state(head)
+    mempool = view.compute_mempool(head)
     waiting = Counter(signed.sender for signed in mempool.pending)
     waiting.update(queued.signed.sender for queued in mempool.queued)
     fields = []

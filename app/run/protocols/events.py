@@ -103,17 +103,8 @@ class EventLog:
                 earliest_us = self.events[-1].time_us if self.events else 0
                 left = (reorg.time_us for reorg in find_reorgs(world) if reorg.node == undone.node)
                 time_us = max((left_us for left_us in left if earliest_us <= left_us <= time_us), default=time_us)
-            self.events.append(
-                MemberEvent(
-                    time_us,
-                    "finality undone",
-                    text,
-                    node=undone.node,
-                    block=block,
-                    why=why,
-                    noticed_us=record.published_us,
-                )
-            )
+            event = MemberEvent(time_us, "finality undone", text, node=undone.node, block=block, why=why)
+            self.events.append(event._replace(noticed_us=record.published_us))
 
     def get_until(self, at_us: TimeUs) -> list[MemberEvent]:
         """Return the events that were known at a point in time."""

@@ -242,7 +242,7 @@ class Payments:
         world = self.world
         at_us = self.session.cursor_us
         view = world.view(self.node, at_us)
-        head = view.get_head()
+        head = get_node_head(world, self.node, at_us)
         account = view.get_account_state(head).get_account(sender)
         try:
             check_form(transaction, world.ledger.parameters)

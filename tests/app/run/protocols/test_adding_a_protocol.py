@@ -132,6 +132,7 @@ async def test_a_mistake_while_drawing_names_its_line_and_keeps_the_run(start_st
     with pytest.raises(InvalidProtocol):  # noqa: PT012  # raised when the program ends
         async with start_still((80, 24), 1, views=("network",), run=run) as (app, pilot):
             app.submit(StopNode(2))
+            app.run_shown.is_playing = False
             app.run_shown.seek(12345)
             app.call_later(app.show)
             await pilot.pause()
