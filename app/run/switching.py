@@ -5,26 +5,26 @@ replayed. Signed transactions stay valid, because the chain ID is the same. Thes
 
 - A payment whose fee cap is below the base fee here is signed again with a higher cap, if the user has its key.
 - A transaction that its node wouldn't accept yet, because the coins arrive later here, is sent as soon as it would.
-- Faults that keep the new protocol from ever finalising a block, or the user's coins from arriving, are ended.
 - An account of the user that would be left without coins gets some from the faucet.
+
+No fault is ended, even if it halts the new protocol. Otherwise the two runs could not be compared.
 """
 
 from collections import Counter
-from collections.abc import Callable, Generator, Iterator, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Sequence
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.base.formatting import format_clock, format_coins, format_span, plural
+from app.base.formatting import format_coins, format_span, plural
 from app.run.command_words import name_command
+from app.run.index import get_index
 from app.run.new_run import describe_adaptation, set_protocol, warn_of_memory
-from chain.adversary.byzantine import Byzantine
+from app.run.transaction_view import TransactionViews
 from chain.errors import ChainroomError, CommandRefused
 from chain.ledger.transaction import SignedTransaction, decode_transaction, encode_transaction
 from chain.scenario import Scenario, build, get_consensus_parameters
 from chain.simulation import commands as c
-from chain.simulation.facts import is_ancestor, is_never_final
 from chain.simulation.faucet import FAUCET_LIMIT
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -66,23 +66,6 @@ def advance(simulation: Simulation, until_us: int) -> Iterator[None]:
         yield
 
 
-def try_finality(simulation: Simulation) -> Generator[None, None, bool]:
-    """Return whether a copy of a run, left alone, finalises a block that doesn't exist yet.
-
-    Under a protocol without finality, a new block is all that can be asked for.
-    """
-    trial = simulation.copy()
-    height = trial.world.get_canonical().height
-    patience_us = get_patience_us(trial)
-    end_us = trial.now_us + patience_us
-    while trial.now_us < end_us:
-        yield from advance(trial, trial.now_us + patience_us // PATIENCE_BLOCKS)
-        reached = trial.world.get_canonical() if is_never_final(trial.world) else trial.world.get_finalized()
-        if reached.height > height:
-            return True
-    return False
-
-
 class ProtocolSwitch:
     """The replay of a run under another protocol. ``accounts`` are the user's. Raises InvalidScenario."""
 
@@ -120,7 +103,6 @@ class ProtocolSwitch:
             self._apply(entry.command)
         yield from self._advance(self.original.now_us)
         self._note_left_out()
-        yield from self._restore_finality()
         while self._held:
             yield from self._advance(self.simulation.now_us + RETRY_US)
         if self._cap_factors:
@@ -206,36 +188,21 @@ class ProtocolSwitch:
 
     # What the user must not be left with ------------------------------------------------------------------------------
 
-    def _restore_finality(self) -> Iterator[None]:
-        """End the faults, if nothing becomes final with them."""
-        if (yield from try_finality(self.simulation)):
-            return
-        self._end_faults("nothing becomes final")
-        if not (yield from try_finality(self.simulation)):
-            raise ChainroomError("this network would never finalise a block under it, even with all faults ended")
-
-    def _end_faults(self, harm: str) -> None:
-        for command in _list_repairs(self.simulation.world):
-            with suppress(CommandRefused):  # healing has done it already
-                self.simulation.submit(command)
-        moment = format_clock(self.simulation.now_us)[:-4]
-        self.notes.append(f"With the faults that were still active, {harm}. They end at {moment}.")
-
     def _restore_coins(self) -> Iterator[None]:
         """Run on until every account that had coins has some. If none are on their way, the faucet sends them."""
         owed = {address: _get_balance(self.original.world, address) for address in self._accounts}
         owed = {address: amount for address, amount in owed.items() if amount}
         yield from self._wait_for_coins(list(owed))
         world = self.simulation.world
-        if self._list_empty(list(owed)) and _is_cut_off(world):
-            self._end_faults("your coins don't reach your node")
-            yield from self._wait_for_coins(list(owed))
         ledger = world.setup.ledger
-        for address in self._list_empty(list(owed)):
+        unpaid = [address for address in self._list_empty(list(owed)) if not _is_being_paid(world, address)]
+        for address in unpaid:
             amount = min(owed[address], FAUCET_LIMIT * ledger.gwei)
             self.simulation.submit(c.RequestCoins(_find_online(world), address, amount))
             self.notes.append(f"Your coins didn't arrive here, so the faucet sent you {format_coins(amount, ledger)}.")
-        yield from self._wait_for_coins(list(owed))
+        yield from self._wait_for_coins(unpaid)
+        if self._list_empty(list(owed)):
+            self.notes.append("Your coins have not reached your node here yet.")
 
     def _wait_for_coins(self, addresses: list[Address]) -> Iterator[None]:
         end_us = self.simulation.now_us + HOLD_BLOCKS * self._interval_us
@@ -252,9 +219,11 @@ def _find_online(world: World) -> NodeId:
     return NodeId(next((node for node in range(world.node_count) if world.network.links.is_online_now(node)), 0))
 
 
-def _is_cut_off(world: World) -> bool:
-    """Return whether the wallet's node lacks the latest final block."""
-    return not is_ancestor(world, world.get_finalized(), world.view(_find_online(world)).get_head())
+def _is_being_paid(world: World, address: Address) -> bool:
+    """Return whether a payment to an account is still on its way to the chain of the wallet's node."""
+    views = TransactionViews(world, world.now_us, _find_online(world))
+    payments = map(views.get, get_index(world).get_payments(address, world.now_us))
+    return any(payment.is_waiting and payment.sender != address for payment in payments)
 
 
 def _get_balance(world: World, address: Address) -> int:
@@ -264,15 +233,3 @@ def _get_balance(world: World, address: Address) -> int:
 def _list_refusals(world: World) -> list[str]:
     refused = (record for record in world.history.records if record.kind == "refused-command")
     return [record.reason for record in refused]
-
-
-def _list_repairs(world: World) -> list[c.Command]:
-    """Return the commands that end all faults, start all nodes, and make all of them honest and prompt."""
-    given = list(world.history.commands.values())
-    repairs: list[c.Command] = [c.Heal()]
-    repairs += [c.StartNode(node) for node in range(world.node_count) if not world.network.links.is_online_now(node)]
-    agents = world.consensus.agents
-    repairs += [c.TurnByzantine(node, "honest") for node in agents if isinstance(agents[node], Byzantine)]
-    repairs += {c.SetLag(lag.node, 0): None for lag in given if isinstance(lag, c.SetLag)}
-    repairs += {c.SetLinkLag(lag.node, lag.other, 0): None for lag in given if isinstance(lag, c.SetLinkLag)}
-    return repairs

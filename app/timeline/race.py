@@ -29,6 +29,7 @@ NAME_CELLS: Final = 18
 PAYEE_LETTERS: Final = 14
 MAX_BLOCKS: Final = 40
 """More blocks of a chain than any window has room for."""
+JOINING_STEP_US: Final = SECOND // 10
 SHORTEST_US: Final = 10 * SECOND
 IDLE_US: Final = MINUTE
 """The time that is shown if there is no payment, or if one only waits."""
@@ -180,13 +181,19 @@ class Race:
         subject = self._name_subject(key)
         courses = [run.payments.get(key) for run in self.runs]
         has_undone = self._has_undone([key])
-        waits_us = [course.final_us - course.sent_us for course in self._list_courses([key]) if course.final_us < NEVER]
-        if has_undone or len(waits_us) < len(courses):
+        sent = self._list_courses([key])
+        finished = [course for course in sent if course.final_us < NEVER and not course.is_one_sided]
+        if has_undone or len(finished) < len(courses) or _is_sooner_unclear(*finished):
             first, second = (
                 _describe_outcome(course, what, is_contrasted=has_undone)
                 for course, what in zip(courses, (subject, "it"), strict=True)
             )
-            return f"{self.names[0]} {first}; {self.names[1]} {second}."
+            unfinished = [course for course in sent if course.turns[-1].stage not in ("final", "dropped")]
+            lead = "Neither finishes: " if len(unfinished) == len(courses) else ""
+            followed_us = self.runs[0].ahead.now_us - min(course.sent_us for course in sent)
+            limit = f" The forecast ends after {format_span(followed_us)}." if unfinished else ""
+            return f"{lead}{self.names[0]} {first}; {self.names[1]} {second}.{limit}"
+        waits_us = [course.final_us - course.sent_us for course in finished]
         (sooner_us, winner), (later_us, loser) = sorted(zip(waits_us, self.names, strict=True))
         sooner = format_span(sooner_us)
         later = format_span(later_us)
@@ -203,6 +210,11 @@ class Race:
         return f"There is no payment of yours to compare yet: after {format_span(at_us)}, {' and '.join(counts)}."
 
 
+def _is_sooner_unclear(one: PaymentCourse, other: PaymentCourse) -> bool:
+    """Return whether the payment with the shorter wait is final later, because it was sent later."""
+    return (one.final_us < other.final_us) != (one.final_us - one.sent_us < other.final_us - other.sent_us)
+
+
 def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted: bool) -> str:
     """Return what a protocol does to a payment. ``is_contrasted`` says that one of the two undoes it."""
     if course is None:
@@ -217,6 +229,8 @@ def _describe_outcome(course: PaymentCourse | None, what: str, *, is_contrasted:
     paid = f"puts {what} in a block after {wait}"
     if course.is_undone:
         return f"{paid} but undoes it{' for good' if last.stage == 'dropped' else ''}"
+    if last.stage == "final" and course.is_one_sided:
+        return f"makes {what} final after {format_span(last.at_us - course.sent_us)}, but not for all nodes"
     if last.stage == "final" and is_contrasted:
         return f"makes {what} wait {wait} and never takes it back"
     if last.stage == "final":
@@ -239,12 +253,12 @@ def _name_fault(fault: ActiveFault) -> str:
 
 
 class _BlockReader:
-    """Lists a run's blocks as they stand at a time, with some payments marked."""
+    """Lists a run's blocks up to a time, with some payments marked. The chain is that at the end of the forecast."""
 
     def __init__(self, world: World, at_us: TimeUs, courses: Sequence[PaymentCourse]) -> None:
         self._world = world
         self._at_us = at_us
-        self._head = get_canonical(world, at_us)
+        self._head = get_canonical(world, world.now_us)
         self._final_height = get_finalized(world, at_us).height
         self._node = courses[-1].node if courses else NodeId(0)
         self._marked = {course.id for course in courses}
@@ -255,10 +269,10 @@ class _BlockReader:
         """Return the canonical blocks from a time on."""
         branch = takewhile(lambda record: record.published_us >= since_us, self._world.tree.iter_branch(self._head))
         blocks = []
-        for record in self._thin_out([*branch][::-1]):
+        for record in self._thin_out([record for record in branch if record.published_us <= self._at_us][::-1]):
             state: BlockState = "final" if max(1, record.height) <= self._final_height else "canonical"
             blocks.append(TimedBlock(self._find_joining(record), self._build_block(record, state)))
-        return blocks
+        return [timed for timed in blocks if timed.at_us <= self._at_us + JOINING_STEP_US]
 
     def list_stale(self, since_us: int) -> list[TimedBlock]:
         """Return the blocks off the chain that the payer's node, or the canonical chain, has had since a time."""
@@ -275,7 +289,7 @@ class _BlockReader:
         world = self._world
         heads = [get_node_head(world, self._node, TimeUs(min(self._at_us, record.get_known_us(self._node))))]
         if record.index in self._with_payment:
-            heads.append(world.get_canonical(record.published_us))
+            heads.append(get_canonical(world, record.published_us))
         return any(is_ancestor(world, record, head) for head in heads)
 
     def _thin_out(self, records: list[BlockRecord]) -> list[BlockRecord]:
@@ -288,11 +302,11 @@ class _BlockReader:
         """Return when the chain reached a block's height, to a tenth of a second, but not before it was published."""
 
         def get_height(time_us: int) -> int:
-            return self._world.get_canonical(TimeUs(time_us)).height
+            return get_canonical(self._world, TimeUs(time_us)).height
 
         if get_height(record.published_us) >= record.height:
             return record.published_us
-        times_us = range(record.published_us, self._at_us + 1, SECOND // 10)
+        times_us = range(record.published_us, self._world.now_us + 1, JOINING_STEP_US)
         return times_us[min(len(times_us) - 1, bisect_left(times_us, record.height, key=get_height))]
 
     def _build_block(self, record: BlockRecord, state: BlockState) -> ChainBlock:

@@ -78,12 +78,8 @@ def switch_protocol(original: Simulation, protocol: str) -> Iterator[Simulation]
     """Repeat a run as "Try another consensus" does, and yield the new run before and after each step."""
     switch = ProtocolSwitch(original, protocol)
     yield switch.simulation
-    try:
-        for _ in switch.iter_steps():
-            yield switch.simulation
-    except ChainroomError as error:
-        if type(error) is not ChainroomError:  # a plain one declines the switch, as after a hard fork
-            raise
+    for _ in switch.iter_steps():
+        yield switch.simulation
 
 
 def _summarize(protocol: str, outcomes: list[TrialOutcome]) -> dict[str, Any]:

@@ -18,7 +18,7 @@ from app.run.payment_comparison import follow_payments
 from app.run.protocols.finality import is_never_final
 from app.run.signing import sign, sign_action
 from app.run.starting import read_shipped_scenario
-from app.run.switching import ProtocolSwitch, get_patience_us
+from app.run.switching import ProtocolSwitch
 from app.terminal.timeline.switching import replay_under
 from chain.consensus.registry import PROTOCOLS
 from chain.ledger.actions import Transfer
@@ -75,14 +75,6 @@ def switch(run: Simulation, protocol: str, *, has_key: bool = True) -> ProtocolS
     return replay
 
 
-def check_finalises(run: Simulation) -> None:
-    height = run.world.get_canonical().height
-    end_us = run.now_us + get_patience_us(run)
-    while run.world.get_finalized().height <= height:
-        assert run.now_us < end_us
-        run.run_until(run.now_us + 10 * SECOND)
-
-
 @pytest.mark.parametrize(("before", "after"), PAIRS)
 def test_a_payment_becomes_final_under_the_other_protocol(before: str, after: str) -> None:
     original = pay(before)
@@ -116,27 +108,28 @@ def test_keeps_faults_and_names_what_is_left_out() -> None:
     notes = " ".join(replay.notes)
     assert "Left out 2 times: “Have n01 mine a block”" in notes
     assert "node n02 does not mine" in notes
-    assert "nothing becomes final" not in notes
 
 
-def test_ends_faults_under_which_nothing_would_become_final() -> None:
+def test_keeps_faults_that_halt_the_other_protocol() -> None:
     original = pay("proof-of-work")
     for node in range(6, 12):
         original.submit(c.StopNode(node))
     original.run_until(original.now_us + 30 * SECOND)
-    replay = switch(original, "tendermint")
-    assert any("nothing becomes final" in note for note in replay.notes)
-    check_finalises(replay.simulation)
+    run = switch(original, "tendermint").simulation
+    assert [node for node in range(12) if run.world.network.links.is_online_now(node)] == [*range(6)]
 
 
-def test_reconnects_a_wallet_whose_coins_had_not_arrived_yet() -> None:
+def test_coins_that_a_fault_holds_up_arrive_once_when_it_ends() -> None:
     original = build(read_shipped_scenario("quiet"), 7)
     for command in (c.RequestCoins(0, USER.address, COIN), c.MineBlock(0), c.CutNode(0)):
         original.submit(command)
     original.run_until("1s")
     replay = switch(original, "raft")
-    assert get_balance(replay.simulation, USER.address) == COIN
-    assert any("don't reach your node" in note for note in replay.notes)
+    assert "Your coins have not reached your node here yet." in replay.notes
+    run = replay.simulation
+    run.submit(c.Heal())
+    run.run_until(run.now_us + 60 * SECOND)
+    assert get_balance(run, USER.address) == COIN
 
 
 def test_signs_again_if_the_base_fee_is_higher() -> None:

@@ -1,12 +1,15 @@
 """The race of two protocols tells each payment's whole course, and its conclusion is true."""
 
 import os
+import random
 import re
 from functools import cache
 
 import pytest
 
 from app.run.address_holders import Holders
+from app.run.faults import parse_fault
+from app.run.new_run import set_protocol
 from app.run.payment_comparison import compare_runs
 from app.run.signing import sign_action
 from app.run.starting import read_shipped_scenario
@@ -21,11 +24,16 @@ from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction
 from chain.scenario import apply_settings, build
 from chain.simulation import commands as c
+from chain.simulation.facts import is_included, is_never_final
 from chain.simulation.signer import Signer
-from chain.units import COIN, SECOND
+from chain.units import COIN, NEVER, SECOND
 
 USER = Signer(bytes(32))
 RIVALS = [name for name in PROTOCOLS if name != "proof-of-work"] if os.environ.get("CHAINROOM_FULL") else ["tendermint"]
+
+NAMES = list(PROTOCOLS)
+ROUNDS = 20 if os.environ.get("CHAINROOM_FULL") else 2
+SEEDS = range(ROUNDS * len(NAMES))
 
 
 @cache
@@ -47,15 +55,65 @@ def play(*, coins=5, is_cut=False, is_healed=True):
     return run
 
 
-def race(run, protocol="tendermint"):
+def switch_to(run, protocol):
     switch = ProtocolSwitch(run, protocol, [USER.address])
     list(switch.iter_steps())
-    work = compare_runs(run, switch.simulation)
+    return switch.simulation
+
+
+def compare(*runs):
+    work = compare_runs(*runs)
     while True:
         try:
             next(work)
         except StopIteration as done:
-            return Race(done.value, Holders(run.world), may_pair=True).build_heat(0)
+            return Race(done.value, Holders(runs[0].world), may_pair=True)
+
+
+def race(run, protocol="tendermint"):
+    return compare(run, switch_to(run, protocol)).build_heat(0)
+
+
+def pay_during(protocol, seed, faults):
+    """A small network in which the user pays Omar just after some faults have begun. Returns the payment's hash too."""
+    scenario = apply_settings(read_shipped_scenario("sandbox"), ["traffic.rate_per_s=0", "network.nodes=6"])
+    run = build(set_protocol(scenario, protocol), seed)
+    run.submit(c.RequestCoins(0, USER.address, 100 * COIN))
+    run.run_until("60s")
+    for fault in faults:
+        run.submit(parse_fault(fault) if isinstance(fault, str) else fault)
+    run.run_until("65s")
+    signed = sign_action(run.world, 0, Transfer(Holders(run.world).find("Omar"), COIN), USER.copy())
+    run.submit(c.SubmitTransaction(0, encode_transaction(signed)))
+    return run, signed.id
+
+
+def draw_faults(seed):
+    chance = random.Random(seed)
+    kinds = ("partition half", "partition n00 n01", "partition n05", "stop n03 n04 n05", "stop n05")
+    return [chance.choice(kinds) + chance.choice(("", " for 1m", " for 4m")) for _ in range(chance.randint(1, 2))]
+
+
+def list_holders(run, payment, *, is_final):
+    """Return the running nodes whose own chain has a payment. Under Snowman, that chain is what they have accepted."""
+    world = run.world
+    record = world.transactions.get(payment)
+    is_accepted = is_final or world.consensus.name == "snowman"
+    views = {node: world.view(node) for node in range(world.node_count) if world.network.links.is_online_now(node)}
+    heads = {node: view.get_finalized() if is_accepted else view.get_head() for node, view in views.items()}
+    return {node for node, head in heads.items() if is_included(world, record, head)}
+
+
+def play_on(run, payment, until_us):
+    """Return the nodes that lose a payment from their chain, and those for which it is final in the end."""
+    losers = set()
+    holders = set()
+    while run.now_us < until_us:
+        run.run_until(min(until_us, run.now_us + SECOND))
+        before = holders
+        holders = list_holders(run, payment, is_final=False)
+        losers |= before - holders
+    return losers, set() if is_never_final(run.world) else list_holders(run, payment, is_final=True)
 
 
 def list_stages(lane):
@@ -108,3 +166,48 @@ def test_a_refused_payment_has_its_reason():
     heat = race(play(coins=500))
     assert heat.conclusion == "Proof of Work refuses your payment to Omar; Tendermint refuses it."
     assert heat.lanes[0].payments[0][1].reason[:20] in draw(heat, 76, 15)
+
+
+@pytest.mark.statistics
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_verdict_is_what_happens_when_each_lane_is_played_on(seed):
+    first, payment = pay_during(NAMES[seed % len(NAMES)], seed, draw_faults(seed))
+    rivals = [name for name in NAMES if name != first.world.consensus.name]
+    runs = [first, switch_to(first, random.Random(seed).choice(rivals))]
+    result = compare(*runs)
+    heat = result.build_heat(0)
+    (end_us,) = {course.ahead.now_us for course in result.runs}
+    assert heat.lanes[0].cuts == heat.lanes[1].cuts
+    courses = [lane.payments[-1][1] for lane in heat.lanes]
+    for run, course in zip(runs, courses, strict=True):
+        losers, finalisers = play_on(run, payment, end_us)
+        assert all(fault.until_us < end_us for fault in run.world.faults if fault.command.duration)
+        if course.final_us < NEVER:
+            assert finalisers
+        else:
+            assert 2 * len(finalisers) <= run.world.node_count
+        later_losers, later_finalisers = play_on(run, payment, end_us + 60 * SECOND)
+        assert course.is_undone or 0 not in losers | later_losers
+        assert finalisers <= later_finalisers
+    assert heat.conclusion.count("but undoes it") == sum(course.is_undone for course in courses)
+    if heat.conclusion.startswith("Neither undoes"):
+        assert all(course.final_us < NEVER and not course.is_undone for course in courses)
+
+
+@pytest.mark.statistics
+@pytest.mark.parametrize("faults", [["stop n03 n04 n05"], [c.TurnByzantine(node, "silent") for node in (3, 4, 5)]])
+def test_the_verdict_says_if_neither_can_finish(faults):
+    conclusion = race(pay_during("tendermint", 1, faults)[0], "raft").conclusion
+    assert conclusion.startswith("Neither finishes: Tendermint leaves your payment to Omar waiting; Raft leaves it")
+
+
+def test_a_payment_that_is_final_on_one_side_is_followed_until_the_cut_ends():
+    run, _ = pay_during("proof-of-work", 4, ["partition half for 5m"])
+    mining = race(run).lanes[0]
+    assert list_stages(mining)[:4] == ["waiting", "in a block", "final", "in a block"]
+    assert mining.cuts[0].until_us == 360 * SECOND
+
+
+def test_the_larger_side_of_a_lasting_cut_does_not_speak_for_the_network():
+    run, _ = pay_during("proof-of-work", 1, ["partition n05"])
+    assert race(run).conclusion.count("but not for all nodes") == 2
