@@ -125,22 +125,26 @@ def open_interface(
     document = None
     entry = ""
     origin = None
+    keeps_chain_id = False
     if source is None and settings:
         from app.run.starting import DEFAULT_SCENARIO
 
         source = DEFAULT_SCENARIO
     if source is not None:
-        from app.cli.sources import link_source, read_source
+        from app.cli.sources import link_source, read_source, sets_chain_id
         from app.run.sharing import asks_to_present, read_entry
+        from chain.scenario import Scenario
 
         scenario, document = read_source(source, seed, settings)
         origin = None if document is None else link_source(open_saves(state), source, document)
+        keeps_chain_id = isinstance(scenario, Scenario) and sets_chain_id(source, settings)
         entry = read_entry(source)
         is_presented = is_presented or asks_to_present(source)
     is_plain = state.ascii or "utf" not in str(getattr(sys.stdout, "encoding", "utf-8")).lower()
     app = ChainroomApp(scenario, seed, document, partial(open_saves, state), ascii_glyphs=is_plain)
     app.entry = entry
     app.origin = origin
+    app.keeps_chain_id = keeps_chain_id
     app.first_page = first_page
     app.starts_presenting = is_presented
     app.run()

@@ -27,7 +27,7 @@ from app.cli.completion import offer
 from app.cli.idle_keys import note_idle_keys
 from app.cli.root import cli
 from app.cli.scenario_options import protocol_file_option, scenario_options
-from app.cli.sources import SLICE_EVENTS, read_save, read_scenario, reporting_failure, run_to
+from app.cli.sources import SLICE_EVENTS, read_save, read_scenario, reporting_failure, run_to, sets_chain_id
 from app.cli.traces import print_trace, printing_trace, read_request, trace_options
 from app.run.checkpoints import Checkpoints
 from app.run.faults import add_faults, write_fault
@@ -76,7 +76,7 @@ def run(
         check_name(save) if force else check_is_free(save)
     note_idle_keys(settings, described)
     started_s = time.perf_counter()
-    simulation = build(name_chain(described, seed), seed)
+    simulation = build(described if sets_chain_id(scenario, settings) else name_chain(described, seed), seed)
     checkpoints = None if save is None else Checkpoints()
     with printing_trace(simulation, since_us) if is_traced else nullcontext():
         run_to(simulation, until_us, checkpoints)

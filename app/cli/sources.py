@@ -33,10 +33,11 @@ from app.run.sharing import describe_failure, is_line, is_link, read_line
 from app.run.starting import list_scenarios
 from chain.consensus.protocol_file import find_file_name
 from chain.consensus.registry import find_loaded
-from chain.errors import InvalidInput
+from chain.errors import InvalidInput, InvalidScenario
 from chain.replay import record
 from chain.scenario import Scenario, apply_settings, load_scenario
 from chain.simulation.simulation import Simulation
+from chain.toml_reader import TomlReader
 from chain.units import TimeUs
 
 SCENARIO_LIMIT_BYTES = 1024 * 1024
@@ -139,6 +140,14 @@ def read_scenario(source: str, settings: Sequence[str] = (), *, is_final: bool =
     if is_final:
         note_idle_keys(settings, scenario)
     return scenario
+
+
+def sets_chain_id(source: str, settings: Sequence[str]) -> bool:
+    """Return whether a valid scenario or its settings name a chain ID, which may be the same as the default."""
+    if any("".join(setting.split()).startswith("ledger.chain_id=") for setting in settings):
+        return True
+    with TomlReader(InvalidScenario, read_text(find_scenario(source), SCENARIO_LIMIT_BYTES)) as reader:
+        return "chain_id" in reader.parse().get("ledger", {})
 
 
 def read_save(source: str) -> SaveDocument:

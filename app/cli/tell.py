@@ -42,13 +42,15 @@ def narrate_run(source: str, until: str | None, seed: int | None, settings: tupl
     Enter alone pauses and continues, and Ctrl+C ends.
     """
     from app.base.formatting import format_clock
-    from app.cli.sources import check_is_sound, read_source, reporting_failure
+    from app.cli.sources import check_is_sound, read_source, reporting_failure, sets_chain_id
     from app.run.starting import build_session
     from app.timeline.narrator import Narrator
+    from chain.scenario import Scenario
     from chain.units import parse_span
 
     scenario, document = read_source(source, seed, settings)
-    session = build_session(scenario, seed, document)
+    keeps_chain_id = isinstance(scenario, Scenario) and sets_chain_id(source, settings)
+    session = build_session(scenario, seed, document, keeps_chain_id=keeps_chain_id)
     about: Any = session.simulation.scenario
     until_us = about.until if until is None else parse_span(until)
     with show_progress("computing", 0 if session.is_lesson else session.catch_up_us or 0) as advance:

@@ -81,7 +81,12 @@ class Source(NamedTuple):
 
 
 def build_session(
-    scenario: Scenario | str | None, seed: int | None, document: SaveDocument | None, report: Report = ignore_progress
+    scenario: Scenario | str | None,
+    seed: int | None,
+    document: SaveDocument | None,
+    report: Report = ignore_progress,
+    *,
+    keeps_chain_id: bool = False,
 ) -> Session:
     """Build a run, which is the slow part of starting. ``scenario`` may be a line (app/run/sharing.py).
 
@@ -115,7 +120,7 @@ def build_session(
         )
     if not isinstance(scenario, Scenario):
         scenario = read_shipped_scenario(scenario or DEFAULT_SCENARIO)
-    return Session(build(name_chain(scenario, seed), seed), speed=scenario.view.speed)
+    return Session(build(scenario if keeps_chain_id else name_chain(scenario, seed), seed), speed=scenario.view.speed)
 
 
 def rewind(session: Session) -> None:

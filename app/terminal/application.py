@@ -112,6 +112,8 @@ class ChainroomApp(WalletProgram):
         """The arguments of ``action_page`` for a dialog that opens above the first run."""
         self.origin: SaveLink | None = None
         """Where the document of the first run was read from."""
+        self.keeps_chain_id = False
+        """Whether the user has set the first run's chain ID, so that none is derived from the seed."""
         self.starts_presenting = False
         """Whether the first run opens as a slide show."""
         self.tour: TourGuide | None = None
@@ -214,7 +216,7 @@ class ChainroomApp(WalletProgram):
 
     def _build_session(self) -> "Session":
         """Build the first run, in a thread."""
-        session = self._first_run.build(self.home, self.origin)
+        session = self._first_run.build(self.home, self.origin, keeps_chain_id=self.keeps_chain_id)
         if self.starts_presenting:
             from app.timeline.slides import begin_slides
 

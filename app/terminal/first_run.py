@@ -47,7 +47,7 @@ class FirstRun:
         self._is_new_wanted |= is_taken
         return is_taken
 
-    def build(self, home: MainScreen, origin: "SaveLink | None") -> "Session":
+    def build(self, home: MainScreen, origin: "SaveLink | None", *, keeps_chain_id: bool) -> "Session":
         """Save the runs that a crash has left behind, and build the first run. The home screen shows the progress."""
         from app.run.journal import take_abandoned
         from app.run.last_run import continue_run, keep_last, keep_run, report_percent
@@ -77,7 +77,7 @@ class FirstRun:
         if isinstance(self.scenario, str) and (warning := warn_of_line(self.scenario)):
             show_notice(warning, "warning")
         report = report_percent(partial(self._follow_opening, home))
-        session = build_session(self.scenario, self.seed, self.document, report)
+        session = build_session(self.scenario, self.seed, self.document, report, keeps_chain_id=keeps_chain_id)
         if origin is not None:
             session.save.origin = origin
         return session

@@ -23,7 +23,7 @@ from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.joining import Joining
 from chain.simulation.report import compute_blocks, compute_energy_kwh, compute_final_times
 from chain.simulation.simulation import Simulation
-from chain.units import NEVER, SECOND, TimeUs
+from chain.units import NEVER, SECOND, TimeUs, format_time
 
 SLICE_EVENTS = 2_000
 MEANINGS = {
@@ -45,6 +45,8 @@ class Comparison:
     scores: list[dict[str, Any]] = field(default_factory=list)
     """Results of the finished protocols, in order."""
     _running: Simulation | None = None
+    refusals: list[str] = field(default_factory=list)
+    """A sentence for each event of the scenario that a finished protocol has refused, and so was scored without."""
 
     def __post_init__(self) -> None:
         """Build every run once, so that errors appear before the first one starts."""
@@ -75,6 +77,7 @@ class Comparison:
             self._running = self._build(self.protocol)
         try:
             if self._running.run_until(self.until_us, max_events):
+                self.refusals += _describe_refusals(self._running)
                 self.scores.append(compute_score(self._running))
                 self._running = None
         except InvalidProtocol:
@@ -88,6 +91,12 @@ class Comparison:
             return build(apply_settings(self.scenario, [f"consensus.protocol={protocol}"]), self.seed)
         except InvalidScenario as error:
             raise InvalidScenario(f"{error.thing} under {protocol}", error.value, error.allowed) from None
+
+
+def _describe_refusals(simulation: Simulation) -> list[str]:
+    protocol = simulation.world.consensus.name
+    refused = (record for record in simulation.history.records if record.kind == "refused-command")
+    return [f"{protocol} ran without the event at {format_time(record.time_us)}: {record.detail}" for record in refused]
 
 
 def check_protocols(protocols: Sequence[str]) -> None:

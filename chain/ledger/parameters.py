@@ -29,7 +29,8 @@ class LedgerParameters(msgspec.Struct, frozen=True, forbid_unknown_fields=True, 
     """The parameters of a run's ledger."""
 
     chain_id: Annotated[int, Meta(ge=1, le=MAX_UNITS)] = 1
-    """Identifies the chain, so that transactions cannot be replayed on another. Source: EIP-155."""
+    """Identifies the chain, so that transactions cannot be replayed on another. Unless you set it, ``run``, ``play``
+    and ``tell`` derive one from the seed. Source: EIP-155."""
     gas_limit: Annotated[int, Meta(ge=TRANSFER_GAS, le=10**12)] = 900_000
     """Maximum gas of a block. The base fee aims at half of it (EIP-1559). The default has room for 42 transfers without
     memo; Ethereum's mainnet had 30 000 000."""

@@ -80,6 +80,8 @@ def compare_protocols(
         while not comparison.advance():
             advance(int(comparison.get_progress() * PROGRESS_STEPS))
         advance(PROGRESS_STEPS)
+    for refusal in comparison.refusals:
+        note(refusal)
     notes = (
         f"{score['protocol']}: {score['nakamoto_rule']}; majority: {score['majority_cost']['explanation']}; "
         f"energy: {score['energy_real_network']}"
@@ -176,7 +178,8 @@ def sweep_settings(
     trials = build_trials(described, varied, seeds, until_us)
     table = table or Path(f"{described.name}.csv")
     columns = list(run_trial(trials[0]._replace(until_us=TimeUs(0))))
-    if click.get_current_context().get_parameter_source("plot") is ParameterSource.DEFAULT:
+    is_plot_chosen = click.get_current_context().get_parameter_source("plot") is not ParameterSource.DEFAULT
+    if not is_plot_chosen:
         plot = choose_plot(described, varied)
     x, _, y = plot.partition(",")
     if unknown := [column for column in (x, y) if column not in columns]:
@@ -188,9 +191,12 @@ def sweep_settings(
     except WorkInterrupted as error:
         raise WorkInterrupted(f"{error} The same command continues the sweep in {table}.") from None
     print_text(f"{plural(len(rows), 'row')} in {table}")
-    for key in list_flat_keys(rows, columns, varied):
+    results = dict.fromkeys(list_flat_keys(rows, columns, varied), "results")
+    if (svg is not None or is_plot_chosen) and y not in (*varied, "seed"):
+        results = dict.fromkeys(list_flat_keys(rows, [*varied, "seed", y], varied), y) | results
+    for key, result in results.items():
         if key not in idle:
-            note(f"All values of {key} gave the same results.")
+            note(f"All values of {key} gave the same {result}.")
     if svg is not None:
         write_new(svg, draw_sweep(described.title, rows, list(varied), x, y).encode())
 

@@ -1,11 +1,13 @@
 """``lab sweep`` and ``lab futures``: each row appears exactly once, however often a sweep is interrupted."""
 
+import asyncio
 import csv
 import json
 import re
 from collections.abc import Callable, Iterator, Sequence
 from multiprocessing import active_children
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from click.testing import Result
@@ -14,6 +16,7 @@ from app.base.chart_export import HEIGHT
 from app.cli.lab import experiments
 from app.views.lab.workers import work_on
 from chain.lab.sweep import Row, Trial
+from chain.scenario import build, load_scenario
 
 Chainroom = Callable[..., Result]
 
@@ -268,3 +271,52 @@ def test_continues_a_table_whose_columns_were_rearranged(
     assert new_head == [*head, "My notes"]
     assert first == [*row, "looks odd"]
     assert second[-1] == ""
+
+
+def test_a_comparison_names_each_event_that_a_protocol_refused(chainroom, tmp_path):
+    scenario = tmp_path / "liar.toml"
+    scenario.write_text('[[event]]\nat = "5s"\ncommand = "turn-byzantine"\nnode = 2\nbehaviour = "equivocating"\n')
+    result = chainroom("lab", "compare", scenario, "--consensus", "raft,tendermint", "--until", "10s", "--json")
+    (note,) = result.stderr.splitlines()
+    assert note.startswith("note: raft ran without the event at ")
+    assert len(json.loads(result.stdout)) == 2
+
+
+def test_run_repeats_a_row_of_a_sweep(chainroom, tmp_path):
+    table = tmp_path / "table.csv"
+    chainroom("lab", "sweep", "classroom", "--vary", "network.degree=3", "--seeds", 1, "--until", "30s", "--csv", table)
+    (row,) = csv.DictReader(table.read_text().splitlines())
+    settings = ("--set", "network.degree=3", "--set", "ledger.chain_id=1")
+    report = json.loads(chainroom("run", "classroom", "--seed", 1, "--until", "30s", *settings, "--json").stdout)
+    assert report["blocks"]["interval_mean_seconds"] == float(row["interval_seconds"])
+    assert report["transactions"]["confirmed"] == int(row["confirmed"])
+
+
+@pytest.mark.parametrize(
+    ("text", "options", "is_kept"),
+    [("", (), False), ("", ("--set", "ledger.chain_id = 1"), True), ("[ledger]\nchain_id = 1", (), True)],
+)
+def test_run_and_play_repeat_a_run_of_the_library_if_the_chain_id_is_set(
+    chainroom, monkeypatch, tmp_path, text, options, is_kept
+):
+    path = tmp_path / "cited.toml"
+    text += "\n[traffic]\nrate_per_s = 1"
+    path.write_text(text)
+    cited = build(load_scenario(text, "cited"), 7)
+    cited.run_until("20s")
+    report = json.loads(chainroom("run", path, "--seed", 7, "--until", "20s", *options, "--json").stdout)
+    assert (report["digest"] == cited.compute_digest()) == is_kept
+
+    apps = []
+    monkeypatch.setattr("app.cli.root.sys", Mock(stdout=Mock(encoding="utf-8")))
+    monkeypatch.setattr("app.cli.root.gc", Mock())
+    monkeypatch.setattr("app.terminal.application.ChainroomApp.run", lambda app: apps.append(app))  # noqa: PLW0108
+    chainroom("play", path, "--seed", 7, *options)
+    assert (asyncio.run(read_chain_id(apps[0])) == 1) == is_kept
+
+
+async def read_chain_id(app):
+    async with app.run_test() as pilot:
+        while app.session is None:
+            await pilot.pause()
+        return app.world.setup.ledger.chain_id

@@ -121,6 +121,11 @@ def test_a_note_holds_for_all_that_the_command_runs(chainroom, line, noted):
             ["network.nodes has no effect here, since this command gives it another value."],
         ),
         ("--vary network.nodes=3", []),
+        (
+            "--set network.delay_model=constant --vary network.block_bytes=1000,8000000 --plot seed,stale_rate",
+            ["All values of network.block_bytes gave the same stale_rate."],
+        ),
+        ("--vary network.nodes=3,4 --plot network.nodes,messages", []),
     ],
 )
 def test_a_sweep_draws_no_flat_line_in_silence(chainroom, monkeypatch, tmp_path, options, notes):

@@ -257,6 +257,8 @@ class LabView(Panels, View):
                     self._take_scores(comparison)
                 await asyncio.sleep(PAUSE_S)
             self._take_scores(comparison)
+            for refusal in comparison.refusals:
+                self.app.show_notice(refusal, "warning")
         except ChainroomError as error:
             problem = str(error)
         except MemoryError:
