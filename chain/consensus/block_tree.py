@@ -52,6 +52,8 @@ class BlockRecord:
 
     choices: list[tuple[TimeUs, Nodes]] | None = None
     """The child each node prefers (-1: the first it received), with the time of each change; None if never set."""
+    shortcut: "BlockRecord | None" = None
+    """An ancestor by way of which any other is found in logarithmic time."""
 
     def __repr__(self) -> str:
         return (
@@ -66,8 +68,16 @@ class BlockRecord:
         """Return the ancestor at a height, or the block itself if it is not higher."""
         record = self
         while record.height > height and record.parent is not None:
-            record = record.parent
+            shortcut = record.shortcut
+            record = shortcut if shortcut is not None and shortcut.height >= height else record.parent
         return record
+
+
+def _choose_shortcut(parent: BlockRecord) -> BlockRecord:
+    """Return the shortcut of a child: two of equal length merge (Myers, An applicative random-access stack, 1983)."""
+    near = parent.shortcut or parent
+    far = near.shortcut or near
+    return far if parent.height - near.height == near.height - far.height else parent
 
 
 class _Frozen(NamedTuple):
@@ -120,6 +130,7 @@ class BlockTree:
             published_us=published_us,
             arrival_us=arrival_us,
             known_us=known_us,
+            shortcut=parent and _choose_shortcut(parent),
         )
         record.lead = self._compute_lead(record)
         best = self._best[-1] if self._best else record
@@ -315,6 +326,7 @@ class BlockTree:
         records = other.records
         for index, original in enumerate(self.records[:count]):
             parent = None if original.parent is None else records[original.parent.index]
+            shortcut = None if original.shortcut is None else records[original.shortcut.index]
             final_us, choices = marks.get(index, (None, None))
             arrival_us, known_us = times[index]
             # Positional arguments are faster, and this runs for every block of every copy.
@@ -333,6 +345,7 @@ class BlockTree:
                 final_us,
                 original.lead,
                 choices,
+                shortcut,
             )
             records.append(record)
         other._finals = finals.copy()

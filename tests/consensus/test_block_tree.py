@@ -1,6 +1,7 @@
 """The block tree: the head of each node over time, and how ties are resolved, regardless of insertion order."""
 
-from itertools import permutations
+from itertools import pairwise, permutations
+from unittest.mock import Mock
 
 import numpy as np
 import pytest
@@ -91,3 +92,16 @@ def test_a_block_of_another_run_is_another_record():
     one, other = (run.world.get_canonical() for run in runs)
     assert one.hash == other.hash
     assert one != other
+
+
+def test_an_ancestor_is_found_without_walking_the_chain_also_in_a_copy(monkeypatch: pytest.MonkeyPatch) -> None:
+    names = ["g", *map(str, range(1, 1001))]
+    tree, _ = grow([(name, parent, int(name), 0, (0, 0, 0)) for parent, name in pairwise(names)])
+    copy = tree.freeze()()
+    read_height = Mock(side_effect=BlockRecord.height.__get__)
+    monkeypatch.setattr(BlockRecord, "height", property(read_height))
+    for records in (tree.records, copy.records):
+        for height in range(0, 1001, 37):
+            read_height.reset_mock()
+            assert records[-1].get_ancestor(height) is records[height]
+            assert read_height.call_count < 60
