@@ -19,7 +19,6 @@ from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
 from chain.schema import suggest
 from chain.simulation.facts import find_rivals
-from chain.simulation.joining import Joining
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
 from chain.units import DAY, NEVER, TimeUs
@@ -91,8 +90,8 @@ class Analysis:
         self.before = dict[str, Value]()
         """``before`` has the values before the latest reorg, if there was one."""
         world = simulation.world
-        self.joining = Joining(world)
-        self._reader = BranchReader(world, self.joining)
+        self._reader = BranchReader(world)
+        self.joining = self._reader.joining
         rivals = find_rivals(world, world.now_us, self.joining.get_head())
         left = next((tip for tip, _ in rivals if self._was_head(tip)), None)
         # Blocks to read, next one last. Starts with the branch that the latest reorg abandoned.

@@ -5,6 +5,7 @@ there is no value, it raises Missing or divides by zero.
 """
 
 from collections.abc import Callable, Sequence
+from math import nan
 from typing import Final
 
 import numpy as np
@@ -237,7 +238,7 @@ METRICS: Final[dict[str, Callable[[BlockWindow], float]]] = {
     "stake": lambda window: sum(window.get_power("stake").amounts) / COIN,
     "stake_gini": lambda window: _compute_gini(window.get_power("stake").amounts),
     "producers": lambda window: len(_count_blocks(window)),
-    "producer_nakamoto": lambda window: _count_majority(_count_blocks(window)),
+    "producer_nakamoto": lambda window: _count_majority(_count_blocks(window)) or nan,
     "producer_hhi": lambda window: _compute_hhi(_count_blocks(window)),
     "producer_entropy": lambda window: _compute_entropy(_count_blocks(window)),
     "holders": lambda window: len(window.shares),

@@ -79,11 +79,11 @@ class ColumnTable:
 class BranchReader:
     """The tables of a branch from genesis to its last block, ``path[-1]``.
 
-    A block's ``time_us`` is when it joined the chain. Without ``joining``, proposals count, as they do for lessons.
+    A block's ``time_us`` is when it joined the chain.
     """
 
     def __init__(self, world: World, joining: Joining | None = None) -> None:
-        self.joining = joining or Joining(world, counts_proposals=True)
+        self.joining = joining or Joining(world)
         self.path: list[BlockRecord] = []
         self.blocks = ColumnTable(
             "time_us published_us producer node size gas_limit gas base_fee~ work~ subsidy~ tips~ burned~"

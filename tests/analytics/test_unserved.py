@@ -72,3 +72,8 @@ def test_a_payment_counts_from_the_moment_it_expires(index: int) -> None:
     for at_us, count in ((expiry_us - 1, index), (expiry_us, index + 1)):
         reader.go_to(TimeUs(at_us))
         assert compute_metric(reader, "expired_payments", "recent") == count
+
+
+def test_a_reader_counts_no_proposals_unless_it_is_asked_to() -> None:
+    world = run("1s", settings={"consensus.protocol": "snowman"}).world
+    assert BranchReader(world).joining.is_voted

@@ -10,6 +10,7 @@ from app.run.cache import per_world
 from chain.analytics.analysis import Metric, compute_metric, find_metrics
 from chain.analytics.reader import BranchReader
 from chain.errors import InvalidInput
+from chain.simulation.joining import Joining
 from chain.units import SECOND
 
 MAX_SECONDS: Final = 10**9
@@ -28,11 +29,14 @@ def measure_metric(probe: Probe, name: str, seconds: float | None = None) -> flo
     key, metric = _find_metric(str(name))
     readers = _get_readers(probe.world)
     # Taken out while in use, so that one which was interrupted is not used again.
-    reader = readers.pop() if readers else BranchReader(proxy(probe.world))  # a proxy lets the run be discarded
+    world = proxy(probe.world)  # lets the run be discarded
+    reader = readers.pop() if readers else BranchReader(world, Joining(world, counts_proposals=True))
     reader.go_to(probe.at_us)
     value = compute_metric(reader, key, metric.window if seconds is None else round(seconds * SECOND))
     readers.append(reader)
-    return nan if isinstance(value, str) else value
+    if isinstance(value, str):
+        return 0 if key == "producer_nakamoto" else nan  # the marks of released homework depend on this 0
+    return value
 
 
 def measure_has_metric(probe: Probe, name: str, seconds: float | None = None) -> bool:

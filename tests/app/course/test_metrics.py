@@ -121,3 +121,7 @@ def test_real_networks_use_what_was_estimated_for_a_year():
 def test_a_mistake_is_answered_with_what_is_allowed(text, words):
     with pytest.raises(InvalidInput, match=words):
         measure(start(), text)
+
+
+def test_the_producers_of_no_blocks_stay_zero_for_the_sake_of_released_marks():
+    assert measure(start(), "metric('producer_nakamoto')") == 0
