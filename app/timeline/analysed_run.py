@@ -1,45 +1,68 @@
-"""Analytics describes the present of a run. Below a caption, that is the present which its author saw."""
+"""Analytics reads a run at its end. For an earlier moment, it gets a copy that ends there."""
 
 from typing import Final
 
+from app.run.checkpoints import EVERY_US
 from app.run.session import Session
 from app.timeline.locations import read_location
 from app.timeline.slides import find_slide
 from chain.simulation.simulation import Simulation
-from chain.units import TimeUs
+from chain.units import SECOND, TimeUs, format_time
 
 SLICE_EVENTS: Final = 16
+LAG_S: Final = 2
+"""Real time by which results may trail a run that is playing, without saying so."""
+READINGS_PER_RUN: Final = 4
+"""A chain can be read about this often in the time that it takes to compute it."""
 
 
-def find_analysed_us(session: Session) -> TimeUs:
-    """Return the moment that is analysed."""
+def find_authors_us(session: Session) -> TimeUs | None:
+    """Return the later moment that the caption on screen speaks of, if it has one (``Location.analysed_us``)."""
     slide = session.bookmarks.slide if session.is_on_way else find_slide(session)
     if slide is None or (session.is_live and session.bookmarks.slide is None):
-        return session.now_us
+        return None
     seen_us = read_location(slide).analysed_us
-    return session.now_us if seen_us is None else TimeUs(min(seen_us, session.now_us))
+    return None if seen_us is None or seen_us <= slide.time_us else TimeUs(seen_us)
+
+
+def describe_moment(session: Session, shown_us: TimeUs | None) -> str:
+    """Say which moment results are of. Empty if it is that in the header, or if there are no results."""
+    lag_us = LAG_S * session.current_speed * SECOND if session.is_playing else 0
+    if shown_us is None or 0 <= session.cursor_us - shown_us <= lag_us:
+        return ""
+    return f"This screen shows {format_time(shown_us)}"
 
 
 class AnalysedRun:
-    """The run itself, or a copy that ends at that moment."""
+    """The run itself, or a copy that follows the cursor."""
 
     def __init__(self) -> None:
-        self._copy: tuple[Simulation, TimeUs, Simulation] | None = None
-        """The original, the moment, and the copy."""
+        self._copy: Simulation | None = None
         self.is_behind = False
         """Whether the copy has yet to reach its moment."""
 
-    def advance(self, session: Session, seconds: float) -> Simulation:
-        """Return the run to analyse, after computing a copy for about so long."""
-        at_us = find_analysed_us(session)
+    def advance(self, session: Session, seconds: float) -> Simulation | None:
+        """Return the run to analyse, after computing a copy for about so long.
+
+        None while the copy is on its way to a cursor that stands still. One that moves might never be reached.
+        """
+        at_us = min(find_authors_us(session) or session.cursor_us, session.now_us)
         self.is_behind = False
-        if at_us == session.now_us:
+        if at_us == session.now_us and (self._copy is None or at_us == session.end_us):
             self._copy = None
             return session.simulation
-        if self._copy is None or self._copy[:2] != (session.simulation, at_us):
-            self._copy = session.simulation, at_us, session.build_branch(at_us)
-        *_, copy = self._copy
+        at_us = TimeUs(min(at_us, session.now_us - 1))  # a replay may still have commands for its latest microsecond
+        if self._copy is None or not _is_worth_continuing(self._copy, session, at_us):
+            self._copy = session.build_branch(at_us)
+        self._copy.feed(session.simulation.log)
         deadline_s = session.clock() + seconds
-        while not (self.is_behind or copy.run_until(at_us, SLICE_EVENTS)):
+        while not (self.is_behind or self._copy.run_until(at_us, SLICE_EVENTS)):
             self.is_behind = session.clock() >= deadline_s
-        return copy
+        return None if self.is_behind and not session.is_playing else self._copy
+
+
+def _is_worth_continuing(copy: Simulation, session: Session, at_us: TimeUs) -> bool:
+    """Return whether a copy gets to a moment sooner than a new one, whose whole chain would have to be read."""
+    checkpoint = session.checkpoints.find(at_us)
+    skipped_us = 0 if checkpoint is None else checkpoint.now_us - copy.now_us
+    return copy.now_us <= at_us and skipped_us <= max(EVERY_US, at_us // READINGS_PER_RUN)

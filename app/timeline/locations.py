@@ -49,7 +49,7 @@ class Location(msgspec.Struct, frozen=True, omit_defaults=True):
     viewer: Index | None = None
     """The node whose view is shown, where that isn't the subject."""
     analysed_us: Index | None = None
-    """The present that the author saw on a screen that ignores the cursor (app/timeline/analysed_run.py)."""
+    """The moment that the author saw on Analytics, which in earlier releases was always the end of the run so far."""
     layout: str = ""
     """How the nodes are arranged, if the screen shows them: ``map``, ``graph`` or ``ring``."""
     account: str = ""

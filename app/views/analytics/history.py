@@ -36,6 +36,8 @@ class HistorySampler:
         self.blocks = dict[BlockKey, Sample]()
         self.gaps = dict[int, Sample]()
         """Samples by time, in long gaps between blocks."""
+        self._read_us = 0
+        """Until when all samples have been taken."""
         self._analysis = Analysis(simulation, is_read=False)
         self._weights = weights
         self._every = max(1, self._analysis.count_unread() // SAMPLES)
@@ -50,6 +52,7 @@ class HistorySampler:
             until_us = present.at_us
             if block is None or analysis.next_us > until_us:
                 yield from self._sample_gap(until_us)
+                self._read_us = until_us
                 yield until_us < present.at_us
                 continue
             yield from self._sample_gap(analysis.next_us)
@@ -57,6 +60,11 @@ class HistorySampler:
             if block.height % self._every == 0:
                 yield from self._sample_block()
             yield True
+
+    def has_reached(self, at_us: int) -> bool:
+        """Return whether what is unread before a moment is no longer than the usual way between two samples."""
+        interval_us = self._analysis.simulation.world.consensus.rules.interval_us
+        return at_us - self._read_us <= max(at_us // SAMPLES, GAP_INTERVALS * interval_us)
 
     def _sample_block(self) -> Iterator[bool]:
         head = self._analysis.head

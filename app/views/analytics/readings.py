@@ -13,6 +13,7 @@ from chain.analytics.diagnosis import Diagnosis, diagnose
 from chain.analytics.grades import Grade, Weight, compute_grades, read_weights
 from chain.analytics.market import Signal, read_signals
 from chain.simulation.simulation import Simulation
+from chain.units import TimeUs
 
 HISTORY_STEPS: Final = 600
 """The steps that the charts get before the present is read again: about four samples."""
@@ -27,10 +28,12 @@ class Readings:
         self.grades = dict[str, Grade]()
         self.now: Sample = {}
         """Current points of grades and values of metrics."""
+        self.at_us: TimeUs | None = None
+        """The moment of ``now``."""
         self.samples = {0: self.now}
         """The values at the time of some blocks, by height; the last is ``now``. Replaced on each update."""
         self.history = dict[int, Sample]()
-        """The same by time, and also for moments in long gaps between blocks."""
+        """The same by time, and also for moments in long gaps between blocks. It has ``now`` once the past is read."""
         self.half = 0
         """The height that grade changes are measured from."""
         self.design = NetworkDesign(simulation.world)
@@ -52,7 +55,7 @@ class Readings:
     def diagnose(self, node: int | None = None) -> Diagnosis:
         """Return a node's learned diagnosis for the moment of ``now``. Raises InvalidInput."""
         if node not in self._diagnoses:
-            self._diagnoses[node] = diagnose(self.analysis.simulation, node, at_us=max(self.history, default=0))
+            self._diagnoses[node] = diagnose(self.analysis.simulation, node, at_us=self.at_us or 0)
         return self._diagnoses[node]
 
     def read_signals(self, name: str = "price") -> list[Signal]:
@@ -109,7 +112,7 @@ class Readings:
 
     def _publish(self, sample: Sample) -> None:
         height = self.analysis.head.height
-        at_us = self.analysis.at_us
+        self.at_us = at_us = self.analysis.at_us
         past = {key: old for key, old in self._past.blocks.items() if key.height <= height and key.time_us <= at_us}
         earlier = {key.height: old for key, old in past.items() if key.height < height}
         self.half = next((at for at in earlier if at >= height // 2), height)
@@ -121,5 +124,7 @@ class Readings:
             self._diagnoses = {}
         self.now = sample
         self.samples = earlier | {height: sample}
-        moments = {key.time_us: old for key, old in past.items()} | self._past.gaps | {at_us: sample}
+        moments = {key.time_us: old for key, old in past.items()} | self._past.gaps
+        if self._past.has_reached(at_us):  # otherwise, a chart would draw a line through the unread time
+            moments[at_us] = sample
         self.history = {time_us: moments[time_us] for time_us in sorted(moments) if time_us <= at_us}

@@ -1,4 +1,4 @@
-"""Analytics: the verdict, the grades, the newest blocks, and the metrics with a chart. It ignores the cursor."""
+"""Analytics: the verdict, the grades, the newest blocks, and the metrics with a chart."""
 
 from functools import cached_property
 from time import perf_counter
@@ -19,10 +19,17 @@ from app.terminal.shell.dialogs import ChoiceDialog, TextDialog, build_save_dial
 from app.terminal.shell.next_slice import SLICE_S, NextSlice
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
-from app.terminal.views.analytics.widgets import BlockInclusion, GradeTiles, HistoryChart, InclusionStrip, VerdictPanel
+from app.terminal.views.analytics.widgets import (
+    BlockInclusion,
+    GradeTiles,
+    HistoryChart,
+    InclusionStrip,
+    MomentNote,
+    VerdictPanel,
+)
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
-from app.timeline.analysed_run import AnalysedRun, find_analysed_us
+from app.timeline.analysed_run import AnalysedRun, describe_moment, find_authors_us
 from app.timeline.locations import Location
 from app.views.analytics.history import GAP_INTERVALS
 from app.views.analytics.readings import Readings
@@ -41,6 +48,7 @@ from app.views.analytics.verdict import Finding, NetworkVerdict, build_verdict
 from chain.analytics.grades import WEIGHTS, read_weights
 from chain.simulation.commands import CutLink, CutNode, DoubleSpend, StopNode, TurnByzantine
 from chain.simulation.fault_base import Fault
+from chain.simulation.simulation import Simulation
 from chain.units import MINUTE
 
 STRIP_BLOCKS: Final = 100
@@ -79,6 +87,8 @@ class AnalyticsView(Panels, View):
     _table = getters.query_one(VirtualTable)
     _chart = getters.query_one(HistoryChart)
     _readings: OfRun[Readings]
+    _newest: OfRun[Readings]
+    """After a jump in time, these replace ``_readings`` as soon as they have values."""
     _shown: OfRun[object] = None
     _weights = WEIGHTS
     _unfolded: OfRun[frozenset[MetricGroup]] = frozenset()
@@ -103,6 +113,7 @@ class AnalyticsView(Panels, View):
         with Horizontal():
             yield VirtualTable((), classes="panel")
             yield HistoryChart(x_label="minute", empty="Reading the chain …", classes="panel")
+        yield MomentNote()
 
     def get_panels(self) -> list[Panel]:
         """Return the table and the chart, which are tabs on small screens."""
@@ -117,31 +128,40 @@ class AnalyticsView(Panels, View):
     def show(self, session: Session) -> None:
         """Continue the analysis for a fraction of the frame, and show new results."""
         simulation = self._run.advance(session, SLICE_S)
-        if self._shown is None or self._readings.analysis.simulation is not simulation:
-            self._readings = Readings(simulation, read_weights(self._weights))
-            self._node = None
-        readings = self._readings
+        if self._shown is None:
+            self._readings = self._newest = Readings(simulation or session.simulation, read_weights(self._weights))
         if self._run.is_behind:
             self._next_slice.ask()
-        elif not session.is_playing or perf_counter() >= self._rest_until_s:
-            is_hurried = not (session.is_playing and readings.now)
-            if not readings.read(SLICE_S if is_hurried else PLAYING_SLICE_S):
-                self._rest_until_s = perf_counter() + REST_S
-            elif is_hurried:
-                self._next_slice.ask()
+        if simulation is not None:
+            self._read(simulation, is_playing=session.is_playing)
+        readings = self._readings
         if readings.samples is not self._shown:
             self._shown = readings.samples
             self._show_table()
             if readings.now:
                 self._show_present()
+        self.query_one(MomentNote).show(describe_moment(session, readings.at_us))
         if not readings.now:
-            behind = readings.analysis.count_unread()
-            if behind > STRIP_BLOCKS:
+            behind = self._newest.analysis.count_unread()
+            if simulation is not None and behind > STRIP_BLOCKS:
                 reading = Finding(f"Reading the chain: {behind} blocks to go …")
                 self.query_one(VerdictPanel).show(NetworkVerdict(reading, "muted"))
-        elif self._wanted is not None:
+        elif self._wanted is not None and readings.analysis.simulation is simulation:
             self._select_wanted(self._wanted)
         self.fold()
+
+    def _read(self, simulation: Simulation, *, is_playing: bool) -> None:
+        if self._newest.analysis.simulation is not simulation:
+            self._newest = Readings(simulation, read_weights(self._weights))
+        readings = self._newest
+        is_hurried = not (is_playing and readings.now)
+        if is_hurried or perf_counter() >= self._rest_until_s:
+            if not readings.read(SLICE_S if is_hurried else PLAYING_SLICE_S):
+                self._rest_until_s = perf_counter() + REST_S
+            elif is_hurried:
+                self._next_slice.ask()
+        if readings.now:
+            self._readings = readings
 
     def _show_present(self) -> None:
         readings = self._readings
@@ -183,7 +203,7 @@ class AnalyticsView(Panels, View):
         """Name the selected metric, since its line depends on what is unfolded."""
         item = self._get_item()
         subject = "" if isinstance(item, MetricGroup) else item
-        at_us = find_analysed_us(self.app.run_shown)
+        at_us = find_authors_us(self.app.run_shown)
         return replace(super().get_location(), subject=subject, row=None, viewer=self._node, analysed_us=at_us)
 
     def show_location(self, location: Location) -> None:
@@ -207,8 +227,8 @@ class AnalyticsView(Panels, View):
         return Series(name, tuple((at_us / MINUTE, value) for at_us, value in list_points(readings, name)))
 
     def _measure_fall(self, grade: str) -> float:
-        points = [value for _, value in list_points(self._readings, grade)]
-        return max(points) - points[-1]
+        points = float(self._readings.now[grade])
+        return max((earlier - points for _, earlier in list_points(self._readings, grade)), default=0.0)
 
     @on(VirtualTable.RowChosen)
     def show_curve(self) -> None:
@@ -278,7 +298,7 @@ class AnalyticsView(Panels, View):
         """Edit the weights of the grades for this session."""
 
         def use(text: str) -> None:
-            self._readings = Readings(self._readings.analysis.simulation, read_weights(text))
+            self._readings = self._newest = Readings(self._newest.analysis.simulation, read_weights(text))
             self._weights = text
 
         lead = "What counts towards the grades, and how much. Save this text for chainroom analyse --weights."

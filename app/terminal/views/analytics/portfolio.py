@@ -1,4 +1,4 @@
-"""The Portfolio page: your holdings, the tokens' ratings, the efficient frontier and its test. It shows the present."""
+"""The Portfolio page: your holdings, the tokens' ratings, the efficient frontier and its test."""
 
 from functools import cached_property
 from time import perf_counter
@@ -17,13 +17,14 @@ from app.run.session import Session
 from app.terminal.shell.next_slice import SLICE_S, NextSlice
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.run_screen import RunScreen
+from app.terminal.views.analytics.widgets import MomentNote
 from app.terminal.wallet_dialogs.manage import need_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.canvas import Canvas
 from app.terminal.widgets.charts import LineChart
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
-from app.timeline.analysed_run import AnalysedRun, find_analysed_us
+from app.timeline.analysed_run import AnalysedRun, describe_moment, find_authors_us
 from app.timeline.locations import Location
 from app.views.analytics.market_tables import (
     build_backtest_table,
@@ -37,6 +38,8 @@ from chain.analytics.portfolio import read_allocation, read_portfolio
 from chain.analytics.tokens import rate_tokens
 from chain.analytics.view import BlockWindow
 from chain.errors import ChainroomError
+from chain.simulation.simulation import Simulation
+from chain.units import TimeUs
 
 OUTLIER_FACTOR: Final = 3
 """Assets with more than this multiple of the frontier's highest risk are left out of the chart."""
@@ -100,6 +103,7 @@ class PortfolioPage(Panels, RunScreen):
     _test = getters.query_one("#portfolio-test", VirtualTable)
     _analysis: OfRun[Analysis | None] = None
     _allocation: OfRun[Allocation | None] = None
+    _shown_us: OfRun[TimeUs | None] = None
     _holder = "Holdings"
 
     @cached_property
@@ -111,19 +115,21 @@ class PortfolioPage(Panels, RunScreen):
         return AnalysedRun()
 
     def get_location(self) -> Location:
-        """Add the moment that is analysed."""
-        return replace(super().get_location(), analysed_us=find_analysed_us(self.app.run_shown))
+        """Keep the moment that a caption speaks of."""
+        return replace(super().get_location(), analysed_us=find_authors_us(self.app.run_shown))
 
     def compose_body(self) -> ComposeResult:
         """Yield the panels."""
-        yield VirtualTable((), id="portfolio-tokens", classes="panel", empty="Reading the chain …")
-        with Container(id="portfolio-frontier", classes="panel"):
-            yield FrontierChart(x_label="risk", y_label="return, % a minute", empty="")
-            yield VirtualTable((), id="portfolio-mixes", empty="")
-        with Horizontal(id="portfolio-own", classes="panels"):
-            yield VirtualTable((), id="portfolio-test", classes="panel", empty="")
-            with VerticalScroll(id="portfolio-holdings", classes="panel"):
-                yield Static(markup=False)
+        with Container():
+            yield VirtualTable((), id="portfolio-tokens", classes="panel", empty="Reading the chain …")
+            with Container(id="portfolio-frontier", classes="panel"):
+                yield FrontierChart(x_label="risk", y_label="return, % a minute", empty="")
+                yield VirtualTable((), id="portfolio-mixes", empty="")
+            with Horizontal(id="portfolio-own", classes="panels"):
+                yield VirtualTable((), id="portfolio-test", classes="panel", empty="")
+                with VerticalScroll(id="portfolio-holdings", classes="panel"):
+                    yield Static(markup=False)
+            yield MomentNote()
 
     def get_panels(self) -> list[Panel]:
         """Return the panels with their titles."""
@@ -135,11 +141,16 @@ class PortfolioPage(Panels, RunScreen):
         ]
 
     def show_body(self, session: Session) -> None:
-        """Read new blocks for a fraction of the frame, and update the panels once all are read."""
+        """Continue the analysis for a fraction of the frame, and show new results."""
         simulation = self._run.advance(session, SLICE_S)
         if self._run.is_behind:
             self._next_slice.ask()
-            return
+        if simulation is not None:
+            self._read(session, simulation)
+        self.query_one(MomentNote).show(describe_moment(session, self._shown_us))
+
+    def _read(self, session: Session, simulation: Simulation) -> None:
+        """Read new blocks, and update the panels once all are read."""
         if self._analysis is None or self._analysis.simulation is not simulation:
             self._analysis = Analysis(simulation, ["height"], is_read=False)
         end_s = perf_counter() + SLICE_S
@@ -148,7 +159,9 @@ class PortfolioPage(Panels, RunScreen):
                 self._show_progress(self._analysis.count_unread())
                 self._next_slice.ask()
                 return
-        if self.pace.is_due(session, self._analysis, self.app.shown_account):
+        paused_us = None if session.is_playing else simulation.now_us  # a copy gets there later than the cursor
+        if self.pace.is_due(session, self._analysis, self.app.shown_account, paused_us):
+            self._shown_us = simulation.now_us
             view = self._analysis.open_view()
             self._allocation = read_allocation(view)
             self._tokens.show_table(build_token_table(rate_tokens(view)))

@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 from textual.content import Content
 from textual.geometry import Size
 from textual.message import Message
+from textual.widgets import Static
 
 from app.base.formatting import plural
 from app.base.glyphs import ATTACK, RISING
@@ -41,6 +42,22 @@ LETTERS: Final = {
 MAX_TILES: Final = 4
 BLOCK_CELLS: Final = 3
 STRIP_TITLE: Final = "Newest blocks, by the expected payments that each included"
+
+
+class MomentNote(Static):
+    """Names the moment that is shown. It lies on the lowest frame, so that nothing moves when it comes and goes."""
+
+    DEFAULT_CSS = """
+    MomentNote {
+        display: none; layer: moment; dock: bottom; offset-x: 2; width: auto; height: 1; padding: 0 1;
+        color: $warning; text-style: bold reverse;
+    }
+    """
+
+    def show(self, text: str) -> None:
+        self.display = bool(text)
+        if text != self.content:
+            self.update(text)
 
 
 class VerdictPanel(CanvasWidget, can_focus=True):

@@ -3,6 +3,7 @@
 import csv
 from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager
+from itertools import pairwise
 from typing import Any
 
 import pytest
@@ -187,6 +188,17 @@ def test_a_halt_stays_in_the_history_of_a_grade() -> None:
     assert {sample["service"] for at_us, sample in later.history.items() if 5 * MINUTE < at_us < 9 * MINUTE} == {0}
 
 
+def test_a_chart_draws_no_line_through_what_is_still_unread() -> None:
+    halt = {"at": "3m", "command": "stop", "where": "all"}
+    simulation = build(apply_settings(read_shipped_scenario("classroom"), {"event": [halt]}), 1)
+    simulation.run_until("15m")
+    readings = Readings(simulation)
+    while readings.read(0):
+        assert all(later_us - at_us < 2 * MINUTE for at_us, later_us in pairwise(readings.history))
+    assert readings.history[simulation.now_us] is readings.now
+    assert isinstance(readings.now["producer_nakamoto"], str), "nobody has made a recent block"
+
+
 def test_a_withheld_branch_is_no_halt() -> None:
     simulation = build(read_shipped_scenario("attack-selfish-mining"), 1)
     simulation.run_until("20m")
@@ -277,7 +289,8 @@ def test_the_present_comes_before_the_charts_even_if_the_run_is_faster_than_the_
         simulation.run_until(TimeUs(simulation.now_us + 20 * SECOND))  # two blocks for each step
         readings.read(0)
         assert simulation.now_us < 120 * MINUTE
-    assert min(readings.history) > 5 * MINUTE
+    assert readings.at_us > 5 * MINUTE
+    assert not readings.history
     assert build_verdict(readings).tone == "good"
 
 
