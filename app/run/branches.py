@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 from app.base.formatting import format_clock, format_coins
 from app.base.storage.saves import Saves, build_stem
 from app.run.command_words import describe_recorded
+from app.run.known_chain import KnownChain
 from app.run.session import Session
 from chain.simulation.history import SHORT_DIGEST_BYTES
 from chain.simulation.joining import Joining
@@ -75,11 +76,21 @@ def _find_reasons(sessions: Iterable[Session], start: int) -> Iterator[tuple[int
 
 def compare(futures: tuple[Session, Session], accounts: Iterable[tuple[str, Address]]) -> list[tuple[str, ...]]:
     """Return the differences as rows: a label and the value in each future."""
-    reports = [_flatten(compute_report(future.simulation)) for future in futures]
+    reports = [_measure(future) for future in futures]
     rows = [("time", *(format_clock(future.now_us) for future in futures))]
     rows += [(label, *(_show(report.get(key)) for report in reports)) for key, label in LABELS.items()]
     rows += _compare_balances(futures, accounts)
     return [(label, one, other) for label, one, other in rows if one != other or label in ("time", "height")]
+
+
+def _measure(future: Session) -> dict[str, Any]:
+    """Return the values of a run's report. The blocks of a branch that may still win don't count as stale."""
+    report = _flatten(compute_report(future.simulation))
+    world = future.simulation.world
+    chain = KnownChain(world, world.now_us)
+    statuses = [chain.get_status(world.tree.records[index]) for index in chain.contending]
+    report["blocks.stale"] -= statuses.count("undecided")
+    return report
 
 
 def _compare_balances(

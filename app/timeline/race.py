@@ -14,6 +14,7 @@ from app.base.text import clean
 from app.run.action_words import describe_action
 from app.run.address_holders import Holders
 from app.run.heads import get_canonical, get_finalized, get_node_head
+from app.run.known_chain import KnownChain
 from app.run.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse
 from app.run.protocols.presentation import find_presentation
 from app.run.side_words import name_present
@@ -59,7 +60,7 @@ class Lane(NamedTuple):
     brief: str
     chain: list[TimedBlock]
     stale: list[TimedBlock]
-    """Blocks that the user's node has followed, and that have lost. A failed proposal is not among them."""
+    """Blocks that the user's node has followed, and that are lost or undecided. A proposal is not among them."""
     cuts: list[Cut]
     payments: list[tuple[str, PaymentCourse | None]]
     shortfalls: dict[Hash, str]
@@ -258,7 +259,7 @@ class _BlockReader:
     def __init__(self, world: World, at_us: TimeUs, courses: Sequence[PaymentCourse]) -> None:
         self._world = world
         self._at_us = at_us
-        self._head = get_canonical(world, world.now_us)
+        self._chain = KnownChain(world, world.now_us)
         self._final_height = get_finalized(world, at_us).height
         self._node = courses[-1].node if courses else NodeId(0)
         self._marked = {course.id for course in courses}
@@ -267,7 +268,8 @@ class _BlockReader:
 
     def list_chain(self, since_us: int) -> list[TimedBlock]:
         """Return the canonical blocks from a time on."""
-        branch = takewhile(lambda record: record.published_us >= since_us, self._world.tree.iter_branch(self._head))
+        ancestors = self._world.tree.iter_branch(self._chain.head)
+        branch = takewhile(lambda record: record.published_us >= since_us, ancestors)
         blocks = []
         for record in self._thin_out([record for record in branch if record.published_us <= self._at_us][::-1]):
             state: BlockState = "final" if max(1, record.height) <= self._final_height else "canonical"
@@ -278,11 +280,12 @@ class _BlockReader:
         """Return the blocks off the chain that the payer's node, or the canonical chain, has had since a time."""
         world = self._world
         first, end = (world.tree.count_published(TimeUs(time_us)) for time_us in (since_us - 1, self._at_us))
-        others = [record for record in world.tree.records[first:end] if not is_ancestor(world, record, self._head)]
+        others = [record for record in world.tree.records[first:end] if not self._chain.is_on_chain(record)]
         blocks = []
         for record in self._thin_out([*filter(self._was_followed, others)]):
-            fork = next(base for base in world.tree.iter_branch(record) if is_ancestor(world, base, self._head))
-            blocks.append(TimedBlock(record.published_us, self._build_block(record, "stale"), fork.height))
+            fork = next(filter(self._chain.is_on_chain, world.tree.iter_branch(record)))
+            state: BlockState = "stale" if self._chain.get_status(record) == "lost" else "pending"
+            blocks.append(TimedBlock(record.published_us, self._build_block(record, state), fork.height))
         return blocks
 
     def _was_followed(self, record: BlockRecord) -> bool:

@@ -55,13 +55,17 @@ def run_future(future: Future) -> tuple[str, ...]:
     was_split = bool(find_split_off(world, world.now_us))
     simulation.submit(Redraw(future.number))
     simulation.run_until(future.until_us)
-    is_split = bool(find_split_off(world, world.now_us))
+    split_off = find_split_off(world, world.now_us)
+    is_split = bool(split_off)
     facts = {"fork": was_split or is_split or bool(forks.list_new(world)), "split": is_split}
     if record := payment and world.transactions.get(payment):
         joining = Joining(world)
         was_confirmed = any(block.index in record.blocks for block, _ in joining.list_joined())
         facts["confirmed"] = is_included(world, record, joining.get_head())
-        facts["reversed"] = was_confirmed and not facts["confirmed"]
+        views = map(world.view, split_off)
+        heads = (view.get_finalized() if joining.is_voted else view.get_head() for view in views)
+        is_undecided = any(is_included(world, record, head) for head in heads)
+        facts["reversed"] = was_confirmed and not facts["confirmed"] and not is_undecided
     return tuple(name for name, is_true in facts.items() if is_true)
 
 

@@ -11,7 +11,7 @@ from chain.lab.attack_simulations import build_network
 from chain.lab.futures import Future, compute_chance, open_run, run_future, summarize
 from chain.replay import iter_verification, record
 from chain.scenario import apply_settings, build
-from chain.simulation.commands import DoubleSpend, MineBlock, Redraw, SetTraffic
+from chain.simulation.commands import DoubleSpend, MineBlock, Redraw, RequestCoins, SetTraffic
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, SECOND, TimeUs
 
@@ -85,3 +85,16 @@ def test_a_fork_that_goes_on_counts_without_a_new_rival(where, facts) -> None:
         simulation.submit(MineBlock(node))
     simulation.run_until(10 * SECOND)
     assert run_future(Future(json.dumps(record(simulation)).encode(), 10 * SECOND, 60 * SECOND, 1)) == facts
+
+
+@pytest.mark.parametrize(("span", "facts"), [("1h", ("fork", "split")), ("15s", ("fork", "reversed"))])
+def test_a_payment_is_not_reversed_while_its_side_is_merely_behind(span, facts) -> None:
+    settings = ["consensus.mining='manual'", "network.nodes=4", "traffic.rate_per_s=0"]
+    scenario = apply_settings(read_shipped_scenario("sandbox"), settings)
+    simulation = build(add_faults(scenario, [f"0s partition n00 for {span}"]), 7)
+    simulation.run_until("1s")
+    payment = simulation.submit(RequestCoins(0, bytes(20), COIN)).subject
+    for node in (0, 1, 1):
+        simulation.submit(MineBlock(node))
+    simulation.run_until("10s")
+    assert run_future(Future(json.dumps(record(simulation)).encode(), 10 * SECOND, 60 * SECOND, 1, payment)) == facts

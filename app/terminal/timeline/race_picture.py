@@ -13,7 +13,7 @@ from app.base.formatting import format_span
 from app.base.glyphs import CUT, FINAL, NOW, PAYMENT
 from app.base.text import clean, cut
 from app.run.payment_comparison import PaymentCourse, Stage
-from app.terminal.widgets.block_box import LARGE, ROW, SMALL, BoxSize, build_box, couple, draw_box
+from app.terminal.widgets.block_box import LARGE, ROW, SMALL, Box, BoxSize, build_box, couple, draw_box
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import Offer
 from app.timeline.race import Heat, Lane, TimedBlock
@@ -88,6 +88,10 @@ class _Placed(NamedTuple):
     left: int
     right: int
     timed: TimedBlock
+
+
+def _build_box(timed: TimedBlock) -> Box:
+    return build_box(timed.block, is_rival=timed.block.state == "pending")
 
 
 def _list_courses(heat: Heat) -> list[PaymentCourse]:
@@ -212,7 +216,7 @@ class _Painter:
         placed: list[_Placed] = []
         edges = [columns.start for columns in self._locate_cuts(lane)]
         for timed in sorted(blocks, key=lambda candidate: not candidate.block.mine):
-            width = size.width or len(build_box(timed.block).title) + bool(timed.block.mine)
+            width = size.width or len(_build_box(timed).title) + bool(timed.block.mine)
             left = self._locate(timed.at_us)
             if timed.block.mine:
                 left = min(max([left, *(other.right + 1 for other in placed)]), self.canvas.width - width)
@@ -228,7 +232,7 @@ class _Painter:
         boxes = self._arrange(lane, lane.chain, size)
         middle = y + size.rows // 2
         for box in boxes:
-            draw_box(self.canvas, box.left, y, build_box(box.timed.block), size)
+            draw_box(self.canvas, box.left, y, _build_box(box.timed), size)
         if not boxes:
             self.canvas.put(self._left, middle, "no block in this time", "muted")
         elif boxes[0].timed.block.height:
@@ -249,13 +253,13 @@ class _Painter:
             self.canvas.put((before.right + after.left) // 2, y, "…", block.state)
 
     def _draw_stale(self, lane: Lane, chain: list[_Placed], chain_y: int) -> None:
-        """Draw the lost branches below the chain, each from the block at which it leaves that."""
+        """Draw the other branches below the chain, each from the block at which it leaves that."""
         size = self.layout.stale
         y = chain_y + self.layout.chain.rows
         middle = y + size.rows // 2
         before = None
         for box in self._arrange(lane, lane.stale, size):
-            draw_box(self.canvas, box.left, y, build_box(box.timed.block), size)
+            draw_box(self.canvas, box.left, y, _build_box(box.timed), size)
             if before is not None and before.timed.fork_height == box.timed.fork_height:
                 self._link(before, box, middle)
             else:

@@ -4,8 +4,11 @@ from quiet_pilot import in_menu
 from textual.widgets import TextArea
 
 from app.run.branches import compare, find_parting
+from app.run.session import Session
+from app.run.starting import read_shipped_scenario
 from app.terminal.widgets.network_map import NetworkMap
-from chain.simulation.commands import StopNode
+from chain.scenario import apply_settings, build
+from chain.simulation.commands import CutNode, Heal, MineBlock, StopNode
 from chain.units import SECOND
 
 VIEWS = ("network",)
@@ -85,3 +88,14 @@ async def test_a_future_can_be_renamed_and_deleted(start_still):
         await pilot.press(*in_menu("Futures"), "enter", "x")
         await app.wait_until(lambda: app.futures == [second])
         assert not [entry for entry in app.saves.get_entries() if not entry.is_shipped]
+
+
+def test_a_branch_that_nodes_follow_is_not_counted_as_stale():
+    split = build(apply_settings(read_shipped_scenario("quiet"), ["consensus.mining='manual'"]), 7)
+    for command in (CutNode(0), MineBlock(0), MineBlock(1), MineBlock(1)):
+        split.submit(command)
+    healed = split.copy()
+    healed.submit(Heal())
+    for run in (split, healed):
+        run.run_until("20s")
+    assert ("stale blocks", "0", "1") in compare((Session(split), Session(healed)), ())

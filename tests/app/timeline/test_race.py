@@ -159,7 +159,9 @@ def test_without_a_cut_the_faster_protocol_is_named():
 
 
 def test_a_block_on_the_small_side_of_a_lasting_cut_is_not_called_safe():
-    assert "but only on your node's own branch;" in race(play(is_cut=True, is_healed=False)).conclusion
+    heat = race(play(is_cut=True, is_healed=False))
+    assert "but only on your node's own branch;" in heat.conclusion
+    assert {timed.block.state for timed in heat.lanes[0].stale} == {"pending"}
 
 
 def test_a_refused_payment_has_its_reason():
