@@ -2,7 +2,7 @@
 
 =========  ==========================================================================================
 proposed   Nodes vote on each block, and may still accept this one.
-undecided  It is off the chain, but running nodes follow it, or its branch is as good as the chain.
+undecided  It is off the chain, but running nodes follow it, or its branch is as heavy as the chain.
 on chain   It is on the chain, and not final.
 final      It is on the chain, and final in the protocol's sense.
 lost       None of these. Where nodes vote, it is a proposal that failed, unless it had been accepted.

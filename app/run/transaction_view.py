@@ -307,9 +307,11 @@ class TransactionViews:
         signed = submission.signed
         if signed.transaction.nonce < self._get_nonce(signed.sender):
             return TransactionView(self, submission, "replaced")
+        pending = TransactionView(self, submission, "pending")
+        if submission.blocks and pending.undecided_block is not None:  # whatever the mempool makes of it
+            return pending
         if self.at_us - submission.submitted_us >= self.world.ledger.parameters.expiry_us:
-            proposed = TransactionView(self, submission, "pending")  # a block that has it doesn't expire
-            return proposed if proposed.undecided_block is not None else TransactionView(self, submission, "expired")
+            return TransactionView(self, submission, "expired")
         _, standings = self._read_sent(self._get_asked(submission), signed.sender)
         return TransactionView(self, submission, standings.get(submission.id, "pending"))
 

@@ -206,17 +206,15 @@ def list_competing_tips(
 ) -> list[BlockRecord]:
     """Return the tips of the branches that may replace or extend that of ``head``, given the blocks at its height.
 
-    These are the branches that running nodes follow, those that are as good as the head's, and blocks on top of it.
+    These are the branches that running nodes follow, those that are as heavy as the head's where that decides,
+    and blocks on top of the head.
     """
     tree = world.tree
-    if is_voted(world):
-        tips = []
-    elif is_heaviest_followed(world):
+    tips = []
+    if is_heaviest_followed(world) and not is_voted(world):
         tips = [tip for tip in same_height if tip.weight == head.weight]
         if head is tree.get_best(at_us) and (head.known_us <= at_us).all():  # asking every node would take longer
             return tips
-    else:
-        tips = [tip for tip in same_height if tip.parent is head.parent]
     on_top = {head.index: head}
     for record in tree.records[head.index + 1 : tree.count_published(at_us)]:
         if record.parent is not None and record.parent.index in on_top:

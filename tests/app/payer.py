@@ -2,6 +2,7 @@
 
 from copy import copy
 
+from app.run.heads import get_node_head
 from app.run.liveness import get_interval_us
 from app.run.starting import read_shipped_scenario
 from app.run.transaction_view import TransactionViews
@@ -52,7 +53,8 @@ class Payer:
         return twin
 
     def get_balance(self):
-        return self.world.view(0).get_account_state().get_account(self.address).balance
+        head = get_node_head(self.world, 0, self.simulation.now_us)
+        return self.world.ledger.state(head.hash).get_account(self.address).balance
 
     def run(self, seconds):
         self.simulation.run_until(TimeUs(self.simulation.now_us + int(seconds * SECOND)))

@@ -153,7 +153,7 @@ class ContractsView(Panels, View):
 
     def begin(self, session: Session) -> bool:
         """Switch to another run. Show its story and return True if it has one."""
-        name = session.simulation.scenario.name
+        name = "" if session.now_us else session.simulation.scenario.name  # only a new run is opened for a contract
         if name == WORKSHOP and self._panel != "use" and self._chosen_name in self._compiled:
             self.call_after_refresh(self._choose_to_deploy, self._chosen_name)  # it has brought the user here
             return True

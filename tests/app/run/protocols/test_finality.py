@@ -63,7 +63,7 @@ def test_finality_is_described_accurately_under_every_protocol(protocol: str) ->
     head = get_canonical(world, at_us)
     final = get_finalized(world, at_us)
     assert world.consensus.rules.finality is kind
-    assert head is world.get_canonical(at_us)
+    assert head is (world.get_finalized(at_us) if protocol == "snowman" else world.get_canonical(at_us))
     assert 0 < final.height <= head.height
     assert get_final(world, at_us) == (str(final.height), promise.word)
     status = get_block_status(world, final, at_us)

@@ -68,7 +68,7 @@ def test_conflicting_finalized_blocks_are_reverted_on_one_side(protocol: str) ->
     assert [event.text for event in undone] == [f"{get_items(simulation)['undone']}, then undone"]
     assert undone[0].time_us in [reorg.time_us for reorg in find_reorgs(simulation.world)], "when the node leaves them"
     session = Session(simulation, is_playing=False)
-    session.seek(undone[0].time_us)
+    session.seek(undone[0].noticed_us)
     assert "undone" in build_caption(session)
     session.seek(TimeUs(undone[0].time_us - 1))
     assert "final" not in build_caption(session)

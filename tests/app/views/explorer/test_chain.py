@@ -39,7 +39,8 @@ def test_a_block_is_canonical_then_an_undecided_rival_then_stale(story: Any, los
 
     assert get_state("lost") == ("canonical", 1)
     assert get_state("rival") == ("canonical", 1), "of two with equal work the one published first counts"
-    assert get_state("ahead") == ("stale", 0)
+    assert get_state("ahead") == ("pending", 0), "its side still follows it, and the healing is yet to come"
+    assert get_state("healed") == ("stale", 0)
     assert get_state("deep") == ("stale", 0)
     rival = index.heights[2][1]
     assert get_block_status(world, rival, story.moments["rival"]).state == "pending"
@@ -70,7 +71,7 @@ def test_the_tree_shows_only_blocks_published_by_the_cursor(story: Any, lost: Bl
     }
     assert states["asked"] == [(0, "final"), (1, "canonical")]
     assert states["rival"] == [(0, "final"), (1, "canonical"), (2, "canonical"), (2, "pending")]
-    assert states["ahead"] == [(0, "final"), (1, "canonical"), (2, "stale"), (2, "canonical"), (3, "canonical")]
+    assert states["ahead"] == [(0, "final"), (1, "canonical"), (2, "pending"), (2, "canonical"), (3, "canonical")]
     window = build_tree(world, story.moments["deep"], 2, 3)
     assert [block.height for block in window] == [2, 2, 3]
     assert window[0].parent == index.heights[1][0].hash.hex()

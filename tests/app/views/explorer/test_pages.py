@@ -47,7 +47,7 @@ def get_transaction_page(story: Any, holders: Holders, name: str) -> Page:
     [
         ("asked", "◔ pending · seen by 3 of 6 nodes · the network is split"),
         ("lost", "✓ in block #2 · 1 of 6 confirmations · the network is split"),
-        ("ahead", "◔ pending · seen by 3 of 6 nodes · the network is split · was in #2′, which went stale"),
+        ("ahead", "◔ pending · seen by 3 of 6 nodes · the network is split"),
         ("healed", "◔ pending · seen by 6 of 6 nodes · was in #2′, which went stale"),
         ("included", "✓ in block #4 · 1 of 6 confirmations"),
         ("deep", "✔ in block #4 · final by depth · 6 confirmations"),
