@@ -256,7 +256,7 @@ def start_still(still_app: type[StillApp], request: pytest.FixtureRequest, monke
         run: Simulation | None = None,
     ) -> AsyncIterator[tuple[StillApp, Pilot[None]]]:
         if run is not None:
-            monkeypatch.setattr("app.run.starting.build_session", lambda *_: Session(run.copy()))
+            monkeypatch.setattr("app.run.starting.build_session", lambda *_, **__: Session(run.copy()))
         app = still_app(scenario=scenario, seed=7)
         app.views = views
         async with app.run_test(size=size, notifications=True) as pilot:
@@ -278,7 +278,9 @@ async def story_app(story: Story, tmp_path_factory: pytest.TempPathFactory) -> A
     """
     with pytest.MonkeyPatch.context() as monkeypatch:
         monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path_factory.mktemp("home")))
-        monkeypatch.setattr("app.run.starting.build_session", lambda *_: Session(story.simulation, is_playing=False))
+        monkeypatch.setattr(
+            "app.run.starting.build_session", lambda *_, **__: Session(story.simulation, is_playing=False)
+        )
         app = StillApp("quiet")
         async with app.run_test(size=(120, 36), notifications=True) as pilot:
             await app.wait_for_run()

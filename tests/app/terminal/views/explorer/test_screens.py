@@ -115,7 +115,7 @@ async def test_rewinding_hides_later_blocks(opened: Opened, story: Any) -> None:
         app.session.seek(story.moments["ahead"])
         await press(app, pilot)
         app.show()
-        assert [(block.height, block.state) for block in tree.blocks][2:4] == [(2, "stale"), (2, "canonical")]
+        assert [(block.height, block.state) for block in tree.blocks][2:4] == [(2, "pending"), (2, "canonical")]
 
 
 # Mempool ---------------------------------------------------------------------------------------------------------
