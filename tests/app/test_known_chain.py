@@ -24,6 +24,7 @@ from chain.replay import Replay, record
 from chain.scenario import apply_settings, build
 from chain.units import SECOND
 
+pytestmark = pytest.mark.statistics
 SEEDS = range(12 if os.environ.get("CHAINROOM_FULL") else 2)
 NODES = 6
 END_S = 70

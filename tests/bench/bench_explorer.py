@@ -116,7 +116,7 @@ async def bench_screen(simulation: Simulation) -> None:
     from app.terminal.application import ChainroomApp
     from app.terminal.widgets.virtual_table import VirtualTable
 
-    app.run.starting.build_session = lambda *_: Session(simulation, is_playing=False)
+    app.run.starting.build_session = lambda *_, **__: Session(simulation, is_playing=False)
     program = ChainroomApp("quiet")
     async with program.run_test(size=(120, 36)) as pilot:
         while program.life_cycle.is_starting or not program.is_screen_installed("node"):

@@ -78,17 +78,18 @@ def describe_node(world: World, node: int) -> str:
 def build_fields(simulation: Simulation, node: int, at_us: TimeUs) -> tuple[NamedValue, ...]:
     """Return a summary of a node."""
     world = simulation.world
-    head = get_node_head(world, node, at_us)
-    age = f"{format_span(at_us - head.published_us)} old" if head.height else "the first block"
     is_file = find_file_name(world.consensus.name) is not None
+    tip = get_node_tip(world, node, at_us)
+    head = tip if is_file else get_node_head(world, node, at_us)  # a file's final block has a line of its own
+    age = f"{format_span(at_us - head.published_us)} old" if head.height else "the first block"
     return (
         _build_state(world, node, at_us),
         NamedValue("head", "head", f"{name_block(world, head, at_us)} {shorten_hash(head.hash)}", "strong", note=age),
         _build_final(world, node, at_us) if is_file else _build_hash_rate(world, node, at_us),
         *_iter_twins(world, node, at_us),
-        _build_mempool(world, node, at_us, get_node_tip(world, node, at_us)),
+        _build_mempool(world, node, at_us, tip),
         _build_peers(simulation, node, at_us),
-        _build_rewards(world, node, head),
+        _build_rewards(world, node, get_node_head(world, node, at_us)),
     )
 
 
