@@ -31,7 +31,7 @@ class WrittenRow(NamedTuple):
     """A row as it is in the file."""
 
     line: int
-    text: str
+    written: str
     """It has several lines if a quoted cell has line breaks."""
     delimiter: str
     cells: list[str]
@@ -199,6 +199,6 @@ def _split(text: str) -> tuple[str, list[ListRow]]:
     delimiter, written = split_table(_drop_open_quote(re.sub(r"\0| ?<[^<>\s@]+@[^<>\s]+>", "", text)))
     rows = []
     for row in written:
-        last_line = row.line + len(row.text.splitlines()) - 1
+        last_line = row.line + len(row.written.splitlines()) - 1
         rows.append(ListRow(row.line, last_line, [" ".join(cell.split()) for cell in row.cells]))
     return delimiter, rows

@@ -75,7 +75,7 @@ class _Layout(NamedTuple):
         cells = row.cells + [""] * max(len(self.heading), 3)
         has_untitled_columns = len(row.cells) == self.width > 3
         if self.is_memo_last and not has_untitled_columns:
-            parts = row.cells if '"' in row.text else row.text.split(row.delimiter)  # that keeps the spaces
+            parts = row.cells if '"' in row.written else row.written.split(row.delimiter)  # that keeps the spaces
             cells[2] = row.delimiter.join(parts[2:]).strip()
         picked = ("" if column is None else cells[column] for column in self.columns)
         return [" ".join(cell.rstrip(row.delimiter).rstrip().splitlines()) for cell in picked]
@@ -89,9 +89,9 @@ class _Layout(NamedTuple):
         is_whole = re.fullmatch(r"\d[\d\s]*(\.\d{3})?", amount)
         is_end = re.fullmatch(r"(\d+|\d{3}\.\d+)( ?CR)?", rest)  # 2,5 would pay 2, and 1,000.50 only 1
         is_unnoticed = row.delimiter == "," and (self.is_usual or memo == column + 1)
-        if is_unnoticed and is_whole and is_end and f"{amount},{rest}" in row.text:
+        if is_unnoticed and is_whole and is_end and f"{amount},{rest}" in row.written:
             raise ChainroomError(
-                f"in “{clean(row.text.strip(), 120)}”, {amount},{rest} could be one number. If it is, write it like "
+                f"in “{clean(row.written.strip(), 120)}”, {amount},{rest} could be one number. If it is, write it like "
                 "1000 or 2.5; if not, put a space after that comma"
             )
 
@@ -137,7 +137,7 @@ def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameter
             payments.append(_read_row(row, layout, find_address, ledger, has_commas=has_commas))
         except ChainroomError as error:
             is_first = heading is None and row is rows[0]
-            may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", row.text)
+            may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", row.written)
             advice = " (if this is a heading, begin it with #)" if may_be_heading else ""
             problems[row.line] = f"line {row.line}: {explain_mistake(error, 40)}{advice}"
     return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems, default=0))
@@ -147,17 +147,17 @@ def _iter_rows(text: str, is_known: IsKnown) -> Iterator[WrittenRow]:
     """Yield the rows of a list. A stray quotation mark doesn't swallow the lines after it."""
     delimiter, rows = split_table(text, lambda cells: _has_payment(cells, is_known) or is_heading(cells))
     for row in rows:
-        numbered = enumerate(row.text.splitlines(keepends=True), row.line)
+        numbered = enumerate(row.written.splitlines(keepends=True), row.line)
         lines = [split_rows(line, delimiter, number)[0] for number, line in numbered]
         whole_lines = (line for line in lines if _is_marked(line) or _is_payment(line, is_known))
-        is_stray = len(lines) > 1 and (row.text.count('"') % 2 or len([*whole_lines]) > 1)
+        is_stray = len(lines) > 1 and (row.written.count('"') % 2 or len([*whole_lines]) > 1)
         yield from lines if is_stray else [row]
 
 
 def _list_readings(row: WrittenRow) -> list[WrittenRow]:
     """Return a row, and what it would be with each other delimiter that it contains."""
-    others = (sign for sign in DELIMITERS if sign != row.delimiter and sign in row.text)
-    return [row, *(split_rows(row.text, sign, row.line)[0] for sign in others if len(row.text.splitlines()) == 1)]
+    others = (sign for sign in DELIMITERS if sign != row.delimiter and sign in row.written)
+    return [row, *(split_rows(row.written, sign, row.line)[0] for sign in others if len(row.written.splitlines()) == 1)]
 
 
 def _choose_reading(row: WrittenRow, layout: _Layout, is_known: IsKnown) -> WrittenRow:
@@ -222,7 +222,7 @@ def _list_titles(row: WrittenRow) -> list[str]:
 
 
 def _is_marked(row: WrittenRow) -> bool:
-    return row.text.lstrip().lower().startswith(("#", "sep="))
+    return row.written.lstrip().lower().startswith(("#", "sep="))
 
 
 def _name_skipped(row: WrittenRow) -> str:
