@@ -24,7 +24,7 @@ def _get_moment(world: World, at_us: TimeUs) -> tuple[BlockRecord, BlockRecord]:
     moment = known.get(key)
     if moment is None:
         known.clear()
-        moment = known[key] = Joining(world).get_head(at_us), world.get_finalized(at_us)
+        moment = known[key] = Joining(world.recall(at_us)).get_head(at_us), world.get_finalized(at_us)
     return moment
 
 
@@ -81,7 +81,8 @@ def get_node_finalized(world: World, node: int, at_us: TimeUs) -> BlockRecord:
 
 def get_node_head(world: World, node: int, at_us: TimeUs) -> BlockRecord:
     """Return the last block of a node's chain."""
-    return world.view(node, at_us).get_finalized() if is_voted(world) else get_node_tip(world, node, at_us)
+    view = world.recall(at_us).view(node, at_us)
+    return view.get_finalized() if is_voted(world) else view.get_head()
 
 
 def get_node_tip(world: World, node: int, at_us: TimeUs) -> BlockRecord:
@@ -94,7 +95,7 @@ def list_node_heads(world: World, at_us: TimeUs) -> list[BlockRecord]:
     if is_voted(world):
         return [world.view(node, at_us).get_finalized() for node in range(world.node_count)]
     records = world.tree.records
-    return [records[index] for index in compute_heads(world, at_us).tolist()]
+    return [records[index] for index in compute_heads(world.recall(at_us), at_us).tolist()]
 
 
 def get_running_heads(world: World, at_us: TimeUs) -> dict[int, BlockRecord]:

@@ -21,6 +21,7 @@ from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_
 from app.run.index import get_index
 from chain.consensus.base import Finality
 from chain.consensus.block_tree import BlockRecord
+from chain.consensus.gasper import GasperRules
 from chain.simulation.facts import is_ancestor, list_competing_tips
 from chain.simulation.joining import Joining, is_voted
 from chain.simulation.world import World
@@ -120,7 +121,7 @@ class KnownChain:
 
     def _find_contending(self) -> frozenset[int]:
         world = self.world
-        tips = list_competing_tips(world, self.head, self._list_at(self.head.height), self.at_us)
+        tips = list_competing_tips(world.recall(self.at_us), self.head, self._list_at(self.head.height), self.at_us)
         if is_voted(world):  # a node that has yet to hear of a decision still votes on that height
             for node, head in get_running_heads(world, self.at_us).items():
                 tips += [child for child in self._list_children(head) if child.known_us[node] <= self.at_us]
@@ -160,14 +161,15 @@ class KnownChain:
     def list_turns(self, record: BlockRecord) -> list[Turn]:
         """Return when a block got onto the observer's chain and when it left, in order.
 
-        The side that is off the chain now can only have led from the arrival of one of its blocks. Between two such
-        moments, the lead changes at most once.
+        The side that is off the chain now can only have led from the arrival of one of its blocks or, under proof of
+        stake, from the start of a slot, when new votes count. Between two such moments, the lead changes at most once.
         """
         is_on_chain = self.is_on_chain(record)
         roots = [rival for rival in self._list_at(record.height) if rival is not record] if is_on_chain else [record]
         arrivals_us = [self._get_known_us(block) for block in (record, *roots, *self._iter_descendants(roots))]
         first_us = arrivals_us[0]
-        moments_us = {self.at_us, *arrivals_us, *(arrival_us - 1 for arrival_us in arrivals_us)}
+        changes_us = [*arrivals_us, *(self._list_slots(first_us, max(arrivals_us)) if roots else ())]
+        moments_us = {self.at_us, *changes_us, *(change_us - 1 for change_us in changes_us)}
         turns = []
         earlier_us = first_us - 1
         was_on_chain = False
@@ -179,6 +181,14 @@ class KnownChain:
                 turns.append(Turn(turned_us, was_on_chain))
             earlier_us = time_us
         return turns
+
+    def _list_slots(self, first_us: int, last_us: int) -> list[int]:
+        """Return the starts of the slots between two blocks, and of those in which the later one gets its votes."""
+        rules = self.world.consensus.rules
+        if not isinstance(rules, GasperRules):
+            return []
+        last_slot = rules.get_slot(TimeUs(min(last_us, self.at_us))) + 2 * rules.constants.slots_per_epoch
+        return [rules.get_start_us(slot + 1) for slot in range(rules.get_slot(TimeUs(first_us)), last_slot)]
 
     def find_final_us(self, record: BlockRecord) -> TimeUs | None:
         """Return since when a block has been final; None if it is not."""
@@ -196,7 +206,7 @@ class KnownChain:
         return record.published_us if self.node is None else record.get_known_us(NodeId(self.node))
 
     def _find_head(self, time_us: TimeUs) -> BlockRecord:
-        world = self.world
+        world = self.world.recall(time_us)
         return Joining(world).get_head(time_us) if self.node is None else get_node_head(world, self.node, time_us)
 
     def _was_on_chain(self, record: BlockRecord, time_us: int, *, is_expected: bool = True) -> bool:

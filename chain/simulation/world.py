@@ -302,6 +302,7 @@ class World(WorldBase):
                     broadcast(self, node, effect)
                 case Forget(topics):
                     settle_quorums(self)
+                    self._archive_contested(topics)
                     self.network.forget(self.messages.forget(topics))
                 case Finalize(block_hash) if block_hash in self.tree:  # its own block may have been refused or withheld
                     self.finalize(node, block_hash)

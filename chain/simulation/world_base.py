@@ -5,17 +5,20 @@ effects on to ``apply_effects``, which ``World`` implements with their help.
 """
 
 from abc import ABC, abstractmethod
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from copy import copy
 from dataclasses import dataclass, replace
 from operator import attrgetter
-from typing import Any, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple, Self
 
 from chain.access import Access
 from chain.consensus.base import (
     Agent,
     Effects,
+    Finality,
     LocalView,
     Setup,
+    Topic,
 )
 from chain.consensus.block_tree import BlockRecord, BlockTree
 from chain.errors import InvalidBlock, RuleBroken
@@ -135,6 +138,26 @@ class WorldBase(ABC):
     def get_finalized(self, at_us: TimeUs | None = None) -> BlockRecord:
         """Return the highest final block for an observer without network delay."""
         return self.consensus.rules.finalized(ObserverView(self.tables, self.now_us if at_us is None else at_us))
+
+    def recall(self, at_us: TimeUs) -> Self:
+        """Return the run for asking about heads at a past time, with the votes that nodes have forgotten since."""
+        messages = self.tables.messages
+        if at_us >= messages.archived_us:
+            return self
+        recalled = copy(self)
+        recalled.tables = replace(self.tables, messages=replace(messages, tallies=messages.archive | messages.tallies))
+        return recalled
+
+    def _archive_contested(self, topics: Iterable[Topic]) -> None:
+        """Keep the votes that may have decided a fork choice: all since the last final block before a fork."""
+        if self.consensus.rules.finality is not Finality.ECONOMIC:
+            return
+        tree = self.tree
+        for topic in filter(self.messages.tallies.__contains__, topics):
+            records = self.messages.tallies[topic].records
+            root = tree.get_first_final(records[0].published_us) if records else tree.records[-1]
+            if len(tree) - 1 - root.index > tree.get_best(self.now_us).height - root.height:
+                self.messages.keep_in_archive(topic, self.now_us)
 
     def record(self, kind: str, node: int, subject: bytes, detail: str, evidence: bytes = b"") -> None:
         """Append a record to the history at the current time."""

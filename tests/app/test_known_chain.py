@@ -25,9 +25,11 @@ from chain.scenario import apply_settings, build
 from chain.units import SECOND
 
 pytestmark = pytest.mark.statistics
-SEEDS = range(12 if os.environ.get("CHAINROOM_FULL") else 2)
+SEEDS = range(12) if os.environ.get("CHAINROOM_FULL") else (1, 7)
 NODES = 6
 END_S = 70
+LATER_S = 170
+"""When the moments are looked at again. By then, proof of stake has forgotten their votes."""
 MOMENTS = 36
 
 
@@ -104,10 +106,12 @@ def was_on_chain(history, at_us, *, is_voted):
     """Return whether a payment's history says that its block was on the chain at an earlier moment."""
     if is_voted:
         return any(step.mark == "✔" and step.time <= format_clock(at_us) for step in history)
-    steps = [
-        step for step in history if step.time and step.time <= format_clock(at_us) and " block #" in f" {step.text}"
-    ]
-    return steps[-1].mark == "■"
+    inclusion, *turns = (step for step in history if " block #" in f" {step.text}")
+    is_on_chain = not turns or (turns[0].mark == "□" and turns[0].time != inclusion.time)
+    for turn in turns:
+        if turn.time and turn.time <= format_clock(at_us):
+            is_on_chain = turn.mark == "■"
+    return is_on_chain
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -144,9 +148,21 @@ def test_screens_agree_with_the_nodes_live_rewound_and_from_the_save(protocol, s
                 is_shown = was_on_chain(last["histories"][payment.id], at_us, is_voted=protocol in VOTED)
                 assert is_shown == bool(shown["payments"][payment.id][1])
 
+    run.run_until(LATER_S * SECOND)
     replay = Replay(record(run))
     while not replay.is_finished:
         replay.advance(10_000)
     for at_us, shown in live.items():
         assert read_screens(world, at_us) == shown
         assert read_screens(replay.simulation.world, at_us) == shown
+
+
+@pytest.mark.parametrize(("faults", "most"), [([], 0), (["5s partition half for 60s"], 3 * NODES * NODES)])
+def test_forgotten_votes_are_kept_only_around_forks_and_up_to_a_limit(faults, most, monkeypatch):
+    monkeypatch.setattr("chain.node.messages.ARCHIVE_LIMIT", 3 * NODES * NODES)
+    settings = ["consensus.protocol=proof-of-stake", f"network.nodes={NODES}", "consensus.interval=2s"]
+    settings += ["traffic.rate_per_s=0", *VARIANTS["proof-of-stake"]]
+    run = build(add_faults(apply_settings(read_shipped_scenario("sandbox"), settings), faults), 1)
+    run.run_until(LATER_S * SECOND)
+    kept = sum(len(tally.records) for tally in run.world.messages.archive.values()) * NODES
+    assert most // 2 <= kept <= most
