@@ -125,6 +125,6 @@ class Readings:
         self.now = sample
         self.samples = earlier | {height: sample}
         moments = {key.time_us: old for key, old in past.items()} | self._past.gaps
-        if self._past.has_reached(at_us):  # otherwise, a chart would draw a line through the unread time
+        if not moments or self._past.has_reached(at_us):  # otherwise, a chart would draw a line through unread time
             moments[at_us] = sample
         self.history = {time_us: moments[time_us] for time_us in sorted(moments) if time_us <= at_us}
