@@ -290,7 +290,7 @@ def test_the_present_comes_before_the_charts_even_if_the_run_is_faster_than_the_
         readings.read(0)
         assert simulation.now_us < 120 * MINUTE
     assert readings.at_us > 5 * MINUTE
-    assert not readings.history
+    assert list(readings.history) == [readings.at_us]
     assert build_verdict(readings).tone == "good"
 
 
