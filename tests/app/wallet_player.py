@@ -94,6 +94,7 @@ class Player:
     async def click(self, text: str) -> None:
         """Click on a text, or on its last occurrence."""
         await self.see(text)
+        await self.until(lambda: not self.app.screen.query("Button.-active"))  # one that is still down ignores clicks
         rows = self.text.split("\n")
         y = max(index for index, row in enumerate(rows) if text in row)
         await self.pilot.click(offset=(cell_len(rows[y][: rows[y].rindex(text)]) + len(text) // 2, y))
