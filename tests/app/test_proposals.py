@@ -216,7 +216,10 @@ def check_future(run, witness, protocol):
     is_confirmed = any(block in seen.chain for block in carriers)
     is_split = bool(seen.count_split_off(future.now_us))
     assert ("confirmed" in facts) == is_confirmed
-    assert ("reversed" in facts) == (bool(carriers) and not is_confirmed)
+    is_followed = any(
+        tip.get_ancestor(block.height) is block for tip in seen.list_tips(run.now_us) for block in carriers
+    )
+    assert ("reversed" in facts) == (bool(carriers) and not is_confirmed and not is_followed)
     assert ("split" in facts) == is_split
     assert ("fork" in facts) == bool(is_split or seen.count_split_off(at_us) or seen.list_fork_heights(at_us / SECOND))
 
