@@ -338,7 +338,11 @@ class Walker:
         await self._start(size)
 
     async def press_anything(self):
+        """Stop at an exchange of runs, since what is selected after it is no leftover."""
+        world = self.app.world
         for _ in range(4):
+            if self.app.world is not world:
+                return
             kind = self.luck.random()
             if kind < 0.75:
                 await self.press(self.luck.choice(KEYS))
