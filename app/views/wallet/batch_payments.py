@@ -191,7 +191,10 @@ def _find_heading(rows: list[WrittenRow], is_known: IsKnown) -> WrittenRow | Non
     # Where the recipient is in a later column, payments look like titles too, and a memo may look like a heading.
     unpaid = [row for row in top if not _is_payment(row, is_known)]
     other_readings = [reading for row in unpaid for reading in _list_readings(row)[1:]]
-    return next(filter(_is_heading, [*top, *other_readings]), None)
+    heading = next(filter(_is_heading, [*top, *other_readings]), None)
+    if heading is not None and '"' not in heading.written and any("\t" in title for title in heading.cells):
+        return split_rows(heading.written, "\t", heading.line)[0]  # it was pasted above typed rows
+    return heading
 
 
 def _is_heading(row: WrittenRow) -> bool:

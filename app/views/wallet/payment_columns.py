@@ -63,7 +63,8 @@ def find_columns(cells: Sequence[str], count_known: Callable[[int], int]) -> Pay
     recipients = _find_recipients(cells)
     is_short = len(cells) <= 3
     if is_short and 1 in amounts and (0 in recipients or not recipients):
-        is_memo = _find_named(cells[2:], f"{MEMO}|{REMARK}|{THIRD_MEMO}", BESIDE_MEMO)
+        third = [cell.replace(",", " ") for cell in cells[2:]]
+        is_memo = _find_named(third, f"{MEMO}|{REMARK}|{THIRD_MEMO}", BESIDE_MEMO)
         return PaymentColumns(memo=2 if is_memo else None)
     amount, *other_amounts = amounts
     if other_amounts:

@@ -28,7 +28,7 @@ from app.views.wallet.payments import build_action
 from app.views.wallet.wallet import Wallets
 from chain.errors import InvalidInput
 from chain.ledger.actions import Batch, Transfer
-from chain.ledger.parameters import NINE_DECIMALS
+from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
 from chain.scenario import apply_settings, build, load_scenario
 from chain.simulation.commands import MineBlock, RequestCoins
 from chain.simulation.simulation import Simulation
@@ -382,3 +382,16 @@ def test_reports_lines_that_are_not_payments() -> None:
 def test_rejects_a_huge_line_with_a_short_message() -> None:
     problems = parse_payments(f'Bakery,1,"{"x" * 200_000}"', find_address, NINE_DECIMALS).problems
     assert problems == ("a cell has more than 131,072 characters",)
+
+
+def test_a_pasted_heading_with_a_comma_stands_above_typed_rows():
+    addresses = {"Omar": Address(bytes(range(20)))}
+
+    def find_address(name):
+        if name not in addresses:
+            raise InvalidInput("recipient", name, "a known name")
+        return addresses[name]
+
+    text = "Name\tAmount\tMemo, optional\nOmar,5,rent\nOmar,2,food"
+    reading = parse_payments(text, find_address, LedgerParameters())
+    assert [payment.memo for payment in reading.payments] == ["rent", "food"]
