@@ -152,3 +152,10 @@ def test_an_alarm_waits_for_a_second_window() -> None:
     assert (early.cause, early.reasons) == ("healthy", ())
     assert early.sentence.startswith("No fault is confirmed, as n11 sees it: this node rejected")
     assert diagnose(simulation, at_us=first_us + 60 * SECOND).cause == "outside"
+
+
+def test_symptoms_speak_of_no_miner_because_every_protocol_shares_them() -> None:
+    world = run("attack-selfish-mining", "8m").world
+    sentences = [symptom.sentence for symptom in measure_features(observe(world, 11, world.now_us)).values()]
+    assert any("one producer published" in sentence for sentence in sentences)
+    assert not [sentence for sentence in sentences if "miner" in sentence]

@@ -57,7 +57,7 @@ def measure_challenger(facts: WindowFacts) -> Symptom:
             total = len(own) - own.index(first)
             strength = hits * math.log(0.85 / usual) + (total - hits) * math.log(0.15 / (1 - usual))
             if strength > best.value:
-                sentence = f"{hits} of the last {total} times that one miner published, a rival block had just appeared"
+                sentence = f"{hits} of the last {total} times one producer published, a rival block had just appeared"
                 best = Symptom(min(strength, 20), sentence, blocks[index:])
     return best
 
@@ -75,14 +75,15 @@ def measure_held_blocks(facts: WindowFacts) -> Symptom:
             held[block.producer].append(block)
     blocks = max(held.values(), key=len, default=[])
     sentence = (
-        f"{format_count(len(blocks), 'block')} of one miner appeared only when a rival did, with an older timestamp"
+        f"{format_count(len(blocks), 'block')} of one producer appeared only when a rival did, with an older timestamp"
     )
     return Symptom(min(len(blocks), 8), sentence, blocks)
 
 
 def measure_own_batches(facts: WindowFacts) -> Symptom:
     batches = [batch for batch in facts.challenges if len(batch) > 1 and len({block.producer for block in batch}) == 1]
-    sentence = f"a miner published several blocks at once to overtake the chain, {format_count(len(batches), 'time')}"
+    times = format_count(len(batches), "time")
+    sentence = f"a producer published several blocks at once to overtake the chain, {times}"
     return Symptom(min(len(batches), 6), sentence, [block for batch in batches for block in batch])
 
 
