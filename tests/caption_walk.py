@@ -6,7 +6,7 @@ from typing import Any
 
 from textual.pilot import Pilot
 
-from app.run.starting import Source
+from app.run.saves.starting import Source
 from app.terminal.application import ChainroomApp
 from app.terminal.widgets.canvas import CanvasWidget
 from app.terminal.widgets.internals import render_screen

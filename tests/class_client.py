@@ -9,9 +9,9 @@ import httpx2
 import pytest
 
 from app.base.storage.saves import Saves
-from app.run import saved_classes
+from app.run.saves import saved_classes
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.api import build_api
 from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom

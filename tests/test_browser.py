@@ -32,7 +32,7 @@ LOG = "from app.tab.main import visit; len(visit.app.session.simulation.log)"
 SLOW_START = "import app.terminal.application; app.terminal.application.REST_AFTER_S = 3"
 """Makes the first keys arrive after the first view, and before the others exist."""
 RUN = """
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.scenario import apply_settings, build
 
 def compute(protocol):

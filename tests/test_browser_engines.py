@@ -19,8 +19,8 @@ import httpx2
 import pytest
 from websockets.sync.client import connect
 
+from app.run.saves.starting import read_shipped_scenario
 from app.run.sharing import read_line, write_line
-from app.run.starting import read_shipped_scenario
 from chain.scenario import build
 from chain.units import SECOND, TimeUs
 from tests.web_host import serve_folder

@@ -14,8 +14,8 @@ from tests.web_player import make_guess
 
 DIAGNOSE = """
 import json
-from app.run.faults import add_faults
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import add_faults
+from app.run.saves.starting import read_shipped_scenario
 from chain.analytics.diagnosis import diagnose
 from chain.scenario import apply_settings, build
 

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from playwright.async_api import Page, expect
 
+from app.run.saves.starting import build_session, read_shipped_scenario
 from app.run.sharing import write_line
-from app.run.starting import build_session, read_shipped_scenario
 from chain.scenario import apply_settings, build
 from tests.test_browser import press, see, wait_for
 from tests.web_host import serve_folder

@@ -8,8 +8,8 @@ from playwright.async_api import Page, expect
 from app.course.catalogue import SLOW_LESSON, adopt_text
 from app.course.homework.assignment import Assignment
 from app.course.homework.links import write_homework_link
+from app.run.saves.starting import build_session
 from app.run.sharing import write_line
-from app.run.starting import build_session
 from chain.units import HOUR
 from tests.app.course.homework.test_unjudged import LESSON as SILENT
 from tests.app.course.homework.test_unjudged import play

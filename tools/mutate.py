@@ -56,7 +56,7 @@ INSPECTOR_RULES = (
 )
 SUBJECTS = {
     "ledger": Subject(("chain/ledger/*.py",), ("tests/ledger",)),
-    "warnings": Subject(("app/run/signing_warnings.py",), ("tests/app/run/test_warning_rules.py",)),
+    "warnings": Subject(("app/run/payments/signing_warnings.py",), ("tests/app/run/payments/test_warning_rules.py",)),
     "claims": Subject(("app/course/claims.py", "app/course/checking.py"), ("tests/app/course/test_claim_rules.py",)),
     "grading": Subject(
         ("app/course/homework/grading.py", "app/course/homework/submissions.py", "app/course/points.py"),

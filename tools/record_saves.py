@@ -19,7 +19,7 @@ from msgspec.structs import replace
 from app.base.entities import Entity
 from app.base.storage.saves import Saves
 from app.run.attacks import NETWORK_ATTACKS
-from app.run.faults import parse_fault
+from app.run.faults.syntax import parse_fault
 from app.timeline.locations import OVERVIEW, Location, put_location, write_subject
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import decode_transaction, encode_transaction

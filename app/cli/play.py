@@ -32,7 +32,7 @@ def watch() -> None:
     """
     if not (sys.stdin.isatty() and sys.stdout.isatty()):
         raise click.ClickException("This command needs a terminal.")
-    from app.run.journal import find_journal
+    from app.run.saves.journal import find_journal
     from app.terminal.audience import Audience
 
     directory = open_saves().directory

@@ -127,7 +127,7 @@ def open_interface(
     origin = None
     keeps_chain_id = False
     if source is None and settings:
-        from app.run.starting import DEFAULT_SCENARIO
+        from app.run.saves.starting import DEFAULT_SCENARIO
 
         source = DEFAULT_SCENARIO
     if source is not None:

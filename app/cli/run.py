@@ -29,11 +29,11 @@ from app.cli.root import cli
 from app.cli.scenario_options import protocol_file_option, scenario_options
 from app.cli.sources import SLICE_EVENTS, read_save, read_scenario, reporting_failure, run_to, sets_chain_id
 from app.cli.traces import print_trace, printing_trace, read_request, trace_options
-from app.run.checkpoints import Checkpoints
-from app.run.faults import add_faults, write_fault
-from app.run.run_cache import cache_run, skip_ahead
+from app.run.faults.syntax import add_faults, write_fault
+from app.run.saves.starting import name_chain
 from app.run.sharing import is_line
-from app.run.starting import name_chain
+from app.run.snapshots.checkpoints import Checkpoints
+from app.run.snapshots.run_cache import cache_run, skip_ahead
 from chain.consensus.protocol_file import MissingProtocol, find_file_name
 from chain.errors import InvalidReplay
 from chain.ledger.parameters import LedgerParameters

@@ -169,8 +169,8 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
 
 def _is_class(name: str) -> bool:
     from app.base.storage.errors import StorageError
-    from app.run.last_run import read_run
-    from app.run.saved_classes import to_class_run
+    from app.run.saves.last_run import read_run
+    from app.run.saves.saved_classes import to_class_run
 
     try:
         return to_class_run(read_run(open_saves(), name)).has_people
@@ -190,8 +190,8 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     """Export a class with its keys, as it is now even if its server was killed. Return the file."""
     from app.base.formatting import plural
     from app.base.storage.errors import MissingFile
-    from app.run.journal import find_journal
-    from app.run.last_run import read_run, save_killed
+    from app.run.saves.journal import find_journal
+    from app.run.saves.last_run import read_run, save_killed
     from app.server.classroom.keys import export_class
 
     if target.suffix.lower() in FORMATS:
@@ -229,7 +229,7 @@ def import_save(source: Path, name: str | None, password: PasswordSource, force:
     if CLASS_TABLE not in open_save_file(source).tables():
         print_text(f"imported as {found.import_file(source, name, overwrite=force)}")
         return
-    from app.run.saved_classes import to_class_run
+    from app.run.saves.saved_classes import to_class_run
     from app.server.classroom.keys import import_class
     from app.server.classroom.room import name_serve
 
@@ -247,7 +247,7 @@ def import_save(source: Path, name: str | None, password: PasswordSource, force:
 @saves_option
 def delete_save(name: str, yes: bool) -> None:
     """Delete your saved run NAME."""
-    from app.run.erasing import erase_save
+    from app.run.saves.erasing import erase_save
 
     found = open_saves()
     entry = found.get_entry(name)

@@ -18,7 +18,7 @@ def scenario() -> None:
 def list_scenarios(as_json: bool) -> None:
     """List the included scenarios, beginning with a few to start from."""
     from app.cli.sources import read_scenario
-    from app.run import starting
+    from app.run.saves import starting
 
     scenarios = [read_scenario(name) for name in starting.list_scenarios()]
     found = [

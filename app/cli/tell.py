@@ -43,7 +43,7 @@ def narrate_run(source: str, until: str | None, seed: int | None, settings: tupl
     """
     from app.base.formatting import format_clock
     from app.cli.sources import check_is_sound, read_source, reporting_failure, sets_chain_id
-    from app.run.starting import build_session
+    from app.run.saves.starting import build_session
     from app.timeline.narrator import Narrator
     from chain.scenario import Scenario
     from chain.units import parse_span

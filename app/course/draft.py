@@ -17,8 +17,8 @@ import msgspec
 from app.base.formatting import format_amount, plural
 from app.base.text import clean_lines
 from app.run.address_holders import Holders
-from app.run.command_words import name_command
-from app.run.faults import write_fault
+from app.run.commands.command_words import name_command
+from app.run.faults.syntax import write_fault
 from app.run.sharing import write_line
 from chain.errors import InvalidInput
 from chain.ledger.transaction import decode_transaction

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from app.run.given_commands import iter_commands
-from app.run.heads import get_node_tip
-from app.run.index import get_index
+from app.run.blocks.heads import get_node_tip
+from app.run.blocks.index import get_index
+from app.run.commands.given_commands import iter_commands
 from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation import commands as c

@@ -7,7 +7,7 @@ from typing import Any, Final, NamedTuple, TypeVar
 
 from app.figures.model import Figure
 from app.run.cache import per_world
-from app.run.given_commands import iter_commands
+from app.run.commands.given_commands import iter_commands
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput
 from chain.ledger.transaction import decode_transaction

@@ -9,11 +9,11 @@ from app.course.editions import get_edition
 from app.course.history import add_misses, gather_attempt, is_ahead, read_attempts, read_saved_marks, replace_marks
 from app.course.lesson import Lesson
 from app.course.runs import get_revision, get_save_name, get_student
-from app.run.journal import PAUSED
-from app.run.last_run import is_continued, keep_run, save_killed, update_save
 from app.run.lesson_marks import read_marks
+from app.run.saves.journal import PAUSED
+from app.run.saves.last_run import is_continued, keep_run, save_killed, update_save
+from app.run.saves.starting import record_session
 from app.run.session import Session
-from app.run.starting import record_session
 from chain.errors import ChainroomError
 
 

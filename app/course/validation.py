@@ -20,8 +20,8 @@ from app.course.story import find_term
 from app.course.subjects import get_fields, import_subject
 from app.course.wording import KEYBOARD, fill_controls
 from app.run.actions.language import parse_actions, parse_timed
+from app.run.saves.starting import list_scenarios, read_shipped_scenario
 from app.run.sharing import is_line
-from app.run.starting import list_scenarios, read_shipped_scenario
 from chain.errors import ChainroomError, InvalidInput, format_value
 from chain.scenario import apply_settings
 from chain.schema import AlreadyReported, Incomplete, join_key, suggest

@@ -15,8 +15,8 @@ from typing import Final, Literal, NamedTuple
 
 from app.base.formatting import FULL_CELLS, name_node
 from app.base.text import clean
+from app.run.blocks.index import get_index
 from app.run.cache import per_world
-from app.run.index import get_index
 from app.run.lookalikes import shorten_apart
 from app.run.session import LESSON
 from chain.contracts.evm.host import ZERO_ADDRESS

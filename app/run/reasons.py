@@ -1,4 +1,4 @@
-"""Why a transaction is in its state: kinds and numbers. app/run/transaction_words.py has their sentences.
+"""Why a transaction is in its state: kinds and numbers. app/run/payments/transaction_words.py has their sentences.
 
 ``rule`` is the id of the rule that the manual explains it under.
 """

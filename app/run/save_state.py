@@ -43,7 +43,7 @@ class SaveState(msgspec.Struct):
     """The saves of an open run, and what they lack."""
 
     origin: SaveLink = NO_LINK
-    """What the run was opened from, or last saved as (app/run/saving.py)."""
+    """What the run was opened from, or last saved as (app/run/saves/saving.py)."""
     continued: SaveLink = NO_LINK
     """The automatic save that the run was continued from. It takes changed captions too."""
     future: SaveLink = NO_LINK

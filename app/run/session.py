@@ -21,13 +21,13 @@ from msgspec import field
 
 from app.base.commands import NOW_KEY, name_key
 from app.base.models import ExperimentResult
+from app.run.blocks.index import get_index
 from app.run.bookmarks import Bookmarks
-from app.run.checkpoints import Checkpoints
 from app.run.engine_thread import Job
-from app.run.index import get_index
 from app.run.lesson_marks import read_mark
-from app.run.run_cache import iter_cached
 from app.run.save_state import SaveState
+from app.run.snapshots.checkpoints import Checkpoints
+from app.run.snapshots.run_cache import iter_cached
 from chain.errors import CommandRefused, InvalidTransaction, SimulationFailed
 from chain.ledger.block_run import runs_code
 from chain.replay import Bookmark, Replay

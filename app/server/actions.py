@@ -8,8 +8,8 @@ from app.run.actions.language import MAKER, parse_actions
 from app.run.address_holders import find_people
 from app.run.attacks import NETWORK_ATTACKS
 from app.run.attacks.war_game import describe_winner
-from app.run.command_words import name_command
-from app.run.faults import list_endings
+from app.run.commands.command_words import name_command
+from app.run.faults.syntax import list_endings
 from app.server.errors import Refusal
 from app.server.host import SessionHost
 from chain.errors import CommandRefused, NodeRefused

@@ -15,7 +15,7 @@ from app.base.crash_report import OUT_OF_MEMORY
 from app.base.formatting import to_sentence
 from app.base.storage.errors import MissingFile, StorageError
 from app.run.advice import explain_mistake
-from app.run.journal import NotStored
+from app.run.saves.journal import NotStored
 from chain.errors import ChainroomError, InvalidAddress, InvalidInput, RuleBroken, SimulationFailed
 
 

@@ -15,12 +15,12 @@ import msgspec
 
 from app.base.storage.errors import StorageError
 from app.base.storage.saves import Saves
-from app.run.index import get_index
-from app.run.journal import Journal
-from app.run.last_run import build_document, keep_run
-from app.run.run_cache import cache_run
+from app.run.blocks.index import get_index
+from app.run.saves.journal import Journal
+from app.run.saves.last_run import build_document, keep_run
 from app.run.session import Session
 from app.run.sharing import describe_failure
+from app.run.snapshots.run_cache import cache_run
 from chain.errors import ChainroomError, CommandRefused, InvalidTransaction
 from chain.simulation.commands import Command, TakeNode
 from chain.simulation.simulation import Failure

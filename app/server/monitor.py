@@ -9,7 +9,7 @@ from typing import Final
 
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
 from app.server.host import SessionHost
 from chain.units import SECOND
 

@@ -24,8 +24,8 @@ from app.course.catalogue import SLOW_LESSON
 from app.course.homework.hand_in import build_set_hand_in
 from app.course.homework.links import LESSON_KEY, read_set, trust_link
 from app.course.saving import build_hand_in, save_lesson
-from app.run.journal import SUFFIX
-from app.run.last_run import is_own, save_killed
+from app.run.saves.journal import SUFFIX
+from app.run.saves.last_run import is_own, save_killed
 from app.tab.bridge import open_saves, send, send_file
 from app.tab.loop import TabLoop, finish_in_turns
 from app.tab.merge import Merge, import_archive, read_export

@@ -26,8 +26,8 @@ from app.base.storage.saves import LAST, NAME_LIMIT, SUFFIX, Saves, fit_name
 from app.base.storage.settings import SETTINGS, SETTINGS_FILE, Settings
 from app.base.storage.wallet_files import FIRST_FILE, MAX_WALLETS, choose_path, get_free_path, list_wallets
 from app.run.contracts import own_contracts
-from app.run.journal import take_abandoned
-from app.run.last_run import keep_run
+from app.run.saves.journal import take_abandoned
+from app.run.saves.last_run import keep_run
 from app.views.wallet import labels
 from app.views.wallet.address_book import CONTACTS_FILE, AddressBook
 from app.views.wallet.scheduled_payments import SCHEDULE_FILE, Schedule

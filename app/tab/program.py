@@ -20,9 +20,9 @@ from app.course.homework.links import prepare_link, read_assignment
 from app.course.runs import get_student
 from app.course.saving import resume_lesson
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical
-from app.run.journal import SUFFIX, read_journal
-from app.run.last_run import choose_own
+from app.run.blocks.heads import get_canonical
+from app.run.saves.journal import SUFFIX, read_journal
+from app.run.saves.last_run import choose_own
 from app.run.session import Session
 from app.run.sharing import asks_to_present, is_line, is_reproduced, write_line
 from app.tab.bridge import open_saves, send, send_file

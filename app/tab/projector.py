@@ -11,10 +11,10 @@ from starlette.types import Message
 
 from app.base.storage.persistence import PERSISTENCE
 from app.base.storage.saves import Saves
-from app.run.last_run import save_killed
-from app.run.saved_classes import list_class_runs, open_class
+from app.run.saves.last_run import save_killed
+from app.run.saves.saved_classes import list_class_runs, open_class
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.authentication import SECRET_BYTES, Authenticator
 from app.server.class_api import build_class_api
 from app.server.classroom.room import Classroom

@@ -7,9 +7,17 @@ from importlib import import_module
 from app.tab import crypto, on_demand
 
 USED_LATER = (
-    *("app.terminal.autosave", "app.views.contracts.exploits", "app.run.last_run", "app.timeline.timeline", "numpy.ma"),
-    *("rich._unicode_data.unicode17-0-0", "textual.drivers.headless_driver", "textual.layouts.factory"),
-    *("textual.layouts.stream", "textual.pilot", "textual.scrollbar"),
+    "app.terminal.autosave",
+    "app.views.contracts.exploits",
+    "app.run.saves.last_run",
+    "app.timeline.timeline",
+    "numpy.ma",
+    "rich._unicode_data.unicode17-0-0",
+    "textual.drivers.headless_driver",
+    "textual.layouts.factory",
+    "textual.layouts.stream",
+    "textual.pilot",
+    "textual.scrollbar",
 )
 
 

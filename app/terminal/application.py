@@ -46,8 +46,8 @@ if TYPE_CHECKING:
     from app.base.storage.saves import SaveDocument, Saves
     from app.run.address_holders import Holders
     from app.run.save_state import SaveLink
+    from app.run.saves.starting import Source
     from app.run.session import Session
-    from app.run.starting import Source
     from app.terminal.autosave import Autosave
     from app.terminal.clock import Clock
     from app.terminal.course.attempt import Attempt
@@ -187,8 +187,8 @@ class ChainroomApp(WalletProgram):
     async def _start(self) -> None:
         follow_signals(self, self._leave)
         session = await run_beside(self._build_session)
-        from app.run.index import get_index
-        from app.run.journal import find_journal
+        from app.run.blocks.index import get_index
+        from app.run.saves.journal import find_journal
 
         await run_beside(get_index, session.simulation.world)
         self.session = session
@@ -348,7 +348,7 @@ class ChainroomApp(WalletProgram):
         """
         if self.session is None:
             return
-        from app.run.index import get_index
+        from app.run.blocks.index import get_index
 
         get_index(self.session.simulation.world)
         if self.session.has_applications:

@@ -1,7 +1,7 @@
 """``chainroom watch``: follow the run of another chainroom on this machine.
 
-The other program appends to its journal every two seconds (app/run/journal.py). This one replays the commands at the
-same speed, never past the end of the journal. If the other one is paused, it shows the same moment.
+The other program appends to its journal every two seconds (app/run/saves/journal.py). This one replays the commands at
+the same speed, never past the end of the journal. If the other one is paused, it shows the same moment.
 """
 
 import os
@@ -12,9 +12,9 @@ from typing import Any
 import msgspec
 
 from app.base.storage.errors import DamagedFile, MissingFile
-from app.run.journal import find_journal
+from app.run.saves.journal import find_journal
+from app.run.saves.starting import Source
 from app.run.session import Session
-from app.run.starting import Source
 from app.terminal.application import ChainroomApp
 from app.timeline.slides import go_to_slide, play_to_slide
 from chain.replay import FORMAT, Bookmark

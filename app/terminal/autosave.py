@@ -14,13 +14,13 @@ from app.base.background import IS_POSSIBLE, run_beside
 from app.base.models import WorkView
 from app.base.storage.errors import StorageError
 from app.base.storage.saves import SaveDocument
-from app.run.index import get_index
-from app.run.journal import Journal
-from app.run.last_run import build_document, keep_run
-from app.run.run_cache import measure_work, take_snapshot
+from app.run.blocks.index import get_index
 from app.run.save_state import put_link
-from app.run.saving import keep_captions, keep_future
+from app.run.saves.journal import Journal
+from app.run.saves.last_run import build_document, keep_run
+from app.run.saves.saving import keep_captions, keep_future
 from app.run.session import Session
+from app.run.snapshots.run_cache import measure_work, take_snapshot
 from app.terminal.shell.program import Program
 from app.terminal.shell.waiting import Cancelled, Wait
 

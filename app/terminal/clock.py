@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Final
 from textual.timer import Timer
 
 from app.base.formatting import to_sentence
+from app.run.saves.starting import rewind
 from app.run.session import Session
-from app.run.starting import rewind
 from app.terminal.autosave import Autosave
 from app.terminal.delivery import Delivery
 from app.terminal.due_payments import DuePayments

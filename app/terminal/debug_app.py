@@ -4,8 +4,8 @@ from typing import Any, Final
 
 from app.base.commands import COMMANDS, list_directions
 from app.run.contracts.debugger import Debugger
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.rpc.chains import build_dev_chain
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.signals import follow_signals

@@ -49,10 +49,10 @@ class FirstRun:
 
     def build(self, home: MainScreen, origin: "SaveLink | None", *, keeps_chain_id: bool) -> "Session":
         """Save the runs that a crash has left behind, and build the first run. The home screen shows the progress."""
-        from app.run.journal import take_abandoned
-        from app.run.last_run import continue_run, keep_last, keep_run, report_percent
         from app.run.new_run import warn_of_line
-        from app.run.starting import build_session
+        from app.run.saves.journal import take_abandoned
+        from app.run.saves.last_run import continue_run, keep_last, keep_run, report_percent
+        from app.run.saves.starting import build_session
 
         if not gc.isenabled():  # what has been imported is not garbage
             gc.freeze()

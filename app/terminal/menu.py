@@ -27,7 +27,7 @@ from app.base.entities import Entity
 from app.base.formatting import name_node, shorten_hash, to_sentence
 from app.base.text import cut
 from app.run.address_holders import write_short_address
-from app.run.index import get_block
+from app.run.blocks.index import get_block
 from app.terminal.shell.forms import Dialog, FormButton
 from app.terminal.shell.keys_in_force import Available, list_available, list_nodes
 from app.terminal.shell.menu import MenuEntry, list_commands

@@ -13,7 +13,7 @@ from app.base.entities import Entity
 from app.terminal.wallet_dialogs.program import WalletProgram
 
 if TYPE_CHECKING:
-    from app.run.payment import Payment
+    from app.run.payments.payment import Payment
     from app.terminal.views.lab.lab import LabView
     from app.terminal.views.network.permissions import AccessPage
     from app.terminal.views.wallet.wallet import WalletView

@@ -41,7 +41,7 @@ def _build_offer(title: str, act: Act, about: str, words: str) -> MenuEntry:
 def iter_choices(app: WalletProgram) -> Iterator[MenuEntry]:
     """Yield the faults, the attacks, the protocols and the scenarios."""
     from app.run.protocols.presentation import find_presentation
-    from app.run.starting import list_scenario_choices, parse_choice
+    from app.run.saves.starting import list_scenario_choices, parse_choice
     from app.terminal.timeline.new_run import NewRunScreen
     from app.terminal.timeline.switching import replay_under
     from app.terminal.views.lab.attack_picker import build_choices, start_attack

@@ -14,11 +14,11 @@ from app.base.crash_report import OUT_OF_MEMORY
 from app.base.formatting import format_clock
 from app.base.models import WorkView
 from app.base.storage.saves import LAST
-from app.run import last_run
-from app.run.index import get_index
+from app.run.blocks.index import get_index
 from app.run.new_run import warn_of_line
+from app.run.saves import last_run
+from app.run.saves.starting import Source
 from app.run.session import Session
-from app.run.starting import Source
 from app.terminal.autosave import Autosave
 from app.terminal.clock import Clock
 from app.terminal.main_screen import MainScreen

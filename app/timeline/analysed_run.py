@@ -2,8 +2,8 @@
 
 from typing import Final
 
-from app.run.checkpoints import EVERY_US
 from app.run.session import Session
+from app.run.snapshots.checkpoints import EVERY_US
 from app.timeline.locations import read_location
 from app.timeline.slides import find_slide
 from chain.simulation.simulation import Simulation

@@ -8,15 +8,15 @@ from typing import Final, NamedTuple
 from app.base.commands import name_key
 from app.base.formatting import format_amount, format_clock, join_names, name_maker, plural
 from app.base.models import CaptionView
-from app.run.command_words import describe_recorded, find_transaction
-from app.run.heads import get_canonical, get_running_heads
-from app.run.last_run import is_own
+from app.run.blocks.heads import get_canonical, get_running_heads
+from app.run.commands.command_words import describe_recorded, find_transaction
+from app.run.faults.side_words import describe_sides
+from app.run.faults.sides import is_disrupted, list_sides
 from app.run.lesson_marks import read_mark
 from app.run.protocols.events import get_log
 from app.run.protocols.presentation import get_making, get_presentation
+from app.run.saves.last_run import is_own
 from app.run.session import Session
-from app.run.side_words import describe_sides
-from app.run.sides import is_disrupted, list_sides
 from app.timeline.headlines import find_shown_story
 from app.timeline.slides import STAYS_US, count_reached, find_slide, get_stay, has_slides, list_slides
 from app.views.network.map import get_newest, get_spread

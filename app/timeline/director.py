@@ -8,8 +8,8 @@ from bisect import bisect_right
 from functools import lru_cache
 from typing import Final
 
+from app.run.payments.transaction_view import TransactionViews
 from app.run.session import SPEEDS, Session
-from app.run.transaction_view import TransactionViews
 from app.timeline.follow.journey import measure_wave
 from app.timeline.slides import is_caption
 from chain.ledger.actions import Transfer

@@ -7,10 +7,10 @@ from typing import Final
 from app.base.formatting import to_sentence
 from app.run.actions.language import Plan, parse_actions
 from app.run.advice import explain_mistake
-from app.run.command_words import describe_recorded, find_transaction
-from app.run.liveness import is_halted
+from app.run.commands.command_words import describe_recorded, find_transaction
+from app.run.faults.liveness import is_halted
+from app.run.payments.transaction_view import State
 from app.run.session import Session
-from app.run.transaction_view import State
 from app.timeline.captions import RunCaption, choose_caption, iter_commands_back
 from app.timeline.headlines import find_shown_story, read_milestones
 from app.timeline.routine import describe_growth

@@ -11,14 +11,14 @@ from typing import Final, NamedTuple
 from app.base.formatting import format_coins, format_span, name_node, plural, to_sentence
 from app.base.models import BlockState, ChainBlock
 from app.base.text import clean
-from app.run.action_words import describe_action
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical, get_finalized, get_node_head
-from app.run.known_chain import KnownChain
-from app.run.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse
+from app.run.blocks.heads import get_canonical, get_finalized, get_node_head
+from app.run.blocks.known_chain import KnownChain
+from app.run.faults.side_words import name_present
+from app.run.faults.sides import list_sides
+from app.run.futures.payment_comparison import MAX_PAYMENTS, PaymentCourse, PaymentKey, RunCourse
+from app.run.payments.action_words import describe_action
 from app.run.protocols.presentation import find_presentation
-from app.run.side_words import name_present
-from app.run.sides import list_sides
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.commands import Partition
 from chain.simulation.facts import is_ancestor

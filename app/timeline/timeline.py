@@ -5,9 +5,9 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import format_clock
 from app.base.models import Bars, HeaderView, Mark, Transport, TransportView
+from app.run.blocks.heads import get_canonical, get_finalized
 from app.run.cache import per_world
-from app.run.command_words import describe_recorded
-from app.run.heads import get_canonical, get_finalized
+from app.run.commands.command_words import describe_recorded
 from app.run.protocols.events import get_log
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_presentation

@@ -11,13 +11,13 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import join_names, name_node, plural
 from app.run import reasons
-from app.run.heads import get_canonical, get_node_head
-from app.run.index import get_index
+from app.run.blocks.heads import get_canonical, get_node_head
+from app.run.blocks.index import get_index
+from app.run.payments.transaction_view import TransactionView, TransactionViews
+from app.run.payments.transaction_words import describe_reason
 from app.run.protocols.presentation import rank_protocols
+from app.run.saves.starting import DEFAULT_SCENARIO
 from app.run.session import Session
-from app.run.starting import DEFAULT_SCENARIO
-from app.run.transaction_view import TransactionView, TransactionViews
-from app.run.transaction_words import describe_reason
 from app.views.wallet.balances import compute_account
 from chain.consensus.mining import HashingAgent
 from chain.node.transaction_records import TransactionRecord

@@ -5,9 +5,9 @@ from itertools import pairwise
 from typing import Final, Literal
 
 from app.base.formatting import FULL_CELLS, name_maker, name_node
-from app.run.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
-from app.run.index import get_index
-from app.run.known_chain import KnownChain
+from app.run.blocks.heads import get_canonical, get_finalized, get_node_finalized, get_node_head
+from app.run.blocks.index import get_index
+from app.run.blocks.known_chain import KnownChain
 from app.views.network.map import compute_groups
 from chain.adversary.selfish_mining import SecretMiner
 from chain.consensus.block_tree import BlockRecord

@@ -15,7 +15,7 @@ from app.course.runs import build_start
 from app.course.solving import solve_step
 from app.course.view import StepView, describe_step
 from app.course.wording import Reader
-from app.run.last_run import continue_document
+from app.run.saves.last_run import continue_document
 from app.run.session import Session
 
 

@@ -13,8 +13,8 @@ from app.course.lesson import Lesson, Question, format_notes
 from app.course.progress import Progress
 from app.course.runs import get_lesson_name
 from app.course.wording import PHONE, fill_controls
-from app.run.last_run import continue_document
 from app.run.lesson_marks import read_mark, read_marks
+from app.run.saves.last_run import continue_document
 from app.run.session import Session
 from app.timeline.captions import build_caption
 from app.timeline.overview import build_overview

@@ -8,8 +8,8 @@ from app.course.history import SavedAttempt, find_furthest, read_attempts, read_
 from app.course.runs import get_student
 from app.course.sets import describe_sittings, list_results
 from app.course.syllabus import choose_next, list_tasks, read_units
-from app.run.journal import SUFFIX, read_journal
 from app.run.lesson_marks import read_marks
+from app.run.saves.journal import SUFFIX, read_journal
 from app.run.session import LESSON, Session
 
 

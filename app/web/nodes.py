@@ -5,7 +5,7 @@ from typing import Final
 
 from app.base.formatting import FULL_CELLS, name_maker
 from app.base.map_layout import get_land_dots, place_on_map
-from app.run.index import get_index
+from app.run.blocks.index import get_index
 from app.views.network.map import compute_groups
 from app.web.blocks import get_leading_head
 from chain.consensus.block_tree import BlockRecord

@@ -6,13 +6,13 @@ from typing import Final
 
 from app.base.formatting import FULL_CELLS, format_coins, name_maker, plural
 from app.run.address_holders import Holders
+from app.run.blocks.index import get_index
 from app.run.cache import per_world
-from app.run.index import get_index
-from app.run.payment import Payment, read_payment
+from app.run.payments.payment import Payment, read_payment
+from app.run.payments.refusals import list_refused
+from app.run.payments.transaction_view import State, Submission, TransactionViews
+from app.run.payments.transaction_words import describe_reason, describe_why
 from app.run.protocols.finality import get_promise
-from app.run.refusals import list_refused
-from app.run.transaction_view import State, Submission, TransactionViews
-from app.run.transaction_words import describe_reason, describe_why
 from chain.ledger.actions import Action, Batch
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.world import World

@@ -6,8 +6,8 @@ from contextlib import suppress
 from typing import Any, Final
 
 from app.base.formatting import plural
+from app.run.saves.starting import build_session
 from app.run.sharing import write_line
-from app.run.starting import build_session
 from app.web.page_run import PageRun, Values
 from app.web.scene import Scene, build_scene, list_links
 from chain.errors import InvalidInput

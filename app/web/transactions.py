@@ -7,12 +7,12 @@ from typing import Final
 
 from app.course.probe import Probe
 from app.run.address_holders import Holders
+from app.run.blocks.movements import AssetMovement
 from app.run.cache import per_world
 from app.run.contracts.contracts import ContractLibrary, get_deployed
 from app.run.contracts.tokens import get_token
-from app.run.movements import AssetMovement
-from app.run.transaction_view import TransactionView, TransactionViews
-from app.run.transaction_words import describe_deed, describe_reason
+from app.run.payments.transaction_view import TransactionView, TransactionViews
+from app.run.payments.transaction_words import describe_deed, describe_reason
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.actions import Action, Call
 from chain.units import Address, Hash

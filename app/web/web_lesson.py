@@ -20,9 +20,9 @@ from app.course.saving import can_replace, save_lesson
 from app.course.view import describe
 from app.course.wording import Reader
 from app.figures.model import Figure
-from app.run.last_run import continue_document
+from app.run.saves.last_run import continue_document
+from app.run.saves.starting import record_session
 from app.run.session import SPEEDS, Session
-from app.run.starting import record_session
 from app.timeline.captions import build_caption
 from app.timeline.headlines import find_shown_story
 from app.web.history import read_visits

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import TurnByzantine
 from chain.units import SECOND, TimeUs

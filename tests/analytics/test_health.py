@@ -5,7 +5,7 @@ from typing import Any, NamedTuple, get_args
 
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.adversary.behaviours import BEHAVIOURS
 from chain.analytics.analysis import Analysis, find_metrics
 from chain.analytics.grades import Grade, compute_grades, read_weights

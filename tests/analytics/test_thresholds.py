@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.analytics.analysis import Analysis
 from chain.analytics.thresholds import find_what_stops
 from chain.consensus.file_loading import register

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.views.contracts.compiler import compile_vyper
 from chain.analytics import token_trials
 from chain.analytics.analysis import Analysis

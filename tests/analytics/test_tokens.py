@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.analytics.analysis import Analysis
 from chain.analytics.portfolio import read_allocation, read_portfolio
 from chain.analytics.tokens import TokenList, TokenRating, rate_tokens

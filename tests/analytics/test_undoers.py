@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.adversary.behaviours import get_refusal
 from chain.analytics.analysis import Analysis
 from chain.consensus.registry import PROTOCOLS

@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
-from app.run.faults import add_faults
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import add_faults
+from app.run.saves.starting import read_shipped_scenario
 from chain.analytics.analysis import Analysis, compute_metric
 from chain.analytics.grades import compute_grades, read_weights
 from chain.analytics.reader import BranchReader

@@ -18,8 +18,8 @@ from textual.pilot import Pilot
 from textual.widget import Widget
 from textual.widgets import Input
 
+from app.run.saves.starting import build_session
 from app.run.session import Session
-from app.run.starting import build_session
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.themes import DEFAULT_THEME, get_variable_defaults, install_themes
 from app.terminal.views.explorer.chain import ChainStrip, ChainView
@@ -256,7 +256,7 @@ def start_still(still_app: type[StillApp], request: pytest.FixtureRequest, monke
         run: Simulation | None = None,
     ) -> AsyncIterator[tuple[StillApp, Pilot[None]]]:
         if run is not None:
-            monkeypatch.setattr("app.run.starting.build_session", lambda *_, **__: Session(run.copy()))
+            monkeypatch.setattr("app.run.saves.starting.build_session", lambda *_, **__: Session(run.copy()))
         app = still_app(scenario=scenario, seed=7)
         app.views = views
         async with app.run_test(size=size, notifications=True) as pilot:
@@ -279,12 +279,14 @@ async def story_app(story: Story, tmp_path_factory: pytest.TempPathFactory) -> A
     with pytest.MonkeyPatch.context() as monkeypatch:
         monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path_factory.mktemp("home")))
         monkeypatch.setattr(
-            "app.run.starting.build_session", lambda *_, **__: Session(story.simulation, is_playing=False)
+            "app.run.saves.starting.build_session", lambda *_, **__: Session(story.simulation, is_playing=False)
         )
         app = StillApp("quiet")
         async with app.run_test(size=(120, 36), notifications=True) as pilot:
             await app.wait_for_run()
-            monkeypatch.setattr("app.run.starting.build_session", build_session)  # for the module's other programs
+            monkeypatch.setattr(
+                "app.run.saves.starting.build_session", build_session
+            )  # for the module's other programs
 
             @asynccontextmanager
             async def begin(

@@ -2,10 +2,10 @@
 
 from copy import copy
 
-from app.run.heads import get_node_head
-from app.run.liveness import get_interval_us
-from app.run.starting import read_shipped_scenario
-from app.run.transaction_view import TransactionViews
+from app.run.blocks.heads import get_node_head
+from app.run.faults.liveness import get_interval_us
+from app.run.payments.transaction_view import TransactionViews
+from app.run.saves.starting import read_shipped_scenario
 from chain.ledger.actions import Call, Create, Transfer
 from chain.ledger.fees import compute_intrinsic_gas
 from chain.ledger.signing import sign_transaction

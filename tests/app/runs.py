@@ -2,7 +2,7 @@
 
 from functools import cache
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.scenario import build
 from chain.simulation.simulation import Simulation
 from chain.units import SECOND, TimeUs

@@ -11,11 +11,11 @@ import pytest
 from test_proposals import FILES, VARIANTS, VOTED, load
 
 from app.base.formatting import format_clock
-from app.run.faults import add_faults
+from app.run.blocks.tree import build_tree
+from app.run.faults.syntax import add_faults
+from app.run.payments.transaction_view import TransactionViews
 from app.run.protocols.events import get_log
-from app.run.starting import read_shipped_scenario
-from app.run.transaction_view import TransactionViews
-from app.run.tree import build_tree
+from app.run.saves.starting import read_shipped_scenario
 from app.views.explorer.status import get_block_status, get_status
 from app.views.explorer.transaction_history import build_history
 from app.views.wallet.balances import compute_account

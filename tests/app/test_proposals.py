@@ -10,12 +10,12 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
+from app.run.blocks.tree import build_tree
 from app.run.csv_export import iter_blocks
-from app.run.faults import add_faults
+from app.run.faults.syntax import add_faults
+from app.run.payments.transaction_view import TransactionViews
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
-from app.run.transaction_view import TransactionViews
-from app.run.tree import build_tree
 from app.timeline.narrator import Narrator
 from app.timeline.timeline import TimelineMarks
 from app.views.analytics.readings import Readings

@@ -16,7 +16,7 @@ from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.run.new_run import set_protocol
 from app.run.protocols.presentation import rank_protocols
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.main_screen import TABS
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.timeline.switching import TITLE as REPLAYING

@@ -15,8 +15,8 @@ from textual.widgets import Input
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
-from app.run.liveness import get_interval_us
-from app.run.payment import Payment
+from app.run.faults.liveness import get_interval_us
+from app.run.payments.payment import Payment
 from app.run.session import Session
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Field

@@ -10,8 +10,8 @@ import time
 from pathlib import Path
 
 from app.base.storage.saves import Saves
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator, Grant
 from app.server.host import SessionHost
 from app.server.rpc.caller import Caller, Service

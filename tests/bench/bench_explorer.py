@@ -28,7 +28,7 @@ from long_run import build_long_run, get_address
 
 from app.base.entities import Entity
 from app.run.address_holders import Holders
-from app.run.index import get_index
+from app.run.blocks.index import get_index
 from app.terminal.shell.garbage_collection import THRESHOLDS
 from app.views.explorer.address import build_address_page
 from app.views.explorer.block import build_block_page
@@ -110,13 +110,13 @@ async def _time_until_idle(pilot: Any, name: str, act: Callable[[], Any]) -> Non
 
 async def bench_screen(simulation: Simulation) -> None:
     """Measure opening a page and scrolling a table of the interface."""
-    import app.run.starting
+    import app.run.saves.starting
     from app.base.entities import Entity
     from app.run.session import Session
     from app.terminal.application import ChainroomApp
     from app.terminal.widgets.virtual_table import VirtualTable
 
-    app.run.starting.build_session = lambda *_, **__: Session(simulation, is_playing=False)
+    app.run.saves.starting.build_session = lambda *_, **__: Session(simulation, is_playing=False)
     program = ChainroomApp("quiet")
     async with program.run_test(size=(120, 36)) as pilot:
         while program.life_cycle.is_starting or not program.is_screen_installed("node"):

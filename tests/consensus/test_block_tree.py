@@ -6,7 +6,7 @@ from unittest.mock import Mock
 import numpy as np
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.consensus.block_tree import BlockRecord, BlockTree
 from chain.ledger.block import Block, Header
 from chain.scenario import build

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.consensus.file_loading import register
 from chain.consensus.protocol_file import ProtocolFile
 from chain.rules_version import RULES_VERSION

@@ -5,7 +5,7 @@ import inspect
 import pytest
 
 from app.run.new_run import list_parameters
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.adversary.behaviours import BEHAVIOURS, get_refusal
 from chain.consensus.file_loading import register
 from chain.consensus.protocol_file import ProtocolFile

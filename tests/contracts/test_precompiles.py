@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis.strategies import integers
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.contracts.evm import Account, Context, Halt, MemoryHost, Message, Result, execute_message
 from chain.contracts.evm.blake2 import compress_plainly, load_compress
 from chain.contracts.evm.frame import set_give_way

@@ -46,7 +46,7 @@ class Run:
     """A finished run of an attack's scenario, with fewer nodes."""
 
     def __init__(self, name: str, seed: int) -> None:
-        from app.run.starting import read_shipped_scenario
+        from app.run.saves.starting import read_shipped_scenario
 
         scenario, minutes = SCENARIOS[name]
         self.simulation = build(
@@ -89,7 +89,7 @@ def play(name: str, seed: int) -> Run:
 
 
 def test_every_attack_has_a_scenario_with_a_description() -> None:
-    from app.run.starting import read_shipped_scenario
+    from app.run.saves.starting import read_shipped_scenario
 
     assert {attack.name for attack in ATTACKS} == set(SCENARIOS)
     for name, (file, _) in SCENARIOS.items():
@@ -241,7 +241,7 @@ def test_only_the_market_with_a_spot_oracle_is_drained(seed: int) -> None:
 
 def test_a_copied_run_continues_identically() -> None:
     """The watchers' memory is copied with the run."""
-    from app.run.starting import read_shipped_scenario
+    from app.run.saves.starting import read_shipped_scenario
 
     simulation = build(read_shipped_scenario("attack-front-running"), 5)
     simulation.run_until(TimeUs(3 * MINUTE + 1_500_000))  # the answer is pending, and has been copied

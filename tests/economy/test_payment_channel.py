@@ -2,7 +2,7 @@
 
 from app.figures.flows import FlowsFigure
 from app.run.address_holders import Holders
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.views.contracts.stories import build_story
 from chain.economy.application import Application
 from chain.economy.applications.payment_channel import PAYMENTS, PRICE, SHOP

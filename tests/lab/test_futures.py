@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from app.run.faults import add_faults
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import add_faults
+from app.run.saves.starting import read_shipped_scenario
 from chain.adversary.double_spending import DoubleSpending
 from chain.lab.attack_simulations import build_network
 from chain.lab.futures import Future, compute_chance, open_run, run_future, summarize

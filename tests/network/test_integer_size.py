@@ -6,7 +6,7 @@ from typing import Any
 import numpy as np
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.network import announce
 from chain.network.topology import index_links
 from chain.scenario import apply_settings, build

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from app.cli.sources import read_scenario
-from app.run.faults import add_faults
+from app.run.faults.syntax import add_faults
 from chain.network.flight import Item, build_spread
 from chain.network.packed_spreads import PackedSpread, pack_spreads
 from chain.node import messages

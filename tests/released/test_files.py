@@ -20,7 +20,7 @@ from app.base.storage.settings import Settings
 from app.cli.sources import read_save
 from app.course.solving import solve_step
 from app.run.contracts.own_contracts import read_own
-from app.run.last_run import open_session
+from app.run.saves.last_run import open_session
 from app.server.api import build_api
 from app.server.authentication import Authenticator, read_secret
 from app.server.classroom.plans import parse_plan

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from app.base.storage.saves import Saves
-from app.run.last_run import open_session
+from app.run.saves.last_run import open_session
 from app.server.authentication import Authenticator, read_secret
 from app.server.host import SessionHost
 from tests.app.server.class_driver import Class

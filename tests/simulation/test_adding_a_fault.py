@@ -15,8 +15,8 @@ PAGE = ROOT / "docs" / "adding-a-fault.md"
 
 RUN_BROWNOUT = """
 import json
-from app.run.faults import list_faults, parse_fault, write_fault
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import list_faults, parse_fault, write_fault
+from app.run.saves.starting import read_shipped_scenario
 from chain.lab.chaos.plans import draw_plan
 from chain.scenario import build
 from chain.simulation.faults import get_name

@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.run.faults import parse_fault
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from chain.consensus.accountability import find_culprits
 from chain.consensus.tendermint_messages import PRECOMMIT, PREVOTE
 from chain.errors import CommandRefused

@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.run.faults import parse_fault
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from chain.scenario import apply_settings, build
 from chain.simulation.facts import find_strays
 from chain.units import SECOND, TimeUs

@@ -8,8 +8,8 @@ from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import Saves
 from app.base.storage.settings import Settings
 from app.run.contracts.own_contracts import write_own
+from app.run.saves.starting import read_shipped_scenario
 from app.run.sharing import write_line
-from app.run.starting import read_shipped_scenario
 from app.views.wallet.address_book import AddressBook
 from app.views.wallet.scheduled_payments import Schedule
 from chain.errors import CommandRefused

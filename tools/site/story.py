@@ -22,8 +22,8 @@ from app.course.syllabus import Unit, find_exam_after, read_short_path, read_uni
 from app.course.wording import Reader
 from app.figures.model import Figure
 from app.run.address_holders import get_person_name
+from app.run.saves.starting import read_shipped_scenario
 from app.run.sharing import write_line
-from app.run.starting import read_shipped_scenario
 from app.web.scene import build_geography, build_scene
 from chain.economy.traffic import build_signers
 from chain.scenario import apply_settings, build

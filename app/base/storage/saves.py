@@ -405,7 +405,7 @@ class Saves:
     def delete(self, name: str) -> Path:
         """Delete one of the user's saves and its backup. Raises MissingFile, StorageError, InvalidInput.
 
-        This is for a run that lives on under another name. app/run/erasing.py deletes a run with its copies.
+        This is for a run that lives on under another name. app/run/saves/erasing.py deletes a run with its copies.
         """
         found = self._find(name)
         self._delete(found)

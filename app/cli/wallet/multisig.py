@@ -17,7 +17,7 @@ from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_op
 from app.run.address_holders import Holders
 from app.run.contracts.calls import describe_call
 from app.run.contracts.contracts import get_library
-from app.run.fee_estimates import NORMAL_TIP
+from app.run.payments.fee_estimates import NORMAL_TIP
 from app.views.wallet.multisig_proposals import (
     MultisigProposal,
     build_proposal,

@@ -18,11 +18,11 @@ from app.cli.wallet import LIMIT_BYTES, get_fields, open_wallets, wallet
 from app.cli.wallet.preview import print_preview
 from app.cli.wallet.saved_run import SavedRun, find_payee, go_on_options, run_options
 from app.run.address_holders import Holders
+from app.run.blocks.heads import get_node_head
 from app.run.csv_export import write_csv
-from app.run.fee_estimates import NORMAL_TIP
-from app.run.heads import get_node_head
-from app.run.payment import format_change, read_payment
-from app.run.transaction_words import describe_why, name_approval
+from app.run.payments.fee_estimates import NORMAL_TIP
+from app.run.payments.payment import format_change, read_payment
+from app.run.payments.transaction_words import describe_why, name_approval
 from app.views.wallet.batch_payments import FindAddress, parse_payments
 from app.views.wallet.payment_history import build_csv, describe_other, filter_payments
 from app.views.wallet.payments import Payments, build_action

@@ -5,7 +5,7 @@ import sys
 import click
 
 from app.cli.base import note
-from app.run.transaction_words import describe_reason
+from app.run.payments.transaction_words import describe_reason
 from app.views.wallet.payments import Draft, Payments
 from app.views.wallet.preview import preview_in_wallet
 

@@ -18,12 +18,12 @@ from app.cli.scenario_options import protocol_file_option
 from app.cli.sources import is_path, open_saves_for, read_save, run_to
 from app.run.address_holders import Holders
 from app.run.bookmarks import Bookmarks
-from app.run.last_run import extend_document
-from app.run.run_cache import cache_run
+from app.run.payments.transaction_view import TransactionView, TransactionViews
+from app.run.payments.transaction_words import describe_why
+from app.run.saves.last_run import extend_document
 from app.run.session import Session
 from app.run.sharing import is_line
-from app.run.transaction_view import TransactionView, TransactionViews
-from app.run.transaction_words import describe_why
+from app.run.snapshots.run_cache import cache_run
 from app.views.wallet.payments import Payments
 from app.views.wallet.wallet import Wallets
 from chain.errors import InvalidInput, InvalidReplay

@@ -9,7 +9,7 @@ from app.course.editions.answers import find_answer
 from app.course.editions.ledger_goals import LEDGER_GOALS
 from app.run.attacks import NETWORK_ATTACKS, get_beginning
 from app.run.attacks.war_game import compute_scores, describe_scores
-from app.run.given_commands import iter_commands
+from app.run.commands.given_commands import iter_commands
 from app.run.protocols.events import get_log
 from app.views.mempool.nodes import compare_nodes
 from chain.consensus.block_tree import BlockRecord

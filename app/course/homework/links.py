@@ -26,8 +26,8 @@ from app.course.homework.assignment import Assignment, parse_student
 from app.course.lesson import Lesson
 from app.course.sets import LessonSet, build_set, resume_set
 from app.course.students import read_student
+from app.run.saves.starting import read_shipped_scenario
 from app.run.sharing import find_line, is_line, read_line, write_line
-from app.run.starting import read_shipped_scenario
 from chain.errors import InvalidInput
 from chain.scenario import Scenario
 from chain.work import Job

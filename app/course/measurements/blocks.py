@@ -3,7 +3,7 @@
 from itertools import pairwise
 
 from app.course.probe import Probe
-from app.run.heads import get_node_finalized, get_node_tip
+from app.run.blocks.heads import get_node_finalized, get_node_tip
 from chain.simulation.facts import compute_wait, find_strays, get_online_heads
 from chain.units import SECOND, TimeUs
 

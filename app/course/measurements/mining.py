@@ -10,8 +10,8 @@ from app.course.playgrounds.playground import hash_text
 from app.course.probe import Probe
 from app.run.actions.language import TERAHASH
 from app.run.attacks.war_game import GRACE_US
+from app.run.blocks.heads import get_node_tip
 from app.run.cache import per_world
-from app.run.heads import get_node_tip
 from app.run.protocols.presentation import get_hash_rate
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.difficulty import compute_work, decode_compact

@@ -4,7 +4,7 @@ from collections import defaultdict
 from typing import Final
 
 from app.course.probe import Probe
-from app.run.heads import get_node_tip
+from app.run.blocks.heads import get_node_tip
 from chain.simulation.commands import LongRange
 from chain.units import SECOND, TimeUs, parse_span
 

@@ -7,7 +7,7 @@ import numpy as np
 
 from app.course.probe import Probe
 from app.run.actions.language import TERAHASH, find_address
-from app.run.heads import get_node_tip
+from app.run.blocks.heads import get_node_tip
 from app.run.protocols.presentation import get_hash_rate
 from app.views.network.branches import number_node
 from chain.ledger.actions import Transfer

@@ -1,7 +1,7 @@
 """Soft and hard forks. A node is strict if its limit on blocks is at most some per cent of the original one."""
 
 from app.course.probe import Probe
-from app.run.given_commands import iter_commands
+from app.run.commands.given_commands import iter_commands
 from app.run.protocols.presentation import get_hash_rate
 from app.views.network.branches import number_node
 from chain.consensus.block_tree import BlockRecord

@@ -10,7 +10,7 @@ from math import ceil
 from typing import Final, NamedTuple
 
 from app.course.probe import Probe
-from app.run.faults import parse_fault
+from app.run.faults.syntax import parse_fault
 from chain.errors import InvalidInput
 from chain.scenario import apply_settings, build, load_scenario
 from chain.simulation.facts import find_final_conflict

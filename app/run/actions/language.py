@@ -1,8 +1,8 @@
 """The actions that a lesson's author can write, such as ``partition half for 2m`` or ``mine-block node=3``.
 
-An action is a fault (app/run/faults.py), an attack (``attack double-spend``, optionally followed by ``defended``), a
-payment or call, or any other engine command with its fields. ``maker`` stands for the proposer of the newest block;
-under Raft, that is the leader.
+An action is a fault (app/run/faults/syntax.py), an attack (``attack double-spend``, optionally followed by
+``defended``), a payment or call, or any other engine command with its fields. ``maker`` stands for the proposer of the
+newest block; under Raft, that is the leader.
 
 Payments and calls are ``faucet``, ``pay 5 to Ana``, ``deploy token Gold G 9 1000`` and ``call token burn 5``. The last
 person of the run signs. ``with 10`` at the end of a call sends coins along. app/run/actions/payments.py has the
@@ -40,9 +40,9 @@ from app.run.contracts.calls import build_call, build_create
 from app.run.contracts.contracts import ContractLibrary, list_deployed
 from app.run.contracts.tokens import get_token
 from app.run.contracts.values import parse_value
-from app.run.faults import parse_fault
-from app.run.payment import FAUCET_AMOUNT
-from app.run.signing import sign_action
+from app.run.faults.syntax import parse_fault
+from app.run.payments.payment import FAUCET_AMOUNT
+from app.run.payments.signing import sign_action
 from chain.contracts.abi import Abi, Function, encode_arguments
 from chain.contracts.library import iter_names, load_artifact
 from chain.crypto.keccak import compute_keccak

@@ -20,8 +20,8 @@ from app.run.actions.accounts import (
     sign_with,
 )
 from app.run.actions.roles import check_is_free
-from app.run.fee_estimates import compute_fees
-from app.run.transaction_view import TransactionViews
+from app.run.payments.fee_estimates import compute_fees
+from app.run.payments.transaction_view import TransactionViews
 from chain.errors import InvalidInput
 from chain.ledger.actions import Action, Transfer
 from chain.ledger.fees import compute_fee_cap, compute_intrinsic_gas

@@ -8,7 +8,7 @@ from app.run.actions.accounts import read_lesson_account
 from app.run.actions.payments import build_transaction_from
 from app.run.contracts.calls import build_call
 from app.run.contracts.tokens import Token, TokenReader
-from app.run.transaction_view import TransactionViews
+from app.run.payments.transaction_view import TransactionViews
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Function
 from chain.contracts.library import load_artifact

@@ -13,8 +13,8 @@ from app.run.attacks.base import Attack, AttackStatus
 from app.run.attacks.purchase import Purchase, find_purchase
 from app.run.attacks.war_game import describe_scores
 from app.run.cache import per_world
-from app.run.given_commands import iter_commands
-from app.run.starting import list_scenarios, read_shipped_scenario
+from app.run.commands.given_commands import iter_commands
+from app.run.saves.starting import list_scenarios, read_shipped_scenario
 from chain.simulation import commands as c
 from chain.simulation.world import World
 from chain.units import TimeUs

@@ -5,7 +5,7 @@ from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.run.faults import list_endings
+from app.run.faults.syntax import list_endings
 from app.run.protocols.mining import compute_network_hash_rate
 from app.run.protocols.presentation import get_hash_rate
 from app.run.session import Session

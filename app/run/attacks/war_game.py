@@ -12,7 +12,7 @@ import numpy as np
 from msgspec.structs import replace
 
 from app.base.formatting import plural
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
 from chain.simulation import commands as c
 from chain.simulation.world import World
 from chain.units import MINUTE, SECOND, TimeUs, parse_span

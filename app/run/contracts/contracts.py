@@ -17,6 +17,8 @@ from app.base.formatting import format_clock, format_coins, format_count
 from app.base.models import Cell, Column, NamedValue, Table
 from app.base.text import clean, wrap
 from app.run.address_holders import Holders
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from app.run.contracts.arranged import find_arranged
 from app.run.contracts.deployment_size import Misfit, find_misfit
@@ -25,8 +27,6 @@ from app.run.contracts.notation import adapt_holders
 from app.run.contracts.own_contracts import read_own
 from app.run.contracts.tokens import get_token
 from app.run.contracts.values import format_value, write_value
-from app.run.heads import get_canonical
-from app.run.index import get_index
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import SELECTOR_BYTES, Abi
 from chain.contracts.abi_types import AbiType

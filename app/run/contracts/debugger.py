@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Final
 
+from app.run.blocks.index import get_including_block
+from app.run.blocks.movements import has_run_code
 from app.run.contracts.contracts import ContractLibrary
 from app.run.contracts.state_reads import list_reads
-from app.run.index import get_including_block
-from app.run.movements import has_run_code
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.artifact import Artifact
 from chain.contracts.evm.frame import give_way

@@ -10,13 +10,13 @@ from typing import Final
 from app.base.formatting import format_amount
 from app.base.text import clean
 from app.run.address_holders import Holders
+from app.run.blocks.movements import read_token_movement
 from app.run.contracts.approvals import describe_approval
 from app.run.contracts.failures import describe_failure
 from app.run.contracts.tokens import TokenReader
-from app.run.effects import Effects, Flow
-from app.run.movements import read_token_movement
-from app.run.signing_warnings import Preview, find_acquaintances, find_warnings
-from app.run.token_approvals import NOBODY, read_approval
+from app.run.payments.effects import Effects, Flow
+from app.run.payments.signing_warnings import Preview, find_acquaintances, find_warnings
+from app.run.payments.token_approvals import NOBODY, read_approval
 from chain.consensus.block_tree import BlockRecord
 from chain.contracts.abi import Abi
 from chain.contracts.evm.host import Host

@@ -10,10 +10,10 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import format_count
 from app.base.text import clean
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_index
 from app.run.cache import per_world
-from app.run.heads import get_canonical
-from app.run.index import get_index
-from app.run.token_approvals import ENDLESS
+from app.run.payments.token_approvals import ENDLESS
 from chain.contracts.abi import Function
 from chain.contracts.evm.host import Context, Host
 from chain.contracts.evm.message import Message

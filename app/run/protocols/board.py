@@ -15,8 +15,8 @@ from app.base.entities import Entity
 from app.base.formatting import format_span, name_node, shorten_hash
 from app.base.glyphs import get_bar
 from app.base.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Tone
-from app.run.side_words import describe_side, name_course, name_side
-from app.run.sides import GOING, Side, list_sides
+from app.run.faults.side_words import describe_side, name_course, name_side
+from app.run.faults.sides import GOING, Side, list_sides
 from chain.consensus.base import Topic
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.protocol_file import find_file_name

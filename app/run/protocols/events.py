@@ -1,8 +1,8 @@
 """Protocol events: participants that joined, left, were elected or slashed, and final blocks that were undone.
 
 Each block's state is compared with its parent's once, and the events are attributed to that block. If the protocol does
-not penalize double signing, it is reported as well. Like the index in app/run/index.py, the log grows with the run and
-includes events after the cursor.
+not penalize double signing, it is reported as well. Like the index in app/run/blocks/index.py, the log grows with the
+run and includes events after the cursor.
 """
 
 from bisect import bisect_right

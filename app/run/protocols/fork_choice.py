@@ -6,8 +6,8 @@ from app.base.formatting import (
     shorten_hash,
 )
 from app.base.models import Explanation
-from app.run.byzantine import list_dishonest
-from app.run.heads import get_canonical, get_node_finalized, get_node_head, name_block
+from app.run.blocks.heads import get_canonical, get_node_finalized, get_node_head, name_block
+from app.run.faults.byzantine import list_dishonest
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_presentation
 from chain.adversary.byzantine import Byzantine

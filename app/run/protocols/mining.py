@@ -11,10 +11,10 @@ from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.formatting import format_count, format_hashes, format_quantity, format_span, name_maker, plural
 from app.base.models import Cell, GridCell
-from app.run.known_chain import KnownChain
+from app.run.blocks.known_chain import KnownChain
+from app.run.faults.sides import Side
 from app.run.protocols.board import Board, Member, format_share
 from app.run.protocols.presentation import get_hash_rate
-from app.run.sides import Side
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.world import World
 from chain.units import SECOND, TimeUs

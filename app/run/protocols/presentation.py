@@ -15,7 +15,7 @@ from msgspec.structs import replace
 
 from app.base.entities import Entity
 from app.base.models import NamedValue
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
 from app.run.protocols.board import Board, Member, describe_block
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.mining import HashingAgent

@@ -10,9 +10,9 @@ from typing import Final
 from app.base.entities import Entity
 from app.base.formatting import format_span, name_node, plural
 from app.base.models import Cell, GridCell, Tone
+from app.run.faults.sides import Side
 from app.run.protocols.board import Board, Member, Votes
 from app.run.protocols.presentation import Presentation, ProtocolEvent, Wording
-from app.run.sides import Side
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.raft_rules import AppendEntries, AppendReply, RequestVote, VoteReply
 from chain.node.message_records import MessageRecord

@@ -10,8 +10,8 @@ from pydantic import BaseModel, Field
 
 from app.figures.wallet import Asset, Caution, Message, Review, WalletFigure
 from app.run.address_holders import Holders
-from app.run.effects import Effects, Flow, Permission
-from app.run.signing_warnings import Acquaintances, find_warnings
+from app.run.payments.effects import Effects, Flow, Permission
+from app.run.payments.signing_warnings import Acquaintances, find_warnings
 from app.server.errors import Refusal
 from chain.crypto.hashing import digest
 from chain.ledger.actions import Action, Call, Transfer

@@ -9,8 +9,8 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import FULL_CELLS, name_node
 from app.run.address_holders import Holders
-from app.run.block_projection import iter_fillings
-from app.run.transaction_view import TransactionViews
+from app.run.blocks.block_projection import iter_fillings
+from app.run.payments.transaction_view import TransactionViews
 from app.server.classroom.ledger import describe_entry
 from chain.adversary.selfish_mining import SecretMiner
 from chain.simulation.world import World

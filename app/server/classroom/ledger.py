@@ -8,7 +8,7 @@ from pydantic import BaseModel, Field
 
 from app.base.formatting import FULL_CELLS, format_coins, name_maker, plural
 from app.run.address_holders import Holders
-from app.run.transaction_view import TransactionView, TransactionViews
+from app.run.payments.transaction_view import TransactionView, TransactionViews
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.world import World
 from chain.units import TimeUs

@@ -4,11 +4,11 @@ import asyncio
 from contextlib import suppress
 
 from app.base.storage.saves import Saves
-from app.run.class_files import erase_files, find_class_files
-from app.run.last_run import CLASS_NODES, build_document
-from app.run.saved_classes import list_class_runs
+from app.run.saves.class_files import erase_files, find_class_files
+from app.run.saves.last_run import CLASS_NODES, build_document
+from app.run.saves.saved_classes import list_class_runs
+from app.run.saves.starting import build_session, read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import build_session, read_shipped_scenario
 from app.server.classroom.controls import SavedClass
 from app.server.classroom.room import Classroom, name_serve
 from app.server.classroom.steps import load_own_run

@@ -15,9 +15,9 @@ from typing import Any, Final, NamedTuple
 from msgspec.structs import replace
 
 from app.base.formatting import plural
-from app.run.heads import get_canonical, get_finalized, get_node_head
-from app.run.index import get_including_block, get_index
-from app.run.journal import NotStored
+from app.run.blocks.heads import get_canonical, get_finalized, get_node_head
+from app.run.blocks.index import get_including_block, get_index
+from app.run.saves.journal import NotStored
 from app.run.session import Session
 from app.server.authentication import Authenticator, Grant
 from app.server.classroom.controls import Absentee, Controls

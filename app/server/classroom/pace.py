@@ -3,8 +3,8 @@
 from typing import Final
 
 from app.base.formatting import format_span, plural
-from app.run.given_commands import iter_commands
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
+from app.run.commands.given_commands import iter_commands
 from chain.adversary.byzantine import Byzantine
 from chain.adversary.selfish_mining import SecretMiner
 from chain.consensus.difficulty import compute_work, decode_compact

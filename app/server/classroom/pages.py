@@ -8,9 +8,9 @@ from app.base.formatting import FULL_CELLS, format_coins, name_node
 from app.course.goals import Goal
 from app.run.attacks import describe_attack
 from app.run.attacks.war_game import compute_scores, describe_winner, get_team
-from app.run.fault_words import describe_fault, name_nodes
-from app.run.given_commands import iter_commands
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
+from app.run.commands.given_commands import iter_commands
+from app.run.faults.fault_words import describe_fault, name_nodes
 from chain.simulation.commands import DoubleSpend, PassingFault
 from chain.simulation.faults import find_faults
 from chain.simulation.world import World

@@ -10,9 +10,9 @@ from typing import Final
 
 from pydantic import BaseModel, Field
 
-from app.run.heads import get_canonical
-from app.run.index import get_index
-from app.run.signing import sign_action
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_index
+from app.run.payments.signing import sign_action
 from app.server.classroom.members import Members
 from app.server.errors import Refusal
 from app.server.host import SessionHost

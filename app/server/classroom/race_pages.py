@@ -6,8 +6,8 @@ from typing import Final
 from pydantic import BaseModel, Field
 
 from app.base.formatting import format_coins
-from app.run.heads import get_canonical
-from app.run.index import get_index
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_index
 from app.server.classroom.pace import check_pace
 from app.server.classroom.pools import POOLS, Find
 from app.server.classroom.race import BURST_TAPS, HASHES_PER_TAP, TAPS_PER_S, Try

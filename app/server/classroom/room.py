@@ -18,9 +18,9 @@ from app.base.storage.paths import get_saves
 from app.base.storage.saves import Saves
 from app.course.runs import get_lesson_name, get_student
 from app.run.attacks import describe_attack, get_beginning
-from app.run.given_commands import iter_commands
-from app.run.last_run import CLASS_NODES, continue_document
-from app.run.saved_classes import find_notes, grow
+from app.run.commands.given_commands import iter_commands
+from app.run.saves.last_run import CLASS_NODES, continue_document
+from app.run.saves.saved_classes import find_notes, grow
 from app.run.session import Session
 from app.server.authentication import Authenticator
 from app.server.classroom.bait import Bait, Drill

@@ -3,9 +3,9 @@
 from typing import NamedTuple
 
 from app.base.formatting import plural
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_index
 from app.run.csv_export import format_number
-from app.run.heads import get_canonical
-from app.run.index import get_index
 from app.server.classroom.ballots import FirstVote
 from app.server.classroom.questions import ClassQuestion
 from app.server.classroom.room import Classroom

@@ -13,8 +13,8 @@ from app.course.lesson import Lesson, Question, Step, choose_rules, fill_lesson
 from app.course.runs import build_start, get_lesson_name
 from app.course.view import describe_step
 from app.course.wording import Reader
-from app.run.last_run import continue_document
-from app.run.saved_classes import find_own_network, list_class_runs
+from app.run.saves.last_run import continue_document
+from app.run.saves.saved_classes import find_own_network, list_class_runs
 from app.run.session import Session
 from app.server.classroom.lessons import LeftLesson, has_staged_blocks, is_led_by_teacher, keeps_network
 from app.server.classroom.progress import ClassProgress

@@ -13,8 +13,8 @@ from starlette.requests import HTTPConnection
 from app.base.formatting import format_coins
 from app.course.forms import StepFormModel
 from app.run.attacks.war_game import describe_scores
-from app.run.heads import get_canonical, get_node_head
-from app.run.index import get_index
+from app.run.blocks.heads import get_canonical, get_node_head
+from app.run.blocks.index import get_index
 from app.server.authentication import Grant, allow, find_grant
 from app.server.classroom import pages
 from app.server.classroom.bait import BaitModel

@@ -6,11 +6,11 @@ from fastapi import Body, Depends, HTTPException, Path, Query, Request
 from pydantic import BaseModel, Field
 
 from app.base.models import BlockState
-from app.run.heads import get_canonical
-from app.run.index import get_block, get_index, get_parties, get_submitted
-from app.run.payment import FAUCET_AMOUNT
-from app.run.transaction_view import Standing, TransactionViews
-from app.run.transaction_words import describe_reason, describe_why
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_block, get_index, get_parties, get_submitted
+from app.run.payments.payment import FAUCET_AMOUNT
+from app.run.payments.transaction_view import Standing, TransactionViews
+from app.run.payments.transaction_words import describe_reason, describe_why
 from app.server.authentication import allow
 from app.server.host import SessionHost
 from app.server.routes.base import AddressText, Hex, ListPage, NodeNumber, Part, Run, Units, build_router, fill

@@ -7,8 +7,8 @@ from pydantic import BaseModel, Field
 
 from app.base.formatting import name_node
 from app.run.address_holders import find_people
-from app.run.faults import parse_fault, write_fault
-from app.run.heads import get_canonical, get_node_head
+from app.run.blocks.heads import get_canonical, get_node_head
+from app.run.faults.syntax import parse_fault, write_fault
 from app.run.protocols.presentation import describe_role
 from app.server.actions import perform_action
 from app.server.authentication import Grant, Role, find_grant, is_teacher

@@ -15,10 +15,10 @@ from app.course.forms import StepFormModel, build_form, is_plain_payment
 from app.run.actions.language import build_contract_action, parse_timed
 from app.run.address_holders import Holders, find_people
 from app.run.attacks.war_game import PRICES, compute_price, compute_scores, get_team, is_off
-from app.run.command_words import describe_command
-from app.run.faults import parse_fault, write_fault
-from app.run.heads import get_node_head
-from app.run.signing import sign_action
+from app.run.blocks.heads import get_node_head
+from app.run.commands.command_words import describe_command
+from app.run.faults.syntax import parse_fault, write_fault
+from app.run.payments.signing import sign_action
 from app.server.classroom import pages
 from app.server.classroom.board import BoardModel
 from app.server.classroom.lesson_words import describe_own_lesson, list_lines

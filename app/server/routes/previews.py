@@ -9,10 +9,10 @@ from app.base.formatting import read_amount
 from app.run.actions.language import build_contract_action
 from app.run.address_holders import Holders
 from app.run.contracts.preview import build_preview
-from app.run.fee_estimates import compute_fees
-from app.run.outlook import compute_outlook
-from app.run.signing_warnings import WarningKind
-from app.run.transaction_words import describe_reason
+from app.run.payments.fee_estimates import compute_fees
+from app.run.payments.outlook import compute_outlook
+from app.run.payments.signing_warnings import WarningKind
+from app.run.payments.transaction_words import describe_reason
 from app.server.classroom.steps import GONE_ON
 from app.server.errors import Refusal
 from app.server.routes.base import build_router

@@ -9,7 +9,7 @@ from starlette.requests import HTTPConnection
 
 from app.course.catalogue import find_names, iter_lessons
 from app.course.forms import StepFormModel
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
 from app.run.protocols.presentation import get_hash_rate
 from app.run.session import SPEEDS
 from app.server.actions import list_menu, name_action

@@ -12,7 +12,7 @@ from typing import Annotated, Any, Final
 import msgspec
 from fastapi import APIRouter, Depends, WebSocket
 
-from app.run.journal import Journal
+from app.run.saves.journal import Journal
 from app.run.session import Answer, Asked
 from app.server.authentication import Grant, allow, find_grant
 from app.server.classroom.pace import check_pace

@@ -13,7 +13,7 @@ from typing import Any, Final
 from msgspec import Raw, convert
 from msgspec.json import encode
 
-from app.run.faults import parse_fault, write_fault
+from app.run.faults.syntax import parse_fault, write_fault
 from app.run.protocols.presentation import get_presentation
 from app.run.session import Session
 from app.run.sharing import write_line

@@ -15,7 +15,7 @@ from secrets import token_bytes
 from typing import Any, Final, NamedTuple, TypeVar
 
 from app.run.engine_thread import run_in_turns
-from app.run.liveness import get_interval_us
+from app.run.faults.liveness import get_interval_us
 from app.run.session import SLICE_EVENTS, Session
 from app.server.authentication import Authenticator, Grant
 from app.server.host import SessionHost

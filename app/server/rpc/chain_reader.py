@@ -13,9 +13,9 @@ from typing import Any, Final
 from msgspec import Raw, convert
 from msgspec.json import encode
 
+from app.run.blocks.heads import get_node_finalized, get_node_head
+from app.run.blocks.index import follow_branch
 from app.run.cache import per_world
-from app.run.heads import get_node_finalized, get_node_head
-from app.run.index import follow_branch
 from app.server.rpc.pending import PendingBlock
 from app.server.rpc.values import AUTHORIZATION, NOT_FOUND, REFUSED, RpcError, Table, is_hash, read_bytes, read_number
 from chain.consensus.beacon_chain import BeaconState

@@ -9,7 +9,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from app.run.starting import name_chain
+from app.run.saves.starting import name_chain
 from app.server.host import SessionHost
 from chain.errors import InvalidInput
 from chain.ledger.parameters import MAINNET

@@ -17,8 +17,8 @@ from app.course.sets import EXAM_RULE, build_set, list_results
 from app.course.syllabus import choose_next, list_exams
 from app.course.view import describe_step, describe_summary, find_price, find_rule
 from app.run.lesson_marks import REPLY
+from app.run.saves.starting import LIVE, Source
 from app.run.session import Answer
-from app.run.starting import LIVE, Source
 from app.terminal.course.answering import commit, open_playground
 from app.terminal.course.attempt import Attempt, driving, get_attempt
 from app.terminal.course.column import waits_on_outcome

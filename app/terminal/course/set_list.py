@@ -17,7 +17,7 @@ from app.course.runs import get_student
 from app.course.saving import save_lesson
 from app.course.sets import LessonSet, SetView, build_set, describe_set, resume_set
 from app.course.students import read_student
-from app.run.starting import Source
+from app.run.saves.starting import Source
 from app.terminal.course.attempt import get_attempt
 from app.terminal.course.lesson import continue_lesson, open_lesson, show_course
 from app.terminal.shell.dialogs import ChoiceDialog

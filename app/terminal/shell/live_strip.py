@@ -4,11 +4,11 @@ from functools import cached_property
 from typing import Final
 
 from app.base.models import ChainPicture
-from app.run.heads import get_node_head
-from app.run.index import get_block, get_index
-from app.run.known_chain import KnownChain
+from app.run.blocks.heads import get_node_head
+from app.run.blocks.index import get_block, get_index
+from app.run.blocks.known_chain import KnownChain
+from app.run.blocks.tree import build_intake, build_tree, list_followers, list_own_transactions
 from app.run.session import Session
-from app.run.tree import build_intake, build_tree, list_followers, list_own_transactions
 from app.terminal.shell.panels import Pace
 from app.terminal.shell.program import Program
 from app.terminal.widgets.block_strip import BlockStrip

@@ -54,8 +54,8 @@ from chain.units import Address
 if TYPE_CHECKING:
     from app.base.storage.saves import Saves
     from app.base.storage.settings import Settings
+    from app.run.saves.starting import Source
     from app.run.session import Session
-    from app.run.starting import Source
     from chain.ledger.parameters import LedgerParameters
     from chain.simulation.commands import Command
     from chain.simulation.world import World

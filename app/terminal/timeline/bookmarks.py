@@ -10,8 +10,8 @@ from app.base.models import Choice
 from app.base.storage.paths import get_site
 from app.run.attacks import describe_attack
 from app.run.attacks.base import AttackStatus
-from app.run.heads import get_canonical
-from app.run.index import get_index
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_index
 from app.run.session import Session
 from app.run.sharing import write_line
 from app.terminal.shell.clipboard import ASKED, show_text

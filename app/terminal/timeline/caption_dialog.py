@@ -6,7 +6,7 @@ from msgspec.structs import replace
 
 from app.base.formatting import format_clock
 from app.run.lesson_marks import read_mark
-from app.run.saving import keep_captions
+from app.run.saves.saving import keep_captions
 from app.run.session import Session
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
 from app.terminal.timeline.locations import PAGES, can_show, find_location

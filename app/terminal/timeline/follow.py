@@ -15,11 +15,11 @@ from app.base.commands import get_command, get_key
 from app.base.entities import Entity
 from app.base.journey_models import Caption, RailStop
 from app.base.models import ChainPicture, Explanation
-from app.run.healing import can_heal, heal
-from app.run.liveness import get_interval_us
+from app.run.faults.healing import can_heal, heal
+from app.run.faults.liveness import get_interval_us
+from app.run.payments.transaction_view import Submission, find_submission
 from app.run.reasons import Outage
 from app.run.session import Session
-from app.run.transaction_view import Submission, find_submission
 from app.terminal.shell.panels import Pace
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.views.network.network import GLOW_S

@@ -8,11 +8,11 @@ from textual.widgets import Button
 
 from app.base.commands import get_command
 from app.base.models import Invitation
-from app.run.healing import heal
-from app.run.saving import save_session
+from app.run.faults.healing import heal
+from app.run.payments.signing_warnings import IRREVERSIBLE
+from app.run.saves.saving import save_session
+from app.run.saves.starting import DEFAULT_SCENARIO, Source
 from app.run.session import Session
-from app.run.signing_warnings import IRREVERSIBLE
-from app.run.starting import DEFAULT_SCENARIO, Source
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.shell.keys_in_force import find_key
 from app.terminal.timeline.bookmarks import build_share_dialog

@@ -12,9 +12,9 @@ from textual.screen import Screen
 from textual.widget import AwaitMount
 
 from app.base.entities import Entity, Kind
-from app.run.index import get_block
+from app.run.blocks.index import get_block
+from app.run.payments.transaction_view import find_submission
 from app.run.session import Session
-from app.run.transaction_view import find_submission
 from app.terminal.shell.panels import Choosing
 from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen

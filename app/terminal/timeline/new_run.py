@@ -14,9 +14,9 @@ from textual import on
 from textual.widgets import Input, Select
 
 from app.run.new_run import RunParameter, build_scenario, list_parameters, read_seed, set_protocol, warn_of_memory
-from app.run.payment import FAUCET_AMOUNT
+from app.run.payments.payment import FAUCET_AMOUNT
 from app.run.protocols.presentation import find_presentation, rank_protocols
-from app.run.starting import DEFAULT_SCENARIO, Source, list_offered_scenarios, read_shipped_scenario
+from app.run.saves.starting import DEFAULT_SCENARIO, Source, list_offered_scenarios, read_shipped_scenario
 from app.terminal.shell.forms import Dialog, Field, Form, Values
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.views.network.consensus import parse_hash_rate

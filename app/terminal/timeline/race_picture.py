@@ -12,7 +12,7 @@ from textual.strip import Strip
 from app.base.formatting import format_span
 from app.base.glyphs import CUT, FINAL, NOW, PAYMENT
 from app.base.text import clean, cut
-from app.run.payment_comparison import PaymentCourse, Stage
+from app.run.futures.payment_comparison import PaymentCourse, Stage
 from app.terminal.widgets.block_box import LARGE, ROW, SMALL, Box, BoxSize, build_box, couple, draw_box
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 from app.terminal.widgets.keys import Offer

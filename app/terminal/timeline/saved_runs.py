@@ -18,18 +18,18 @@ from app.base.storage.file_names import has_suffix
 from app.base.storage.import_export import read_path, read_text
 from app.base.storage.saves import LAST, SUFFIX, Saves, check_name, is_left
 from app.run.attacks import describe_attack
-from app.run.branches import SUFFIX as FUTURE
-from app.run.branches import compare, find_parting
-from app.run.erasing import erase_save
-from app.run.heads import get_canonical
-from app.run.index import get_index
-from app.run.last_run import find_own, find_saved_futures, is_continued, is_own, open_source
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_index
+from app.run.futures.branches import SUFFIX as FUTURE
+from app.run.futures.branches import compare, find_parting
 from app.run.protocols.presentation import get_presentation
 from app.run.save_state import link_save
-from app.run.saving import propose_name, save_session
+from app.run.saves.erasing import erase_save
+from app.run.saves.last_run import find_own, find_saved_futures, is_continued, is_own, open_source
+from app.run.saves.saving import propose_name, save_session
+from app.run.saves.starting import FILE, LIVE, Source, build_choices, parse_choice
 from app.run.session import Session
 from app.run.sharing import is_line
-from app.run.starting import FILE, LIVE, Source, build_choices, parse_choice
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog
 from app.terminal.shell.forms import Dialog, Form, FormButton, Refused, Values
 from app.terminal.shell.keys_in_force import describe_way

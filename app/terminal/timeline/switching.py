@@ -11,12 +11,12 @@ from textual.widgets import Static
 
 from app.base.models import Choice
 from app.base.storage.errors import WalletLocked
+from app.run.futures.payment_comparison import RunCourse, compare_runs
+from app.run.futures.switching import ProtocolSwitch
 from app.run.new_run import set_protocol, warn_of_memory
-from app.run.payment_comparison import RunCourse, compare_runs
+from app.run.payments.signing import sign
 from app.run.protocols.presentation import find_presentation, rank_protocols
 from app.run.session import Session
-from app.run.signing import sign
-from app.run.switching import ProtocolSwitch
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import TALL_ROWS, Dialog, Form
 from app.terminal.shell.keys_in_force import describe_way

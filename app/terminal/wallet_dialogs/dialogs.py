@@ -16,10 +16,10 @@ from app.base.text import clean
 from app.run import reasons
 from app.run.address_holders import write_address
 from app.run.advice import get_advice
-from app.run.healing import can_heal, heal
-from app.run.outlook import Outlook
-from app.run.signing_warnings import Preview
-from app.run.transaction_words import describe_reason
+from app.run.faults.healing import can_heal, heal
+from app.run.payments.outlook import Outlook
+from app.run.payments.signing_warnings import Preview
+from app.run.payments.transaction_words import describe_reason
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
 from app.terminal.wallet_dialogs.holders import write_account

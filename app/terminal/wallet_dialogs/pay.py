@@ -19,7 +19,7 @@ from app.base.storage.import_export import read_text
 from app.base.text import clean
 from app.run.address_holders import write_address
 from app.run.engine_thread import run_in_turns
-from app.run.payment import Payment
+from app.run.payments.payment import Payment
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.dialogs import SUBMIT_KEY, ChoiceDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values

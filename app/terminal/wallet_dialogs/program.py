@@ -17,8 +17,8 @@ from app.terminal.shell.program import Program
 if TYPE_CHECKING:
     from app.base.storage.accounts import WalletAccount
     from app.base.storage.keystore import Keystore
-    from app.run.payment import Payment
-    from app.run.signing_warnings import Preview
+    from app.run.payments.payment import Payment
+    from app.run.payments.signing_warnings import Preview
     from app.terminal.shell.view import View
     from app.views.wallet.payments import Payments
     from app.views.wallet.wallet import Wallets

@@ -23,10 +23,10 @@ from app.base.storage.accounts import WalletAccount
 from app.base.text import clean, wrap
 from app.run.address_holders import fold_name, write_address, write_short_address
 from app.run.advice import explain_mistake
-from app.run.fee_estimates import FeeChoice
-from app.run.healing import can_heal
-from app.run.outlook import Outlook
-from app.run.transaction_words import describe_reason
+from app.run.faults.healing import can_heal
+from app.run.payments.fee_estimates import FeeChoice
+from app.run.payments.outlook import Outlook
+from app.run.payments.transaction_words import describe_reason
 from app.terminal.shell.forms import TAB_BINDINGS
 from app.terminal.wallet_dialogs.dialogs import Recipient, RecipientDialog
 from app.terminal.wallet_dialogs.program import WalletProgram

@@ -9,7 +9,7 @@ from textual.reactive import reactive
 from app.base.formatting import format_amount
 from app.base.models import Tone
 from app.base.text import clean, cut
-from app.run.fee_estimates import FeeChoice
+from app.run.payments.fee_estimates import FeeChoice
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.widgets.canvas import Canvas, CanvasWidget, LinesWidget
 from app.terminal.widgets.keys import Offer, bind

@@ -7,12 +7,12 @@ from app.base.journey_models import Caption, Gauge
 from app.run import reasons
 from app.run.address_holders import Holders
 from app.run.advice import get_advice
-from app.run.heads import get_canonical, name_block
-from app.run.index import get_index
-from app.run.liveness import get_interval_us
+from app.run.blocks.heads import get_canonical, name_block
+from app.run.blocks.index import get_index
+from app.run.faults.liveness import get_interval_us
+from app.run.payments.transaction_words import describe_deed, describe_why, name_reason
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import describe_role, get_presentation
-from app.run.transaction_words import describe_deed, describe_why, name_reason
 from app.timeline.follow.journey import Journey, Stage, estimate_final_us
 from app.timeline.follow.wording import get_wording
 from app.views.explorer.status import get_block_status

@@ -8,8 +8,8 @@ from typing import Final, NamedTuple
 
 import numpy as np
 
+from app.run.payments.transaction_view import Submission, TransactionView, TransactionViews
 from app.run.reasons import Replaced
-from app.run.transaction_view import Submission, TransactionView, TransactionViews
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.gasper import GasperRules
 from chain.network.propagation import Spread

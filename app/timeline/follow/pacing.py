@@ -6,7 +6,7 @@ slow motion, and while nothing but waiting happens, the clock accelerates.
 
 from typing import Final
 
-from app.run.liveness import get_interval_us
+from app.run.faults.liveness import get_interval_us
 from app.run.reasons import Outage
 from app.run.session import SPEEDS, Session
 from app.timeline.follow.journey import Journey, Stage

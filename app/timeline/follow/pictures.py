@@ -9,12 +9,12 @@ from app.base.formatting import format_coins, format_span
 from app.base.glyphs import BLOCK, FINAL, PAYMENT
 from app.base.journey_models import Heading, RailStop
 from app.base.models import ChainPicture, MapKey, MapView, Pulse
-from app.run.action_words import describe_action
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical, get_node_finalized, list_node_heads
-from app.run.transaction_view import TransactionView, TransactionViews
-from app.run.transaction_words import name_cancelled
-from app.run.tree import build_intake, build_tree, list_followers
+from app.run.blocks.heads import get_canonical, get_node_finalized, list_node_heads
+from app.run.blocks.tree import build_intake, build_tree, list_followers
+from app.run.payments.action_words import describe_action
+from app.run.payments.transaction_view import TransactionView, TransactionViews
+from app.run.payments.transaction_words import name_cancelled
 from app.timeline.follow.journey import Journey, Stage, measure_wave
 from app.timeline.follow.wording import get_wording, name_stages
 from app.views.network.map import MAX_FLIGHTS, MAX_TRAILS, NetworkPresenter, build_pulses, iter_hops

@@ -8,9 +8,9 @@ from app.base.formatting import name_maker, name_node, name_nodes, plural
 from app.base.glyphs import FINAL
 from app.figures.blocks import Banner, Block, BlocksFigure, Lane
 from app.figures.model import State
-from app.run.followed_chains import Branch, list_blocks, list_branches, list_lost
-from app.run.heads import get_canonical, get_finalized
-from app.run.liveness import get_groups
+from app.run.blocks.followed_chains import Branch, list_blocks, list_branches, list_lost
+from app.run.blocks.heads import get_canonical, get_finalized
+from app.run.faults.liveness import get_groups
 from app.timeline.overview.cheats import Cheats
 from app.views.network.map import compute_mining, describe_mining
 from chain.consensus.block_tree import BlockRecord

@@ -5,7 +5,7 @@ from typing import Final
 
 from app.base.ticks import get_ticks
 from app.figures.chart import Axis, ChartFigure, Point, Sample, Tick
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
 from chain.simulation.world import World
 from chain.units import TimeUs
 

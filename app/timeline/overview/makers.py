@@ -7,12 +7,12 @@ from app.base.formatting import name_node, name_nodes, plural
 from app.figures.tally import Column, Group, Line, Segment, TallyFigure
 from app.run.attacks.base import get_share
 from app.run.attacks.selfish_mining import SIGNIFICANT_BLOCKS
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
+from app.run.faults.side_words import name_holders
+from app.run.faults.sides import Side, list_sides
 from app.run.protocols.events import get_log
 from app.run.protocols.presentation import get_presentation
 from app.run.protocols.proof_of_stake import estimate_main_penalty
-from app.run.side_words import name_holders
-from app.run.sides import Side, list_sides
 from app.timeline.overview.cheats import Cheats
 from chain.adversary.selfish_mining import Selfish
 from chain.consensus.gasper import GasperRules

@@ -9,8 +9,8 @@ from typing import Final
 
 from app.base.syntax import blank_comments
 from app.run.contracts.notation import is_in_ether
+from app.run.saves.starting import DEFAULT_SCENARIO, name_chain, read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import DEFAULT_SCENARIO, name_chain, read_shipped_scenario
 from chain.ledger.parameters import LedgerParameters
 
 WORKSHOP: Final = "workshop"

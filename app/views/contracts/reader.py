@@ -8,9 +8,9 @@ from app.base.formatting import format_amount, format_coins, format_span
 from app.base.models import Line, NamedValue, Series
 from app.figures.model import Figure
 from app.run.address_holders import Holders
+from app.run.blocks.heads import get_canonical
 from app.run.cache import per_world
 from app.run.contracts.contracts import Interaction, get_interactions
-from app.run.heads import get_canonical
 from chain.contracts.library import load_artifact
 from chain.economy.application import Application, PersonView
 from chain.ledger.actions import Call

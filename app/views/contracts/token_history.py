@@ -3,10 +3,10 @@
 from collections.abc import Iterator
 from itertools import islice
 
+from app.run.blocks.index import get_index
 from app.run.contracts.tokens import get_token
-from app.run.index import get_index
-from app.run.payment import Payment
-from app.run.transaction_view import TransactionViews
+from app.run.payments.payment import Payment
+from app.run.payments.transaction_view import TransactionViews
 from chain.units import Address
 
 

@@ -9,16 +9,16 @@ from app.base.entities import Entity
 from app.base.formatting import format_amount, format_bytes, format_clock, format_coins, name_node, plural, shorten_hash
 from app.base.models import Cell, Column, Explanation, NamedValue, Table, Tone
 from app.base.text import clean
-from app.run.action_words import describe_action
 from app.run.address_holders import HolderKind, Holders
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import Selection, get_index
+from app.run.blocks.known_chain import KnownChain
 from app.run.contracts.contracts import Deployed, get_deployed, get_library
 from app.run.contracts.tokens import get_token
-from app.run.heads import get_canonical
-from app.run.index import Selection, get_index
-from app.run.known_chain import KnownChain
-from app.run.payment import Payment, format_change, read_payment
-from app.run.transaction_view import TransactionViews
-from app.run.transaction_words import STATE_MARKS
+from app.run.payments.action_words import describe_action
+from app.run.payments.payment import Payment, format_change, read_payment
+from app.run.payments.transaction_view import TransactionViews
+from app.run.payments.transaction_words import STATE_MARKS
 from app.views.explorer.contract_tables import build_contract_fields, build_contract_tables
 from app.views.explorer.model import Page
 from app.views.explorer.status import get_block_status

@@ -24,10 +24,10 @@ from app.base.formatting import (
     shorten_hash,
 )
 from app.base.models import Cell, Column, Explanation, NamedValue, Table, Tone
-from app.run.action_words import describe_action
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical, get_finalized, name_block
-from app.run.index import get_block, get_index
+from app.run.blocks.heads import get_canonical, get_finalized, name_block
+from app.run.blocks.index import get_block, get_index
+from app.run.payments.action_words import describe_action
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_making, get_presentation
 from app.views.explorer.model import NotThere, Page

@@ -13,12 +13,12 @@ from app.base.formatting import format_count
 from app.base.models import Cell, Column, NamedValue, Table
 from app.base.text import clean
 from app.run.address_holders import Holders
+from app.run.blocks.heads import get_canonical
 from app.run.cache import per_world
 from app.run.contracts import contracts
 from app.run.contracts.contracts import ContractLibrary, Deployed, Interaction
 from app.run.contracts.notation import adapt_holders
 from app.run.contracts.storage import build_storage_table
-from app.run.heads import get_canonical
 from chain.contracts.abi import Abi
 from chain.contracts.evm.message import Log
 from chain.ledger.actions import Call, Transfer

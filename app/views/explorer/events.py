@@ -8,7 +8,7 @@ from app.base.formatting import format_clock, format_count, name_node, plural, s
 from app.base.models import Cell, Column, Explanation, NamedValue, Table
 from app.base.text import clean
 from app.run.address_holders import Holders
-from app.run.index import get_index
+from app.run.blocks.index import get_index
 from app.views.explorer.block import build_refused_fields
 from app.views.explorer.model import Listing, NotThere, Page
 from chain.simulation.simulation import Simulation

@@ -12,8 +12,8 @@ from app.base.formatting import (
 )
 from app.base.models import Cell, Column, NamedValue, Table, Tone
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical
-from app.run.index import get_index
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_index
 from app.run.protocols.presentation import get_presentation
 from app.views.explorer.model import Listing
 from chain.consensus.block_tree import BlockRecord

@@ -14,9 +14,9 @@ from app.base.formatting import (
 )
 from app.base.models import Cell, Column, NamedValue, Table
 from app.run.address_holders import Holders
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import NonceConflict, find_double_spends, get_index
 from app.run.cache import per_world
-from app.run.heads import get_canonical
-from app.run.index import NonceConflict, find_double_spends, get_index
 from app.views.explorer.model import Listing
 from app.views.explorer.status import get_status
 from chain.ledger.state import State

@@ -14,10 +14,10 @@ from app.base.commands import name_key
 from app.base.formatting import format_count, format_hashes, format_span, name_maker, name_node, plural
 from app.base.glyphs import RIVAL
 from app.base.models import Explanation, NamedValue
-from app.run.byzantine import list_dishonest
+from app.run.blocks.heads import get_canonical, get_node_head, name_block
 from app.run.cache import per_world
-from app.run.heads import get_canonical, get_node_head, name_block
-from app.run.liveness import Liveness, get_interval_us
+from app.run.faults.byzantine import list_dishonest
+from app.run.faults.liveness import Liveness, get_interval_us
 from app.run.protocols.board import Board
 from app.run.protocols.presentation import get_hash_rate, get_presentation
 from chain.consensus.block_tree import BlockRecord

@@ -7,8 +7,8 @@ from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.formatting import format_clock, plural, shorten_hash
 from app.base.models import Explanation, Milestone, NamedValue, Tone
-from app.run.heads import get_canonical
-from app.run.index import get_including_block, get_index, get_submitted
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_including_block, get_index, get_submitted
 from app.views.explorer.model import NotThere, Page
 from chain.anchors import ProofStep, Verdict
 from chain.consensus.block_tree import BlockRecord

@@ -11,9 +11,9 @@ from app.base.formatting import (
 )
 from app.base.models import Cell, Column, Explanation, NamedValue, Table
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical, get_finalized
-from app.run.index import get_index
-from app.run.private_network import explain_anchor
+from app.run.blocks.heads import get_canonical, get_finalized
+from app.run.blocks.index import get_index
+from app.run.blocks.private_network import explain_anchor
 from app.views.explorer.model import Listing, NotThere
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.anchoring import Anchoring, AnchorRecord, get_anchoring

@@ -12,8 +12,8 @@ from app.base.formatting import (
 )
 from app.base.models import Cell, Column, NamedValue, Table
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical
-from app.run.index import find_stale_blocks, get_index
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import find_stale_blocks, get_index
 from app.views.explorer.model import Listing
 from app.views.explorer.status import get_block_status
 from chain.consensus.block_tree import BlockRecord

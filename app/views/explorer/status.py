@@ -8,13 +8,13 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import plural, shorten_hash
 from app.base.models import BlockState, Tone
-from app.run.heads import get_letter
-from app.run.index import get_index
-from app.run.known_chain import KnownChain
+from app.run.blocks.heads import get_letter
+from app.run.blocks.index import get_index
+from app.run.blocks.known_chain import KnownChain
+from app.run.payments.transaction_view import TransactionView, TransactionViews
+from app.run.payments.transaction_words import STATE_MARKS, describe_reason, describe_why, name_reason
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_presentation
-from app.run.transaction_view import TransactionView, TransactionViews
-from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_reason
 from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.world import World

@@ -17,8 +17,8 @@ from app.base.text import clean
 from app.figures.blocks import BlocksFigure
 from app.figures.model import Pick
 from app.run.address_holders import Holders, write_address
-from app.run.heads import get_canonical, get_node_head
-from app.run.index import get_index
+from app.run.blocks.heads import get_canonical, get_node_head
+from app.run.blocks.index import get_index
 from app.run.protocols.mining import compute_network_hash_rate
 from app.run.protocols.presentation import get_hash_rate, get_presentation
 from app.views.explorer.wagons import build_copied_wagon, build_wagon, describe_break, identify_wagon, list_refused

@@ -21,13 +21,13 @@ from app.base.formatting import (
 from app.base.models import Explanation, Milestone, NamedValue, Table
 from app.base.text import clean
 from app.run import reasons
-from app.run.action_words import describe_action
 from app.run.address_holders import Holders
+from app.run.blocks.index import get_index
+from app.run.blocks.movements import has_run_code
+from app.run.blocks.private_network import build_commitment_fields
 from app.run.contracts.contracts import Interaction, get_library
-from app.run.index import get_index
-from app.run.movements import has_run_code
-from app.run.private_network import build_commitment_fields
-from app.run.refusals import list_refused
+from app.run.payments.action_words import describe_action
+from app.run.payments.refusals import list_refused
 from app.views.explorer.block import build_nodes_table, build_refused_fields, describe_reach
 from app.views.explorer.contract_tables import build_call_fields, build_event_table
 from app.views.explorer.model import NotThere, Page

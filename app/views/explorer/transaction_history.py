@@ -15,12 +15,12 @@ from app.base.formatting import (
     shorten_hash,
 )
 from app.base.models import Milestone, Tone
-from app.run.heads import get_canonical, name_block
-from app.run.index import get_index
-from app.run.known_chain import KnownChain
+from app.run.blocks.heads import get_canonical, name_block
+from app.run.blocks.index import get_index
+from app.run.blocks.known_chain import KnownChain
+from app.run.payments.transaction_view import TransactionView
+from app.run.payments.transaction_words import name_reason
 from app.run.protocols.finality import get_promise
-from app.run.transaction_view import TransactionView
-from app.run.transaction_words import name_reason
 from app.views.explorer.block import Times
 from app.views.explorer.status import Status
 from chain.consensus.base import Finality

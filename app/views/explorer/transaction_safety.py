@@ -13,9 +13,9 @@ from typing import Final, NamedTuple
 from app.base.commands import name_key
 from app.base.formatting import format_clock, format_span
 from app.base.models import Explanation
+from app.run.blocks.heads import get_canonical, get_finalized
+from app.run.blocks.index import get_including_block
 from app.run.cache import per_world
-from app.run.heads import get_canonical, get_finalized
-from app.run.index import get_including_block
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_presentation
 from chain.adversary.double_spending import DoubleSpending

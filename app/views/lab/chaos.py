@@ -9,9 +9,9 @@ from typing import Any, Final
 import msgspec
 
 from app.base.formatting import to_sentence
-from app.run.command_words import describe_command
+from app.run.commands.command_words import describe_command
+from app.run.futures.switching import ProtocolSwitch
 from app.run.sharing import write_line
-from app.run.switching import ProtocolSwitch
 from app.views.lab.inspection.inspector import Inspector
 from app.views.lab.watchdog import stop_endless_calls
 from chain.consensus.registry import PROTOCOLS

@@ -13,8 +13,8 @@ from app.base.models import Bar, ComparedBar, ExperimentResult
 from app.run.address_holders import get_person_name
 from app.run.attacks import describe_attack, get_beginning
 from app.run.attacks.base import AttackStatus, get_share
-from app.run.byzantine import list_dishonest
-from app.run.faults import write_fault
+from app.run.faults.byzantine import list_dishonest
+from app.run.faults.syntax import write_fault
 from app.views.lab.scoreboard import Score, name_protocol
 from chain.simulation.commands import DoubleSpend
 from chain.simulation.facts import compute_heads, compute_reward_shares

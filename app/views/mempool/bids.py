@@ -9,12 +9,12 @@ from app.base.formatting import format_coins, format_count, format_tip, name_nod
 from app.base.text import clean
 from app.figures.model import Part, State
 from app.figures.queue import Bid, QueueFigure
-from app.run.action_words import describe_action
 from app.run.address_holders import Holders
-from app.run.block_projection import iter_fillings
-from app.run.index import get_parties
-from app.run.outlook import compute_outlook
-from app.run.transaction_words import describe_reason
+from app.run.blocks.block_projection import iter_fillings
+from app.run.blocks.index import get_parties
+from app.run.payments.action_words import describe_action
+from app.run.payments.outlook import compute_outlook
+from app.run.payments.transaction_words import describe_reason
 from app.views.mempool.mempool import Mempool, get_tip
 from chain.ledger.actions import Transfer
 from chain.ledger.parameters import TRANSFER_GAS, LedgerParameters

@@ -5,7 +5,7 @@ from typing import Final, NamedTuple
 
 from app.base.formatting import format_amount, format_coins, format_count, format_price, format_span, plural
 from app.base.models import Bar, Cell, Column, Series, Table, Tone
-from app.run.index import RunIndex
+from app.run.blocks.index import RunIndex
 from app.views.mempool.mempool import Mempool, get_tip
 from chain.ledger.parameters import TRANSFER_GAS, LedgerParameters
 

@@ -7,7 +7,7 @@ from app.base import formatting
 from app.base.entities import Entity
 from app.base.formatting import format_coins, format_count, format_span, name_node, plural, shorten_hash
 from app.base.models import NamedValue
-from app.run.index import RunIndex
+from app.run.blocks.index import RunIndex
 from chain.consensus.block_tree import BlockRecord
 from chain.ledger.fees import compute_effective_tip
 from chain.ledger.parameters import TRANSFER_GAS, LedgerParameters

@@ -7,9 +7,9 @@ from app.base.entities import Entity
 from app.base.formatting import format_amount, format_span, format_tip, name_node, shorten_hash
 from app.base.models import Cell, Column, Table
 from app.run.address_holders import Holders
-from app.run.block_projection import Filling, iter_fillings
-from app.run.transaction_view import TransactionViews
-from app.run.transaction_words import explain_transaction
+from app.run.blocks.block_projection import Filling, iter_fillings
+from app.run.payments.transaction_view import TransactionViews
+from app.run.payments.transaction_words import explain_transaction
 from app.views.mempool.mempool import Mempool, get_arrival_us, get_tip
 from chain.ledger.transaction import SignedTransaction
 from chain.simulation.world import World

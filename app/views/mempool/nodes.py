@@ -9,7 +9,7 @@ import numpy.typing as npt
 from app.base.entities import Entity
 from app.base.formatting import format_count, name_node
 from app.base.models import Cell, Column, Table
-from app.run.heads import get_canonical, get_node_head
+from app.run.blocks.heads import get_canonical, get_node_head
 from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.world import World

@@ -9,8 +9,8 @@ from typing import Final, NamedTuple
 from app.base.formatting import plural
 from app.figures.model import Part, State
 from app.figures.network import CAMPS, Branch, Link, Message, NetworkFigure, Node
-from app.run.heads import get_node_head
-from app.run.known_chain import KnownChain
+from app.run.blocks.heads import get_node_head
+from app.run.blocks.known_chain import KnownChain
 from app.views.network.map import iter_hops
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.tendermint_rules import TendermintRules

@@ -14,9 +14,9 @@ import numpy as np
 from app.base.commands import name_key
 from app.base.formatting import format_span, name_node, plural
 from app.base.models import BlockSpread, HeadGroup, MapFlight, MapLink, MapNode, MapView, Pulse
-from app.run.byzantine import list_dishonest
-from app.run.heads import get_canonical, list_node_heads, name_block
-from app.run.liveness import get_interval_us, is_halted
+from app.run.blocks.heads import get_canonical, list_node_heads, name_block
+from app.run.faults.byzantine import list_dishonest
+from app.run.faults.liveness import get_interval_us, is_halted
 from app.run.protocols.presentation import count_proposers, get_hash_rate, get_making, get_presentation
 from chain.adversary.double_spending import DoubleSpending
 from chain.consensus.block_tree import BlockRecord

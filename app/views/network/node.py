@@ -25,15 +25,15 @@ from app.base.formatting import (
 )
 from app.base.glyphs import get_sparkline
 from app.base.models import Cell, Column, Explanation, Milestone, NamedValue, Table, Tone
-from app.run.byzantine import list_twins
-from app.run.command_words import describe_recorded
-from app.run.heads import get_canonical, get_node_finalized, get_node_head, get_node_tip, name_block
-from app.run.index import get_index
-from app.run.known_chain import KnownChain
+from app.run.blocks.heads import get_canonical, get_node_finalized, get_node_head, get_node_tip, name_block
+from app.run.blocks.index import get_index
+from app.run.blocks.known_chain import KnownChain
+from app.run.commands.command_words import describe_recorded
+from app.run.faults.byzantine import list_twins
+from app.run.payments.transaction_view import TransactionViews
+from app.run.payments.transaction_words import explain_transaction
 from app.run.protocols.presentation import describe_role, get_hash_rate, get_power
 from app.run.session import Session
-from app.run.transaction_view import TransactionViews
-from app.run.transaction_words import explain_transaction
 from app.views.network.permissions import build_reading_field
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.protocol_file import find_file_name

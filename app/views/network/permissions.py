@@ -11,10 +11,10 @@ from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.formatting import format_clock, name_node, plural, shorten_hash
 from app.base.models import Cell, Column, Explanation, Grid, GridCell, GridRow, NamedValue, Table, Tone
-from app.run.heads import get_canonical
-from app.run.index import get_index
-from app.run.private_network import explain_anchor
-from app.run.signing import sign_action
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_index
+from app.run.blocks.private_network import explain_anchor
+from app.run.payments.signing import sign_action
 from chain.access import Access, Right
 from chain.consortium import build_members
 from chain.encoding import encode

@@ -5,9 +5,8 @@ from typing import Final
 
 from app.figures.model import Pick, State
 from app.figures.tally import MAX_SEGMENTS, Column, Group, Line, Member, Segment, TallyFigure
-from app.run.byzantine import list_dishonest
-from app.run.protocols.board import Board
-from app.run.side_words import (
+from app.run.faults.byzantine import list_dishonest
+from app.run.faults.side_words import (
     TOLD_SIDES,
     describe_sides,
     is_counted,
@@ -16,7 +15,8 @@ from app.run.side_words import (
     name_needed,
     name_side,
 )
-from app.run.sides import GOING, Side
+from app.run.faults.sides import GOING, Side
+from app.run.protocols.board import Board
 
 LARGE_SHARE: Final = 0.06
 """Among many nodes, one with this share still gets a segment of its own."""

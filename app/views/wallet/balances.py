@@ -7,10 +7,10 @@ past looks as it did then.
 from itertools import chain, islice
 from typing import Final, NamedTuple
 
-from app.run.index import get_index
-from app.run.payment import Payment, iter_parts, read_payment
-from app.run.refusals import list_refused
-from app.run.transaction_view import Submission, TransactionViews
+from app.run.blocks.index import get_index
+from app.run.payments.payment import Payment, iter_parts, read_payment
+from app.run.payments.refusals import list_refused
+from app.run.payments.transaction_view import Submission, TransactionViews
 from chain.simulation.world import World
 from chain.units import Address, NodeId, TimeUs
 

@@ -9,7 +9,7 @@ from app.base.models import NamedValue
 from app.base.storage.accounts import WalletAccount
 from app.figures.wallet import Asset
 from app.run.contracts.tokens import read_holdings
-from app.run.payment import format_signed
+from app.run.payments.payment import format_signed
 from app.views.wallet.balances import Balance
 from app.views.wallet.payment_history import describe_keys, round_up
 from chain import units

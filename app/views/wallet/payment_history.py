@@ -15,15 +15,15 @@ from app.base.text import clean
 from app.figures.model import State as PartState
 from app.figures.wallet import Entry
 from app.run import csv_export
-from app.run.action_words import describe_action
 from app.run.address_holders import NO_LABELS, Holders
 from app.run.advice import get_advice
 from app.run.csv_export import format_number, make_harmless
 from app.run.lookalikes import find_distinct_parts
-from app.run.payment import Payment, format_change, format_signed
+from app.run.payments.action_words import describe_action
+from app.run.payments.payment import Payment, format_change, format_signed
+from app.run.payments.transaction_view import State, TransactionView
+from app.run.payments.transaction_words import STATE_MARKS, describe_reason, describe_why, name_approval, name_reason
 from app.run.protocols.finality import Promise
-from app.run.transaction_view import State, TransactionView
-from app.run.transaction_words import STATE_MARKS, describe_reason, describe_why, name_approval, name_reason
 from app.views.wallet.balances import AccountView
 from chain.ledger.parameters import LedgerParameters
 from chain.units import COIN_SYMBOL, Address

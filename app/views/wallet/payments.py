@@ -1,6 +1,6 @@
 """Prepare, sign, submit, replace and schedule the payments of one wallet in one run.
 
-Shared by the screens and the command line. A payment is a ``Draft`` until a key signs it (signing.py). A draft that the
+Shared by the screens and the command line. A payment is a ``Draft`` until a key signs it. A draft that the
 node would refuse can still be submitted; the refusal names the rule.
 """
 
@@ -16,14 +16,14 @@ from app.base.formatting import format_coins, parse_moment, to_sentence
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.errors import WalletLocked
 from app.run.advice import get_advice
-from app.run.fee_estimates import FeeChoice, compute_fees
-from app.run.heads import get_node_head
-from app.run.outlook import Outlook, compute_outlook
-from app.run.payment import FAUCET_AMOUNT
-from app.run.refusals import describe_shortfall
+from app.run.blocks.heads import get_node_head
+from app.run.payments.fee_estimates import FeeChoice, compute_fees
+from app.run.payments.outlook import Outlook, compute_outlook
+from app.run.payments.payment import FAUCET_AMOUNT
+from app.run.payments.refusals import describe_shortfall
+from app.run.payments.signing import SPARE_PERCENT, open_state, sign, sign_action
+from app.run.payments.transaction_view import TransactionViews
 from app.run.session import PAST, Session
-from app.run.signing import SPARE_PERCENT, open_state, sign, sign_action
-from app.run.transaction_view import TransactionViews
 from app.views.wallet.balances import MAX_SHOWN, AccountView, compute_account
 from app.views.wallet.scheduled_payments import Scheduled
 from app.views.wallet.wallet import Wallets

@@ -2,7 +2,7 @@
 
 from app.run.address_holders import Holders
 from app.run.contracts.preview import build_preview
-from app.run.signing_warnings import Preview
+from app.run.payments.signing_warnings import Preview
 from app.views.wallet.payments import Payments
 from chain.ledger.transaction import Transaction
 from chain.units import Address

@@ -4,8 +4,8 @@ from typing import Any
 
 import pytest
 
-from app.run.faults import add_faults
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import add_faults
+from app.run.saves.starting import read_shipped_scenario
 from chain.analytics.diagnosis import diagnose
 from chain.analytics.diagnosis.features import measure_features
 from chain.analytics.diagnosis.model import DOUBT, read_models

@@ -9,7 +9,7 @@ import pytest
 
 from app.base.commands import COMMANDS, GLOBAL, get_command, list_directions, name_key
 from app.course.wording import fill_controls
-from app.run.starting import list_scenario_choices
+from app.run.saves.starting import list_scenario_choices
 
 ROOT = Path(__file__).parents[3]
 WAYS = [way for spec in COMMANDS for way in list_directions(spec)]

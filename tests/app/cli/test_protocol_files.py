@@ -10,10 +10,10 @@ import pytest
 
 from app.cli.base import GlobalOptions, open_saves
 from app.cli.root import cli
-from app.run.last_run import continue_run
-from app.run.run_cache import take_snapshot
+from app.run.saves.last_run import continue_run
+from app.run.saves.starting import read_shipped_scenario
 from app.run.sharing import write_line
-from app.run.starting import read_shipped_scenario
+from app.run.snapshots.run_cache import take_snapshot
 from chain.consensus.protocol_file import ProtocolFile
 from chain.consensus.registry import PROTOCOLS, list_files
 from chain.errors import ChainroomError, InvalidReplay

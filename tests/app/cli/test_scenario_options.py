@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
+from app.run.saves.starting import build_session
 from app.run.sharing import write_line
-from app.run.starting import build_session
 
 
 class Built(BaseException):

@@ -5,8 +5,8 @@ from collections.abc import Callable
 import pytest
 from click.testing import Result
 
+from app.run.saves.starting import build_session
 from app.run.sharing import PREFIX, write_line
-from app.run.starting import build_session
 from chain.consensus.registry import MANY_VOTES
 
 

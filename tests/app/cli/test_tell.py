@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from quiet_pilot import PATIENCE_S
 
-from app.run.starting import build_session
+from app.run.saves.starting import build_session
 from app.timeline.narrator import Narrator
 from chain.units import SECOND, TimeUs
 

@@ -5,7 +5,7 @@ from importlib.resources import files
 
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 
 PLOTS = {
     "attack-access": ("16m", "anyone set its owner", "now owns it", "still belongs to its owner"),

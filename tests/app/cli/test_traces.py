@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from app.run.command_words import describe_command
+from app.run.commands.command_words import describe_command
 from chain.simulation import commands as c
 from tests.lab.chaos.workshop import solve
 from tests.trace.schedules import play, read_source

@@ -12,8 +12,8 @@ from app.course.homework.assignment import Assignment
 from app.course.homework.grading import grade
 from app.course.progress import Progress
 from app.course.view import describe
-from app.run.last_run import continue_document
 from app.run.lesson_marks import read_mark
+from app.run.saves.last_run import continue_document
 from app.run.session import Session
 from chain.errors import CommandRefused, InvalidInput
 from chain.replay import Bookmark, record

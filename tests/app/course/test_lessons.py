@@ -11,7 +11,7 @@ from app.course.progress import Progress
 from app.course.runs import build_start, perform
 from app.course.solving import Stages, try_lesson
 from app.course.syllabus import choose_next, list_exams, read_short_path, read_units
-from app.run.last_run import CLASS_NODES
+from app.run.saves.last_run import CLASS_NODES
 from chain.units import SECOND, TimeUs
 from tests.app.lesson_files import FIRST_EDITION
 

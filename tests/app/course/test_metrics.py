@@ -9,7 +9,7 @@ import pytest
 from app.course.conditions import evaluate
 from app.course.probe import Probe
 from app.course.runs import perform
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.analytics.analysis import Analysis
 from chain.errors import InvalidInput
 from chain.scenario import apply_settings, build

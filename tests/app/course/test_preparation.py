@@ -5,8 +5,8 @@ from msgspec.structs import replace
 
 from app.course.catalogue import find_lesson
 from app.course.runs import build_start
+from app.run.saves.starting import build_session
 from app.run.sharing import write_line
-from app.run.starting import build_session
 from chain.units import MINUTE
 
 

@@ -19,8 +19,8 @@ from app.course.homework.links import read_set
 from app.course.homework.suspended import UnreadableProgress
 from app.course.marks import has_missed
 from app.course.runs import build_start
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
 from app.web.history import read_visits

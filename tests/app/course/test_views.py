@@ -13,7 +13,7 @@ from app.course.solving import solve
 from app.run.actions.accounts import read_lesson_account
 from app.run.actions.language import find_address
 from app.run.actions.roles import list_planned_contracts, list_roles
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.errors import InvalidInput
 from chain.scenario import apply_settings, build
 from chain.units import SECOND

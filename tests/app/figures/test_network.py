@@ -5,7 +5,7 @@ from msgspec.structs import replace
 
 from app.course.gestures import build_moment, touch
 from app.course.solving import solve
-from app.run.heads import get_node_head
+from app.run.blocks.heads import get_node_head
 from app.terminal.figures import network
 from chain.errors import InvalidInput
 from tests.app.figures.chain_lessons import iter_figures, open_step

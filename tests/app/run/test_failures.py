@@ -16,10 +16,10 @@ from quiet_pilot import in_menu
 
 from app.base.storage.saves import Saves
 from app.cli.root import cli
-from app.run.last_run import build_document, continue_run, keep_run
+from app.run.saves.last_run import build_document, continue_run, keep_run
+from app.run.saves.starting import build_session
 from app.run.session import Session
 from app.run.sharing import read_line, write_line
-from app.run.starting import build_session
 from app.server.api import HEALTH, build_api
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost

@@ -6,7 +6,7 @@ import pytest
 from textual.widgets import Select
 
 from app.run.new_run import build_scenario, list_parameters, read_helps, read_seed, set_protocol
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.main_screen import MainScreen
 from app.terminal.timeline.new_run import NewRunScreen
 from chain.consensus.registry import PROTOCOLS

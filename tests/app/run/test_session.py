@@ -6,9 +6,9 @@ from itertools import pairwise
 
 import pytest
 
-from app.run.checkpoints import Checkpoints
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
+from app.run.snapshots.checkpoints import Checkpoints
 from app.terminal.shell.panels import Pace
 from chain.errors import CommandRefused
 from chain.replay import Replay, iter_verification, record

@@ -6,9 +6,9 @@ from bisect import bisect_right
 import pytest
 
 from app.cli.sources import read_save
+from app.run.saves.starting import build_session, read_shipped_scenario
 from app.run.session import Session
 from app.run.sharing import PREFIX, read_line, write_line
-from app.run.starting import build_session, read_shipped_scenario
 from chain.errors import ChainroomError, InvalidInput, InvalidReplay
 from chain.scenario import apply_settings, build
 from chain.simulation import commands as c

@@ -14,9 +14,9 @@ from click.testing import CliRunner
 from app.base.storage.saves import Saves, read_save_file
 from app.cli.root import cli
 from app.course.homework.grading import grade
-from app.run.journal import read_journal
-from app.run.last_run import continue_document, open_session
-from app.run.starting import build_session
+from app.run.saves.journal import read_journal
+from app.run.saves.last_run import continue_document, open_session
+from app.run.saves.starting import build_session
 from chain.errors import ReplayDiverged
 from chain.replay import iter_verification, record
 from chain.simulation.commands import MineBlock, Reorg

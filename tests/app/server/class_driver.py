@@ -4,8 +4,8 @@ import asyncio
 
 import httpx2
 
-from app.run.saved_classes import open_class
-from app.run.starting import read_shipped_scenario
+from app.run.saves.saved_classes import open_class
+from app.run.saves.starting import read_shipped_scenario
 from app.server.api import build_api
 from app.server.authentication import Authenticator
 from app.server.classroom.progress import ClassProgress

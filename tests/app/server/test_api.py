@@ -6,7 +6,7 @@ from collections.abc import Callable
 import httpx2
 import pytest
 
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
 from app.server.api import Server, build_api
 from app.server.authentication import Authenticator, read_secret
 from app.server.host import SessionHost

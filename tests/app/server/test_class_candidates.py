@@ -12,8 +12,8 @@ from app.course import candidates
 from app.course.catalogue import iter_lessons
 from app.course.lesson import Lesson
 from app.course.solving import copy_run, iter_solution, play_entries
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.classroom.ballots import LETTERS, to_entries
 from app.server.classroom.lettering import letter_candidates
 from app.server.host import SessionHost

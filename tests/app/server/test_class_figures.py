@@ -9,8 +9,8 @@ from playwright.async_api import expect
 from app.course.catalogue import COURSE, get_own, iter_lessons
 from app.course.exploring import find_route
 from app.figures.model import COMMIT
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.host import SessionHost
 from chain.scenario import build
 from tests.app.server.class_driver import Class

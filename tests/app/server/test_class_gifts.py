@@ -5,9 +5,9 @@ from random import Random
 import pytest
 
 from app.base.storage.saves import Saves
-from app.run.faults import parse_fault
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.classroom.members import WELCOME
 from app.server.host import SessionHost

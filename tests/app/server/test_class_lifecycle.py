@@ -10,8 +10,8 @@ import pytest
 
 from app.base.storage.errors import StorageError
 from app.base.storage.paths import get_home
-from app.run.class_files import erase_files
-from app.run.saved_classes import list_class_runs
+from app.run.saves.class_files import erase_files
+from app.run.saves.saved_classes import list_class_runs
 from app.server.classroom.keys import FILE_NAME, ClassKeys
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
@@ -82,7 +82,7 @@ async def test_a_class_is_not_deleted_while_another_run_is_prepared(saves, acces
 
 async def test_deleting_finds_every_copy_and_spares_another_class(saves, access, monkeypatch, tmp_path) -> None:
     monkeypatch.setenv("CHAINROOM_HOME", str(tmp_path))
-    monkeypatch.setattr("app.run.run_cache.MIN_WORK", 0)
+    monkeypatch.setattr("app.run.snapshots.run_cache.MIN_WORK", 0)
     async with open_class(saves, access, monkeypatch, ["Namesake"]) as room:
         spared = room.classroom.id
         room.tokens["teacher"] = await room.do("teacher", "POST", "/class", name="Year9b")

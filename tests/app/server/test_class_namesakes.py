@@ -9,8 +9,8 @@ from app.base.storage.saves import Saves
 from app.course.catalogue import find_lessons
 from app.run.actions.language import find_address
 from app.run.address_holders import FIRST_NAMES, MARK
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
 from chain.scenario import build

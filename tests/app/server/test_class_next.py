@@ -14,9 +14,9 @@ import pytest_asyncio
 from app.base.storage.saves import Saves
 from app.course.catalogue import iter_lessons, read_lesson
 from app.course.lesson import Lesson
-from app.run.faults import list_endings
+from app.run.faults.syntax import list_endings
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
 from chain.scenario import build

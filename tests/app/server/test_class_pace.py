@@ -7,8 +7,8 @@ import httpx2
 import pytest
 
 from app.base.storage.saves import Saves
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.api import build_api
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost

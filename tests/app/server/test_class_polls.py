@@ -5,8 +5,8 @@ import json
 
 import pytest_asyncio
 
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.host import SessionHost
 from chain.scenario import build
 from tests.app.server.class_driver import Class

@@ -5,8 +5,8 @@ import re
 
 import pytest_asyncio
 
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.classroom.lessons import LessonNotes
 from app.server.classroom.room import HERE_S
 from app.server.host import SessionHost

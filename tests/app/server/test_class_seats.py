@@ -10,9 +10,9 @@ from app.course.catalogue import find_lesson, iter_lessons
 from app.course.gestures import list_figures
 from app.course.runs import build_start
 from app.course.solving import iter_solution
-from app.run.saved_classes import open_class
+from app.run.saves.saved_classes import open_class
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.host import SessionHost
 from chain.errors import CommandRefused
 from chain.scenario import apply_settings, build

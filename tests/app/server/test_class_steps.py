@@ -12,9 +12,9 @@ from app.course.catalogue import find_lesson, iter_lessons, read_lesson
 from app.course.lesson import Lesson
 from app.course.runs import compute_begin
 from app.run.actions.language import parse_timed
-from app.run.last_run import CLASS_NODES
+from app.run.saves.last_run import CLASS_NODES
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
 from chain.scenario import apply_settings, build

@@ -11,8 +11,8 @@ from playwright.async_api import expect
 
 from app.course.catalogue import iter_lessons
 from app.course.exploring import find_route
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.classroom import own_board
 from app.server.host import SessionHost
 from chain.scenario import build

@@ -14,9 +14,9 @@ from msgspec.structs import replace
 from app.base.storage.saves import Saves
 from app.run.attacks import NETWORK_ATTACKS, describe_attack
 from app.run.attacks.war_game import describe_scores
-from app.run.faults import parse_fault
-from app.run.saved_classes import open_class
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import parse_fault
+from app.run.saves.saved_classes import open_class
+from app.run.saves.starting import read_shipped_scenario
 from app.server.api import build_api
 from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 
 from app.base.storage.saves import Saves
-from app.run.last_run import is_requested, keep_run, open_session, save_killed
-from app.run.saved_classes import open_class
-from app.run.starting import read_shipped_scenario
+from app.run.saves.last_run import is_requested, keep_run, open_session, save_killed
+from app.run.saves.saved_classes import open_class
+from app.run.saves.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.classroom.room import Classroom
 from app.server.classroom.steps import start_lesson

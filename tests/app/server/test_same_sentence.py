@@ -6,7 +6,7 @@ from quiet_pilot import in_menu
 
 from app.course.catalogue import get_own
 from app.run.actions.language import parse_actions
-from app.run.starting import build_session
+from app.run.saves.starting import build_session
 from app.timeline.narrator import Narrator
 from app.web.web_lesson import WebLesson
 from chain.units import SECOND, TimeUs

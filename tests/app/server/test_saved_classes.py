@@ -15,9 +15,9 @@ import httpx2
 import pytest
 
 from app.base.storage.saves import Saves
-from app.run.journal import read_journal
-from app.run.saved_classes import open_class
-from app.run.starting import read_shipped_scenario
+from app.run.saves.journal import read_journal
+from app.run.saves.saved_classes import open_class
+from app.run.saves.starting import read_shipped_scenario
 from app.server.authentication import Authenticator, read_secret
 from app.server.classroom.room import Classroom
 from app.server.host import SessionHost

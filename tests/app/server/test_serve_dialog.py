@@ -10,7 +10,7 @@ from quiet_pilot import in_menu, wait_until
 
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import Saves
-from app.run.starting import Source
+from app.run.saves.starting import Source
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Dialog
 from tests.app.server.test_class_lifecycle import find_traces

@@ -10,8 +10,8 @@ import pytest_asyncio
 from playwright.async_api import Page, Route
 
 from app.course.catalogue import iter_lessons
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.classroom import plans
 from app.server.host import SessionHost
 from app.web.files import STATIC, build_page

@@ -2,9 +2,9 @@
 
 from quiet_pilot import get_text, wait_until
 
-from app.run.journal import Journal
+from app.run.saves.journal import Journal
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.terminal.application import ChainroomApp
 from app.terminal.audience import Audience
 from app.terminal.timeline.locations import find_location

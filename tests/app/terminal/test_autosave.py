@@ -12,10 +12,10 @@ from textual import events
 from textual.widgets import Input
 
 from app.base.storage.saves import LAST, Saves
-from app.run import last_run
-from app.run.journal import Journal
+from app.run.saves import last_run
+from app.run.saves.journal import Journal
+from app.run.saves.starting import Source, build_choices, parse_choice, read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import Source, build_choices, parse_choice, read_shipped_scenario
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Dialog
 from chain.replay import record

@@ -7,8 +7,8 @@ import pytest
 from textual import events
 from textual.widgets import Static
 
-from app.run import last_run
-from app.run.starting import parse_choice
+from app.run.saves import last_run
+from app.run.saves.starting import parse_choice
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.widgets.phase import Phase
 from chain.units import SECOND

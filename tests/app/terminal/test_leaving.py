@@ -20,8 +20,8 @@ from app.base.storage.saves import Saves
 from app.course.catalogue import find_lesson
 from app.course.runs import build_start
 from app.run.lesson_marks import read_marks
+from app.run.saves.starting import build_session
 from app.run.sharing import write_line
-from app.run.starting import build_session
 from app.terminal.views.contracts.editor import ContractEditor
 from chain.ledger.actions import Transfer
 from chain.replay import Bookmark, record

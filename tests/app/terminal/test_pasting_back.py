@@ -14,7 +14,7 @@ from app.base.formatting import format_coins, format_count, group_address, parse
 from app.base.text import wrap
 from app.run.address_holders import Holders
 from app.run.advice import explain_mistake
-from app.run.payment import format_signed
+from app.run.payments.payment import format_signed
 from app.terminal.widgets.internals import keep_numbers_on_one_line
 from app.views.explorer.search import search
 from chain.errors import InvalidAddress, InvalidInput

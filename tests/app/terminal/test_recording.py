@@ -11,7 +11,7 @@ from click.testing import CliRunner
 
 from app.base.storage.saves import Saves
 from app.cli.root import cli
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal import recording
 from app.terminal.widgets.screenshot import build_png
 from app.timeline.locations import Location, put_location

@@ -7,9 +7,9 @@ import pytest
 
 from app.base.models import CaptionView
 from app.run.attacks import NETWORK_ATTACKS
-from app.run.faults import parse_fault
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.timeline.captions import build_caption, build_view
 from app.timeline.headlines import find_shown_story
 from app.views.explorer.status import get_block_status

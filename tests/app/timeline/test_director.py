@@ -4,8 +4,8 @@ import pytest
 from payer import Payer
 from wallet_player import play
 
+from app.run.saves.starting import Source, build_session, record_session
 from app.run.session import Session
-from app.run.starting import Source, build_session, record_session
 from app.terminal.timeline.follow import FollowPage
 from app.timeline.captions import build_caption
 from app.timeline.director import Director

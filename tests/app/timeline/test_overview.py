@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.timeline.overview import build_overview
 from chain.consensus.registry import PROTOCOLS
 from chain.scenario import apply_settings, build

@@ -8,13 +8,13 @@ from functools import cache
 import pytest
 
 from app.run.address_holders import Holders
-from app.run.faults import parse_fault
+from app.run.faults.syntax import parse_fault
+from app.run.futures.payment_comparison import compare_runs
+from app.run.futures.switching import ProtocolSwitch
 from app.run.new_run import set_protocol
-from app.run.payment_comparison import compare_runs
-from app.run.signing import sign_action
-from app.run.starting import read_shipped_scenario
-from app.run.switching import ProtocolSwitch
-from app.run.transaction_view import TransactionViews
+from app.run.payments.signing import sign_action
+from app.run.payments.transaction_view import TransactionViews
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.timeline.race_picture import RacePicture
 from app.terminal.widgets.canvas import Canvas
 from app.timeline.race import Race

@@ -10,8 +10,8 @@ from quiet_pilot import in_menu
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import read_save_file
 from app.run.bookmarks import Bookmarks
+from app.run.saves.starting import build_session, read_shipped_scenario, record_session
 from app.run.session import Session
-from app.run.starting import build_session, read_shipped_scenario, record_session
 from app.timeline.captions import ON_WAY, build_caption, build_view, number_slide
 from app.timeline.locations import Location, put_location, read_location, read_subject
 from app.timeline.slides import (

@@ -4,10 +4,10 @@ import os
 
 import pytest
 
-from app.run.healing import heal
-from app.run.signing import sign_action
-from app.run.starting import build_session
-from app.run.transaction_view import TransactionViews
+from app.run.faults.healing import heal
+from app.run.payments.signing import sign_action
+from app.run.payments.transaction_view import TransactionViews
+from app.run.saves.starting import build_session
 from app.timeline.tour import Step, choose_cut, find_scene, skip_to_coins
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction

@@ -8,7 +8,7 @@ from click.testing import CliRunner
 from app.cli.root import cli
 from app.course.catalogue import find_lesson
 from app.course.solving import solve
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.web.handout import build_handout
 from chain.replay import Bookmark, record
 from chain.scenario import apply_settings, build

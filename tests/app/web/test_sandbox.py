@@ -2,8 +2,8 @@
 
 import pytest
 
+from app.run.saves.starting import read_shipped_scenario
 from app.run.sharing import write_line
-from app.run.starting import read_shipped_scenario
 from app.web.sandbox import Sandbox
 from app.web.scene import list_links
 from chain.errors import InvalidReplay

@@ -8,7 +8,7 @@ import pytest
 from app.run.actions.language import build_contract_action
 from app.run.address_holders import Holders
 from app.run.contracts.contracts import ContractLibrary, list_deployed
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.contracts.library import iter_names, load_artifact
 from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION
 from chain.scenario import build

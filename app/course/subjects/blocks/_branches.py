@@ -1,10 +1,10 @@
-"""What lessons ask about the branches of a run (app/run/followed_chains.py)."""
+"""What lessons ask about the branches of a run (app/run/blocks/followed_chains.py)."""
 
 from collections.abc import Sequence
 from functools import reduce
 
 from app.course.probe import Probe
-from app.run.followed_chains import Branch
+from app.run.blocks.followed_chains import Branch
 from chain.consensus.block_tree import BlockRecord
 from chain.simulation.facts import get_online_heads
 from chain.units import NodeId, TimeUs

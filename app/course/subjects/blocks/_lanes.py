@@ -9,7 +9,7 @@ from app.course.subjects.blocks._branches import find_final_height
 from app.figures.blocks import Block, Lane
 from app.figures.model import State
 from app.run.actions.language import find_address
-from app.run.followed_chains import Branch, list_blocks
+from app.run.blocks.followed_chains import Branch, list_blocks
 from app.views.network.branches import number_node
 from chain.adversary.byzantine import Byzantine
 from chain.consensus.base import Finality

@@ -15,7 +15,7 @@ from app.course.subjects.planning import build_ruler, find_entry, list_planned
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import Banner, BlocksFigure, Lane
 from app.figures.model import COMMIT
-from app.run.followed_chains import Branch, list_branches, list_lost
+from app.run.blocks.followed_chains import Branch, list_branches, list_lost
 from app.views.network.branches import number_node
 from chain.errors import InvalidInput
 from chain.ledger.transaction import decode_transaction

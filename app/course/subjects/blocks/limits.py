@@ -14,7 +14,7 @@ from app.course.subjects.blocks._lanes import Palette
 from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import SMALL_SIZE, Banner, Block, BlocksFigure, Lane
 from app.figures.model import Caption
-from app.run.followed_chains import Branch, list_branches, list_lost
+from app.run.blocks.followed_chains import Branch, list_branches, list_lost
 from app.views.network.branches import number_node
 
 LARGE: Final = "▲"

@@ -11,8 +11,8 @@ from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.blocks import Banner, Block, BlocksFigure, Lane
 from app.figures.model import State
 from app.run.address_holders import Holders
-from app.run.transaction_view import TransactionView, TransactionViews
-from app.run.transaction_words import name_reason
+from app.run.payments.transaction_view import TransactionView, TransactionViews
+from app.run.payments.transaction_words import name_reason
 from chain.ledger.actions import Transfer
 from chain.units import TimeUs
 

@@ -13,9 +13,9 @@ from app.course.subjects.subject import BaseSubject, Moment
 from app.figures.code import MAX_LINES, MOVE, CodeFigure
 from app.figures.model import Drag
 from app.run.address_holders import Holders
+from app.run.blocks.movements import has_run_code
 from app.run.contracts.contracts import ContractLibrary
 from app.run.contracts.debugger import open_debugger
-from app.run.movements import has_run_code
 from app.views.contracts.call_figures import Replay, chain_stops
 from app.views.contracts.function_calls import Stop, list_statements, list_stops
 from chain.errors import InvalidInput

@@ -7,11 +7,11 @@ from typing import Final, NamedTuple
 
 from app.course.probe import Probe
 from app.run.actions.language import find_address
+from app.run.blocks.index import get_index
+from app.run.blocks.movements import AssetMovement
 from app.run.contracts.tokens import Token, TokenReader, encode_call, get_token
-from app.run.index import get_index
-from app.run.movements import AssetMovement
-from app.run.refusals import list_refused
-from app.run.transaction_view import Submission, TransactionView, TransactionViews
+from app.run.payments.refusals import list_refused
+from app.run.payments.transaction_view import Submission, TransactionView, TransactionViews
 from chain.contracts.abi import SELECTOR_BYTES
 from chain.contracts.library import iter_names
 from chain.errors import InvalidInput

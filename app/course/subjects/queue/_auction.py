@@ -10,7 +10,7 @@ from app.course.runs import perform
 from app.course.subjects.subject import Moment
 from app.run.actions.language import parse_actions, parse_timed
 from app.run.address_holders import MARK, Holders
-from app.run.given_commands import iter_commands
+from app.run.commands.given_commands import iter_commands
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput, InvalidTransaction
 from chain.ledger.parameters import LedgerParameters

@@ -9,7 +9,7 @@ from app.course.subjects.subject import Moment
 from app.course.subjects.tally._roster import MAX_MEMBERS, Roster, Stack
 from app.figures.model import State
 from app.run.actions.language import TERAHASH
-from app.run.heads import get_node_tip
+from app.run.blocks.heads import get_node_tip
 from app.run.protocols.presentation import get_hash_rate
 from chain.consensus.block_tree import BlockRecord
 from chain.errors import InvalidInput

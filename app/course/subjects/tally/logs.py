@@ -10,7 +10,7 @@ from app.course.subjects.subject import BaseSubject, Moment
 from app.course.subjects.tally._controls import build_picks, find_focus
 from app.figures.model import Caption, State
 from app.figures.tally import Gauge, Pile, Piles, Segment, TallyFigure
-from app.run.heads import get_node_finalized
+from app.run.blocks.heads import get_node_finalized
 from app.views.network.branches import number_node
 from chain.consensus.block_tree import BlockRecord
 from chain.consensus.raft_rules import RaftRules

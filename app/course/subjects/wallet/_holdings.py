@@ -16,7 +16,7 @@ from app.run.actions.language import find_address
 from app.run.address_holders import Holders, write_short_address
 from app.run.contracts.approvals import list_approvals
 from app.run.contracts.tokens import read_holdings
-from app.run.transaction_view import TransactionView, TransactionViews
+from app.run.payments.transaction_view import TransactionView, TransactionViews
 from app.views.contracts.token_history import iter_token_payments
 from app.views.wallet.balances import list_payments
 from app.views.wallet.card import build_asset

@@ -18,7 +18,7 @@ from app.figures.model import COMMIT, Control, Drag, Entries, Part, Pick
 from app.figures.wallet import AMOUNT, Message, Row, WalletFigure
 from app.run.actions.accounts import LEARNER
 from app.run.actions.language import is_own_action, parse_timed
-from app.run.signing_warnings import find_party, is_approval
+from app.run.payments.signing_warnings import find_party, is_approval
 from chain.errors import InvalidInput
 from chain.ledger.actions import Action
 

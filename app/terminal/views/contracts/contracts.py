@@ -20,15 +20,15 @@ from app.base.storage.file_names import has_suffix
 from app.base.syntax import detect_language
 from app.base.text import clean
 from app.run.address_holders import Holders
+from app.run.blocks.heads import get_canonical
 from app.run.contracts import contracts as present
 from app.run.contracts.contracts import SOUGHT, Deployed, describe_source, get_library, read_notice
 from app.run.contracts.failures import LARGE_BLOCKS
 from app.run.contracts.notation import adapt_holders
 from app.run.contracts.own_contracts import NewContract, find_free_name, read_file_path, read_own, write_own
 from app.run.contracts.storage import build_storage_table
-from app.run.heads import get_canonical
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.panels import Panel, Panels

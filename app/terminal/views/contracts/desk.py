@@ -20,6 +20,7 @@ from app.base.storage.file_names import has_suffix
 from app.base.text import clean
 from app.run.address_holders import Holders
 from app.run.advice import get_advice
+from app.run.blocks.heads import get_canonical
 from app.run.contracts.calls import (
     DryRun,
     build_call,
@@ -40,10 +41,9 @@ from app.run.contracts.notation import adapt_holders, counts_coins, is_in_ether
 from app.run.contracts.times import describe_later, find_time_hint, parse_later, read_timestamp, reads_time
 from app.run.contracts.values import join_fields, parse_payment, parse_value, write_value
 from app.run.engine_thread import run_in_turns
-from app.run.heads import get_canonical
-from app.run.payment import FAUCET_AMOUNT
+from app.run.payments.payment import FAUCET_AMOUNT
+from app.run.saves.starting import Source, read_shipped_scenario
 from app.run.session import PAST
-from app.run.starting import Source, read_shipped_scenario
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.views.contracts.form import CallRequest, ContractForm, list_fields
 from app.terminal.views.contracts.sender import choose_sender

@@ -5,9 +5,9 @@ The contracts' modules are imported on first use, so that they don't delay a run
 
 from typing import TYPE_CHECKING, Final
 
-from app.run.index import get_index
-from app.run.payment import Payment
-from app.run.transaction_view import TransactionViews
+from app.run.blocks.index import get_index
+from app.run.payments.payment import Payment
+from app.run.payments.transaction_view import TransactionViews
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
 from chain.ledger.actions import Call, Create
@@ -16,7 +16,7 @@ from chain.units import Address
 
 if TYPE_CHECKING:
     from app.run.contracts.calls import CallRow
-    from app.run.signing_warnings import Preview
+    from app.run.payments.signing_warnings import Preview
 
 MAX_TOKEN_PAYMENTS: Final = 100
 

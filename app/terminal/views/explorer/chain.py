@@ -11,9 +11,9 @@ from textual.containers import Horizontal, Vertical
 from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.models import Explanation
-from app.run.heads import get_canonical, get_finalized
-from app.run.index import get_block
-from app.run.known_chain import KnownChain
+from app.run.blocks.heads import get_canonical, get_finalized
+from app.run.blocks.index import get_block
+from app.run.blocks.known_chain import KnownChain
 from app.run.session import Session
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.live_strip import LiveStrip

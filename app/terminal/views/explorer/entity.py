@@ -12,7 +12,7 @@ from textual.widget import Widget
 from app.base.commands import name_key
 from app.base.entities import Entity
 from app.base.models import Explanation
-from app.run.index import get_including_block
+from app.run.blocks.index import get_including_block
 from app.run.session import Session
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.panels import Panel

@@ -19,8 +19,8 @@ from app.base.formatting import format_bytes, name_node, plural
 from app.base.models import Explanation
 from app.base.text import clean
 from app.figures.blocks import BlocksFigure
-from app.run.heads import get_node_head
-from app.run.index import get_block
+from app.run.blocks.heads import get_node_head
+from app.run.blocks.index import get_block
 from app.run.session import Session
 from app.terminal.figures.view import FigureView
 from app.terminal.shell.bindings import CommandButtons, get_bindings

@@ -12,8 +12,8 @@ from app.base.models import Choice
 from app.run.attacks import NETWORK_ATTACKS, double_spend, list_attacks
 from app.run.attacks.base import WATCHED_S, Attack
 from app.run.contracts.contracts import get_library
+from app.run.saves.starting import describe_scenario, parse_choice
 from app.run.session import SPEEDS
-from app.run.starting import describe_scenario, parse_choice
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog, Field, Form, Refused, Values
 from app.terminal.shell.program import Program, find_page

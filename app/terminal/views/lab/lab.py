@@ -26,8 +26,8 @@ from app.base.crash_report import OUT_OF_MEMORY
 from app.base.models import Cell, Column, Explanation, Table
 from app.base.text import clean
 from app.run.protocols.presentation import find_presentation, rank_protocols
+from app.run.saves.starting import forget_chain
 from app.run.session import Session
-from app.run.starting import forget_chain
 from app.terminal.shell.bindings import CommandButtons, get_bindings
 from app.terminal.shell.dialogs import build_save_dialog
 from app.terminal.shell.panels import Pace, Panel, Panels

@@ -15,11 +15,11 @@ from textual.widgets import Input, Static
 from app.base.entities import Entity
 from app.base.formatting import format_price, name_node, read_price
 from app.base.models import Explanation
-from app.run.index import get_index
-from app.run.outlook import compute_outlook
+from app.run.blocks.index import get_index
+from app.run.payments.outlook import compute_outlook
+from app.run.payments.transaction_view import TransactionViews
+from app.run.payments.transaction_words import explain_transaction
 from app.run.session import Session
-from app.run.transaction_view import TransactionViews
-from app.run.transaction_words import explain_transaction
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.live_strip import LiveStrip
 from app.terminal.shell.panels import Pace, Panel, Panels

@@ -18,12 +18,12 @@ from app.base.commands import get_command, get_key, name_keys
 from app.base.entities import Entity
 from app.base.formatting import format_clock, name_node
 from app.base.models import Cell, Choice, Column, Explanation
-from app.run.command_words import describe_command
+from app.run.commands.command_words import describe_command
+from app.run.payments.transaction_words import YOU
 from app.run.protocols.board import Board
 from app.run.protocols.events import MemberEvent, get_log
 from app.run.protocols.presentation import NodeChange
 from app.run.session import Session
-from app.run.transaction_words import YOU
 from app.terminal.figures.view import FigureView
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog

@@ -9,7 +9,7 @@ from app.base.models import Choice
 from app.base.search import Terms, search
 from app.run.address_holders import find_people
 from app.run.advice import explain_mistake
-from app.run.fault_words import (
+from app.run.faults.fault_words import (
     VERBS,
     describe_briefly,
     describe_fault,
@@ -18,7 +18,7 @@ from app.run.fault_words import (
     name_nodes,
     preview_fault,
 )
-from app.run.faults import has_location, list_endings, list_faults, parse_fault, write_fault
+from app.run.faults.syntax import has_location, list_endings, list_faults, parse_fault, write_fault
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.program import Program
 from app.terminal.shell.run_screen import RunScreen

@@ -12,7 +12,7 @@ from textual.app import ComposeResult
 from textual.containers import Horizontal
 
 from app.base.entities import Entity
-from app.run.faults import write_fault
+from app.run.faults.syntax import write_fault
 from app.run.session import Session
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.live_strip import FAST, LiveStrip

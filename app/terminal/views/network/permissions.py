@@ -16,7 +16,7 @@ from app.base.commands import name_keys
 from app.base.entities import Entity
 from app.base.formatting import name_node, plural
 from app.base.models import Explanation
-from app.run.private_network import verify
+from app.run.blocks.private_network import verify
 from app.run.session import Session
 from app.terminal.shell.bindings import CommandButtons, get_bindings
 from app.terminal.shell.dialogs import build_save_dialog

@@ -5,7 +5,7 @@ from msgspec.structs import replace
 from app.base.formatting import plural
 from app.base.models import Choice
 from app.run.attacks.war_game import PRICES, compute_price, compute_scores, get_team
-from app.run.faults import parse_fault
+from app.run.faults.syntax import parse_fault
 from app.terminal.shell.program import Program
 from app.terminal.views.network import faults
 from chain.simulation.commands import LocalFault

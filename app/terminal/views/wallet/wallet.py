@@ -27,12 +27,12 @@ from app.base.storage.persistence import PERSISTENCE
 from app.base.text import clean, wrap
 from app.figures.wallet import Asset
 from app.run.address_holders import Holders, write_address
-from app.run.fee_estimates import FeeChoice
-from app.run.healing import heal
-from app.run.payment import Payment
+from app.run.faults.healing import heal
+from app.run.payments.fee_estimates import FeeChoice
+from app.run.payments.payment import Payment
+from app.run.payments.signing_warnings import IRREVERSIBLE
 from app.run.protocols.finality import get_promise
 from app.run.session import Session
-from app.run.signing_warnings import IRREVERSIBLE
 from app.terminal.figures.wallet import DIGITS, count_large
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.dialogs import build_save_dialog

@@ -17,9 +17,9 @@ from typing import Final
 from app.base.formatting import plural, to_sentence
 from app.base.models import NamedValue
 from app.run.address_holders import Holders
+from app.run.blocks.heads import get_canonical
 from app.run.cache import per_world
 from app.run.contracts.contracts import describe_data, get_interactions
-from app.run.heads import get_canonical
 from app.views.contracts.reader import ContractReader, Milestone, Story
 from app.views.contracts.stories import consortium
 from chain.economy.application import Application, Deploy, PlannedCall

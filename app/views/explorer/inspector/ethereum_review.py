@@ -8,8 +8,8 @@ from typing import Final
 
 from app.base.formatting import plural
 from app.run.contracts.tokens import UNLIMITED, encode_call
-from app.run.effects import Effects, Flow, Permission
-from app.run.signing_warnings import Acquaintances, Preview, SigningWarning, find_warnings
+from app.run.payments.effects import Effects, Flow, Permission
+from app.run.payments.signing_warnings import Acquaintances, Preview, SigningWarning, find_warnings
 from app.views.explorer.inspector.ethereum import MAX_LISTED, RealEthereumTransaction
 from chain.contracts.evm.gas import BLOB_GAS
 from chain.ledger.actions import Action, Call, Create, Transfer

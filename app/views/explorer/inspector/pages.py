@@ -12,7 +12,7 @@ from app.base.entities import Entity
 from app.base.formatting import count_zeros, format_count, plural
 from app.base.models import Cell, Column, Explanation, NamedValue, Table, Tone
 from app.base.text import wrap
-from app.run.signing_warnings import Preview
+from app.run.payments.signing_warnings import Preview
 from app.views.explorer import raw
 from app.views.explorer.inspector.blocks import RealBlock, compute_work
 from app.views.explorer.inspector.checks import CheckOutcome, DataCheck, list_failed

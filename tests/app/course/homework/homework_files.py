@@ -19,7 +19,7 @@ from app.course.lesson import Question, Values, fill_lesson, roll_lesson
 from app.course.runs import compute_begin, perform
 from app.course.solving import Stages, play_entries
 from app.run.lesson_marks import Mark
-from app.run.starting import record_session
+from app.run.saves.starting import record_session
 from chain.replay import record
 from chain.units import SECOND, TimeUs
 

@@ -7,8 +7,8 @@ import pytest
 
 from app.run.attacks import NETWORK_ATTACKS, describe_attack, list_attacks
 from app.run.attacks.base import Attack
-from app.run.faults import parse_fault
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from chain.replay import iter_verification, record
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import TakeNode

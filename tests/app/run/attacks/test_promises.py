@@ -15,9 +15,9 @@ from app.run.attacks.base import Attack, AttackStatus, get_holdings
 from app.run.attacks.double_spend import build_double_spend
 from app.run.attacks.purchase import find_purchase
 from app.run.attacks.race import Race, build_race_figure, measure_race
-from app.run.faults import list_endings
-from app.run.given_commands import iter_commands
-from app.run.starting import read_shipped_scenario
+from app.run.commands.given_commands import iter_commands
+from app.run.faults.syntax import list_endings
+from app.run.saves.starting import read_shipped_scenario
 from app.views.contracts import exploits
 from chain.errors import CommandRefused
 from chain.ledger.actions import Transfer

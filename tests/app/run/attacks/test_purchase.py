@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from app.run.attacks import describe_attack, double_spend, eclipse, selfish_mining
 from app.run.attacks.base import Attack
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.rules_version import RULES_VERSION
 from chain.scenario import apply_settings, build
 from chain.simulation import commands as c

@@ -4,8 +4,8 @@ import pytest
 from msgspec.structs import replace
 
 from app.run.attacks.war_game import compute_scores, describe_scores, is_off
-from app.run.faults import parse_fault
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from chain.scenario import build
 from chain.simulation.commands import Command, MineBlock, PlayWarGame, TakeNode
 from chain.simulation.simulation import Simulation

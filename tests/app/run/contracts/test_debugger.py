@@ -3,6 +3,8 @@
 import pytest
 
 from app.run.address_holders import Holders
+from app.run.blocks.heads import get_canonical
+from app.run.blocks.index import get_index
 from app.run.contracts.contracts import (
     ContractLibrary,
     build_call_table,
@@ -16,8 +18,6 @@ from app.run.contracts.contracts import (
 from app.run.contracts.debugger import open_debugger
 from app.run.contracts.storage import build_storage_table
 from app.run.contracts.values import format_integer
-from app.run.heads import get_canonical
-from app.run.index import get_index
 from app.views.contracts.debugger_panels import (
     build_gas_notes,
     build_marked,

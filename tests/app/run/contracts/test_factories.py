@@ -1,7 +1,7 @@
 """A contract that another one creates belongs to the transaction that made it."""
 
 from app.run.contracts.contracts import get_contract_index
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.ledger.actions import Create
 from chain.scenario import build
 from chain.simulation.commands import MineBlock, RequestCoins

@@ -9,7 +9,7 @@ from app.run.address_holders import Holders
 from app.run.contracts.calls import build_create
 from app.run.contracts.contracts import ContractLibrary
 from app.run.contracts.failures import LARGE_BLOCK_GAS, LARGE_BLOCKS, describe_failure, explain_failure, explain_refusal
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.views.contracts.debugger_panels import describe_outcome
 from chain.contracts.abi import Abi, encode_arguments
 from chain.contracts.artifact import Artifact, read_artifact

@@ -6,7 +6,7 @@ import pytest
 
 from app.run.address_holders import Holders
 from app.run.contracts.notation import adapt_holders
-from app.run.starting import build_session
+from app.run.saves.starting import build_session
 from chain.contracts.artifact import read_artifact
 from chain.contracts.library import load_artifact
 

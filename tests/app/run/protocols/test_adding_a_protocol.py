@@ -7,8 +7,8 @@ import pytest
 
 from app.base.entities import Entity
 from app.cli.run import add_faults
-from app.run.last_run import save_killed
-from app.run.starting import read_shipped_scenario
+from app.run.saves.last_run import save_killed
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.timeline.switching import replay_under
 from app.terminal.views.lab.lab import LabView
 from app.terminal.widgets.explanation import ExplanationModal

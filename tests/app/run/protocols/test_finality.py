@@ -5,13 +5,13 @@ from functools import cache
 import pytest
 
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical, get_finalized
+from app.run.blocks.heads import get_canonical, get_finalized
 from app.run.protocols.events import get_log
 from app.run.protocols.finality import get_promise
 from app.run.protocols.fork_choice import explain_state
 from app.run.protocols.presentation import get_presentation
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.timeline.captions import build_caption
 from app.timeline.timeline import get_final, get_timeline
 from app.views.explorer.block import build_block_fields, build_block_page

@@ -3,8 +3,8 @@
 import pytest
 
 from app.run.protocols.events import get_log
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.timeline.captions import build_caption
 from app.views.network.consensus import build_board
 from chain.scenario import apply_settings, build

@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.server.host import SessionHost
 from app.server.rpc.chains import build_dev_chain
 from chain.contracts.evm.message import Message

@@ -11,8 +11,8 @@ import pytest
 
 from app.base.storage.saves import Saves
 from app.run.address_holders import Holders
+from app.run.saves.starting import build_session, read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import build_session, read_shipped_scenario
 from app.server.host import SessionHost
 from app.server.rpc.caller import Caller, Service
 from app.server.rpc.chains import build_dev_chain, give_chain_id, list_accounts

@@ -6,8 +6,8 @@ import pytest
 from app.base.storage.paths import get_shipped_manual
 from app.base.storage.saves import Saves
 from app.cli.protocol_files import resolve_protocol
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.api import build_api
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost

@@ -5,8 +5,8 @@ from pathlib import Path
 from typing import Any
 
 from app.base.storage.saves import Saves
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.host import SessionHost
 from chain.crypto.keccak import compute_keccak
 from chain.scenario import apply_settings, build

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from app.base.storage.saves import Saves
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.host import SessionHost
 from app.server.rpc.caller import Caller, Service
 from app.server.rpc.chains import build_dev_chain, list_accounts

@@ -15,7 +15,7 @@ from app.base.storage.import_export import get_exports
 from app.course.catalogue import find_lesson, read_lesson
 from app.course.runs import build_start
 from app.course.solving import solve
-from app.run.last_run import continue_document
+from app.run.saves.last_run import continue_document
 from app.run.sharing import write_line
 from app.terminal.course import attempt
 from app.terminal.course.attempt import get_attempt

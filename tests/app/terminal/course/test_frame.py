@@ -7,7 +7,7 @@ from textual.geometry import Region
 
 from app.base.text import cut
 from app.course.catalogue import adopt_text, find_lesson
-from app.run.starting import LIVE, Source
+from app.run.saves.starting import LIVE, Source
 from app.terminal.widgets.canvas import CanvasWidget
 from tests.terminal_flaws import find_drawing_flaws, iter_flaws
 from tests.web_lessons import CAST_LESSON, LESSON

@@ -9,8 +9,8 @@ from learner import begin_lesson
 from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.course.catalogue import find_lesson, get_own
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.server.authentication import Authenticator
 from app.server.host import SessionHost
 from app.web.web_lesson import WebLesson

@@ -12,8 +12,8 @@ from app.course.exploring import find_route
 from app.course.homework.assignment import choose_seed
 from app.course.runs import build_start
 from app.figures.model import COMMIT
+from app.run.saves.starting import LIVE, Source
 from app.run.sharing import write_line
-from app.run.starting import LIVE, Source
 from app.terminal.audience import Audience
 from app.terminal.course.attempt import get_attempt
 from chain.errors import InvalidInput

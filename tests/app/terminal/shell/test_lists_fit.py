@@ -4,11 +4,11 @@ import pytest
 from textual.widgets import OptionList
 
 from app.base.storage.paths import get_shipped_saves
-from app.run.briefs import RECORDING_BRIEFS, SCENARIO_BRIEFS
 from app.run.contracts.contracts import get_library
 from app.run.new_run import set_protocol
 from app.run.protocols.presentation import rank_protocols
-from app.run.starting import list_scenarios, read_shipped_scenario
+from app.run.saves.briefs import RECORDING_BRIEFS, SCENARIO_BRIEFS
+from app.run.saves.starting import list_scenarios, read_shipped_scenario
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.views.contracts.briefs import CONTRACT_BRIEFS
 from chain.scenario import build

@@ -1,7 +1,7 @@
 """The mempool at the end of the strip of blocks."""
 
-from app.run.starting import read_shipped_scenario
-from app.run.tree import build_intake
+from app.run.blocks.tree import build_intake
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.shell.live_strip import LiveStrip
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction

@@ -16,7 +16,7 @@ from app.base.commands import COMMANDS, EVERYWHERE, HINTED, RUN, get_command
 from app.base.entities import Entity
 from app.base.formatting import format_clock
 from app.base.storage.settings import Settings
-from app.run.index import get_index
+from app.run.blocks.index import get_index
 from app.terminal import main_screen
 from app.terminal.application import ChainroomApp
 from app.terminal.main_screen import TABS, MainScreen

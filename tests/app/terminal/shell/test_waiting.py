@@ -11,9 +11,10 @@ from textual import events
 from app.base.storage.paths import get_cache
 from app.base.storage.saves import LAST
 from app.course.catalogue import find_lesson
-from app.run import last_run, run_cache
+from app.run.saves import last_run
+from app.run.saves.starting import LIVE, Source
 from app.run.sharing import write_line
-from app.run.starting import LIVE, Source
+from app.run.snapshots import run_cache
 from app.terminal import autosave
 from app.terminal.course.lesson import open_lesson
 from app.terminal.shell.waiting import Wait

@@ -8,7 +8,7 @@ import pytest
 
 from app.run.contracts.factories import FactoryWatch
 from app.run.new_run import set_protocol
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.shell.next_slice import NextSlice
 from chain.contracts.library import iter_names, load_artifact, read_source
 from chain.scenario import apply_settings, build

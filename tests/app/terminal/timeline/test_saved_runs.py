@@ -8,7 +8,7 @@ from textual.widgets import Input
 
 from app.base.storage.paths import get_cache
 from app.course.catalogue import get_own
-from app.run.starting import STARTING_POINTS, build_choices
+from app.run.saves.starting import STARTING_POINTS, build_choices
 from app.terminal.course.lesson import show_course
 from app.terminal.menu import build_palette
 from app.terminal.palette import list_offers

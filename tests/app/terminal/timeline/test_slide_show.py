@@ -17,7 +17,7 @@ from real_terminal import Terminal
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.cli.root import cli
-from app.run.starting import Source
+from app.run.saves.starting import Source
 from app.terminal.timeline.locations import PAGES, find_location, name_screen
 from app.timeline.locations import Location, put_location
 from chain.replay import Bookmark

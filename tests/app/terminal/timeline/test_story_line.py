@@ -3,8 +3,8 @@
 import pytest
 from wallet_player import play
 
+from app.run.saves.starting import build_session
 from app.run.sharing import write_line
-from app.run.starting import build_session
 from app.timeline.director import list_own_commands
 from chain.simulation import commands as c
 

@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from app.run.faults import parse_fault
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.main_screen import TABS
 from app.terminal.shell.next_slice import is_slice_due
 from app.terminal.shell.program import Program

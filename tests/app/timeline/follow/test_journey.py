@@ -5,9 +5,9 @@ from collections import Counter
 import pytest
 
 from app.run.address_holders import Holders
+from app.run.payments.transaction_view import find_submission
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
-from app.run.transaction_view import find_submission
 from app.timeline.follow.captions import Captioner
 from app.timeline.follow.journey import Stage, build_journey, estimate_final_us
 from app.timeline.follow.pacing import Pacer

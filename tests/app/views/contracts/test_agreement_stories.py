@@ -7,7 +7,7 @@ import pytest
 
 from app.base.models import Tone
 from app.run.address_holders import Holders
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.views.contracts.picture import WIDTH
 from app.views.contracts.stories import build_story, find_module, find_story
 from app.views.contracts.stories.supply_chain import BOX, ROWS, compute_layout

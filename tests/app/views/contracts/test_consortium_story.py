@@ -7,7 +7,7 @@ from app.figures.blocks import BlocksFigure
 from app.figures.flows import FlowsFigure
 from app.run.address_holders import Holders
 from app.run.attacks.double_spend import MAJORITY, build_double_spend
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.views.contracts.reader import Story
 from app.views.contracts.stories import find_story
 from chain.scenario import apply_settings, build

@@ -3,7 +3,7 @@
 import pytest
 
 from app.run.address_holders import Holders
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.views.contracts.stories import build_story, find_story
 from chain.scenario import build, convert_scenario
 from chain.theory.amm import compute_impermanent_loss

@@ -11,10 +11,10 @@ import pytest
 from app.base.entities import Entity
 from app.base.formatting import count_zeros
 from app.run.address_holders import Holders
-from app.run.faults import parse_fault
-from app.run.index import get_block, get_including_block, get_index
-from app.run.starting import read_shipped_scenario
-from app.run.tree import build_tree
+from app.run.blocks.index import get_block, get_including_block, get_index
+from app.run.blocks.tree import build_tree
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from app.views.explorer.block import build_block_fields, build_block_page
 from app.views.explorer.status import get_block_status
 from chain.consensus.block_tree import BlockRecord

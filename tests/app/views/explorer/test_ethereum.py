@@ -4,7 +4,7 @@ import pytest
 
 from app.base.entities import Entity
 from app.run.address_holders import Holders
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.server.rpc.chains import build_dev_chain, list_accounts
 from app.terminal.views.contracts.debugger import build_debugger_screen
 from app.views.explorer.address import build_address_page

@@ -8,7 +8,7 @@ import pytest
 
 from app.base.entities import Entity
 from app.run.address_holders import Holders
-from app.run.index import get_index
+from app.run.blocks.index import get_index
 from app.views.explorer import search as finder
 from app.views.explorer.address import build_address_page
 from app.views.explorer.block import build_block_page

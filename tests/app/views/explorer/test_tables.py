@@ -8,7 +8,7 @@ import pytest
 from app.base.entities import Entity
 from app.base.formatting import format_coins
 from app.run.address_holders import Holders
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
 from app.views.explorer.address import build_address_page
 from app.views.explorer.block import build_block_page
 from app.views.explorer.events import build_event_page

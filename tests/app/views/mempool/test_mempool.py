@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from app.run.address_holders import Holders
-from app.run.index import get_index
+from app.run.blocks.index import get_index
 from app.views.mempool.bids import build_queue, read_bids
 from app.views.mempool.fee_statistics import build_fee_history, build_histogram, quote
 from app.views.mempool.mempool import Mempool, build_fields, find_oldest, get_arrival_us, get_mempool

@@ -2,8 +2,8 @@
 
 import pytest
 
-from app.run.heads import name_block
-from app.run.starting import read_shipped_scenario
+from app.run.blocks.heads import name_block
+from app.run.saves.starting import read_shipped_scenario
 from app.views.network.diagram.layout import Style, count_rows, lay_out
 from app.views.network.diagram.waves import build_waves, is_action
 from chain.scenario import apply_settings, build

@@ -9,9 +9,9 @@ from app.base.formatting import format_clock
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import Saves
 from app.run.address_holders import Holders
+from app.run.blocks.tree import build_tree
 from app.run.protocols.fork_choice import explain_state
 from app.run.session import Session
-from app.run.tree import build_tree
 from app.timeline.timeline import build_header, build_transport, get_timeline
 from app.views.explorer.pages import explain_entity, get_copy_text
 from app.views.network.map import (

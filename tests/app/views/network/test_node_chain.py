@@ -1,7 +1,7 @@
 """A node's chain is the one that it holds final."""
 
-from app.run.heads import get_node_tip
-from app.run.tree import build_tree
+from app.run.blocks.heads import get_node_tip
+from app.run.blocks.tree import build_tree
 from app.views.network.node import build_fields
 from tests.lab.chaos.workshop import solve
 from tests.trace.schedules import hold, load, play

@@ -10,10 +10,10 @@ from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_shipped_scenarios
 from app.run.address_holders import Holders
 from app.run.contracts.calls import build_call, build_create
-from app.run.fee_estimates import FeeChoice
-from app.run.liveness import get_interval_us
+from app.run.faults.liveness import get_interval_us
+from app.run.payments.fee_estimates import FeeChoice
+from app.run.payments.transaction_words import YOU, describe_deed
 from app.run.session import Session
-from app.run.transaction_words import YOU, describe_deed
 from app.views.wallet.balances import AccountView
 from app.views.wallet.payments import NotSent, Payments, build_action
 from app.views.wallet.preview import preview_in_wallet

@@ -17,7 +17,7 @@ from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_shipped_scenarios
 from app.run.address_holders import Holders
 from app.run.csv_export import make_harmless
-from app.run.payment import Payment
+from app.run.payments.payment import Payment
 from app.views.wallet.address_book import MAX_CONTACTS, AddressBook
 from app.views.wallet.balances import compute_account
 from app.views.wallet.batch_payments import parse_payments

@@ -6,7 +6,7 @@ from app.base.formatting import format_count, join_names, plural
 from app.base.models import NamedValue
 from app.figures.blocks import Banner, Block, BlocksFigure, Lane
 from app.figures.model import State
-from app.run.heads import get_canonical
+from app.run.blocks.heads import get_canonical
 from app.views.contracts.stories.consortium.members import News
 from chain.simulation.anchoring import Anchoring, AnchorRecord, Inclusion
 from chain.simulation.world import World

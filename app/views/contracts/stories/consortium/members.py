@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 from app.base.formatting import join_names, name_node, name_nodes, plural, shorten_hash
 from app.base.models import NamedValue
 from app.figures.flows import Flow, FlowsFigure, Holder, Slot
-from app.run.index import get_index
+from app.run.blocks.index import get_index
 from chain.access import NODE_RIGHTS, Right
 from chain.node.payloads import PayloadRecord
 from chain.simulation.history import Record

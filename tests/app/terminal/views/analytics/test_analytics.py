@@ -12,7 +12,7 @@ from textual.pilot import Pilot
 from app.base.formatting import format_value
 from app.base.storage.accounts import WalletAccount
 from app.base.storage.import_export import get_exports
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.views.analytics.widgets import GradeTiles, InclusionStrip
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.views.analytics.history import SAMPLES

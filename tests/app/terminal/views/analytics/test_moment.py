@@ -8,9 +8,9 @@ from unittest.mock import Mock
 
 import pytest
 
-from app.run.faults import parse_fault
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.terminal.shell.next_slice import is_slice_due
 from app.timeline.analysed_run import AnalysedRun, describe_moment
 from app.timeline.locations import Location, put_location

@@ -9,15 +9,15 @@ from textual.widgets import Button, Input, TextArea
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
+from app.run.blocks.heads import get_canonical
 from app.run.contracts import contracts as present
 from app.run.contracts.calls import build_call
 from app.run.contracts.contracts import ContractLibrary
 from app.run.contracts.failures import LARGE_BLOCKS
 from app.run.contracts.own_contracts import read_own
-from app.run.heads import get_canonical
-from app.run.payment import FAUCET_AMOUNT
+from app.run.payments.payment import FAUCET_AMOUNT
+from app.run.saves.starting import DEFAULT_SCENARIO
 from app.run.sharing import read_line, write_line
-from app.run.starting import DEFAULT_SCENARIO
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.views.contracts.contracts import ContractsView
 from app.terminal.views.contracts.debugger import DebuggerScreen

@@ -47,7 +47,7 @@ def build_hostile_run():
 def hostile(monkeypatch):
     """The run on screen. Code that can yield does so at every opportunity."""
     simulation, block, position = build_hostile_run()
-    monkeypatch.setattr("app.run.starting.build_session", lambda *_, **__: Session(simulation, is_playing=False))
+    monkeypatch.setattr("app.run.saves.starting.build_session", lambda *_, **__: Session(simulation, is_playing=False))
     monkeypatch.setattr(screens, "TURN_S", 0.0005)
     monkeypatch.setattr(screens, "FIRST_TURN_S", 0)
     return block, position

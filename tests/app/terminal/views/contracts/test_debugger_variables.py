@@ -8,8 +8,8 @@ import pytest
 from app.run.address_holders import Holders
 from app.run.contracts.calls import build_create, trace_unsent
 from app.run.contracts.contracts import ContractLibrary
-from app.run.signing import open_state
-from app.run.starting import build_session
+from app.run.payments.signing import open_state
+from app.run.saves.starting import build_session
 from app.views.contracts.console_log import list_logs, read_log
 from app.views.contracts.debugger_variables import build_variable_table
 from chain.contracts.artifact import read_artifact

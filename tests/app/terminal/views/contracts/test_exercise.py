@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from textual.widgets import Input
 
-from app.run.starting import DEFAULT_SCENARIO
+from app.run.saves.starting import DEFAULT_SCENARIO
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.views.contracts.ether import WORKSHOP
 from chain.wallet.address import encode_ethereum_address

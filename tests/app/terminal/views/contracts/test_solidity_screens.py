@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 from textual import events
 
-from app.run.starting import DEFAULT_SCENARIO
+from app.run.saves.starting import DEFAULT_SCENARIO
 from app.terminal.views.contracts.debugger import DebuggerScreen
 from app.views.contracts.ether import WORKSHOP
 from chain.contracts.artifact import read_artifact

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from app.run.heads import get_node_head
+from app.run.blocks.heads import get_node_head
 from app.run.protocols.presentation import rank_protocols
 from app.terminal.views.explorer.mining import MiningPage
 from app.views.explorer import mining

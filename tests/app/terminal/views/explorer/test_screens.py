@@ -9,7 +9,7 @@ from textual.pilot import Pilot
 from textual.widgets import Input
 
 from app.base.entities import Entity
-from app.run.index import get_index
+from app.run.blocks.index import get_index
 from app.terminal.application import ChainroomApp
 from app.terminal.views.explorer.chain import ChainView
 from app.terminal.views.explorer.entity import EntityPage

@@ -14,7 +14,7 @@ from textual.widgets import Input
 
 from app.base.entities import Entity
 from app.course.playgrounds.playground import build_levels
-from app.run.heads import get_node_head
+from app.run.blocks.heads import get_node_head
 from app.run.session import Session
 from app.terminal.application import ChainroomApp
 from app.terminal.course.playground import PlaygroundScreen

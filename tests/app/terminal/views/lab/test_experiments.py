@@ -8,7 +8,7 @@ import pytest
 from quiet_pilot import in_menu
 from textual.pilot import Pilot
 
-from app.run.last_run import build_document, continue_document
+from app.run.saves.last_run import build_document, continue_document
 from app.terminal.timeline import futures
 from app.terminal.views.lab.lab import read_sketches
 from app.views.lab.experiments import measure_attack

@@ -10,8 +10,8 @@ from wallet_player import PASSWORD, PHRASE, Player, play
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
+from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from app.terminal.shell.dialogs import NameDialog
 from app.terminal.timeline.new_run import NewRunScreen
 from app.terminal.views.explorer.entity import EntityPage

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.views.network.consensus import ConsensusPage
 from app.terminal.views.network.diagram import DiagramPage
 from app.terminal.views.network.diagram_view import DiagramView

@@ -2,9 +2,9 @@
 
 from textual.widgets import OptionList
 
-from app.run.faults import list_faults, write_fault
+from app.run.faults.syntax import list_faults, write_fault
 from app.run.new_run import set_protocol
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from chain.simulation.faults import get_name
 
 VIEWS = ("network",)

@@ -5,8 +5,8 @@ from typing import Any
 from textual.widgets import Button
 
 from app.base.entities import Entity
-from app.run.faults import parse_fault
-from app.run.starting import read_shipped_scenario
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.main_screen import MainScreen
 from app.terminal.views.network.network import NetworkView
 from app.terminal.views.network.node import NodePage

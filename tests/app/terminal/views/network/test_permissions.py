@@ -13,7 +13,7 @@ from app.base.entities import Entity
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.run.address_holders import Holders
-from app.run.private_network import describe_commitment, explain_anchor
+from app.run.blocks.private_network import describe_commitment, explain_anchor
 from app.terminal.shell.forms import Dialog
 from app.terminal.views.network.permissions import AccessPage
 from app.terminal.widgets.explanation import ExplanationModal

@@ -3,9 +3,9 @@
 import pytest
 from wallet_player import play
 
-from app.run.faults import parse_fault
-from app.run.healing import can_heal
-from app.run.starting import read_shipped_scenario
+from app.run.faults.healing import can_heal
+from app.run.faults.syntax import parse_fault
+from app.run.saves.starting import read_shipped_scenario
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from chain.scenario import apply_settings
 

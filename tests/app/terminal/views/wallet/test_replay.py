@@ -4,7 +4,7 @@ from typing import Any
 
 from quiet_pilot import wait_until
 
-from app.run.starting import Source
+from app.run.saves.starting import Source
 
 
 async def test_the_keys_that_the_send_form_names_lead_out_of_a_replay(start_still: Any) -> None:

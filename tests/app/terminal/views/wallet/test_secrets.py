@@ -13,7 +13,7 @@ from textual.widgets import Input
 from wallet_player import PASSWORD, make_wallet, play
 
 from app.base.crash_report import describe_crash
-from app.run.last_run import build_document
+from app.run.saves.last_run import build_document
 from app.terminal.shell.forms import Dialog
 from app.terminal.wallet_dialogs.manage import RevealDialog
 from chain.simulation.report import compute_report

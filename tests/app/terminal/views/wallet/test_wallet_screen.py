@@ -13,7 +13,7 @@ from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.run.attacks import describe_attack
 from app.run.contracts.calls import build_call, build_create
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.server.rpc.chains import build_dev_chain, list_accounts
 from app.terminal.course.welcome import FirstRunScreen
 from app.terminal.views.explorer.entity import EntityPage

@@ -2,7 +2,7 @@
 
 from textual import events
 
-from app.run.starting import read_shipped_scenario
+from app.run.saves.starting import read_shipped_scenario
 from app.views.explorer.inspector.examples import build_example
 from chain.scenario import apply_settings, build
 

@@ -1,0 +1,1 @@
+"""The commands that a run was given, and the words for what they did."""

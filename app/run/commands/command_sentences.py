@@ -1,0 +1,327 @@
+"""The sentences about commands, each whole, with placeholders. ``command_words`` fills them in.
+
+``{who}`` gave the command. ``{node}`` and ``{other}`` are nodes, ``{where}`` is a fault's location, and ``{is}`` and
+``{was}`` agree with it. Fields of the command can be inserted too.
+"""
+
+from typing import Final, NamedTuple
+
+from app.run.faults.fault_words import is_link
+from chain.network.placement import BRIDGE
+from chain.simulation import commands as c
+
+
+class Sentences(NamedTuple):
+    """Three ways to say a command."""
+
+    done: str
+    """By somebody who is known."""
+    happened: str
+    """By a scenario, a lesson's author, or somebody unknown."""
+    order: str
+    """On a button."""
+
+
+ENDINGS: Final[dict[type[c.FaultCommand], str]] = {
+    c.Partition: "{where} {is} connected again",
+    c.Stop: "{where} {is} running again",
+    c.Crash: "{where} {is} running again",
+    c.OldKeys: "The old keys of {where} sign a second history, in which they never left",
+    c.Collude: "{where} stopped colluding, and the two groups hear each other again",
+    c.LongRange: "The newcomer can reach the other nodes now",
+    c.Lag: "{where} {is} no longer delayed",
+    c.Loss: "{where} stopped losing messages",
+    c.ClockSkew: "The clocks of {where} are right again",
+    c.Eclipse: "{where} {is} free of the attackers",
+    c.Churn: "{where} stopped coming and going",
+    c.Traffic: "People pay each other as often as before",
+}
+"""When a fault ends. Others are told with their ``ENDING``."""
+
+_TRAFFIC: Final = Sentences(
+    "{who} set the traffic to {rate}",
+    "The traffic is now {rate}",
+    "Set the traffic to {rate}",
+)
+_SENTENCES: Final[dict[type[c.Command], Sentences]] = {
+    c.RequestCoins: Sentences(
+        "{who} asked the faucet for {coins}",
+        "The faucet was asked to pay {account} {coins}",
+        "Ask the faucet for {coins}",
+    ),
+    c.TakeNode: Sentences("{name} now runs {number}", "{name} now runs {number}", "Give {number} to {name}"),
+    c.LeaveNode: Sentences("Nobody runs {number} any more", "Nobody runs {number} any more", "Release {number}"),
+    c.MineBlock: Sentences(
+        "{who} had {node} {mine} a block",
+        "{node} was asked to {mine} a block",
+        "Have {node} {mine} a block",
+    ),
+    c.StopNode: Sentences("{who} switched off {node}", "{node} was switched off", "Switch off {node}"),
+    c.StartNode: Sentences("{who} switched on {node}", "{node} was switched on", "Switch on {node}"),
+    c.CutNode: Sentences("{who} cut all links of {node}", "All links of {node} were cut", "Cut all links of {node}"),
+    c.ReconnectNode: Sentences("{who} reconnected {node}", "{node} was reconnected", "Reconnect {node}"),
+    c.CutLink: Sentences(
+        "{who} cut the link between {node} and {other}",
+        "The link between {node} and {other} was cut",
+        "Cut the link between {node} and {other}",
+    ),
+    c.OpenLink: Sentences(
+        "{who} reopened the link between {node} and {other}",
+        "The link between {node} and {other} was reopened",
+        "Reopen the link between {node} and {other}",
+    ),
+    c.Heal: Sentences("{who} healed the network", "The network was healed", "Heal the network"),
+    c.SetLag: Sentences(
+        "{who} delayed the messages of {node} by {span}",
+        "The messages of {node} now take {span} longer",
+        "Delay the messages of {node} by {span}",
+    ),
+    c.SetLinkLag: Sentences(
+        "{who} delayed the link between {node} and {other} by {span}",
+        "Messages between {node} and {other} now take {span} longer",
+        "Delay the link between {node} and {other} by {span}",
+    ),
+    c.SetHashRate: Sentences(
+        "{who} set the hash rate of {node} to {hashes} per second",
+        "{node} now tries {hashes} per second",
+        "Set the hash rate of {node} to {hashes} per second",
+    ),
+    c.ProposeSigner: Sentences(
+        "{who} had {node} vote to add {other} as a signer",
+        "{node} now votes to add {other} as a signer",
+        "Have {node} vote to add {other} as a signer",
+    ),
+    c.WithdrawProposal: Sentences(
+        "{who} had {node} stop voting on {other}",
+        "{node} no longer votes on {other}",
+        "Have {node} stop voting on {other}",
+    ),
+    c.HoldMessages: Sentences(
+        "{who} held back messages from {senders} to {receivers} {period}",
+        "Messages from {senders} to {receivers} were held back {period}",
+        "Hold back messages from {senders} to {receivers} {period}",
+    ),
+    c.StartTwin: Sentences(
+        "{who} started a twin of {other} beside {node}",
+        "A twin of {other} was started beside {node}",
+        "Start a twin of {other} beside {node}",
+    ),
+    c.DepositStake: Sentences(
+        "{who} had the faucet send a stake of {coins} for {node}",
+        "The faucet sent a stake of {coins} for {node}",
+        "Stake {coins} for {node}",
+    ),
+    c.ExitValidator: Sentences(
+        "{who} had {node} ask to leave the validators",
+        "{node} asked to leave the validators",
+        "Have {node} leave the validators",
+    ),
+    c.TurnByzantine: Sentences(
+        "{who} made {node} dishonest: it {habit}",
+        "{node} turned dishonest: it {habit}",
+        "Make {node} dishonest: it {habit}",
+    ),
+    c.DoubleSpend: Sentences(
+        "{who} had {node} try to spend {coins} twice",
+        "{node} tries to spend {coins} twice",
+        "Have {node} try to spend {coins} twice",
+    ),
+    c.Redraw: Sentences(
+        "{who} rolled the dice anew, so the run continues differently",
+        "The dice were rolled anew, so the run continues differently",
+        "Roll the dice anew",
+    ),
+    c.SetTraffic: _TRAFFIC,
+    c.GrantAccess: Sentences(
+        "{who} granted {node} the right to {right}",
+        "{node} was granted the right to {right}",
+        "Grant {node} the right to {right}",
+    ),
+    c.RevokeAccess: Sentences(
+        "{who} revoked the right of {node} to {right}",
+        "The right of {node} to {right} was revoked",
+        "Revoke the right of {node} to {right}",
+    ),
+    c.GrantSending: Sentences(
+        "{who} granted {account} the right to send",
+        "The right to send was granted to {account}",
+        "Grant {account} the right to send",
+    ),
+    c.RevokeSending: Sentences(
+        "{who} revoked the right of {account} to send",
+        "The right of {account} to send was revoked",
+        "Revoke the right of {account} to send",
+    ),
+    c.SharePayload: Sentences(
+        "{who} shared confidential data from {node}",
+        "{node} shared confidential data",
+        "Share confidential data from {node}",
+    ),
+    c.PlayWarGame: Sentences(
+        "{who} started a war game of {teams}",
+        "A war game of {teams} has begun",
+        "Start a war game of {teams}",
+    ),
+    c.Reorg: Sentences(
+        "{who} had {node} replace its last {blocks}",
+        "{node} replaced its last {blocks}",
+        "Have {node} replace its last {blocks}",
+    ),
+    c.SetBalance: Sentences(
+        "{who} set the balance of {account} to {coins}",
+        "The balance of {account} was set to {coins}",
+        "Set the balance of {account} to {coins}",
+    ),
+    c.SetAccount: Sentences(
+        "{who} edited the account of {account}",
+        "The account of {account} was edited",
+        "Edit the account of {account}",
+    ),
+    c.SetNextBlock: Sentences(
+        "{who} set the parameters of the next block",
+        "The parameters of the next block were set",
+        "Set the parameters of the next block",
+    ),
+    c.PublishContract: Sentences(
+        "{who} published the source of a contract",
+        "The source of a contract was published",
+        "Publish the source of a contract",
+    ),
+    c.DropTransactions: Sentences(
+        "{who} dropped all waiting transactions",
+        "All waiting transactions were dropped",
+        "Drop all waiting transactions",
+    ),
+    c.Partition: Sentences(
+        "{who} cut {where} off from the others",
+        "{where} {was} cut off from the others",
+        "Cut {where} off from the others",
+    ),
+    c.Stop: Sentences("{who} switched off {where}", "{where} {was} switched off", "Switch off {where}"),
+    c.Crash: Sentences(
+        "{who} crashed {where}, and the payments in memory are lost",
+        "{where} crashed, and the payments in memory are lost",
+        "Crash {where}",
+    ),
+    c.OldKeys: Sentences(
+        "{who} had {where} leave and sell the old keys",
+        "{where} left and sold the old keys",
+        "Have {where} leave and sell the old keys",
+    ),
+    c.Collude: Sentences(
+        "{who} had {where} keep the honest nodes in two groups, and vote with both",
+        "{where} began to keep the honest nodes in two groups, and to vote with both",
+        "Have {where} collude",
+    ),
+    c.LongRange: Sentences(
+        "{who} had {where} leave and sell the keys, which later sign a second history for a newcomer",
+        "{where} left and sold the keys, which later sign a second history for a newcomer",
+        "Have {where} leave and sell the keys",
+    ),
+    c.Lag: Sentences(
+        "{who} delayed the messages of {where} by {span}",
+        "The messages of {where} now take {span} longer",
+        "Delay the messages of {where} by {span}",
+    ),
+    c.Loss: Sentences(
+        "{who} made {where} lose {percent} % of the messages, which are sent again",
+        "{where} began to lose {percent} % of the messages, which are sent again",
+        "Make {where} lose {percent} % of the messages",
+    ),
+    c.ClockSkew: Sentences(
+        "{who} shifted the clocks of {where} by {span}",
+        "The clocks of {where} are now off by {span}",
+        "Shift the clocks of {where} by {span}",
+    ),
+    c.Eclipse: Sentences(
+        "{who} had attackers surround {where}",
+        "Attackers surrounded {where}",
+        "Have attackers surround {where}",
+    ),
+    c.Churn: Sentences("{who} made {where} come and go", "{where} began to come and go", "Make {where} come and go"),
+    c.Traffic: _TRAFFIC,
+    c.BlockSize: Sentences(
+        "{who} set the block size limit of {where} to {percent} %",
+        "The block size limit of {where} was set to {percent} %",
+        "Set the block size limit of {where} to {percent} %",
+    ),
+}
+_OTHER_FAULT: Final = Sentences("{who} caused a fault. {effect}", "{effect}", "{effect}")
+"""For a fault that is not listed above, so that a new one needs only its class."""
+
+
+def choose_sentences(command: c.Command) -> Sentences:
+    """Return the sentences for a command, other than a transaction or the end of a single fault."""
+    if variant := _find_variant(command):
+        return variant
+    return _SENTENCES.get(type(command), _OTHER_FAULT) if isinstance(command, c.Fault) else _SENTENCES[type(command)]
+
+
+def _find_variant(command: c.Command) -> Sentences | None:
+    """Return the sentences for values that give a command another meaning."""
+    match command:
+        case c.SetLag(extra_us=0):
+            return Sentences("{who} ended the delay of {node}", "{node} is no longer delayed", "Stop delaying {node}")
+        case c.SetLinkLag(extra_us=0):
+            return Sentences(
+                "{who} ended the delay between {node} and {other}",
+                "The link between {node} and {other} is no longer delayed",
+                "Stop delaying the link between {node} and {other}",
+            )
+        case c.ProposeSigner(authorize=False):
+            return Sentences(
+                "{who} had {node} vote to drop {other} as a signer",
+                "{node} now votes to drop {other} as a signer",
+                "Have {node} vote to drop {other} as a signer",
+            )
+        case c.TurnByzantine(behaviour="honest"):
+            return Sentences("{who} made {node} honest again", "{node} is honest again", "Make {node} honest again")
+        case c.TurnByzantine(accounts=accounts) if accounts:
+            return Sentences(
+                "{who} made {node} obey a sanctions list",
+                "{node} now obeys a sanctions list",
+                "Make {node} obey a sanctions list",
+            )
+        case c.SetTraffic(per_1000_s=0) | c.Traffic(per_s=0):
+            return Sentences(
+                "{who} stopped people from paying each other",
+                "People have stopped paying each other",
+                "Stop people from paying each other",
+            )
+        case c.PlayWarGame(teams=0):
+            return Sentences("{who} ended the war game", "The war game is over", "End the war game")
+        case c.DropTransactions(transaction=transaction) if transaction:
+            return Sentences(
+                "{who} dropped a waiting transaction", "A waiting transaction was dropped", "Drop a waiting transaction"
+            )
+        case c.Lag(where=where) if is_link(where):
+            return Sentences(
+                "{who} delayed {where} by {span}", "{where} now take {span} longer", "Delay {where} by {span}"
+            )
+        case c.Partition():
+            return _find_partition_variant(command)
+    return None
+
+
+def _find_partition_variant(partition: c.Partition) -> Sentences | None:
+    if not partition.where and len(partition.groups) > 1:
+        return Sentences(
+            "{who} split the network into parts that cannot reach each other",
+            "The network was split into parts that cannot reach each other",
+            "Split the network",
+        )
+    if partition.where == BRIDGE:
+        return Sentences(
+            "{who} split the network into halves that only one node connects",
+            "The network was split into halves that only one node connects",
+            "Split the network, except for one node",
+        )
+    if partition.where == "all":
+        return Sentences(
+            "{who} put all nodes on one side, so nothing is cut off",
+            "All nodes are on one side, so nothing is cut off",
+            "Put all nodes on one side",
+        )
+    if is_link(partition.where):
+        return Sentences("{who} cut {where}", "{where} were cut", "Cut {where}")
+    return None

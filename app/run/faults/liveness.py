@@ -1,0 +1,139 @@
+"""Whether the network can make blocks and finalize them, and if not, why.
+
+Nodes that are running and connected form a side. A side makes progress if it holds the protocol's quorum
+(``Rules.get_quorum``). What that can't foresee, such as validators that keep silent, shows as overdue blocks.
+"""
+
+from collections.abc import Sequence
+from fractions import Fraction
+from typing import Final
+
+import numpy as np
+import numpy.typing as npt
+
+from app.run.blocks.heads import get_canonical
+from app.run.cache import per_world
+from app.run.reasons import Halted, Partitioned, TooFewValidators, Turnout
+from chain.consensus.block_tree import BlockRecord
+from chain.consensus.mining import HashingAgent, HashingRules
+from chain.network.topology import IntArray
+from chain.simulation.world import World
+from chain.units import TimeUs
+
+HALTED_INTERVALS: Final = 6
+"""Intervals without a block after which a chain is called halted. Single validators often miss their turn."""
+SAFE_SHARE: Final = Fraction(2, 3)
+"""Where every side of a partition makes blocks, one with more than this share can count on its branch to win."""
+
+
+def get_interval_us(world: World) -> int | None:
+    """Return the protocol's target block interval; None if blocks are mined manually."""
+    rules = world.consensus.rules
+    is_manual = isinstance(rules, HashingRules) and rules.parameters.mining == "manual"
+    return None if is_manual else rules.interval_us
+
+
+_latest_groups = per_world(list[tuple[object, object, IntArray]])
+
+
+def get_groups(world: World, at_us: TimeUs) -> IntArray:
+    """Return a label per node, which connected nodes share. They are kept until the links change."""
+    links = world.network.links
+    moment = min(at_us, links.changed_us), links.get_new_links(at_us)
+    latest = _latest_groups(world)
+    if not latest or latest[0][0] is not links.open_since or latest[0][1] != moment:
+        latest[:] = [(links.open_since, moment, links.compute_groups(at_us))]
+    return latest[0][2]
+
+
+class Liveness:
+    """The sides of the network at a time, weighed by the holdings after the block ``head``."""
+
+    def __init__(self, world: World, at_us: TimeUs, head: BlockRecord) -> None:
+        consensus = world.consensus
+        self._world = world
+        self._at_us = at_us
+        self._head = head
+        self._groups = get_groups(world, at_us)
+        self._online = world.network.links.get_online(at_us)
+        holdings = consensus.rules.get_holdings(head.state, consensus.agents)
+        self._resource = holdings.resource
+        self.holdings: dict[int, int] = {}
+        """By node, without those that hold nothing."""
+        for node, amount in zip(holdings.nodes, holdings.amounts, strict=True):
+            miner = consensus.find(HashingAgent, node)
+            if held := amount if miner is None else miner.get_hash_rate(at_us):
+                self.holdings[node] = self.holdings.get(node, 0) + held
+        self._quorum = consensus.rules.get_quorum(sum(self.holdings.values()))
+        self._running = [node for node in self.holdings if world.network.links.is_online(node, at_us)]
+
+    def find_strongest(self, is_candidate: npt.NDArray[np.bool_] | None = None) -> int | None:
+        """Return a running node, of the candidates or of all, on the side that holds most. None if all are off."""
+        nodes = self._online if is_candidate is None else self._online[is_candidate[self._online]]
+        _, first_of_sides = np.unique(self._groups[nodes], return_index=True)
+        held: dict[int, int] = {}
+        for node in self._running:
+            side = self._groups.item(node)
+            held[side] = held.get(side, 0) + self.holdings[node]
+        return max(nodes[first_of_sides].tolist(), key=lambda node: held.get(self._groups.item(node), 0), default=None)
+
+    def is_connected(self, node: int, other: int) -> bool:
+        """Return whether two nodes are on the same side."""
+        return bool(self._groups[node] == self._groups[other])
+
+    def is_any_connected(self, node: int, is_candidate: npt.NDArray[np.bool_]) -> bool:
+        """Return whether one of the candidates is on a node's side."""
+        return bool((self._groups[is_candidate] == self._groups[node]).any())
+
+    def find_outage(self, node: int | None, *, is_for_finality: bool) -> TooFewValidators | Partitioned | Halted | None:
+        """Return what keeps the side of a running node from a block that lasts, or from finality."""
+        running = self.count(self._running)
+        needed = running.needed if is_for_finality or self._quorum.is_needed_for_blocks else 1
+        if node is None or running.present < needed:
+            return TooFewValidators(running)
+        side = self.count_side(node)
+        may_lose = side.needed == 1 and side.present <= SAFE_SHARE * running.present
+        if side.present < running.present and (side.present < side.needed or may_lose):
+            return self.find_separation(node)
+        return self._find_silence()
+
+    def find_separation(self, node: int) -> Partitioned:
+        """Return a node's side of a partition."""
+        nodes = np.flatnonzero(self._groups == self._groups[node])
+        return Partitioned(self.count_side(node), tuple(nodes.tolist()))
+
+    def count_side(self, node: int) -> Turnout:
+        """Return how much of what makes blocks is running on a node's side."""
+        return self.count([other for other in self._running if self.is_connected(node, other)])
+
+    def count(self, present: Sequence[int]) -> Turnout:
+        """Return the turnout of some holders."""
+        return Turnout(
+            resource=self._resource,
+            holders=len(self.holdings),
+            holders_present=len(present),
+            total=sum(self.holdings.values()),
+            present=sum(self.holdings[node] for node in present),
+            needed=self._quorum.amount,
+            is_even=len(set(self.holdings.values())) == 1,
+        )
+
+    def _find_silence(self) -> Halted | None:
+        rules = self._world.consensus.rules
+        if isinstance(rules, HashingRules):  # a miner's wait has no memory, so no block is ever overdue
+            return None
+        silence_us = self._at_us - self._head.published_us
+        return Halted(silence_us) if silence_us > HALTED_INTERVALS * rules.interval_us else None
+
+    def is_halted(self) -> bool:
+        """Return whether no side makes blocks."""
+        match self.find_outage(self.find_strongest(), is_for_finality=False):
+            case Partitioned(turnout):
+                return self._quorum.is_needed_for_blocks and turnout.present < turnout.needed
+            case outage:
+                return outage is not None
+
+
+def is_halted(world: World, at_us: TimeUs) -> bool:
+    """Return whether the canonical chain has stopped growing."""
+    return Liveness(world, at_us, get_canonical(world, at_us)).is_halted()

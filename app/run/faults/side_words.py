@@ -1,0 +1,138 @@
+"""The sentences about a split or halted network, for boards, previews, captions and payments that wait."""
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from app.base.formatting import FULL_CELLS, MAX_NAMES, join_names, name_node, plural
+from app.run.faults.sides import Course, Side
+from app.run.reasons import Turnout
+from chain.simulation.world import World
+
+TOLD_SIDES: Final = 3
+"""More sides than these are only counted."""
+_HOLDERS: Final = {"hash rate": "miners", "stake": "validators", "seats": "producers"}
+"""Who holds a resource, unless it is named after them."""
+
+
+class _Words(NamedTuple):
+    """A course in words. ``{s}`` ends a verb whose subject may be one node."""
+
+    brief: str
+    of_side: str
+    of_network: str
+
+
+_COURSES: Final[dict[Course, _Words]] = {
+    "finalising": _Words("finalises", "{who} finalise{s} blocks with {held}.", "Blocks become final."),
+    "mining": _Words("mining", "{who} mine{s} with {held}{height}.", "Any of them may find the next block."),
+    "manual": _Words("may mine", "{who} can mine with {held}{height}.", "Blocks are mined on request."),
+    "unfinal": _Words(
+        "not final",
+        "{who} make{s} blocks with {held}, but finalise{s} none.",
+        "Blocks are still made, but they don't become final.",
+    ),
+    "running out": _Words(
+        "runs out", "{who} run{s} out of turns with {held}.", "The chain halts once the others have used their turns."
+    ),
+    "waiting": _Words("waits", "{who} wait{s} with {held}.", "The chain has halted."),
+    "marginal": _Words(
+        "stalls",
+        "{who} can hardly finalise blocks with {held}.",
+        "That is so close that blocks hardly ever become final.",
+    ),
+    "late": _Words(
+        "not final", "{who} make{s} blocks with {held}, but finality is overdue.", "Even so, finality is overdue."
+    ),
+    "overdue": _Words(
+        "overdue", "{who} could go on with {held}, but blocks are overdue.", "Even so, blocks are overdue."
+    ),
+    "unknown": _Words("runs", "{who} run{s}{height}.", "The protocol doesn't say how many are needed."),
+}
+
+
+def describe_sides(world: World, sides: Sequence[Side], *, has_heights: bool = True) -> str:
+    """Return who takes part, and what comes of it: side by side, if the network is split."""
+    if not sides:
+        return "No node is running, so the chain has halted."
+    turnout = sides[0].turnout
+    if len(sides) == 1:
+        return f"{describe_turnout(turnout)} {_COURSES[sides[0].course].of_network}"
+    split = "The network is split" if len(sides) == 2 else f"The network is split into {len(sides)} sides"
+    lead = f"{split}, and {name_needed(turnout)} must vote." if turnout.needed > 1 else f"{split}."
+    return " ".join([lead, *(describe_side(world, side, has_height=has_heights) for side in sides[:TOLD_SIDES])])
+
+
+def describe_side(world: World, side: Side, *, has_height: bool = True) -> str:
+    """Return what one side of a split does: ``n00 and n01 wait with 2 of 12 members.``"""
+    return _COURSES[side.course].of_side.format(
+        who=name_side(world, side),
+        s="s" if len(side.nodes) == 1 else "",
+        held=name_present(side.turnout),
+        height=f", at block {side.head.height}" if has_height else "",
+    )
+
+
+def name_course(side: Side) -> str:
+    """Return what a side does in a word or two: ``waits``."""
+    return _COURSES[side.course].brief
+
+
+def name_side(world: World, side: Side) -> str:
+    """Return who is on a side: ``n00 and n01``, ``n02, n03 and 8 others``."""
+    named = side.nodes if len(side.nodes) < MAX_NAMES else side.nodes[:2]
+    names = [name_node(world, node, FULL_CELLS) for node in named]
+    others = len(side.nodes) - len(named)
+    return join_names([*names, f"{others} others"] if others else names)
+
+
+# Turnouts ------------------------------------------------------------------------------------------------------------
+
+
+def describe_turnout(turnout: Turnout) -> str:
+    """Return how many are missing, and how many are needed: ``6 of 12 validators are off, and 9 must vote.``"""
+    holders = name_holders(turnout)
+    if not turnout.holders_present:
+        return f"No {holders} are running."
+    off = turnout.holders - turnout.holders_present
+    needed = f", and {name_needed(turnout)} must vote" if turnout.needed > 1 else ""
+    if not off:
+        running = plural(turnout.holders, f"{holders.removesuffix('s')} is", f"{holders} are")
+        return f"{running} running{needed}."
+    absent = f"{off} of {turnout.holders} {holders} {'is' if off == 1 else 'are'} off"
+    if turnout.is_even and needed:
+        return f"{absent}{needed}."
+    return f"{absent}. The others hold {format_present(turnout)}{needed}."
+
+
+def name_holders(turnout: Turnout) -> str:
+    """Return who makes the blocks, in the plural: ``validators``."""
+    return _HOLDERS.get(turnout.resource, turnout.resource)
+
+
+def is_counted(turnout: Turnout) -> bool:
+    """Return whether to speak of heads rather than of shares."""
+    return turnout.is_even and turnout.resource != "hash rate"
+
+
+def name_present(turnout: Turnout) -> str:
+    """Return what takes part: ``2 of 12 members``, ``22 % of the hash rate``."""
+    if not turnout.holders_present:
+        return f"no {name_holders(turnout)}"
+    if is_counted(turnout):
+        return f"{turnout.holders_present} of {turnout.holders} {name_holders(turnout)}"
+    return format_present(turnout)
+
+
+def format_present(turnout: Turnout) -> str:
+    """Return the share that takes part. With a quorum, it is rounded down, so that too little never reads as enough."""
+    percent = 100 * turnout.present // turnout.total
+    if turnout.needed == 1 and percent < 99:  # the shares of two sides should add up
+        percent = round(100 * turnout.present / turnout.total)
+    return f"{percent} % of the {turnout.resource}"
+
+
+def name_needed(turnout: Turnout) -> str:
+    """Return the quorum, rounded up: ``9``, or ``67 %`` where holdings differ."""
+    if turnout.is_even:
+        return str(-(-turnout.needed * turnout.holders // turnout.total))
+    return f"{-(-100 * turnout.needed // turnout.total)} %"

@@ -1,0 +1,183 @@
+"""The sides of the network: who is on each, and what comes of its blocks. side_words.py has the sentences.
+
+A network that isn't split has one side. Each side weighs the validators by its own chain, since those of the others
+may lose their stake there. tests/app/run/faults/test_sides.py holds all this against the nodes' own views.
+"""
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import Final, Literal, NamedTuple
+
+from app.run.blocks.heads import get_canonical, get_node_head
+from app.run.faults.liveness import HALTED_INTERVALS, Liveness, get_groups, get_interval_us
+from app.run.reasons import Turnout
+from chain.access import Right
+from chain.consensus.base import Finality
+from chain.consensus.block_tree import BlockRecord
+from chain.consensus.delegated_proof_of_stake import DelegatedRules
+from chain.consensus.gasper import GasperRules
+from chain.consensus.mining import HashingRules
+from chain.consensus.proof_of_authority import CliqueState
+from chain.consensus.snowman import SnowmanRules
+from chain.network.topology import IntArray
+from chain.simulation import commands as c
+from chain.simulation.fault_base import find_faults
+from chain.simulation.faults import foresee_groups
+from chain.simulation.world import World
+from chain.units import TimeUs
+
+Course = Literal[
+    "finalising", "mining", "manual", "unfinal", "running out", "waiting", "marginal", "late", "overdue", "unknown"
+]
+"""What a side does.
+
+=============  =======================================================================================
+finalising     It has the quorum: it makes blocks, and they become final.
+mining         It makes blocks, which needs no quorum. With ``manual``, only on request.
+unfinal        It makes blocks, but lacks the quorum that makes them final.
+running out    It lacks the quorum, and makes blocks only until each of its signers has had a turn.
+waiting        It lacks the quorum, or has no validator at all, so it decides on no block.
+marginal       It has the quorum, but so narrowly that its random polls seldom succeed often enough.
+late           It has the quorum and makes blocks, but finality is overdue.
+overdue        It has the quorum, but its blocks are overdue.
+unknown        The protocol declares no quorum.
+=============  =======================================================================================
+"""
+GOING: Final[tuple[Course, ...]] = ("finalising", "mining", "manual", "unknown")
+"""The courses in which nothing is known to be held up."""
+FINAL_ROUNDS: Final = 2
+FINAL_EPOCHS: Final = 4
+"""Rounds of turns, or epochs, within which a block is final if the quorum takes part."""
+_FORESEEABLE: Final = (c.Partition, c.Eclipse, c.Stop, c.Collude)
+"""Faults that decide at once who reaches whom."""
+
+
+class Side(NamedTuple):
+    """Nodes that are running and reach each other."""
+
+    nodes: tuple[int, ...]
+    voters: tuple[int, ...]
+    """The validators or miners that count here. Those who collude count on every side."""
+    holdings: Mapping[int, int]
+    """What all of them hold, present or not, by node."""
+    turnout: Turnout
+    head: BlockRecord
+    final: BlockRecord
+    course: Course
+
+
+def list_sides(world: World, at_us: TimeUs) -> list[Side]:
+    """Return the sides at a time, the strongest first. There is none if all nodes are off."""
+    online = world.network.links.get_online(at_us).tolist()
+    return _build_sides(world, at_us, online, get_groups(world, at_us), _list_colluders(world, at_us))
+
+
+def foresee_sides(world: World, fault: c.Fault) -> list[Side] | None:
+    """Return the sides if a fault began now; None if that depends on delays or chance. Raises InvalidInput."""
+    if not isinstance(fault, _FORESEEABLE):
+        return None
+    now_us = world.now_us
+    online, groups = foresee_groups(world, fault)
+    colluders = _list_colluders(world, now_us)
+    if isinstance(fault, c.Collude):
+        colluders.update(fault.find_target(world).nodes)
+    sides = _build_sides(world, now_us, online, groups, colluders)
+    return None if any(side.course == "unknown" for side in sides) else sides
+
+
+def is_disrupted(sides: Sequence[Side]) -> bool:
+    """Return whether the network is split, or its blocks or their finality are held up."""
+    return len(sides) != 1 or sides[0].course not in GOING
+
+
+def _list_colluders(world: World, at_us: TimeUs) -> set[int]:
+    faults = find_faults(world, at_us)
+    return {node for fault in faults if isinstance(fault.command, c.Collude) for node in fault.nodes}
+
+
+def _build_sides(world: World, at_us: TimeUs, online: list[int], groups: IntArray, colluders: set[int]) -> list[Side]:
+    members: dict[int, list[int]] = {}
+    for node in online:
+        if world.access.is_allowed(Right.READ, node, at_us):  # an outsider is not cut off, but was never in
+            members.setdefault(groups.item(node), []).append(node)
+    weighings: dict[int, Liveness] = {}
+    sides = []
+    for nodes in members.values():
+        head, final = _find_blocks(world, at_us, nodes)
+        if head.index not in weighings:
+            weighings[head.index] = Liveness(world, at_us, head)
+        liveness = weighings[head.index]
+        present = sorted(colluders.union(nodes)) if colluders.intersection(nodes) else nodes
+        voters = [node for node in present if node in liveness.holdings]
+        side = Side(
+            nodes=tuple(nodes),
+            voters=tuple(voters),
+            holdings=liveness.holdings,
+            turnout=liveness.count(voters),
+            head=head,
+            final=final,
+            course="unknown",
+        )
+        sides.append(side._replace(course=_find_course(world, at_us, side)))
+    return sorted(sides, key=lambda side: -side.turnout.present / max(1, side.turnout.total))
+
+
+def _find_blocks(world: World, at_us: TimeUs, nodes: Sequence[int]) -> tuple[BlockRecord, BlockRecord]:
+    """Return a side's head and final block. A few nodes are asked, since one may lag, and all would take long."""
+    views = [world.view(node, at_us) for node in sorted({nodes[0], nodes[len(nodes) // 2], nodes[-1]})]
+    heads = [get_node_head(world, view.node, at_us) for view in views]
+    if len(nodes) == world.node_count:
+        heads.insert(0, get_canonical(world, at_us))
+    finals = [view.get_finalized() for view in views]
+    return max(heads, key=lambda head: head.height), max(finals, key=lambda final: final.height)
+
+
+def _find_course(world: World, at_us: TimeUs, side: Side) -> Course:
+    rules = world.consensus.rules
+    turnout = side.turnout
+    if not turnout.present:
+        return "waiting"
+    if isinstance(rules, HashingRules):
+        return "manual" if get_interval_us(world) is None else "mining"
+    if turnout.needed == 1 and turnout.holders > 1:
+        return "unknown"
+    needs_quorum = rules.get_quorum(turnout.total).is_needed_for_blocks
+    if turnout.present < turnout.needed:
+        if not needs_quorum:
+            return "unfinal"
+        return "running out" if _may_sign(world, side.head, side.voters) else "waiting"
+    if isinstance(rules, SnowmanRules) and not rules.may_decide(turnout.present / turnout.total):
+        return "marginal"
+    return _find_delay(world, at_us, side, needs_quorum=needs_quorum) or "finalising"
+
+
+def _find_delay(world: World, at_us: TimeUs, side: Side, *, needs_quorum: bool) -> Course | None:
+    """Return what is overdue on a side that has the quorum. Late messages, wrong clocks and liars show only in this."""
+    rules = world.consensus.rules
+    block_age = (at_us - side.head.published_us) / rules.interval_us
+    final_age = (at_us - side.final.published_us) / rules.interval_us
+    if needs_quorum:
+        decided_age = final_age if rules.finality is Finality.INSTANT else block_age
+        return "overdue" if decided_age > HALTED_INTERVALS and _had_time(world, at_us, side) else None
+    repetitions = rules.parameters.repetitions if isinstance(rules, DelegatedRules) else 1
+    absent = side.turnout.holders - side.turnout.holders_present
+    if block_age > HALTED_INTERVALS + absent * repetitions:
+        return "overdue"
+    usual = FINAL_ROUNDS * side.turnout.holders * repetitions
+    if isinstance(rules, GasperRules):
+        usual = FINAL_EPOCHS * rules.constants.slots_per_epoch
+    return "late" if final_age > usual + HALTED_INTERVALS * repetitions else None
+
+
+def _had_time(world: World, at_us: TimeUs, side: Side) -> bool:
+    """Return whether a side already had its quorum some intervals ago. Right after a healing, nothing is overdue."""
+    earlier_us = TimeUs(at_us - HALTED_INTERVALS * world.consensus.rules.interval_us)
+    liveness = Liveness(world, earlier_us, side.head)
+    turnout = liveness.count_side(liveness.find_strongest() or 0)
+    return turnout.present >= turnout.needed
+
+
+def _may_sign(world: World, head: BlockRecord, signers: Collection[int]) -> bool:
+    """Return whether one of some signers has a turn left under Clique, where a minority doesn't stop at once."""
+    state = head.state
+    accounts = (world.tables.proposers[node] for node in signers)
+    return isinstance(state, CliqueState) and any(map(state.snapshot.may_sign, accounts))

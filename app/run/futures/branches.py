@@ -1,0 +1,121 @@
+"""Futures of a run: their names, where they diverge, and how they differ."""
+
+from collections.abc import Iterable, Iterator
+from itertools import count
+from typing import Any, NamedTuple
+
+from app.base.formatting import format_clock, format_coins
+from app.base.storage.saves import Saves, build_stem
+from app.run.blocks.known_chain import KnownChain
+from app.run.commands.command_words import describe_recorded
+from app.run.session import Session
+from chain.simulation.history import SHORT_DIGEST_BYTES
+from chain.simulation.joining import Joining
+from chain.simulation.report import compute_report
+from chain.units import Address, TimeUs
+
+SUFFIX = " future "
+MAX_ACCOUNTS = 12
+"""Maximum number of accounts shown, those with the largest differences first."""
+LABELS = {
+    "blocks.canonical": "height",
+    "blocks.stale": "stale blocks",
+    "blocks.interval_mean_seconds": "seconds a block",
+    "reorgs.count": "reorgs",
+    "transactions.confirmed": "payments confirmed",
+    "transactions.pending": "payments waiting",
+    "energy_kwh": "energy, kWh",
+}
+"""Labels of the compared report values."""
+
+
+class Divergence(NamedTuple):
+    """The point at which two futures diverge."""
+
+    time_us: TimeUs
+    reason: str
+    """The command that made the difference, or empty."""
+
+
+def propose_future(saves: Saves, session: Session) -> str:
+    """Return an unused name for a future: ``classroom future 2``."""
+    stem = build_stem(session.simulation.scenario.name)
+    taken = {entry.name for entry in saves.get_entries()}
+    return next(name for number in count(1) if (name := f"{stem}{SUFFIX}{number}") not in taken)
+
+
+def find_parting(one: Session, other: Session) -> Divergence:
+    """Return when two futures diverge, and why."""
+    histories = [session.simulation.history for session in (one, other)]
+    index = _count_shared_events(*(bytes(history.short_digests) for history in histories))
+    if reasons := list(_find_reasons((one, other), index)):
+        time_us, reason = min(reasons)
+        return Divergence(TimeUs(time_us), reason)
+    next_us = [history.records[index].time_us for history in histories if index < len(history.records)]
+    return Divergence(min(next_us, default=min(one.now_us, other.now_us)), "")
+
+
+def _count_shared_events(one: bytes, other: bytes) -> int:
+    """Return how many events two histories share at their start, given their short digests."""
+    size = SHORT_DIGEST_BYTES
+    length = min(len(one), len(other))
+    for offset in range(0, length, size):
+        if one[offset : offset + size] != other[offset : offset + size]:
+            return offset // size
+    return length // size
+
+
+def _find_reasons(sessions: Iterable[Session], start: int) -> Iterator[tuple[int, str]]:
+    """Yield each run's first command after the given number of events."""
+    for session in sessions:
+        records = session.simulation.history.records
+        found = next((index for index in range(start, len(records)) if records[index].kind == "command"), None)
+        if found is not None:
+            yield records[found].time_us, describe_recorded(session, found, session.now_us)
+
+
+def compare(futures: tuple[Session, Session], accounts: Iterable[tuple[str, Address]]) -> list[tuple[str, ...]]:
+    """Return the differences as rows: a label and the value in each future."""
+    reports = [_measure(future) for future in futures]
+    rows = [("time", *(format_clock(future.now_us) for future in futures))]
+    rows += [(label, *(_show(report.get(key)) for report in reports)) for key, label in LABELS.items()]
+    rows += _compare_balances(futures, accounts)
+    return [(label, one, other) for label, one, other in rows if one != other or label in ("time", "height")]
+
+
+def _measure(future: Session) -> dict[str, Any]:
+    """Return the values of a run's report. The blocks of a branch that may still win don't count as stale."""
+    report = _flatten(compute_report(future.simulation))
+    world = future.simulation.world
+    chain = KnownChain(world, world.now_us)
+    statuses = [chain.get_status(world.tree.records[index]) for index in chain.contending]
+    report["blocks.stale"] -= statuses.count("undecided")
+    return report
+
+
+def _compare_balances(
+    futures: tuple[Session, Session], accounts: Iterable[tuple[str, Address]]
+) -> list[tuple[str, ...]]:
+    """Return rows for the accounts whose balances differ the most."""
+    worlds = [future.simulation.world for future in futures]
+    one, other = (world.ledger.state(Joining(world).get_head().hash) for world in worlds)
+    balances = [
+        (name, one.get_account(address).balance, other.get_account(address).balance) for name, address in accounts
+    ]
+    balances.sort(key=lambda row: -abs(row[1] - row[2]))
+    ledger = worlds[0].setup.ledger
+    return [
+        (name, format_coins(first, ledger), format_coins(second, ledger))
+        for name, first, second in balances[:MAX_ACCOUNTS]
+    ]
+
+
+def _flatten(report: dict[str, Any], prefix: str = "") -> dict[str, Any]:
+    flat: dict[str, Any] = {}
+    for key, value in report.items():
+        flat |= _flatten(value, f"{prefix}{key}.") if isinstance(value, dict) else {prefix + key: value}
+    return flat
+
+
+def _show(value: float | None) -> str:
+    return "–" if value is None else f"{value:,.2f}".removesuffix(".00")

@@ -1,0 +1,1 @@
+"""A transaction from its fee and signature to its fate, and the words for that."""

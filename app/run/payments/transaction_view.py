@@ -1,0 +1,473 @@
+"""The one account of a transaction at a moment, as a node or the canonical chain sees it. Front ends only lay it out.
+
+=========  ============================================================================================
+refused    its node did not take it
+pending    in the mempool, and a block could take it; or in a block that is not decided yet
+queued     in the mempool, waiting for an earlier nonce, funds or a lower base fee
+replaced   another transaction with its nonce took its place
+expired    waited too long and was dropped from the mempools
+failed     in a block, but its code reverted, so that only the fee was paid
+confirmed  in a block that is not final yet
+final      in a final block; under proof of work, it can still be undone at a cost
+=========  ============================================================================================
+
+Making a view costs a few lookups. Everything else is computed when it is asked for.
+"""
+
+from collections.abc import Mapping
+from functools import cached_property
+from itertools import count
+from typing import Literal
+
+from msgspec import Struct
+
+from app.run import reasons
+from app.run.blocks.block_projection import iter_fillings
+from app.run.blocks.heads import get_node_head
+from app.run.blocks.index import get_including_block, get_index, get_submitted
+from app.run.blocks.known_chain import KnownChain
+from app.run.blocks.movements import AssetMovement, get_coin_changes, has_run_code, read_token_movement, trace_coins
+from app.run.cache import per_world
+from app.run.faults.liveness import Liveness, get_interval_us
+from app.run.payments.refusals import RefusedTransaction, list_refused
+from app.run.payments.token_approvals import Approval, read_approval
+from chain.consensus.block_tree import BlockRecord
+from chain.ledger.actions import Action, Deposit
+from chain.ledger.block import Receipt
+from chain.ledger.transaction import SignedTransaction
+from chain.node.mempool import NodeMempool, compute_mempool
+from chain.node.transaction_records import TransactionRecord
+from chain.simulation.facts import is_never_final
+from chain.simulation.world import World
+from chain.units import Address, Hash, NodeId, TimeUs
+
+Standing = Literal["final", "confirmed", "pending", "queued", "replaced", "expired"]
+"""How far a published transaction has come, whatever its code did."""
+State = Standing | Literal["failed", "refused"]
+Submission = TransactionRecord | RefusedTransaction
+Turn = reasons.NextBlock | reasons.Outbid | reasons.CrowdedOut
+
+_positions = per_world(dict[tuple[int, Hash], int])
+"""Positions of transactions in blocks, by the block's index."""
+
+
+class TransactionView(Struct, frozen=True, dict=True, eq=False):
+    """A transaction at one moment."""
+
+    observer: "TransactionViews"
+    submission: Submission
+    standing: Standing | Literal["refused"]
+    block: BlockRecord | None = None
+    """The block that includes it, on the observer's branch."""
+
+    # Who and what ----------------------------------------------------------------------------------------------------
+
+    @property
+    def id(self) -> Hash:
+        return self.submission.id
+
+    @property
+    def signed(self) -> SignedTransaction:
+        return self.submission.signed
+
+    @property
+    def action(self) -> Action:
+        return self.submission.signed.transaction.action
+
+    @property
+    def sender(self) -> Address:
+        return self.submission.signed.sender
+
+    @property
+    def recipients(self) -> tuple[Address, ...]:
+        """Those whom it pays, or else the contract or validator that it addresses."""
+        action = self.action
+        named = [action.recipient] if action.recipient else [payment.recipient for payment in action.get_payments()]
+        return tuple(dict.fromkeys(named))
+
+    @property
+    def is_to_self(self) -> bool:
+        """Whether it pays nobody but its sender, so that only the fee leaves."""
+        return bool(self.action.get_payments()) and self.recipients == (self.sender,)
+
+    @property
+    def cancelled(self) -> TransactionRecord | None:
+        """The earlier transaction whose nonce it is meant to use up, if it pays nobody else."""
+        if not self.is_to_self:
+            return None
+        first = next(iter(get_index(self.observer.world).get_sent(self.sender, self.signed.transaction.nonce)), None)
+        return None if first is None or first.signed.transaction.action == self.action else first
+
+    @property
+    def record(self) -> TransactionRecord | None:
+        """None if it was refused."""
+        return self.submission if isinstance(self.submission, TransactionRecord) else None
+
+    # How far it is ---------------------------------------------------------------------------------------------------
+
+    @property
+    def state(self) -> State:
+        return "failed" if self.has_failed else self.standing
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether a block has it, but its code reverted."""
+        return self.receipt is not None and not self.receipt.is_success
+
+    @property
+    def is_waiting(self) -> bool:
+        """Whether a block can still include it."""
+        return self.standing in ("pending", "queued")
+
+    @property
+    def is_void(self) -> bool:
+        """Whether it has ended outside the chain, so that neither its amount nor its fee is paid."""
+        return self.standing in ("refused", "replaced", "expired")
+
+    @property
+    def height(self) -> int | None:
+        return None if self.block is None else self.block.height
+
+    @property
+    def confirmations(self) -> int:
+        """Blocks from the one that includes it to the observer's head, inclusive."""
+        return 0 if self.block is None else self.observer.known.count_confirmations(self.block)
+
+    @property
+    def nodes_reached(self) -> int:
+        return 0 if self.record is None else self.record.spread.count_known(self.observer.at_us)
+
+    @property
+    def final_us(self) -> int | None:
+        """Since when its block has been final; None if it is not."""
+        return None if self.block is None else self.observer.known.find_final_us(self.block)
+
+    @cached_property
+    def undecided_block(self) -> BlockRecord | None:
+        """The latest block with it that is not on the observer's branch, but may still get there."""
+        return next(filter(self.observer.is_undecided, self._list_other_blocks()), None)
+
+    @cached_property
+    def lost_block(self) -> BlockRecord | None:
+        """The latest block that had it, and lost."""
+        return next((block for block in self._list_other_blocks() if not self.observer.is_undecided(block)), None)
+
+    @property
+    def was_only_proposed(self) -> bool:
+        """Whether the lost block was a proposal that never got decided, and so was in nobody's chain."""
+        return self.lost_block is not None and not self.observer.known.has_joined(self.lost_block)
+
+    @property
+    def is_undone(self) -> bool:
+        """Whether a reorg took it out of a chain that the observer or its own node had followed."""
+        lost = self.lost_block
+        if lost is None or self.block is not None or self.was_only_proposed:
+            return False
+        observers = [self.observer.known]
+        if self.observer.node is None:
+            observers.append(KnownChain(self.observer.world, self.observer.at_us, self.submission.origin))
+        return any(known.list_turns(lost) for known in observers)
+
+    def _list_other_blocks(self) -> list[BlockRecord]:
+        indices = () if self.record is None else self.record.blocks
+        blocks = (self.observer.world.tree.records[index] for index in reversed(indices))
+        return [block for block in blocks if block is not self.block and self.observer.known.knows(block)]
+
+    # What it cost and moved ------------------------------------------------------------------------------------------
+
+    @property
+    def position(self) -> int:
+        """Its index in its block."""
+        assert self.block is not None
+        known = _positions(self.observer.world)
+        key = self.block.index, self.id
+        if key not in known:
+            known[key] = [signed.id for signed in self.block.block.transactions].index(self.id)
+        return known[key]
+
+    @cached_property
+    def receipt(self) -> Receipt | None:
+        return None if self.block is None else self.observer.world.ledger.receipts(self.block.hash)[self.position]
+
+    @property
+    def fee(self) -> int:
+        """The fee paid; outside a block, what the next one would charge if it used all its gas."""
+        if self.receipt is not None:
+            return self.receipt.fee
+        transaction = self.signed.transaction
+        price = min(transaction.max_fee_per_gas, self.observer.base_fee + transaction.max_tip_per_gas)
+        return transaction.gas_limit * price
+
+    @property
+    def max_fee(self) -> int:
+        """The most that it can cost in any block."""
+        return self.signed.transaction.gas_limit * self.signed.transaction.max_fee_per_gas
+
+    @property
+    def has_run_code(self) -> bool:
+        """Whether a block has run code for it. The head's state tells, since an old one would have to be rebuilt."""
+        return self.block is not None and has_run_code(self.observer.world, self.observer.head.hash, self.signed)
+
+    @property
+    def coin_movements(self) -> tuple[AssetMovement, ...]:
+        """The coins that have moved, also between contracts. Slow for the first look at a call."""
+        if self.block is None or self.has_failed:
+            return ()
+        if self.has_run_code:
+            return trace_coins(self.observer.world, self.block, self.position)
+        if isinstance(self.action, Deposit):
+            return (AssetMovement(self.sender, None, self.action.amount),)
+        to_others = (payment for payment in self.action.get_payments() if payment.recipient != self.sender)
+        return tuple(AssetMovement(self.sender, payment.recipient, payment.amount) for payment in to_others)
+
+    @property
+    def token_movements(self) -> tuple[AssetMovement, ...]:
+        """The tokens that have moved, according to their contracts."""
+        return () if self.receipt is None else tuple(filter(None, map(read_token_movement, self.receipt.logs)))
+
+    @property
+    def approval(self) -> Approval | None:
+        """The approval that it has granted or revoked, if it has done nothing else."""
+        logs = () if self.receipt is None else self.receipt.logs
+        return read_approval(logs[0], self.sender) if len(logs) == 1 else None
+
+    def compute_change(self, address: Address) -> int:
+        """Return the coins that an account has gained by it, or lost, apart from the fee."""
+        if self.block is not None and self.has_run_code and not self.has_failed:
+            return get_coin_changes(self.observer.world, self.block, self.position).get(address, 0)
+        movements = self.coin_movements
+        gained = sum(movement.amount for movement in movements if movement.target == address)
+        return gained - sum(movement.amount for movement in movements if movement.source == address)
+
+    # Why -------------------------------------------------------------------------------------------------------------
+
+    @cached_property
+    def reason(self) -> reasons.Reason | None:
+        """Why it has not simply succeeded for good; None if it has. It may need a node's whole mempool."""
+        observer = self.observer
+        if self.trouble is not None:
+            return self.trouble
+        if self.standing == "final":
+            return None
+        if self.block is not None:
+            needed = None if is_never_final(observer.world) else observer.world.consensus.depth
+            return reasons.Confirming(self.confirmations, needed)
+        if self.undecided_block is not None:
+            return reasons.Undecided(self.undecided_block.height)
+        assert self.record is not None
+        return observer.find_turn(self.record)
+
+    @property
+    def trouble(self) -> reasons.Reason | None:
+        """The reason if it has ended or is held up, but not its turn in a mempool. Cheap enough for lists."""
+        return self.ending or self.obstacle
+
+    @cached_property
+    def ending(self) -> reasons.Ending | None:
+        """Why it has no effect."""
+        if isinstance(self.submission, RefusedTransaction):
+            return self.submission.refusal
+        if self.receipt is not None and not self.receipt.is_success:
+            return reasons.Reverted(self.receipt.error, self.receipt.output)
+        if self.standing == "expired":
+            return reasons.Expired(self.observer.world.ledger.parameters.expiry_us)
+        return self.observer.find_replacement(self.submission) if self.standing == "replaced" else None
+
+    @cached_property
+    def obstacle(self) -> reasons.Hindrance | reasons.Outage | None:
+        """What keeps it from a block or from finality, other than the competition for room."""
+        if self.record is None or self.is_void or self.standing == "final":
+            return None
+        if self.standing == "queued":
+            return self.observer.find_hindrance(self.record)
+        return self.observer.find_outage(self.record, self.block)
+
+
+class TransactionViews:
+    """Views of transactions at one moment, as a node sees them or, without one, on the canonical branch."""
+
+    def __init__(self, world: World, at_us: TimeUs, node: NodeId | None = None) -> None:
+        self.world = world
+        self.at_us = at_us
+        self.node = node
+        self.known = KnownChain(world, at_us, node)
+        self.head = self.known.head
+        self._sent: dict[tuple[NodeId, Address], tuple[NodeMempool, Mapping[Hash, Standing]]] = {}
+        self._queues: dict[NodeId, dict[Hash, Turn]] = {}
+
+    def get(self, submission: Submission) -> TransactionView:
+        """Return the view of a transaction that was submitted by now."""
+        if isinstance(submission, RefusedTransaction):
+            return TransactionView(self, submission, "refused")
+        block = get_including_block(self.world, submission, self.at_us, self.head)
+        if block is not None:
+            return TransactionView(
+                self, submission, "final" if self.known.get_status(block) == "final" else "confirmed", block
+            )
+        signed = submission.signed
+        if signed.transaction.nonce < self._get_nonce(signed.sender):
+            return TransactionView(self, submission, "replaced")
+        pending = TransactionView(self, submission, "pending")
+        if submission.blocks and pending.undecided_block is not None:  # whatever the mempool makes of it
+            return pending
+        if self.at_us - submission.submitted_us >= self.world.ledger.parameters.expiry_us:
+            return TransactionView(self, submission, "expired")
+        _, standings = self._read_sent(self._get_asked(submission), signed.sender)
+        return TransactionView(self, submission, standings.get(submission.id, "pending"))
+
+    def find(self, transaction: Hash) -> TransactionView | None:
+        """Return the view of a transaction by its hash, even if it was refused; None if it was not submitted by now."""
+        submission = find_submission(self.world, transaction, self.at_us)
+        return None if submission is None else self.get(submission)
+
+    @cached_property
+    def base_fee(self) -> int:
+        """Of the next block, in units per gas."""
+        return self.world.ledger.next_base_fee(self.head.hash)
+
+    def is_undecided(self, block: BlockRecord) -> bool:
+        """Return whether a block that is not on the observer's branch may still get there."""
+        return self.known.get_status(block) != "lost"
+
+    # A sender's transactions -----------------------------------------------------------------------------------------
+
+    def get_sent(self, sender: Address) -> NodeMempool:
+        """Return a sender's transactions in the mempool of the observing node."""
+        assert self.node is not None
+        return self._read_sent(self.node, sender)[0]
+
+    def get_next_nonce(self, sender: Address) -> int:
+        """Return the nonce for an account's next transaction: the first one not in the mempool of the node."""
+        mempool = self.get_sent(sender)
+        waiting = (*mempool.pending, *(queued.signed for queued in mempool.queued))
+        held = {signed.transaction.nonce for signed in waiting}
+        return next(nonce for nonce in count(self._get_nonce(sender)) if nonce not in held)
+
+    def _get_nonce(self, sender: Address) -> int:
+        return self.world.ledger.state(self.head.hash).get_account(sender).nonce
+
+    def _get_asked(self, record: TransactionRecord) -> NodeId:
+        """Return the node whose mempool counts. The canonical chain has none, so there it is the transaction's own."""
+        return record.origin if self.node is None else self.node
+
+    def _read_sent(self, node: NodeId, sender: Address) -> tuple[NodeMempool, Mapping[Hash, Standing]]:
+        if (node, sender) not in self._sent:
+            world = self.world
+            oldest_us = TimeUs(self.at_us - world.ledger.parameters.expiry_us)
+            recent = get_index(world).get_payments(sender, self.at_us, oldest_us)
+            sent = (record for record in recent if record.signed.sender == sender)
+            held = sorted((record.spread.arrival_us(node), record.index, record.signed) for record in sent)
+            entries = [(arrival_us, signed) for arrival_us, _, signed in held]
+            mempool = compute_mempool(entries, world.ledger, get_node_head(world, node, self.at_us).hash, self.at_us)
+            standings: dict[Hash, Standing] = {queued.signed.id: "queued" for queued in mempool.queued}
+            for refused in mempool.refused:
+                if refused.rule == "mempool/replacement":
+                    standings[refused.signed.id] = "replaced"
+            self._sent[node, sender] = mempool, standings
+        return self._sent[node, sender]
+
+    # Reasons ---------------------------------------------------------------------------------------------------------
+
+    def find_replacement(self, record: TransactionRecord) -> reasons.Replaced:
+        """Return what took a transaction's nonce: the one in the chain, or else the one that the node keeps."""
+        sender = record.signed.sender
+        nonce = record.signed.transaction.nonce
+        for other in get_index(self.world).get_sent(sender, nonce):
+            if block := get_including_block(self.world, other, self.at_us, self.head):
+                return reasons.Replaced(nonce, other.id, block.height)
+        mempool, _ = self._read_sent(self._get_asked(record), sender)
+        waiting = (*mempool.pending, *(queued.signed for queued in mempool.queued))
+        rivals = (signed.id for signed in waiting if signed.transaction.nonce == nonce and signed.id != record.id)
+        return reasons.Replaced(nonce, next(rivals, None), height=None)
+
+    def find_hindrance(self, record: TransactionRecord) -> reasons.Hindrance:
+        """Return why a transaction is queued."""
+        node = self._get_asked(record)
+        sender = record.signed.sender
+        mempool, _ = self._read_sent(node, sender)
+        head = get_node_head(self.world, node, self.at_us).hash
+        account = self.world.ledger.state(head).get_account(sender)
+        awaited = account.nonce + len(mempool.pending)
+        cause: reasons.BelowBaseFee | reasons.TooFewCoins | None = None
+        for queued in mempool.queued:  # only the awaited one can be held up by something other than a nonce
+            transaction = queued.signed.transaction
+            if queued.rule == "ledger/fee-cap":
+                cause = reasons.BelowBaseFee(transaction.max_fee_per_gas, self.world.ledger.next_base_fee(head))
+            elif queued.rule == "ledger/balance":
+                committed = sum(signed.transaction.compute_max_cost() for signed in mempool.pending)
+                cause = reasons.TooFewCoins(transaction.compute_max_cost(), account.balance - committed)
+        nonce = record.signed.transaction.nonce
+        return cause if cause is not None and nonce == awaited else reasons.EarlierNonce(nonce, awaited, cause)
+
+    @cached_property
+    def _liveness(self) -> Liveness:
+        return Liveness(self.world, self.at_us, self.head)
+
+    def _find_carrier(self, record: TransactionRecord) -> int | None:
+        """Return a running node that has a transaction, on the strongest side that does: its own, if that is there."""
+        strongest = self._liveness.find_strongest(record.spread.arrival <= self.at_us)
+        is_with_origin = strongest is not None and self._liveness.is_connected(strongest, record.origin)
+        return record.origin if is_with_origin else strongest
+
+    def find_outage(self, record: TransactionRecord, block: BlockRecord | None) -> reasons.Outage | None:
+        """Return what in the network keeps a transaction from a block, or its block from finality."""
+        liveness = self._liveness
+        node: int | None = self.node
+        if node is not None and not self.world.network.links.is_online(node, self.at_us):
+            return reasons.NodeOff(node)
+        if node is None and block is not None:
+            node = liveness.find_strongest(block.known_us <= self.at_us)
+        elif node is None:
+            node = self._find_carrier(record)
+        if node is None:
+            return reasons.NodeOff(record.origin if block is None else block.origin)
+        if block is None and not liveness.is_any_connected(node, record.spread.arrival <= self.at_us):
+            return liveness.find_separation(node)
+        return liveness.find_outage(node, is_for_finality=block is not None)
+
+    def find_turn(self, record: TransactionRecord) -> reasons.Reason:
+        """Return when it is a pending transaction's turn, in a network that works."""
+        carrier = self._find_carrier(record) if self.node is None else self.node
+        assert carrier is not None
+        node = NodeId(carrier)
+        if record.spread.arrival_us(node) > self.at_us:
+            return reasons.NotReceived(node)
+        queue = self._read_queue(node)
+        turn = queue.get(record.id)
+        if turn is None:
+            return reasons.NotHeld(node)
+        if isinstance(turn, reasons.NextBlock):
+            return reasons.ManualMining() if get_interval_us(self.world) is None else turn
+        transaction = record.signed.transaction
+        for earlier in self._read_sent(node, record.signed.sender)[0].pending:
+            cause = queue.get(earlier.id)
+            is_cheaper = earlier.transaction.max_tip_per_gas < transaction.max_tip_per_gas
+            if earlier.transaction.nonce < transaction.nonce and is_cheaper and isinstance(cause, reasons.Outbid):
+                return reasons.EarlierNonce(transaction.nonce, earlier.transaction.nonce, cause)
+        return turn
+
+    def _read_queue(self, node: NodeId) -> dict[Hash, Turn]:
+        """Return the turn of each transaction that competes for a block at a node."""
+        if node not in self._queues:
+            parameters = self.world.ledger.parameters
+            mempool = self.world.view(node, self.at_us).compute_mempool(self.head)
+            fillings = iter_fillings(mempool.pending, self.base_fee, parameters.gas_limit)
+            blocks = {signed.id: number for number, block in enumerate(fillings, 1) for signed in block.transactions}
+            crowded = (refused.signed.id for refused in mempool.refused if refused.rule == "mempool/full")
+            queue: dict[Hash, Turn] = dict.fromkeys(crowded, reasons.CrowdedOut(parameters.max_transactions))
+            waiting = len(mempool.pending)
+            for rank, signed in enumerate(mempool.pending, 1):
+                number = blocks.get(signed.id)
+                if number == 1:
+                    queue[signed.id] = reasons.NextBlock(rank, waiting)
+                else:
+                    queue[signed.id] = reasons.Outbid(rank, waiting, number)
+            self._queues[node] = queue
+        return self._queues[node]
+
+
+def find_submission(world: World, transaction: Hash, at_us: TimeUs) -> Submission | None:
+    """Return a transaction that was submitted by a time, even if it was refused."""
+    if record := get_submitted(world, transaction, at_us):
+        return record
+    return next((refused for refused in reversed(list_refused(world, at_us)) if refused.id == transaction), None)

@@ -1,0 +1,270 @@
+"""The sentences about a transaction: what it did, and why it is in its state. Each is whole, in one place."""
+
+from typing import Final
+
+from app.base.formatting import (
+    FULL_CELLS,
+    format_coins,
+    format_per_gas,
+    format_span,
+    name_node,
+    plural,
+    shorten_hash,
+    to_sentence,
+)
+from app.base.models import Explanation, Tone
+from app.base.text import clean
+from app.run import reasons
+from app.run.address_holders import Holders
+from app.run.blocks.heads import get_letter
+from app.run.faults.side_words import describe_turnout, name_holders, name_needed, name_present
+from app.run.payments.action_words import describe_action
+from app.run.payments.transaction_view import State, TransactionView, TransactionViews
+from chain.contracts.abi import Abi
+from chain.ledger.actions import Batch, Call, Create, Deposit, Exit, Transfer, Vote
+from chain.simulation.world import World
+from chain.units import SECOND, Hash
+
+YOU: Final = "You"
+STATE_MARKS: Final[dict[State, tuple[str, Tone]]] = {
+    "final": ("✔", "final"),
+    "confirmed": ("✓", "good"),
+    "failed": ("✖", "bad"),
+    "pending": ("◔", "pending"),
+    "queued": ("◌", "pending"),
+    "replaced": ("✖", "stale"),
+    "expired": ("✖", "stale"),
+    "refused": ("✖", "bad"),
+}
+
+# What it did ---------------------------------------------------------------------------------------------------------
+
+_DEEDS: Final = {
+    "payment": ("{who} paid {whom} {coins}", "{whose} payment of {coins} to {whom}"),
+    "own payment": ("{who} moved {coins} within one account", "{whose} payment of {coins} to the same account"),
+    "cancellation": ("{who} cancelled {whom}", "{whose} attempt to cancel {whom}"),
+    "call": ("{who} called {whom}", "{whose} call of {whom}"),
+    "paid call": ("{who} called {whom} with {coins}", "{whose} call of {whom} with {coins}"),
+    "creation": ("{who} deployed {whom}", "{whose} deployment of {whom}"),
+    "vote": ("{who} voted for {whom}", "{whose} vote for {whom}"),
+    "deposit": ("{who} staked {coins} with {whom}", "{whose} stake of {coins} with {whom}"),
+    "exit": ("{who} asked to withdraw from {whom}", "{whose} request to withdraw from {whom}"),
+    "other": ("{who} sent a transaction to {verb} {whom}", "{whose} transaction to {verb} {whom}"),
+}
+"""By kind: the sentence if it has taken effect, and its name as the subject of one of ``_OUTCOMES``."""
+_OUTCOMES: Final = {
+    "refused": "{deed} was refused",
+    "pending": "{deed} is waiting for a block",
+    "queued": "{deed} is held back",
+    "replaced": "{deed} was replaced",
+    "expired": "{deed} expired",
+    "failed": "{deed} failed",
+}
+
+
+def describe_deed(view: TransactionView, holders: Holders, who: str = "", function: str = "") -> str:
+    """Return what a transaction did, from its sender's side, without a full stop: ``You paid Omar 5 CR``.
+
+    ``who`` is ``YOU`` or a name, by default the sender's. A call is named after ``function``, or else its contract.
+    """
+    who = who or holders.describe(view.sender)
+    action = view.action
+    phrase = describe_action(action, holders)
+    whom = phrase.object
+    if cancelled := name_cancelled(view, holders):
+        whom = cancelled
+    elif isinstance(action, Batch):
+        recipients = view.recipients
+        whom = holders.describe(recipients[0]) if len(recipients) == 1 else plural(len(recipients), "recipient")
+    elif isinstance(action, Call) and function:
+        whom = clean(function, 80)
+    values = {
+        "who": who,
+        "whose": "Your" if who == YOU else f"{who}'s",
+        "whom": whom,
+        "verb": phrase.verb,
+        "coins": format_coins(action.amount, holders.ledger),
+    }
+    done, deed = (template.format(**values) for template in _DEEDS[_classify(view)])
+    return _OUTCOMES[view.state].format(deed=deed) if view.state in _OUTCOMES else done
+
+
+def name_cancelled(view: TransactionView, holders: Holders) -> str:
+    """Return what a transaction cancels: ``the payment to Omar``; nothing for any other transaction."""
+    if view.cancelled is None:
+        return ""
+    action = view.cancelled.signed.transaction.action
+    return f"the payment to {holders.describe(action.recipient)}" if isinstance(action, Transfer) else "a transaction"
+
+
+def name_approval(view: TransactionView, holders: Holders) -> str:
+    """Return what a transaction has allowed, the kind first: ``unlimited approval: Omar``; nothing for another one."""
+    approval = view.approval
+    if approval is None:
+        return ""
+    kind = "unlimited approval" if approval.is_endless else "approval"
+    kind = "revoked" if approval.is_revocation else kind
+    return f"{kind}: {holders.describe(approval.spender)}" if any(approval.spender) else kind
+
+
+def _classify(view: TransactionView) -> str:
+    if view.cancelled is not None:
+        return "cancellation"
+    match view.action:
+        case Transfer() | Batch():
+            return "own payment" if view.is_to_self else "payment"
+        case Call(_, value):
+            return "paid call" if value else "call"
+        case action:
+            return {Create: "creation", Vote: "vote", Deposit: "deposit", Exit: "exit"}.get(type(action), "other")
+
+
+# Why -----------------------------------------------------------------------------------------------------------------
+
+_TITLES: Final[dict[type, str]] = {
+    reasons.NodeRefusal: "refused",
+    reasons.Replaced: "replaced",
+    reasons.Expired: "expired",
+    reasons.Reverted: "the contract failed",
+    reasons.BelowBaseFee: "below the base fee",
+    reasons.TooFewCoins: "too few coins",
+    reasons.Outbid: "outbid",
+    reasons.EarlierNonce: "behind an earlier one",
+    reasons.CrowdedOut: "the mempool is full",
+    reasons.NotHeld: "not in the mempool",
+    reasons.NodeOff: "the node is off",
+    reasons.Partitioned: "the network is split",
+    reasons.Halted: "the chain has halted",
+    reasons.NotReceived: "not received yet",
+    reasons.ManualMining: "manual mining",
+    reasons.NextBlock: "in the mempool",
+    reasons.Undecided: "undecided",
+    reasons.Confirming: "not final yet",
+}
+
+
+def name_reason(reason: reasons.Reason) -> str:
+    """Return a reason in a few words, for a cell or a title: ``too few validators``."""
+    if isinstance(reason, reasons.TooFewValidators):
+        return f"too few {name_holders(reason.turnout)}"
+    return _TITLES[type(reason)]
+
+
+def describe_why(view: TransactionView) -> str:
+    """Return why a transaction is in its state, after what a reorg did to it; nothing if it has succeeded for good."""
+    reason = describe_reason(view.reason, view.observer.world)
+    if view.block is not None or view.lost_block is None:
+        return reason
+    if view.was_only_proposed:
+        return f"It was in a proposal for block #{view.lost_block.height}, which was never decided. {reason}"
+    letter = get_letter(view.observer.world, view.lost_block, view.observer.at_us)
+    return f"It was in block #{view.lost_block.height}{letter}′, which went stale. {reason}"
+
+
+def explain_transaction(views: TransactionViews, transaction: Hash, title: str) -> Explanation | None:
+    """Return the reason for a transaction's state with its rule, for the ``?`` key."""
+    view = views.find(transaction)
+    if view is None or view.reason is None:
+        return None
+    return Explanation(title, view.reason.rule, (), describe_why(view))
+
+
+def describe_reason(reason: reasons.Reason | None, world: World) -> str:
+    """Return a reason with its numbers, in whole sentences; nothing for None."""
+    if reason is None:
+        return ""
+    if isinstance(reason, reasons.Ending):
+        return _describe_ending(reason)
+    if isinstance(reason, reasons.Outage):
+        return _describe_outage(reason, world)
+    if isinstance(reason, reasons.Hindrance):
+        return _describe_hindrance(reason, world)
+    return _describe_course(reason, world)
+
+
+def _describe_hindrance(reason: reasons.Hindrance, world: World) -> str:
+    ledger = world.setup.ledger
+    match reason:
+        case reasons.BelowBaseFee(fee_cap, base_fee):
+            offered, asked = (format_per_gas(price, ledger) for price in (fee_cap, base_fee))
+            return f"It offers at most {offered}, and the base fee is {asked}."
+        case reasons.TooFewCoins(max_cost, available):
+            cost, left = (format_coins(amount, ledger) for amount in (max_cost, available))
+            return f"It may cost {cost}, and the sender has {left} left for it."
+        case reasons.EarlierNonce(nonce, awaited, cause):
+            if cause is None:
+                return f"Its nonce {nonce} waits for nonce {awaited}, which the node has not received."
+            return f"Its nonce {nonce} waits for nonce {awaited}, which is held up. {describe_reason(cause, world)}"
+        case reasons.Outbid(rank, waiting, blocks):
+            if blocks is None:
+                return f"It is number {rank} of {waiting} waiting, and higher tips fill the next blocks."
+            return f"It is number {rank} of {waiting} waiting, and higher tips go first. That is {blocks} blocks away."
+        case reasons.CrowdedOut(capacity):
+            return f"The mempool is full with {plural(capacity, 'transaction')}, and its tip displaces none."
+        case reasons.NotHeld(node):
+            return f"{_name(world, node)} no longer holds it, but other nodes may."
+
+
+def _describe_course(reason: reasons.UsualCourse, world: World) -> str:
+    match reason:
+        case reasons.NextBlock(rank, waiting):
+            if waiting == 1:
+                return "It is the only one waiting, and fits into the next block."
+            return f"It is number {rank} of {waiting} waiting, and fits into the next block."
+        case reasons.NotReceived(node):
+            return f"{_name(world, node)} has not received it yet."
+        case reasons.ManualMining():
+            return "It waits until somebody mines a block."
+        case reasons.Undecided(height):
+            return f"It is in a block at height {height} that the network has not decided on."
+        case reasons.Confirming(confirmations, needed):
+            if needed is None:
+                return "No block ever becomes final here."
+            if needed > confirmations:
+                return f"It needs {plural(needed - confirmations, 'more block')} to be final."
+            return "It is not final yet."
+
+
+def _describe_ending(reason: reasons.Ending) -> str:
+    match reason:
+        case reasons.NodeRefusal(_, message):
+            return to_sentence(message)
+        case reasons.Replaced(nonce, rival, height):
+            if rival is None:
+                return f"Its nonce, {nonce}, is already used."
+            if height is None:
+                return f"Transaction {shorten_hash(rival)} has the same nonce, {nonce}, and took its place."
+            return f"Transaction {shorten_hash(rival)} has the same nonce, {nonce}, and is in block #{height}."
+        case reasons.Expired(expiry_us):
+            return f"No block took it within {format_span(expiry_us)}, so the mempools have dropped it."
+        case reasons.Reverted(error, output):
+            cause = clean(Abi().explain_revert(output) if output else error, 200)
+            return f"It failed ({cause}), so only the fee was paid."
+
+
+def _describe_outage(reason: reasons.Outage, world: World) -> str:
+    match reason:
+        case reasons.NodeOff(node):
+            return f"{_name(world, node)} is switched off, so it sends and receives nothing."
+        case reasons.Halted(silence_us):
+            return f"There has been no block for {format_span(silence_us // SECOND * SECOND)}."
+        case reasons.TooFewValidators(turnout):
+            return describe_turnout(turnout)
+        case reasons.Partitioned(turnout, nodes):
+            side = _describe_side(turnout)
+            if len(nodes) == 1:
+                return f"{_name(world, nodes[0])} is cut off from all other nodes. {side}"
+            return f"A partition separates {len(nodes)} of {world.node_count} nodes from the rest. {side}"
+
+
+def _describe_side(turnout: reasons.Turnout) -> str:
+    present = f"That side has {name_present(turnout)}"
+    if not turnout.holders_present:
+        return f"{present}."
+    if turnout.needed == 1:
+        return f"{present}, and its blocks count only if its branch wins."
+    return f"{present}, and {name_needed(turnout)} must vote."
+
+
+def _name(world: World, node: int) -> str:
+    return name_node(world, node, FULL_CELLS)

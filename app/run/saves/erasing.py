@@ -1,0 +1,73 @@
+"""Deleting a save for good, with the copies of its run that the program has made. A run can hold students' names."""
+
+import os
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from app.base.storage.atomic import explain_errors
+from app.base.storage.database import backup_of, follow_links, get_lock_path
+from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
+from app.base.storage.saves import SaveDocument, Saves, read_save_file
+from app.run.saves.journal import delete_abandoned
+from app.run.saves.last_run import continues, read_run
+from app.run.snapshots.run_cache import keep_only
+from chain.errors import ChainroomError
+from chain.replay import RunDocument, read
+
+
+def erase_save(saves: Saves, name: str) -> Path:
+    """Delete a save, its snapshots, and the journals and backups that hold no more than it did. Return its file.
+
+    Other saves stay, and so does the target of a link. Gives notice of a copy that can't be deleted.
+    Raises MissingFile, StorageError, InvalidInput.
+    """
+    document = None
+    with suppress(ChainroomError):  # a damaged save can be deleted, too
+        document = read_run(saves, name)
+    target = follow_links(saves.get_entry(name).path)
+    path = saves.delete(name)
+    with suppress(OSError):
+        get_lock_path(path).unlink()  # the name of homework includes the student's
+    try:
+        if document is not None:
+            _delete_backups(saves, document, kept=backup_of(target))
+            delete_abandoned(saves.directory, lambda other: _is_part(other, document))
+        erase_snapshots(saves)
+    except StorageError as error:
+        saves.on_notice(f"The save is deleted, but a copy of its run may remain. {error}")
+    return path
+
+
+def erase_snapshots(saves: Saves) -> None:
+    """Delete the snapshots that no save passes through. Raises StorageError."""
+    keep_only(_iter_runs(saves))
+
+
+def _iter_runs(saves: Saves) -> Iterator[RunDocument]:
+    for entry in saves.get_entries():
+        with suppress(ChainroomError):
+            yield read(read_save_file(entry.path))
+
+
+def _delete_backups(saves: Saves, document: SaveDocument, kept: Path) -> None:
+    """Delete the backups of other saves that hold a run, such as that of ``last`` once another run has replaced it."""
+    for entry in saves.get_entries():
+        backup = backup_of(follow_links(entry.path))
+        if entry.is_shipped or entry.problem:  # a damaged save needs its backup
+            continue
+        if backup == kept or not os.path.exists(backup):
+            continue
+        with saves.lock(entry.name), suppress(DamagedFile, NewerFile, MissingFile):
+            if _is_part(read_save_file(backup), document):
+                with explain_errors(backup, "cannot be deleted: %s"):
+                    backup.unlink()
+
+
+def _is_part(other: SaveDocument, document: SaveDocument) -> bool:
+    """Return whether a run is the same as a saved one, or an earlier state of it."""
+    try:
+        read(other)
+    except ChainroomError:
+        return False
+    return continues(document, other, has_marks=False)

@@ -1,0 +1,453 @@
+"""The journal of the open run: an append-only file that limits losses from a crash to a few seconds.
+
+Each line is a JSON object. The first one identifies the run. Every line contains the new commands and digests, the
+current time and all bookmarks, so that together they form a saved run (chain/replay.py). Lines also contain what is on
+screen, for spectators (app/terminal/audience.py), and when they were written.
+
+A crash can cut off the last line, which is then ignored. Any other damage is found by a checksum in each line, which
+continues that of the line before. The run is then restored as far as possible (journal_repair.py), and the journal is
+kept, with a mark beside it so that it is read only once.
+
+The program holds the journal's lock while writing. An unlocked journal was left by a crash or a failed save, and the
+next start saves its run. A journal is deleted only after its run has been saved.
+"""
+
+import os
+import re
+import time
+import zlib
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, Final, NamedTuple
+
+import msgspec
+
+from app.base.storage.atomic import FILE_MODE, explain_errors, make_directory
+from app.base.storage.errors import MissingFile, NewerFile, StorageBusy, StorageError
+from app.base.storage.saves import SaveDocument
+from app.run.saves.journal_repair import repair_run
+from app.run.save_state import ORIGIN
+from app.run.session import Session
+from chain.errors import InvalidReplay
+from chain.replay import FORMAT, FORMAT_VERSION, LINE, get_format_version, read, record
+from chain.rules_version import RULES_VERSION
+from chain.scenario import Scenario, to_table
+from chain.simulation.history import SHORT_DIGEST_BYTES
+from chain.simulation.simulation import Simulation
+
+SUFFIX: Final = ".journal"
+PAUSED: Final = "paused"
+"""Highlight kind for the moment at which the clock was stopped when the run was saved."""
+NOTES: Final = "notes"
+"""Highlight kind for what a class has besides its run."""
+FAMILY: Final = "family"
+"""Highlight kind that keeps ``SaveState.family``."""
+SCHEDULED: Final = "scheduled"
+"""Highlight kind that keeps ``Session.scheduled``, separated by spaces."""
+_TEXT_KINDS: Final = (NOTES, FAMILY, SCHEDULED, ORIGIN)
+_OPEN_FLAGS: Final = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_APPEND | getattr(os, "O_BINARY", 0)
+"""Without O_BINARY, Windows writes two bytes for each line end."""
+_LINE_START: Final = b'{"view":{'
+_CHECKSUM: Final = re.compile(rb'\{"view":\{"checksum":(\d{1,10}),')
+"""It is in the view, because earlier releases refuse unknown keys anywhere else."""
+
+
+class NotStored(OSError):
+    """A change was made, but its line is not in the journal yet."""
+
+    def __str__(self) -> str:
+        return str(self.strerror)
+
+
+class Journal:
+    """Writes a session's run. Call ``build_line`` on the event loop, the other methods from one thread at a time."""
+
+    def __init__(self, directory: Path) -> None:
+        self._directory = directory
+        self._file: int | None = None
+        self._path = directory
+        self._lock: Any = None
+        self._replaced: list[tuple[Path, Any]] = []
+        """Journals to remove once the current one has its first line."""
+        self._begin()
+
+    def _begin(self) -> None:
+        self._simulation: Simulation | None = None
+        self._counts = (0, 0, 0)
+        self._state: tuple[Any, ...] = ()
+        self._size = 0
+        self._rest = b""
+        self._checksum = 0
+
+    @property
+    def is_behind(self) -> bool:
+        """Whether a write failed. The next ``write`` retries, even with an empty line."""
+        return bool(self._rest)
+
+    def build_line(self, session: Session, page: str = "", notes: str = "", lesson: object = None) -> dict[str, Any]:
+        """Return the changes since the last line, or an empty dictionary.
+
+        ``notes`` are those of a class. ``lesson`` is the position on a lesson's own screen, if that is shown.
+        """
+        if self._file is not None and not os.path.exists(self._path):
+            self._begin()  # deleted by another program, such as a sync client
+        run = session.simulation
+        history = session.simulation.history
+        view: dict[str, Any] = {
+            "cursor_us": None if session.is_live else session.cursor_us,
+            "speed": session.speed,
+            "is_playing": session.is_playing,
+            "page": page,
+            "is_recording": session.replay is not None,
+            ORIGIN: session.save.lasting_link.encode(),
+        }
+        if lesson is not None:
+            view["lesson"] = lesson
+        if session.bookmarks.slide in session.bookmarks:
+            view["slide"] = session.bookmarks.index(session.bookmarks.slide)
+        if session.save.family:
+            view["family"] = session.save.family
+        if session.scheduled:
+            view[SCHEDULED] = " ".join(session.scheduled)
+        state = (run, run.now_us, run.world.kernel.steps, len(run.log), tuple(session.bookmarks), view, notes)
+        if state == self._state or session.is_busy or session.catch_up_us is not None:
+            return {}
+        is_noted = run is self._simulation and notes == self._state[-1]
+        line: dict[str, Any] = {"view": view | {"written_s": time.time()}}
+        if not is_noted:
+            line["view"]["notes"] = notes
+        if run is not self._simulation:
+            assert isinstance(run.scenario, Scenario)
+            line |= {"format": FORMAT, "rules_version": run.rules_version}
+            line |= {"scenario": to_table(run.scenario), "seed": run.seed}
+            self._simulation = run
+            self._counts = (0, 0, 0)
+        commands, rolling, short = self._counts
+        line |= {"end_us": run.now_us, "steps": run.world.kernel.steps, "digest": run.compute_digest()}
+        line |= {"format_version": get_format_version(session.bookmarks)}
+        line |= {"bookmarks": list(session.bookmarks), "commands": run.log[commands:]}
+        line |= {"rolling": history.rolling[rolling:], "short": history.short_digests[short:].hex()}
+        self._state = state
+        self._counts = (len(run.log), len(history.rolling), len(history.short_digests))
+        return line
+
+    def write(self, line: dict[str, Any]) -> None:
+        """Append a line and sync it to disk. Raises NotStored; ``is_behind`` is then true."""
+        try:
+            self._append(line)
+        except OSError as error:
+            raise NotStored(error.errno, error.strerror or str(error)) from error
+        except StorageError as error:
+            raise NotStored(None, str(error)) from error
+
+    def _append(self, line: dict[str, Any]) -> None:
+        if "format" in line:
+            if self._file is not None:
+                os.close(self._file)
+                self._file = None
+                self._replaced.append((self._path, self._lock))
+            self._size = 0
+            self._rest = b""
+            self._checksum = 0
+        if line:
+            content = msgspec.json.encode(line).removeprefix(_LINE_START)
+            self._checksum = zlib.crc32(content, self._checksum)
+            self._rest += b'%s"checksum":%d,%s\n' % (_LINE_START, self._checksum, content)
+        if self._file is None:
+            self._open()
+        assert self._file is not None
+        os.ftruncate(self._file, self._size)  # remove a partial line from a failed attempt
+        rest = self._rest
+        while rest:
+            rest = rest[os.write(self._file, rest) :]
+        os.fsync(self._file)
+        self._size = self._size + len(self._rest)
+        self._rest = b""
+        while self._replaced:
+            _remove(*self._replaced.pop())
+
+    def _open(self) -> None:
+        make_directory(self._directory)
+        path = self._directory / f"{os.urandom(6).hex()}{SUFFIX}"
+        lock = _lock(path)
+        try:
+            self._file = os.open(path, _OPEN_FLAGS, FILE_MODE)
+        except OSError:
+            _remove(path, lock)
+            raise
+        self._path = path
+        self._lock = lock
+
+    def close(self, *, is_saved: bool = True) -> None:
+        """Close the journal, and delete it if its run has been saved. The next line begins a new one."""
+        if self._file is not None:
+            os.close(self._file)
+            self._file = None
+            self._replaced.append((self._path, self._lock))
+        for path, lock in self._replaced:
+            if is_saved:
+                _remove(path, lock)
+            else:
+                _release(lock)
+        self._replaced = []
+        self._begin()
+
+
+class Abandoned(NamedTuple):
+    """A run left by a crashed program."""
+
+    document: SaveDocument
+    written_s: float
+    """When the last line of its journal was written."""
+    problem: str
+    """Reason that it was not saved, or empty. Without a document, what could not be read."""
+
+    def describe(self) -> str:
+        """Return the problem as a message."""
+        if self.document:
+            return f"An earlier run could not be saved. Its journal is kept: {self.problem}"
+        return f"A journal could not be read completely, and is kept: {self.problem}"
+
+
+class _JournalContent(NamedTuple):
+    """What can be read of a journal."""
+
+    document: SaveDocument
+    written_s: float
+    damaged_line: int
+    """The number of the first line that is damaged, or 0."""
+
+
+def find_journal(directory: Path) -> Path:
+    """Return the latest journal that another program is writing. Raises MissingFile."""
+    for path in reversed(_list(directory)):
+        try:
+            _release(_lock(path))
+        except StorageBusy:
+            return path
+    raise MissingFile(f"no other chainroom is running with saves in {directory}")
+
+
+def take_abandoned(directory: Path, save: Callable[[SaveDocument, float], str]) -> Iterator[Abandoned]:
+    """Save the runs left by crashed programs, oldest first. Journals that cannot be saved are kept.
+
+    ``save`` takes a run and the time of its last write. It returns an error message, or an empty string.
+    """
+    for path in sorted(_list(directory), key=_read_time):
+        lock = None
+        problem = ""
+        try:
+            lock = _lock(path)
+        except StorageBusy:
+            continue
+        except StorageError as error:  # the directory may be read-only
+            problem = str(error)
+        try:
+            found = _take(path, save, problem)
+        except FileNotFoundError:  # handled by another program meanwhile
+            found = []
+        except OSError as error:
+            found = [Abandoned({}, 0.0, f"{path}: cannot be read: {error.strerror}")]
+        except NewerFile as error:
+            found = [Abandoned({}, 0.0, str(error))]
+        finally:
+            if lock is not None:
+                _release(lock)
+        yield from found
+
+
+def _take(path: Path, save: Callable[[SaveDocument, float], str], problem: str) -> list[Abandoned]:
+    """Save the run of a journal unless there is a ``problem``. Return the run and any damage."""
+    content = _read(path)
+    damage = ""
+    if content.damaged_line:
+        content, damage = _repair(path, content)
+    document, written_s, _ = content
+    if document and not problem:
+        problem = save(document, written_s)
+    found = [Abandoned(document, written_s, problem)] if document else []
+    if damage:
+        if not problem:
+            with suppress(OSError):  # then the next start reads it again
+                _get_mark(path).touch(FILE_MODE)
+        found.append(Abandoned({}, written_s, f"{path}: {damage}"))
+    elif not problem:
+        _delete(path)
+    return found
+
+
+def _repair(path: Path, intact: _JournalContent) -> tuple[_JournalContent, str]:
+    """Return as much of a damaged journal's run as can be restored, and a description of the damage."""
+    lines = path.read_bytes().splitlines(keepends=True)
+    damage = f"line {intact.damaged_line} of {len(lines)} is damaged"
+    if not _is_complete(lines[-1]):
+        lines.pop()
+    repaired = repair_run(lines)
+    if repaired is None or repaired.line_count < intact.damaged_line:
+        return intact, f"{damage}, so what happened from there on is left out"
+    recorded = msgspec.json.encode(record(repaired.simulation, repaired.bookmarks))
+    document = _add_view(msgspec.json.decode(recorded), repaired.view)
+    content = intact._replace(document=document, written_s=repaired.view.get("written_s", intact.written_s))
+    if repaired.line_count < len(lines):
+        return content, f"{damage}, and what happened after line {repaired.line_count} is left out"
+    return content, f"{damage}, but the run was restored to its end"
+
+
+def delete_abandoned(directory: Path, is_unwanted: Callable[[SaveDocument], bool]) -> None:
+    """Delete the journals of some runs, also damaged ones, unless a program is writing them. Raises StorageError."""
+    for path in directory.glob(f"*{SUFFIX}"):
+        delete_unless_open(path, lambda journal: is_unwanted(_read(journal).document))
+
+
+def delete_unless_open(path: Path, is_unwanted: Callable[[Path], bool] = lambda _: True) -> None:
+    """Delete a journal, unless a program is writing it. Raises StorageError."""
+    try:
+        lock = _lock(path)
+    except StorageBusy:
+        return
+    try:
+        with explain_errors(path, "cannot be deleted: %s"), suppress(FileNotFoundError, NewerFile):
+            if is_unwanted(path):
+                path.unlink()
+                _delete(_get_mark(path))
+    finally:
+        _release(lock)
+
+
+def _get_mark(path: Path) -> Path:
+    """Return the file which says that all that is readable in a damaged journal has been saved."""
+    return path.with_name(f"{path.name}.damaged")
+
+
+def _read_time(path: Path) -> float:
+    try:
+        return _read(path).written_s
+    except (OSError, NewerFile):
+        return 0.0
+
+
+def _list(directory: Path) -> list[Path]:
+    """Return the journals, oldest first. Other programs may delete them at any time."""
+    found = []
+    for path in directory.glob(f"*{SUFFIX}"):
+        with suppress(OSError):
+            if not _get_mark(path).exists():
+                found.append((path.stat().st_mtime, path))
+    return [path for _, path in sorted(found)]
+
+
+def read_journal(path: Path) -> SaveDocument:
+    """Return the run up to its first unreadable line. Empty if there is none or the run is a recording."""
+    try:
+        return {} if _get_mark(path).exists() else _read(path).document
+    except NewerFile:
+        return {}
+
+
+def _read(path: Path) -> _JournalContent:
+    """Read a journal as far as possible. Raises NewerFile, OSError."""
+    document: SaveDocument = {}
+    view: dict[str, Any] = {}
+    damaged_line = 0
+    checksum = 0
+    for number, line in enumerate(path.read_bytes().splitlines(keepends=True), 1):
+        try:
+            addition = _decode_line(line, path)
+            checksum = _check_line(line, checksum)
+            view |= _add_line(document, addition)
+        except (msgspec.DecodeError, InvalidReplay, ValueError, LookupError, TypeError, RecursionError):
+            if _is_complete(line):
+                damaged_line = number
+            break
+    written_s = view.get("written_s") or path.stat().st_mtime  # earlier releases did not record it
+    return _JournalContent(_add_view(document, view), written_s, damaged_line)
+
+
+def _is_complete(line: bytes) -> bool:
+    """Return whether a line has its end. Otherwise it is the last one, cut off by a crash."""
+    return line.endswith((b"\n", b"\r"))
+
+
+def _check_line(line: bytes, previous: int) -> int:
+    """Return the checksum of a line; earlier releases wrote none. Raises ValueError if it is wrong."""
+    match = _CHECKSUM.match(line)
+    if match is None:
+        return previous
+    checksum = zlib.crc32(line[match.end() :].rstrip(b"\r\n"), previous)
+    if checksum != int(match[1]):
+        raise ValueError("the line has changed, or the one before it is missing")
+    return checksum
+
+
+def _decode_line(line: bytes, path: Path) -> dict[str, Any]:
+    """Return the content of a line. Raises NewerFile, DecodeError, TypeError."""
+    addition = msgspec.json.decode(line, type=dict[str, Any])
+    if addition.get("rules_version", 0) > RULES_VERSION or addition.get("format_version", 0) > FORMAT_VERSION:
+        raise NewerFile("a newer chainroom wrote it, please update; the file was left as it is", path)
+    return addition
+
+
+def _add_line(document: SaveDocument, addition: dict[str, Any]) -> dict[str, Any]:
+    """Add a line to a run and return its view. A line that raises leaves the run unchanged."""
+    view = msgspec.convert(addition.pop("view", {}), dict[str, Any])
+    msgspec.convert([view.get(kind, "") for kind in _TEXT_KINDS], list[str])
+    msgspec.convert(view.get("written_s", 0.0), float)
+    news = {"rolling": addition.pop("rolling"), "short": addition.pop("short")}
+    commands = addition.pop("commands")
+    read(document | addition | {"commands": commands, "digests": news, "highlights": ()})
+    document |= addition
+    document.setdefault("commands", []).extend(commands)
+    digests = document.setdefault("digests", {"rolling": [], "short": ""})
+    digests["rolling"] += news["rolling"]
+    digests["short"] += news["short"]
+    if document["rules_version"] < 5:  # chain/simulation/unlogged_commands.py
+        events = len(digests["short"]) // (2 * SHORT_DIGEST_BYTES)
+        line_end = {"time_us": document["end_us"], "kind": LINE, "text": str(events)}
+        document.setdefault("highlights", []).append(line_end)
+    return view
+
+
+def _add_view(document: SaveDocument, view: dict[str, Any]) -> SaveDocument:
+    """Return a run with its stopped clock and the texts of its view, or nothing for a recording."""
+    if view.get("is_recording") or "scenario" not in document:
+        return {}
+    if not view.get("is_playing", True):
+        document.setdefault("highlights", []).append({"time_us": document["end_us"], "kind": PAUSED, "text": ""})
+    for kind in _TEXT_KINDS:
+        if text := view.get(kind):
+            document.setdefault("highlights", []).append({"time_us": document["end_us"], "kind": kind, "text": text})
+    return document
+
+
+def list_pauses(session: Session) -> tuple[dict[str, Any], ...]:
+    """Return the highlight that keeps the clock stopped when the run is opened, if it is stopped."""
+    return () if session.is_playing else ({"time_us": session.cursor_us, "kind": PAUSED, "text": ""},)
+
+
+def _lock(path: Path) -> Any:
+    """Return the lock of a journal. Raises StorageBusy, StorageError."""
+    from filelock import FileLock, Timeout
+
+    lock = FileLock(f"{path}.lock", timeout=0, mode=FILE_MODE)
+    with explain_errors(path, "cannot be locked: %s", is_writing=True):
+        try:
+            lock.acquire()
+        except Timeout:
+            raise StorageBusy("another chainroom is writing it", path) from None
+    return lock
+
+
+def _release(lock: Any) -> None:
+    lock.release()
+    _delete(Path(lock.lock_file))
+
+
+def _remove(path: Path, lock: Any) -> None:
+    _delete(path)
+    _release(lock)
+
+
+def _delete(path: Path) -> None:
+    with suppress(OSError):  # the next start finds it again, but its run is already saved
+        path.unlink(missing_ok=True)
