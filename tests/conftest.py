@@ -37,7 +37,7 @@ from app.run.contracts.contracts import ContractLibrary, get_library
 from chain.consensus import mining
 from chain.consensus.registry import PROTOCOLS
 from chain.crypto import signatures
-from tests import watchdog
+from tests.helpers import watchdog
 
 if TYPE_CHECKING:
     from playwright.async_api import Page

@@ -19,7 +19,7 @@ from pictures.terminal import build_picture
 
 from app.base.storage.paths import get_shipped_saves
 from app.terminal.application import ChainroomApp
-from tests.caption_walk import list_flaws, read_screen, walk_captions
+from tests.helpers.caption_walk import list_flaws, read_screen, walk_captions
 
 
 class StillApp(ChainroomApp):

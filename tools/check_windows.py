@@ -3,8 +3,8 @@
 usage: python tools/check_windows.py [FOLDER [STEP ...]]
 
 FOLDER keeps Python, the wheels and Wine's files for the next time. The steps are those of tools/check_installed.py,
-such as `tests tests/wallet -x`, and `terminals`: the checks that need a pseudo-terminal, which Linux lends to Wine's
-console. Without a step, all of them run. After a change to the program, repeat `install`.
+such as `tests tests/chain/wallet -x`, and `terminals`: the checks that need a pseudo-terminal, which Linux lends to
+Wine's console. Without a step, all of them run. After a change to the program, repeat `install`.
 
 Needs Linux on x86-64 with Debian's packages wine, wine64 and binutils, micromamba, pip, uv, and the extra test.
 """

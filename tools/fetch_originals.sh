@@ -1,5 +1,5 @@
 #!/bin/sh
-# Download the compiled contracts of Uniswap v2 and Aave v2, which tests/contracts/library/test_originals.py compares
+# Download the compiled contracts of Uniswap v2 and Aave v2, which tests/chain/contracts/library/test_originals.py compares
 # with ours. They are not part of the project. Needs npm.
 #
 # usage: tools/fetch_originals.sh [DIRECTORY]      (default: $CHAINROOM_ORIGINALS, or ~/.cache/chainroom/originals)

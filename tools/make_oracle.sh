@@ -1,5 +1,5 @@
 #!/bin/sh
-# Create the virtual environment with Ethereum's executable specification, for tests/contracts/oracle. It is separate
+# Create the virtual environment with Ethereum's executable specification, for tests/chain/contracts/oracle. It is separate
 # because its pinned versions conflict with ours. Needs Python 3.11 or 3.12.
 #
 # usage: tools/make_oracle.sh [DIRECTORY]      (default: $CHAINROOM_ORACLE, or ~/.cache/chainroom/oracle)

@@ -25,7 +25,7 @@ from app.run.sharing import write_line
 from app.terminal.course.attempt import get_attempt
 from app.terminal.views.analytics.analytics import AnalyticsView
 from chain.units import MINUTE, TimeUs
-from tests.caption_walk import walk_captions
+from tests.helpers.caption_walk import walk_captions
 
 ROOT: Final = Path(__file__).resolve().parents[1]
 FOLDER: Final = ROOT / "docs" / "screenshots"

@@ -55,7 +55,7 @@ INSPECTOR_RULES = (
     "transactions",
 )
 SUBJECTS = {
-    "ledger": Subject(("chain/ledger/*.py",), ("tests/ledger",)),
+    "ledger": Subject(("chain/ledger/*.py",), ("tests/chain/ledger",)),
     "warnings": Subject(("app/run/payments/signing_warnings.py",), ("tests/app/run/payments/test_warning_rules.py",)),
     "claims": Subject(("app/course/claims.py", "app/course/checking.py"), ("tests/app/course/test_claim_rules.py",)),
     "grading": Subject(

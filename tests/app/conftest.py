@@ -4,7 +4,6 @@ Set ``CHAINROOM_UPDATE_GOLDENS=1`` to write the goldens again, then review the d
 """
 
 import os
-import sys
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from pathlib import Path
@@ -30,13 +29,9 @@ from chain.scenario import build, load_scenario
 from chain.simulation import commands
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, SECOND, Address, Hash, TimeUs
+from tests.helpers.quiet_pilot import get_text, install, mount_only, wait_until
 
 GOLDEN_FOLDER = Path(__file__).parent / "terminal" / "golden"
-sys.path.insert(0, str(Path(__file__).parent))  # lets these tests import the modules beside them
-
-
-from quiet_pilot import get_text, install, mount_only, wait_until  # noqa: E402
-
 LATE = (
     "app.terminal.first_run.OFFER_AFTER_S",
     "app.terminal.application.PREPARE_AFTER_S",  # tests that need these pages mount them

@@ -3,8 +3,6 @@
 from pathlib import Path
 
 import pytest
-from quiet_pilot import in_menu
-from wallet_player import play_with_coins
 
 from app.base import formatting
 from app.base.entities import Entity
@@ -24,6 +22,8 @@ from chain.simulation.simulation import Simulation
 from chain.units import SECOND, Address, Amount, TimeUs
 from chain.wallet.address import encode_address
 from chain.wallet.payment_link import PaymentLink, format_link, parse_link
+from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.wallet_player import play_with_coins
 
 WEI = 10**18
 ACCOUNT = Address(bytes(range(20)))

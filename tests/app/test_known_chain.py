@@ -8,7 +8,6 @@ from random import Random
 from typing import NamedTuple
 
 import pytest
-from test_proposals import FILES, VARIANTS, VOTED, load
 
 from app.base.formatting import format_clock
 from app.run.blocks.tree import build_tree
@@ -23,6 +22,7 @@ from chain.consensus.registry import PROTOCOLS
 from chain.replay import Replay, record
 from chain.scenario import apply_settings, build
 from chain.units import SECOND
+from tests.app.test_proposals import FILES, VARIANTS, VOTED, load
 
 pytestmark = pytest.mark.statistics
 SEEDS = range(12) if os.environ.get("CHAINROOM_FULL") else (1, 7)

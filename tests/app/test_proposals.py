@@ -31,8 +31,8 @@ from chain.scenario import apply_settings, build
 from chain.simulation.commands import Redraw
 from chain.simulation.report import compute_report
 from chain.units import SECOND
+from tests.chain.trace.schedules import load, read_source
 from tests.protocol_files import VOTING, edit
-from tests.trace.schedules import load, read_source
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SEED = 7

@@ -16,8 +16,8 @@ from playwright.sync_api import Playwright, sync_playwright
 
 sys.path.insert(0, str(Path(__file__).parents[2]))
 
+from tests.browser.host import serve_folder
 from tests.conftest import CHROMIUM, PHONE, QUIET
-from tests.web_host import serve_folder
 
 LESSONS = ("your-first-payment", "forks", "double-spend")
 VISITS = 3

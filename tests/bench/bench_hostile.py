@@ -9,7 +9,7 @@ import time
 import tracemalloc
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).parents[1] / "contracts"))
+sys.path.insert(0, str(Path(__file__).parents[1] / "chain/contracts"))
 
 from hostile import Case, build_hostile
 

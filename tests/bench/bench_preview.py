@@ -21,8 +21,8 @@ sys.path.insert(0, str(ROOT))
 
 from tests.bench.bench_interface import CHAINROOM, LEFT, RIGHT, Terminal, measure_key
 from tests.bench.bench_tab import WARM_UP_MS, serve_folder
+from tests.browser.player import UPRIGHT
 from tests.conftest import CHROMIUM, QUIET
-from tests.web_player import UPRIGHT
 
 TURNS = 15
 TARGET = 3

@@ -17,8 +17,6 @@ from tempfile import mkdtemp
 import httpx2
 from playwright.async_api import Page, expect
 
-sys.path.append(str(Path(__file__).parents[1] / "app"))  # where the terminal's module looks for its helpers
-
 from tests.app.terminal.test_smoke import Terminal
 
 PASSWORD = "violet tractor 81"

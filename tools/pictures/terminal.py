@@ -25,7 +25,7 @@ from app.terminal.course.attempt import Attempt, get_attempt
 from app.terminal.course.whole_screen import LessonScreen
 from app.terminal.figures.view import FigureView
 from app.terminal.widgets.screenshot import build_png
-from tests.terminal_flaws import iter_flaws
+from tests.helpers.terminal_flaws import iter_flaws
 
 CELL_WIDTH: Final = 9
 CELL_HEIGHT: Final = 18

@@ -15,10 +15,10 @@ from app.base.storage.paths import get_home
 from app.course.catalogue import adopt_lesson
 from app.course.homework.assignment import Assignment
 from app.course.homework.links import LESSON_KEY, write_homework_link
+from tests.browser.bridge import SITE, Bridge
+from tests.browser.flaws import PHONE, find_flaws, find_flaws_both_ways
+from tests.browser.player import Player
 from tests.conftest import CHROMIUM, QUIET
-from tests.web_bridge import SITE, Bridge
-from tests.web_flaws import PHONE, find_flaws, find_flaws_both_ways
-from tests.web_player import Player
 
 PATIENCE_MS: Final = 30_000
 

@@ -13,12 +13,12 @@ from pathlib import Path
 import click
 import pytest
 from click.testing import CliRunner, Result
-from quiet_pilot import PATIENCE_S
 
 from app.cli.base import clean_text, show_progress
 from app.cli.root import COMMANDS, cli
 from app.cli.root_group import RootGroup
 from chain.errors import ChainroomError
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 HEAVY = ("textual", "numpy", "bip_utils", "rich", "tinydb", "msgspec", "nacl", "filelock", "mnemonic")
 

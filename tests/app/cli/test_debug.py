@@ -14,8 +14,8 @@ import pytest
 from click.testing import CliRunner
 
 from app.cli.root import cli
-from tests.app.real_terminal import ROOT, Terminal
 from tests.app.views.contracts.built_projects import CREATION, REVERT_LINE, build_with_foundry, encode_call
+from tests.helpers.real_terminal import ROOT, Terminal
 
 
 class Node:

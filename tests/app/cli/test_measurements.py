@@ -1,4 +1,4 @@
-"""``check``, ``lab compare`` and ``bench`` on the command line. tests/lab covers what they compute."""
+"""``check``, ``lab compare`` and ``bench`` on the command line. tests/chain/lab covers what they compute."""
 
 import json
 from collections.abc import Callable

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.lab.chaos.workshop import solve
+from tests.chain.lab.chaos.workshop import solve
 from tests.protocol_files import TUTORIAL
 
 HERE = "# here"

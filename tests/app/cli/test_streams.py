@@ -6,7 +6,8 @@ import sys
 from typing import Any
 
 import pytest
-from quiet_pilot import PATIENCE_S
+
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 
 def run(*arguments: str, encoding: str = "utf-8", **streams: Any) -> subprocess.CompletedProcess[bytes]:

@@ -8,11 +8,11 @@ import sys
 from pathlib import Path
 
 import pytest
-from quiet_pilot import PATIENCE_S
 
 from app.run.saves.starting import build_session
 from app.timeline.narrator import Narrator
 from chain.units import SECOND, TimeUs
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 
 def narrate(home: Path, actions: str) -> list[str]:

@@ -9,8 +9,8 @@ import pytest
 
 from app.run.commands.command_words import describe_command
 from chain.simulation import commands as c
-from tests.lab.chaos.workshop import solve
-from tests.trace.schedules import play, read_source
+from tests.chain.lab.chaos.workshop import solve
+from tests.chain.trace.schedules import play, read_source
 
 RAFT = ("run", "classroom", "--consensus", "raft", "--set", "network.nodes=3", "--until", "8s")
 

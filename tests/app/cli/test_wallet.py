@@ -9,7 +9,6 @@ from pathlib import Path
 
 import pytest
 from click.testing import Result
-from quiet_pilot import PATIENCE_S
 
 from app.base.storage.keystore import Keystore
 from app.base.storage.paths import get_wallet_file
@@ -19,6 +18,7 @@ from chain.wallet.address import encode_address
 from chain.wallet.derivation import derive_key, get_path
 from chain.wallet.mnemonic import check_phrase, to_seed
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 Chainroom = Callable[..., Result]
 CheckFailure = Callable[..., None]

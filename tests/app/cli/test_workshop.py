@@ -13,7 +13,7 @@ from app.run.sharing import read_line
 from chain.lab.chaos.finality import FinalityChecker
 from chain.lab.chaos.violation import Violation
 from chainroom import check_protocol, load_protocol
-from tests.lab.chaos.workshop import MISTAKES, ONCE, solve
+from tests.chain.lab.chaos.workshop import MISTAKES, ONCE, solve
 
 pytestmark = pytest.mark.statistics
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))

@@ -22,7 +22,7 @@ from app.views.explorer.tampering import describe_verdict, open_copy
 from chain.replay import Bookmark, record
 from chain.simulation.tampering import StoredCopy
 from chain.units import MINUTE, TimeUs
-from tests.app.lesson_files import FIRST_EDITION
+from tests.helpers.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 

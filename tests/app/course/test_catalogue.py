@@ -15,7 +15,7 @@ from app.course.runs import build_start, perform, roll_seed
 from app.run.sharing import read_line
 from chain.replay import record
 from chain.units import MINUTE, TimeUs
-from tests.app.lesson_files import FIRST_EDITION
+from tests.helpers.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 

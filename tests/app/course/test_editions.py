@@ -13,7 +13,7 @@ from app.course.validation import parse_lesson
 from app.run.sharing import write_line
 from chain.errors import ChainroomError
 from chain.rules_version import RULES_VERSION
-from tests.app.lesson_files import FIRST_EDITION
+from tests.helpers.lesson_files import FIRST_EDITION
 
 FORKS = (FIRST_EDITION / "forks.toml").read_text(encoding="utf-8")
 

@@ -13,7 +13,7 @@ from app.course.solving import Stages, try_lesson
 from app.course.syllabus import choose_next, list_exams, read_short_path, read_units
 from app.run.saves.last_run import CLASS_NODES
 from chain.units import SECOND, TimeUs
-from tests.app.lesson_files import FIRST_EDITION
+from tests.helpers.lesson_files import FIRST_EDITION
 
 NAMES = sorted(path.stem for path in COURSE.glob("*.toml"))
 SHORT_PATH = read_short_path().lessons

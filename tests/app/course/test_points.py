@@ -3,7 +3,6 @@
 from contextlib import suppress
 
 import pytest
-from learner import begin_lesson
 
 from app.base.storage.saves import Saves
 from app.course.catalogue import adopt_text, find_lesson
@@ -18,6 +17,7 @@ from chain.errors import CommandRefused
 from tests.app.course.test_driver import OUTAGE, REFUSED, RIGHT, begin, drive, finish, install, play, reopen
 from tests.app.course.test_on_figures import OWN_LESSON
 from tests.app.web.test_web_lesson import wait
+from tests.helpers.learner import begin_lesson
 
 pytestmark = pytest.mark.usefixtures("third_edition")
 

@@ -9,7 +9,7 @@ from click.testing import CliRunner
 from app.cli.root import cli
 from app.course.catalogue import COURSE
 from app.course.validation import InvalidLesson, parse_lesson
-from tests.app.lesson_files import FIRST_EDITION
+from tests.helpers.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 

@@ -3,7 +3,7 @@
 from app.course.gestures import commit
 from app.course.solving import copy_run, iter_solution
 from tests.app.figures.number_lessons import get_figure
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 
 def open_step(name, number):

@@ -18,7 +18,7 @@ from app.terminal.figures.layout import paint_figure
 from app.terminal.widgets.canvas import Canvas
 from app.web.files import STATIC
 from chain.errors import InvalidInput
-from tests.web_lessons import CAST_LESSON
+from tests.helpers.web_lessons import CAST_LESSON
 
 
 @pytest.fixture

@@ -15,7 +15,7 @@ from app.terminal.figures.layout import paint_figure
 from app.terminal.widgets.canvas import Canvas
 from chain.contracts.library import load_artifact
 from chain.errors import InvalidInput
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 LESSON = replace(read_released("robbed-bank"), dice={"savings": (120,), "pile": (20,), "late": (0,)})
 ZERO = "self.balances[msg.sender] = 0"

@@ -16,7 +16,7 @@ from app.terminal.figures.flows import count_rows, paint
 from app.terminal.figures.sheet import Sheet
 from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 LESSON = read_lesson(Path(__file__).with_name("flows.toml"))
 

@@ -13,7 +13,7 @@ from app.run.sharing import read_line, write_line
 from app.terminal.figures import chart, queue
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import draw, get_figure
-from tests.app.lesson_files import RELEASED
+from tests.helpers.lesson_files import RELEASED
 
 AS_LESSON = ('kind = "challenge"', "")
 

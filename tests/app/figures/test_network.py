@@ -10,7 +10,7 @@ from app.terminal.figures import network
 from chain.errors import InvalidInput
 from tests.app.figures.chain_lessons import iter_figures, open_step
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 SPLIT = """
 figure = { is = "network", of = "branches" }

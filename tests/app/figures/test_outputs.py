@@ -13,7 +13,7 @@ from app.terminal.figures.sheet import Sheet
 from app.terminal.widgets.canvas import Canvas
 from app.views.explorer.inspector import workbench
 from chain.errors import InvalidInput
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 
 def begin(name):

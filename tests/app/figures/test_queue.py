@@ -5,7 +5,7 @@ from app.course.solving import copy_run, iter_solution, play_entries
 from app.terminal.figures import queue
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 FEES = read_released("fees")
 CROWD = """

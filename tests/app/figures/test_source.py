@@ -11,7 +11,7 @@ from app.figures.code import MOVE
 from app.terminal.figures.layout import paint_figure
 from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 
 @cache

@@ -7,7 +7,7 @@ from app.course.gestures import build_moment, commit, touch
 from app.course.solving import Stages, play_entries
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, get_figure
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 EVIDENCE = """
 figure = { is = "blocks", of = "votes", votes = "n01:7 n02:8 / n01:8 n02:8", pick = "found" }

@@ -7,7 +7,7 @@ from app.figures.model import COMMIT
 from app.terminal.figures import tally
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 MINERS = """
 begin = "1s"

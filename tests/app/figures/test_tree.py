@@ -10,7 +10,7 @@ from app.terminal.figures import tree as painter
 from chain.crypto.merkle import compute_root
 from chain.errors import InvalidInput
 from tests.app.figures.number_lessons import begin, draw, get_figure, read
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 PROOF = """
 figure = { is = "tree", of = "proof", block = "4 9 2 7", leaf = "B", pick = "proof" }

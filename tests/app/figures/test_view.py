@@ -5,7 +5,6 @@ from contextlib import asynccontextmanager
 from types import SimpleNamespace
 
 import pytest
-from quiet_pilot import USER_TIME, wait_until
 from textual import events
 from textual.geometry import Region
 
@@ -14,6 +13,7 @@ from app.terminal.figures import layout, motion, view
 from app.terminal.figures.cursor import find_neighbour
 from app.terminal.figures.layout import Button
 from app.terminal.figures.view import FigureView
+from tests.helpers.quiet_pilot import USER_TIME, wait_until
 
 
 class Desk(Figure, frozen=True, kw_only=True, tag="desk"):

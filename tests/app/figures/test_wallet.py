@@ -18,7 +18,7 @@ from app.terminal.figures.sheet import Sheet
 from app.terminal.figures.wallet import paint
 from app.terminal.widgets.canvas import Canvas
 from chain.errors import InvalidInput
-from tests.app.lesson_files import read_released
+from tests.helpers.lesson_files import read_released
 
 
 @cache

@@ -3,8 +3,6 @@
 from pathlib import Path
 
 import pytest
-from quiet_pilot import in_menu
-from wallet_player import PASSWORD, PHRASE, play
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.errors import StorageError
@@ -15,6 +13,8 @@ from chain.access import Right
 from chain.errors import ChainroomError, InvalidAddress, InvalidInput, InvalidTransaction
 from chain.wallet.mnemonic import WrongChecksum
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.wallet_player import PASSWORD, PHRASE, play
 
 BAKERY = "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l"
 

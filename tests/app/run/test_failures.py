@@ -12,7 +12,6 @@ from typing import Any
 import httpx2
 import pytest
 from click.testing import CliRunner
-from quiet_pilot import in_menu
 
 from app.base.storage.saves import Saves
 from app.cli.root import cli
@@ -30,6 +29,7 @@ from chain.errors import CommandRefused, InvalidReplay, SimulationFailed
 from chain.replay import iter_verification, record
 from chain.simulation.commands import MineBlock, StopNode
 from chain.units import MINUTE, SECOND, TimeUs
+from tests.helpers.quiet_pilot import in_menu
 
 VIEWS = ("network",)
 FAULTY_US = 70 * SECOND

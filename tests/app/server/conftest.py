@@ -6,7 +6,6 @@ from pathlib import Path
 import httpx2
 import pytest
 import pytest_asyncio
-from runs import begin
 
 from app.base.storage.saves import Saves
 from app.run.session import Session
@@ -14,6 +13,7 @@ from app.server.api import build_api
 from app.server.authentication import Authenticator, Role
 from app.server.host import SessionHost
 from tests.app.server.nginx import Proxy, run_nginx
+from tests.helpers.runs import begin
 
 Ask = Callable[..., httpx2.AsyncClient]
 

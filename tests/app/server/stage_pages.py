@@ -3,7 +3,7 @@
 import httpx2
 from playwright.async_api import Page, expect
 
-from tests.web_waiting import poll
+from tests.browser.waiting import poll
 
 PROJECTOR = {"viewport": {"width": 1280, "height": 720}}
 SMALLEST_PX = 21

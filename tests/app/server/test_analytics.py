@@ -12,8 +12,6 @@ from pathlib import Path
 import httpx2
 import pytest
 import pytest_asyncio
-from quiet_pilot import PATIENCE_S
-from runs import begin
 from websockets.asyncio.client import connect
 
 from app.base.storage.saves import Saves
@@ -26,6 +24,8 @@ from chain.analytics.market import build_candles
 from chain.analytics.portfolio import read_portfolio
 from chain.simulation.signer import Signer
 from chain.units import MINUTE, TimeUs
+from tests.helpers.quiet_pilot import PATIENCE_S
+from tests.helpers.runs import begin
 
 Ask = Callable[..., httpx2.AsyncClient]
 MANUAL = Path(__file__).parents[3] / "docs" / "analytics.md"

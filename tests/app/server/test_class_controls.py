@@ -9,7 +9,7 @@ from app.base.storage.saves import Saves
 from app.server.actions import name_action
 from app.server.authentication import Authenticator
 from app.server.classroom.members import NAMES_PER_DEVICE
-from tests.class_client import SmallClass, open_class
+from tests.helpers.class_client import SmallClass, open_class
 
 
 @pytest_asyncio.fixture

@@ -10,7 +10,7 @@ from app.base.storage.saves import Saves
 from app.server.authentication import Authenticator
 from chain.simulation.commands import SetHashRate
 from tests.app.server.test_class_mining import NAMES, race
-from tests.class_client import SmallClass, open_class
+from tests.helpers.class_client import SmallClass, open_class
 
 
 @pytest_asyncio.fixture

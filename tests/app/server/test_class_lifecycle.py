@@ -17,7 +17,7 @@ from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
 from tests.app.server.test_class_controls import refuse_join
 from tests.app.server.test_saved_classes import ask, join, kill
-from tests.class_client import SmallClass, open_class
+from tests.helpers.class_client import SmallClass, open_class
 
 RELEASED = Path(__file__).parents[2] / "released" / "files" / "f298316f" / "class-in-lesson"
 

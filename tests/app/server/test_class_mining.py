@@ -12,7 +12,7 @@ from app.server.authentication import Authenticator
 from app.server.classroom.race import HASHES_PER_TAP, MIN_ODDS, ROUND_S, TAPS_PER_S
 from chain.simulation.commands import MineBlock
 from chain.units import COIN
-from tests.class_client import SmallClass, open_class
+from tests.helpers.class_client import SmallClass, open_class
 
 NAMES = ("Ana", "Ben", "Chen", "Dara")
 

@@ -16,7 +16,7 @@ from app.server.classroom.naming import ANIMALS, MAX_WAITING, WaitingRoom, fit_n
 from chain.errors import CommandRefused
 from chain.rules_version import RULES_VERSION
 from tests.app.server.test_class_controls import refuse_join
-from tests.class_client import SmallClass, open_class
+from tests.helpers.class_client import SmallClass, open_class
 
 LIST = "First name;Last name;Email\nZoë;Müller;zm@school.example\nMaria del Carmen;Fernández Ruiz;mf@school.example\n"
 

@@ -21,8 +21,8 @@ from app.server.authentication import Authenticator
 from app.server.host import SessionHost
 from chain.scenario import build
 from chain.units import SECOND
-from tests.app.lesson_files import FIRST_EDITION
 from tests.app.server.class_driver import Class
+from tests.helpers.lesson_files import FIRST_EDITION
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 NAMES = ("Ana", "=1+1", "<b>Leo</b>")

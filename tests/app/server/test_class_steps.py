@@ -20,8 +20,8 @@ from app.server.host import SessionHost
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import MineBlock
 from chain.units import MINUTE, SECOND
-from tests.app.lesson_files import FIRST_EDITION, choose_sample
 from tests.app.server.class_driver import Class
+from tests.helpers.lesson_files import FIRST_EDITION, choose_sample
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 OFFERED = [lesson for lesson in iter_lessons() if not lesson.needs_program]

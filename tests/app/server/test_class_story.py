@@ -5,7 +5,7 @@ from playwright.async_api import expect
 from app.base.storage.paths import get_home
 from app.course.catalogue import get_own
 from tests.app.server.stage_pages import PROJECTOR, connect, expect_legible, open_projector, press_next
-from tests.web_lessons import CAST_LESSON
+from tests.helpers.web_lessons import CAST_LESSON
 
 
 async def test_the_wall_has_the_story_until_the_first_step(serve, open_page, desktop):

@@ -6,8 +6,8 @@ import pytest
 from playwright.async_api import Page, expect
 
 from tests.app.server.stage_pages import HURRY, PROJECTOR, connect, open_projector
-from tests.web_flaws import FIND_FLAWS
-from tests.web_waiting import poll
+from tests.browser.flaws import FIND_FLAWS
+from tests.browser.waiting import poll
 
 OTHER_PLANS = ["double-period", "scams-and-uses"] if os.environ.get("CHAINROOM_FULL") else []
 PRESS_TWICE = """() => {

@@ -8,9 +8,9 @@ from typing import Any
 
 import httpx2
 import pytest
-from quiet_pilot import PATIENCE_S
 
 from app.server.host import SessionHost
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 Ask = Callable[..., httpx2.AsyncClient]
 

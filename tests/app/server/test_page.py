@@ -12,10 +12,10 @@ from playwright.async_api import Page, Route, expect
 from app.run.actions.accounts import LOOK_ALIKES
 from chain.simulation.signer import Signer
 from chain.wallet.address import encode_address
-from tests.app.lesson_files import FIRST_EDITION
 from tests.app.server.stage_pages import HURRY, connect, press_next
-from tests.web_lessons import CLASS_LESSON
-from tests.web_player import wait_until_ready
+from tests.browser.player import wait_until_ready
+from tests.helpers.lesson_files import FIRST_EDITION
+from tests.helpers.web_lessons import CLASS_LESSON
 
 NAMES = ("Ana", "Ben", "Noah", "Clara", "Zoë")
 """Some simulated people have the same names."""

@@ -2,15 +2,14 @@
 
 import re
 
-from quiet_pilot import in_menu
-
 from app.course.catalogue import get_own
 from app.run.actions.language import parse_actions
 from app.run.saves.starting import build_session
 from app.timeline.narrator import Narrator
 from app.web.web_lesson import WebLesson
 from chain.units import SECOND, TimeUs
-from tests.class_client import SmallClass
+from tests.helpers.class_client import SmallClass
+from tests.helpers.quiet_pilot import in_menu
 
 ACTIONS = ("pay 5 to Ana from Omar", "mine-block node=0")
 SENTENCE = r"Omar paid Ana 5 CR\. It is in block \d+\."

@@ -10,7 +10,7 @@ from app.base.storage.saves import Saves
 from app.server.authentication import Authenticator
 from app.server.classroom.plans import SHIPPED_PLANS, PlanPart, parse_plan
 from app.server.classroom.race import TAPS_PER_S
-from tests.class_client import SmallClass, open_class
+from tests.helpers.class_client import SmallClass, open_class
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 PAUSES_S = range(1, 100, 11) if IS_FULL else (1, 23)
@@ -85,7 +85,9 @@ PROMISES = {
 
 @pytest_asyncio.fixture
 async def room(saves: Saves, access: Authenticator, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[SmallClass]:
-    monkeypatch.setattr("tests.class_client.SETTINGS", ["consensus.grind_hashes=0"])  # with the simulated shoppers
+    monkeypatch.setattr(
+        "tests.helpers.class_client.SETTINGS", ["consensus.grind_hashes=0"]
+    )  # with the simulated shoppers
     async with open_class(saves, access, monkeypatch, NAMES) as opened:
         yield opened
 

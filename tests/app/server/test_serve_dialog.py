@@ -5,15 +5,15 @@ from pathlib import Path
 
 import httpx2
 import pytest
-from conftest import get_text
-from quiet_pilot import in_menu, wait_until
 
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import Saves
 from app.run.saves.starting import Source
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Dialog
+from tests.app.conftest import get_text
 from tests.app.server.test_class_lifecycle import find_traces
+from tests.helpers.quiet_pilot import in_menu, wait_until
 
 
 @pytest.mark.parametrize("way", ["recording", "past"])

@@ -14,7 +14,6 @@ from pathlib import Path
 import httpx2
 import pytest
 import pytest_asyncio
-from quiet_pilot import PATIENCE_S
 from websockets.asyncio.client import connect
 from websockets.exceptions import InvalidStatus
 
@@ -24,6 +23,7 @@ from app.server.host import SessionHost
 from chain.simulation.commands import StartNode, StopNode
 from chain.units import Address
 from chain.wallet.address import encode_address
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 pytestmark = pytest.mark.e2e
 

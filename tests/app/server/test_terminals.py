@@ -13,7 +13,6 @@ import httpx2
 import pexpect
 import pytest
 import pytest_asyncio
-from quiet_pilot import PATIENCE_S, wait_until
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
@@ -34,6 +33,7 @@ from chain.replay import Bookmark
 from chain.simulation.commands import MineBlock, PlayWarGame, RequestCoins, Stop, TurnByzantine
 from chain.units import COIN, MINUTE, Address, TimeUs
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import PATIENCE_S, wait_until
 
 PHRASE = "abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon about"
 PASSWORD = "violet tractor 81"

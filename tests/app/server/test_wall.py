@@ -19,7 +19,7 @@ from chain.scenario import build
 from tests.app.server.class_driver import Class
 from tests.app.server.lesson_moments import iter_moments
 from tests.app.server.stage_pages import PATIENT, PROJECTOR
-from tests.web_flaws import FIND_FLAWS
+from tests.browser.flaws import FIND_FLAWS
 
 SMALLEST_PX = 20
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))

@@ -1,7 +1,5 @@
 """The second screen follows a run that another program writes, without changing anything."""
 
-from quiet_pilot import get_text, wait_until
-
 from app.run.saves.journal import Journal
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
@@ -14,6 +12,7 @@ from chain.replay import Bookmark
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import MineBlock, StopNode
 from chain.units import SECOND, TimeUs
+from tests.helpers.quiet_pilot import get_text, wait_until
 
 
 async def test_follows_a_run_that_another_process_writes(still_app: type[ChainroomApp], tmp_path) -> None:

@@ -7,7 +7,6 @@ import time
 from pathlib import Path
 
 import pytest
-from quiet_pilot import PATIENCE_S, in_menu
 from textual import events
 from textual.widgets import Input
 
@@ -20,6 +19,7 @@ from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Dialog
 from chain.replay import record
 from chain.scenario import build
+from tests.helpers.quiet_pilot import PATIENCE_S, in_menu
 
 VIEWS = ("network",)
 

@@ -10,7 +10,6 @@ from importlib.resources import files
 from typing import Any
 
 import pytest
-from conftest import StillApp, get_text
 from textual.pilot import Pilot
 from textual.widgets import Input
 
@@ -29,6 +28,7 @@ from chain.scenario import Scenario, load_scenario
 from chain.simulation.commands import MineBlock, SubmitTransaction
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, SECOND, Address, TimeUs
+from tests.app.conftest import StillApp, get_text
 
 MARKUP = "[/x][bold red][@click=app.quit]"
 HOSTILE = MARKUP + "\x1b[2J\x07\u202egnp.exe\u2066\U000e0041\ufeff漢" + "e\u0301\u0301\u0301\u0301" * 4

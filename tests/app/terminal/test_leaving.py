@@ -11,7 +11,6 @@ from typing import NamedTuple
 import pytest
 from textual import events
 from textual.widgets import Input, TextArea
-from wallet_player import PASSWORD, PHRASE, Player, play
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
@@ -28,6 +27,7 @@ from chain.replay import Bookmark, record
 from chain.units import COIN, SECOND
 from chain.wallet.address import decode_address
 from chain.wallet.secret import Secret
+from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 ROOT = Path(__file__).parents[3]

@@ -14,12 +14,12 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
-from real_terminal import Terminal, read_words
 
 from app.run.protocols.presentation import find_presentation, rank_protocols
 from app.terminal.shell.presses import MOMENT_S
 from app.timeline.race import name_protocol
 from chain.consensus.registry import PROTOCOLS
+from tests.helpers.real_terminal import Terminal, read_words
 
 pytestmark = [pytest.mark.e2e, pytest.mark.needs("pseudo-terminals")]
 UP, DOWN, RIGHT, LEFT = (f"\x1b[{letter}" for letter in "ABCD")

@@ -4,10 +4,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quiet_pilot import USER_TIME, in_menu, wait_for_posted
 from textual import events
 from textual.widgets import Input, OptionList
-from wallet_player import play_with_coins
 
 from app.base import commands
 from app.base.commands import COMMANDS, GLOBAL, CommandSpec
@@ -18,6 +16,8 @@ from app.terminal.shell.menu import MenuScreen, find_entries, iter_entries
 from app.terminal.views.network.node import NodePage
 from app.terminal.widgets.network_map import NetworkMap
 from chain.simulation.commands import StopNode
+from tests.helpers.quiet_pilot import USER_TIME, in_menu, wait_for_posted
+from tests.helpers.wallet_player import play_with_coins
 
 VIEWS = ("network", "wallet")
 

@@ -2,14 +2,13 @@
 
 from typing import Any
 
-from quiet_pilot import in_menu
-
 from app.base.commands import COMMANDS, list_directions
 from app.terminal.menu import build_menu
 from app.terminal.palette import list_offers
 from app.terminal.shell.menu import MenuScreen, find_entries, iter_entries
 from app.terminal.shell.synonyms import SYNONYMS
 from app.timeline.tour import Step
+from tests.helpers.quiet_pilot import in_menu
 
 NEWCOMER = {
     "Take the tour": "tour, intro, getting started, walkthrough, where do I begin, welcome",

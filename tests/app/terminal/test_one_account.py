@@ -22,9 +22,9 @@ from chain.simulation import commands as c
 from chain.units import COIN
 from chain.wallet.address import encode_address
 from chain.wallet.secret import Secret
-from tests.app.payer import PAYEE, REVERTS, Payer
 from tests.app.server.class_driver import Class
-from tests.app.wallet_player import PASSWORD, PHRASE
+from tests.helpers.payer import PAYEE, REVERTS, Payer
+from tests.helpers.wallet_player import PASSWORD, PHRASE
 
 VIEWS = ("wallet",)
 

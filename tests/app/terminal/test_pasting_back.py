@@ -6,7 +6,6 @@ from hypothesis import strategies as st
 from msgspec.structs import replace
 from rich.console import Console
 from rich.text import Text
-from runs import begin
 
 from app.base import formatting
 from app.base.entities import Entity
@@ -20,6 +19,7 @@ from app.views.explorer.search import search
 from chain.errors import InvalidAddress, InvalidInput
 from chain.ledger.parameters import NINE_DECIMALS
 from chain.wallet.address import decode_address, encode_address, encode_ethereum_address, shorten_address
+from tests.helpers.runs import begin
 
 addresses = st.binary(min_size=20, max_size=20)
 amounts = st.integers(1, 10**20)

@@ -8,7 +8,8 @@ from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
-from real_terminal import Terminal, read_asked_words, read_words
+
+from tests.helpers.real_terminal import Terminal, read_asked_words, read_words
 
 pytestmark = [pytest.mark.e2e, pytest.mark.needs("pseudo-terminals")]
 

@@ -6,15 +6,15 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
-from real_terminal import ROOT, Terminal
 
 from app.run.sharing import read_line
 from chain.contracts.artifact import read_artifact
 from chain.simulation.commands import PublishContract
 from tests.app.terminal.test_main_path import LEFT, RIGHT, Clicker, Typist
+from tests.helpers.real_terminal import ROOT, Terminal
 
 pytestmark = [pytest.mark.e2e, pytest.mark.needs("pseudo-terminals")]
-SILVER = (ROOT / "tests/contracts/material/Silver.sol").read_text(encoding="utf-8")
+SILVER = (ROOT / "tests/chain/contracts/material/Silver.sol").read_text(encoding="utf-8")
 COMPILE = "\x12"
 WITHOUT_FORKS = "consensus.protocol=proof-of-authority"
 CLIPBOARD = re.compile(rb"\x1b]52;c;(.*?)\a")

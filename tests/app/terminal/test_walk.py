@@ -1,4 +1,4 @@
-"""Seeded walks through a used program, under every protocol (tests/app/walker.py).
+"""Seeded walks through a used program, under every protocol (tests/helpers/walker.py).
 
 After each action, nothing has been raised, and no widget holds an object of a former run. After an exchange of runs,
 the screens say what they say in a program that has just been started on that run and moment.
@@ -13,11 +13,9 @@ from difflib import unified_diff
 from types import FunctionType, ModuleType
 
 import pytest
-from quiet_pilot import get_text, wait_until
 from textual.dom import DOMNode
 from textual.widget import Widget
 from textual.widgets import Input
-from walker import Walker
 
 from app.run.protocols.presentation import rank_protocols
 from app.run.session import Session
@@ -39,6 +37,8 @@ from chain.consensus.block_tree import BlockRecord
 from chain.node.transaction_records import TransactionRecord
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
+from tests.helpers.quiet_pilot import get_text, wait_until
+from tests.helpers.walker import Walker
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SEEDS = range(10 if IS_FULL else 1)

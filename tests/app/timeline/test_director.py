@@ -1,8 +1,6 @@
 """A replay hurries between what its author did. Time is simulated: each tick stands for a tenth of a second."""
 
 import pytest
-from payer import Payer
-from wallet_player import play
 
 from app.run.saves.starting import Source, build_session, record_session
 from app.run.session import Session
@@ -11,6 +9,8 @@ from app.timeline.captions import build_caption
 from app.timeline.director import Director
 from chain.replay import Bookmark
 from chain.units import MINUTE
+from tests.helpers.payer import Payer
+from tests.helpers.wallet_player import play
 
 TICK_S = 0.1
 

@@ -11,8 +11,8 @@ from chain.scenario import apply_settings, build
 from chain.simulation import commands as c
 from chain.simulation.simulation import Simulation
 from chain.units import SECOND, TimeUs
-from tests.app.runs import begin
-from tests.caption_walk import list_flaws
+from tests.helpers.caption_walk import list_flaws
+from tests.helpers.runs import begin
 
 VIEWS = ("network", "chain")
 

@@ -19,8 +19,8 @@ from chain.replay import Replay
 from chain.simulation.anchoring import get_anchoring
 from chain.theory.lending import WAD
 from chain.units import SECOND, TimeUs
-from tests.caption_walk import list_flaws, read_screen, walk_captions
 from tests.conftest import IS_FULL
+from tests.helpers.caption_walk import list_flaws, read_screen, walk_captions
 
 SAVES = Path(__file__).parents[3] / "saves"
 VIEWS = ("network", "chain", "mempool", "contracts")

@@ -5,7 +5,6 @@ from typing import Any
 
 import pytest
 from msgspec.structs import replace
-from quiet_pilot import in_menu
 
 from app.base.storage.paths import get_shipped_saves
 from app.base.storage.saves import read_save_file
@@ -31,6 +30,7 @@ from chain.replay import Bookmark, iter_verification
 from chain.scenario import build
 from chain.simulation.commands import StopNode
 from chain.units import HOUR, SECOND
+from tests.helpers.quiet_pilot import in_menu
 
 TICK_S = 0.1
 END_US = 5 * HOUR

@@ -12,7 +12,7 @@ from app.course.syllabus import list_exams
 from app.web.desk import Choices, Desk
 from chain.replay import record
 from tests.app.course.homework.homework_files import pack, play_homework, run_grade, write_save
-from tests.web_lessons import LESSON
+from tests.helpers.web_lessons import LESSON
 
 pytestmark = pytest.mark.usefixtures("third_edition")
 

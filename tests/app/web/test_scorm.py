@@ -1,4 +1,4 @@
-"""SCORM packages. tests/test_browser_embedding.py runs one on a platform."""
+"""SCORM packages. tests/browser/test_embedding.py runs one on a platform."""
 
 import zipfile
 from pathlib import Path
@@ -10,7 +10,7 @@ from click.testing import CliRunner, Result
 from app.cli.root import cli
 from app.course.homework.suspended import count_longest
 from app.course.sets import build_set
-from tests.web_lessons import LESSON
+from tests.helpers.web_lessons import LESSON
 
 SITE = "https://example.org/chainroom"
 NAMESPACES = {"": "http://www.imsproject.org/xsd/imscp_rootv1p1p2"}

@@ -1,4 +1,4 @@
-"""Lessons as the page in a tab plays them. tests/test_browser_pages.py does it with a finger."""
+"""Lessons as the page in a tab plays them. tests/browser/test_pages.py does it with a finger."""
 
 import re
 from pathlib import Path
@@ -17,8 +17,8 @@ from app.web.history import read_visits
 from app.web.web_lesson import WebLesson
 from chain.errors import ChainroomError
 from chain.units import SECOND
-from tests.app.lesson_files import choose_sample, list_second_edition
-from tests.web_lessons import CAST_LESSON, FIGURE_LESSON, LESSON
+from tests.helpers.lesson_files import choose_sample, list_second_edition
+from tests.helpers.web_lessons import CAST_LESSON, FIGURE_LESSON, LESSON
 
 MAX_TICKS = 100_000
 

@@ -16,7 +16,6 @@ from pathlib import Path
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
-from quiet_pilot import PATIENCE_S
 
 from app.base.storage.database import (
     FileKind,
@@ -31,6 +30,7 @@ from app.base.storage.database import (
     write_tables,
 )
 from app.base.storage.errors import DamagedFile, NewerFile, StorageBusy, StorageError
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 THINGS = FileKind("things", format=2)
 CHECKED = FileKind("things", format=2, is_checked=True)

@@ -14,7 +14,6 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from quiet_pilot import PATIENCE_S
 
 from app.base.storage import encryption
 from app.base.storage.accounts import WalletAccount, check_label
@@ -35,6 +34,7 @@ from chain.wallet.address import encode_address
 from chain.wallet.derivation import derive_key
 from chain.wallet.mnemonic import check_phrase, to_seed
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 WORDS = "legal winner thank year wave sausage worth useful legal winner thank yellow"
 PHRASE = Secret(WORDS)

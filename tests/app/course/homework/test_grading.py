@@ -17,7 +17,7 @@ from app.course.runs import build_start, perform
 from app.course.solving import solve
 from chain.replay import record
 from chain.units import SECOND, TimeUs
-from tests.app.lesson_files import FIRST_EDITION
+from tests.helpers.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 

@@ -14,7 +14,7 @@ from app.course.runs import get_student
 from app.course.students import Student, read_student
 from app.run.sharing import read_line
 from chain.work import finish
-from tests.web_lessons import LESSON
+from tests.helpers.web_lessons import LESSON
 
 SITE = "https://example.org/chainroom/"
 

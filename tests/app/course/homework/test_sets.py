@@ -1,4 +1,4 @@
-"""Several lessons behind one link, and the attempt that a link opens. tests/test_browser_sets.py uses a finger."""
+"""Several lessons behind one link, and the attempt that a link opens. tests/browser/test_sets.py uses a finger."""
 
 import csv
 import json
@@ -21,7 +21,7 @@ from app.web.web_lesson import WebLesson
 from app.web.web_set import describe_list, retake_exam
 from chain.errors import ChainroomError
 from tests.app.course.homework.homework_files import run_grade
-from tests.web_lessons import LESSON
+from tests.helpers.web_lessons import LESSON
 
 pytestmark = pytest.mark.usefixtures("third_edition")
 

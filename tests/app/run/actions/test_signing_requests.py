@@ -3,7 +3,6 @@
 from pathlib import Path
 
 import pytest
-from learner import begin_lesson
 
 from app.base.storage.saves import Saves
 from app.course.catalogue import find_lesson
@@ -12,6 +11,7 @@ from app.course.probe import Probe
 from app.course.runs import build_start
 from app.run.actions.signing_requests import draw_requests
 from app.web.web_lesson import WebLesson
+from tests.helpers.learner import begin_lesson
 
 
 def test_each_seed_has_its_own_mixture() -> None:

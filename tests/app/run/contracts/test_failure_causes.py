@@ -18,7 +18,7 @@ from chain.contracts.evm.host import Account, Context, MemoryHost
 from chain.contracts.evm.message import Message
 from chain.contracts.evm.transaction import execute_message
 
-SOURCE = (Path(__file__).parents[3] / "contracts" / "material" / "Failing.sol").read_text(encoding="utf-8")
+SOURCE = (Path(__file__).parents[3] / "chain/contracts/material/Failing.sol").read_text(encoding="utf-8")
 CASES = [
     (number, found[1], int(found[2]), found[3].strip())
     for number, line in enumerate(SOURCE.splitlines(), 1)

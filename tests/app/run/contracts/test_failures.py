@@ -24,7 +24,7 @@ from chain.wallet.address import encode_ethereum_address
 ALICE = Address(b"\x0a" * 20)
 BOB = Address(b"\x0b" * 20)
 LOOPS = Address(b"\x0c" * 20)
-MATERIAL = Path(__file__).parents[3] / "contracts" / "material"
+MATERIAL = Path(__file__).parents[3] / "chain/contracts/material"
 LEDGER = MATERIAL / "Ledger.json"
 
 

@@ -13,7 +13,7 @@ from chain.contracts.library import load_artifact
 STRANGER = bytes.fromhex("5aaeb6053f3e94c9b9a09f33669435e7ef1beaed")
 CHECKSUMMED = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed"
 """Source: EIP-55."""
-SOLIDITY = read_artifact((Path(__file__).parents[3] / "contracts/material/Ledger.json").read_bytes())
+SOLIDITY = read_artifact((Path(__file__).parents[3] / "chain/contracts/material/Ledger.json").read_bytes())
 
 
 @pytest.mark.parametrize(("scenario", "beginning"), [("workshop", "0x5aAe"), ("quiet", "cr1q")])

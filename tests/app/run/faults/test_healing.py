@@ -9,7 +9,7 @@ from app.run.session import Session
 from chain.errors import CommandRefused
 from chain.simulation import commands as c
 from chain.simulation.fault_base import find_active
-from tests.app.payer import Payer
+from tests.helpers.payer import Payer
 
 CAUSES = {
     "a fault that stops nodes": [parse_fault("stop n01 n02 n03 n04")],

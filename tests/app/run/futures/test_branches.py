@@ -1,6 +1,5 @@
 """Several futures of one run: none is lost, and they can be switched and compared."""
 
-from quiet_pilot import in_menu
 from textual.widgets import TextArea
 
 from app.run.futures.branches import compare, find_parting
@@ -10,6 +9,7 @@ from app.terminal.widgets.network_map import NetworkMap
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import CutNode, Heal, MineBlock, StopNode
 from chain.units import SECOND
+from tests.helpers.quiet_pilot import in_menu
 
 VIEWS = ("network",)
 

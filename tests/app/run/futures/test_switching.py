@@ -8,8 +8,6 @@ from typing import Any, TypeVar
 
 import pytest
 from msgspec.structs import replace
-from quiet_pilot import in_menu
-from wallet_player import PASSWORD, PHRASE, play
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
@@ -30,6 +28,8 @@ from chain.simulation.signer import Signer
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, NEVER, SECOND, Address, NodeId
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.wallet_player import PASSWORD, PHRASE, play
 
 T = TypeVar("T")
 USER = Signer(bytes(range(32)))

@@ -18,7 +18,7 @@ from chain.ledger.parameters import TRANSFER_GAS
 from chain.simulation import commands as c
 from chain.simulation.facts import is_never_final
 from chain.units import SECOND
-from tests.app.payer import Payer
+from tests.helpers.payer import Payer
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 PAYMENTS = 40 if IS_FULL else 5

@@ -4,8 +4,6 @@ import random
 from pathlib import Path
 
 import pytest
-from runs import begin
-from wallet_player import Player, play_with_coins
 
 from app.run.actions.accounts import LOOK_ALIKES
 from app.run.address_holders import Holders
@@ -26,6 +24,8 @@ from chain.ledger.actions import Action, Transfer
 from chain.simulation.signer import Signer
 from chain.units import COIN, Address
 from chain.wallet.address import encode_address, shorten_address
+from tests.helpers.runs import begin
+from tests.helpers.wallet_player import Player, play_with_coins
 
 APPROVALS = next(entry.key for entry in MENU if entry.title == "Approvals")
 SHOP, TWIN = (Signer(seed=number.to_bytes(32)).address for number in LOOK_ALIKES.values())

@@ -14,7 +14,7 @@ from chain.ledger.actions import Batch, Call, Create, Transfer
 from chain.simulation import commands as c
 from chain.simulation.facts import is_never_final
 from chain.units import COIN, SECOND, TimeUs
-from tests.app.payer import PAYEE, PAYS_HALF_BACK, REVERTS, Payer
+from tests.helpers.payer import PAYEE, PAYS_HALF_BACK, REVERTS, Payer
 
 MANUAL = "consensus.mining=manual"
 SMALL_BLOCKS = "ledger.gas_limit=84000"

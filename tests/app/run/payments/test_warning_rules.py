@@ -1,7 +1,6 @@
 """When each warning before a signature appears, and the nearest case in which it doesn't."""
 
 import pytest
-from runs import begin
 
 from app.run.actions.accounts import LOOK_ALIKES
 from app.run.address_holders import Holders
@@ -13,6 +12,7 @@ from chain.simulation.commands import MineBlock, RequestCoins, SubmitTransaction
 from chain.simulation.signer import Signer
 from chain.units import COIN, HOUR, SECOND
 from chain.wallet.address import encode_address
+from tests.helpers.runs import begin
 
 SHOP, TWIN = (Signer(number.to_bytes(32)).address for number in LOOK_ALIKES.values())
 ME = Signer(bytes(32))

@@ -14,7 +14,7 @@ import click
 import pytest
 from click.testing import CliRunner
 from msgspec.structs import replace
-from quiet_pilot import in_menu
+from tests.helpers.quiet_pilot import in_menu
 
 from app.base.storage.errors import ExistingFile
 from app.base.storage.paths import get_saves, get_shipped_saves

@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from runs import begin
 
 from app.base.storage.saves import Saves
 from app.run.session import Session
@@ -22,6 +21,7 @@ from app.server.host import SessionHost
 from app.server.rpc.caller import Caller, Service
 from app.server.rpc.transport import answer
 from chain.units import SECOND, TimeUs
+from tests.helpers.runs import begin
 
 Call = Callable[..., Awaitable[Any]]
 PATIENCE_S = float(os.environ.get("CHAINROOM_PATIENCE", "180"))

@@ -7,7 +7,6 @@ from typing import Any
 
 import pytest
 import pytest_asyncio
-from quiet_pilot import USER_TIME, in_menu
 from textual.pilot import Pilot
 from textual.widgets._toast import Toast
 
@@ -21,7 +20,8 @@ from app.terminal.course import attempt
 from app.terminal.course.attempt import get_attempt
 from app.terminal.course.lesson import open_lesson
 from chain.simulation.simulation import Simulation
-from tests.app.lesson_files import FIRST_EDITION
+from tests.helpers.lesson_files import FIRST_EDITION
+from tests.helpers.quiet_pilot import USER_TIME, in_menu
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 

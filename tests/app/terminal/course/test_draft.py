@@ -2,13 +2,13 @@
 
 import pytest
 from click.testing import CliRunner
-from learner import begin_lesson
 
 from app.base.storage.saves import Saves
 from app.cli.root import cli
 from app.course.catalogue import find_lesson
 from app.course.solving import solve
 from chain.replay import Bookmark, record
+from tests.helpers.learner import begin_lesson
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 

@@ -4,12 +4,12 @@ import re
 from pathlib import Path
 
 import pytest
-from learner import begin_lesson
-from wallet_player import keep_account, play
 
 from app.course.catalogue import find_lesson
 from app.terminal.views.explorer.entity import EntityPage
 from app.terminal.views.explorer.tampering import TamperPage
+from tests.helpers.learner import begin_lesson
+from tests.helpers.wallet_player import keep_account, play
 
 
 @pytest.mark.quick  # the walk through the interface that the README's command includes

@@ -2,15 +2,15 @@
 
 import re
 
-from learner import begin_lesson
 from textual.geometry import Region
 
 from app.base.text import cut
 from app.course.catalogue import adopt_text, find_lesson
 from app.run.saves.starting import LIVE, Source
 from app.terminal.widgets.canvas import CanvasWidget
-from tests.terminal_flaws import find_drawing_flaws, iter_flaws
-from tests.web_lessons import CAST_LESSON, LESSON
+from tests.helpers.learner import begin_lesson
+from tests.helpers.terminal_flaws import find_drawing_flaws, iter_flaws
+from tests.helpers.web_lessons import CAST_LESSON, LESSON
 
 MARKING = re.compile(r"\b(marks?|points?|practice|costs you)\b", re.IGNORECASE)
 

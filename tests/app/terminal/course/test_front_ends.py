@@ -4,7 +4,6 @@ from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
-from learner import begin_lesson
 
 from app.base.storage.saves import Saves
 from app.cli.root import cli
@@ -17,6 +16,7 @@ from app.web.web_lesson import WebLesson
 from chain.scenario import build
 from chain.units import SECOND
 from tests.app.server.class_driver import Class
+from tests.helpers.learner import begin_lesson
 
 OUTAGE = Path(__file__).parents[2].joinpath("course/outage.toml").read_text(encoding="utf-8")
 LABELS = {"soon": "After five seconds", "late": "After a minute"}

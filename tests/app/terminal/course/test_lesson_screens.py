@@ -3,13 +3,13 @@
 from pathlib import Path
 
 import pytest
-from learner import begin_lesson
 
 from app.course.catalogue import adopt_lesson, find_lesson
 from app.course.homework.assignment import choose_seed
 from app.course.homework.grading import grade
 from app.course.lesson import Lesson
 from app.course.syllabus import read_units
+from tests.helpers.learner import begin_lesson
 
 RIGHT = "Press E. Type “5”. Press Enter. Choose “For good”."
 

@@ -12,7 +12,7 @@ from app.run.sharing import write_line
 from app.terminal.course.attempt import get_attempt
 from chain.simulation.commands import MineBlock
 from chain.units import SECOND
-from tests.app.lesson_files import FIRST_EDITION
+from tests.helpers.lesson_files import FIRST_EDITION
 
 pytestmark = pytest.mark.usefixtures("first_edition")
 

@@ -3,13 +3,13 @@
 from functools import partial
 
 import pytest
-from learner import begin_lesson
 
 from app.course.catalogue import find_lesson, list_headings
 from app.course.lesson import Lesson
 from app.figures.model import Drag
-from tests.app.lesson_files import choose_sample, list_second_edition, sample_course, sample_tasks
-from tests.terminal_flaws import iter_flaws
+from tests.helpers.learner import begin_lesson
+from tests.helpers.lesson_files import choose_sample, list_second_edition, sample_course, sample_tasks
+from tests.helpers.terminal_flaws import iter_flaws
 
 MAX_PRESSES = 4
 LESSONS = choose_sample(list_second_edition())

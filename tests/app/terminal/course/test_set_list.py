@@ -11,7 +11,7 @@ from app.cli.root import cli
 from app.course.catalogue import find_lesson
 from app.course.syllabus import list_exams
 from app.terminal.course.lesson import open_lesson
-from tests.app.learner import Learner, begin_lesson
+from tests.helpers.learner import Learner, begin_lesson
 
 
 @asynccontextmanager

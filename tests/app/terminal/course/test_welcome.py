@@ -5,7 +5,6 @@ from contextlib import asynccontextmanager
 from pathlib import Path
 
 import pytest
-from quiet_pilot import wait_until
 from textual.pilot import Pilot
 
 from app.base.storage.encryption import CHEAPEST
@@ -20,6 +19,7 @@ from app.terminal.wallet_dialogs.create import CreateWallet
 from app.terminal.wallet_dialogs.send import SendForm
 from app.terminal.widgets.network_map import NetworkMap
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import wait_until
 
 PHRASE = Secret("abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon about")
 

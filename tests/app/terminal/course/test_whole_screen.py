@@ -3,8 +3,6 @@
 import json
 
 import pytest
-from learner import begin_lesson
-from quiet_pilot import USER_TIME, get_text, wait_until
 
 from app.course import editions
 from app.course.catalogue import adopt_lesson, adopt_text, find_lesson
@@ -17,7 +15,9 @@ from app.run.sharing import write_line
 from app.terminal.audience import Audience
 from app.terminal.course.attempt import get_attempt
 from chain.errors import InvalidInput
-from tests.app.lesson_files import RELEASED
+from tests.helpers.learner import begin_lesson
+from tests.helpers.lesson_files import RELEASED
+from tests.helpers.quiet_pilot import USER_TIME, get_text, wait_until
 
 
 @pytest.fixture

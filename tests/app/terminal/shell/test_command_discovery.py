@@ -3,7 +3,6 @@
 import re
 from typing import Any
 
-from quiet_pilot import in_menu
 from textual.widgets import Button
 
 from app.run.attacks import NETWORK_ATTACKS
@@ -14,6 +13,7 @@ from app.terminal.views.explorer.chain import ChainView
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.key_hints import KeyHints
 from chain.simulation.reorgs import find_forks
+from tests.helpers.quiet_pilot import in_menu
 
 
 def read_keys(app: Any) -> str:

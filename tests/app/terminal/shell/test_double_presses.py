@@ -15,10 +15,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quiet_pilot import paint, wait_for_posted, wait_until
 from textual import events
 from textual.widgets import Input, TextArea
-from wallet_player import PASSWORD, Player, play_with_coins
 
 from app.base.commands import COMMANDS, EVERYWHERE, RUN, iter_commands
 from app.base.entities import Entity
@@ -34,6 +32,8 @@ from chain.ledger.transaction import decode_transaction
 from chain.simulation.commands import SubmitTransaction
 from chain.units import COIN, Address
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import paint, wait_for_posted, wait_until
+from tests.helpers.wallet_player import PASSWORD, Player, play_with_coins
 
 # raised by Textual if a page closes while a selection changes
 pytestmark = pytest.mark.filterwarnings("ignore:coroutine 'Screen._watch_selections' was never awaited")

@@ -9,7 +9,6 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import pytest
-from conftest import Opened
 from rich.style import Style
 from textual import events
 from textual.widget import Widget
@@ -56,6 +55,7 @@ from chain.ledger.multisig import build_policy
 from chain.ledger.parameters import NINE_DECIMALS
 from chain.units import COIN, Address
 from chain.wallet.secret import Secret
+from tests.app.conftest import Opened
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 SIZES = [(80, 24), (120, 36)]

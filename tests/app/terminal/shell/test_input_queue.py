@@ -8,10 +8,8 @@ from typing import Any
 
 import pytest
 import pytest_asyncio
-from quiet_pilot import USER_TIME, wait_for_posted, wait_for_rest, wait_until
 from textual import events
 from textual.widgets import Input
-from wallet_player import play_with_coins
 
 from app.terminal.application import ChainroomApp
 from app.terminal.shell import input_queue
@@ -22,6 +20,8 @@ from app.terminal.views.network.faults import FaultDialog
 from app.terminal.views.network.node import NodePage
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from chain.simulation.commands import RequestCoins, Stop, SubmitTransaction, Traffic
+from tests.helpers.quiet_pilot import USER_TIME, wait_for_posted, wait_for_rest, wait_until
+from tests.helpers.wallet_player import play_with_coins
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 PASSWORD = "violet tractor 81"

@@ -2,14 +2,13 @@
 
 from typing import Any
 
-from quiet_pilot import in_menu
-
 from app.base.models import Choice
 from app.course.catalogue import iter_lessons
 from app.terminal.course.questions import GuessDialog, OptionsForm
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog
 from app.terminal.views.contracts.source_area import SourceArea
+from tests.helpers.quiet_pilot import in_menu
 
 
 async def test_the_selected_line_is_shown_in_full_and_searchable(start_still: Any) -> None:

@@ -6,7 +6,6 @@ from types import SimpleNamespace
 
 import pyte
 import pytest
-from conftest import Start
 from hypothesis import given
 from hypothesis import strategies as st
 from rich.console import Console
@@ -17,6 +16,7 @@ from textual.strip import Strip
 
 from app.terminal.shell.output import Changes
 from app.terminal.widgets.internals import SYNC_END, SYNC_START, ChopsUpdate
+from tests.app.conftest import Start
 
 WIDTH = 60
 STYLES = (

@@ -8,7 +8,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quiet_pilot import PATIENCE_S, in_menu, paint
 from textual import events
 from textual.widgets import Button, ContentSwitcher, Input, OptionList, Static
 
@@ -38,6 +37,7 @@ from chain.replay import Replay
 from chain.simulation.commands import CutNode, MineBlock, StopNode
 from chain.simulation.simulation import Simulation
 from chain.units import SECOND, TimeUs
+from tests.helpers.quiet_pilot import PATIENCE_S, in_menu, paint
 
 VIEWS = ("network",)
 ALL = ()

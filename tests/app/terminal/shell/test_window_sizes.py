@@ -7,12 +7,12 @@ each of the sizes, and also tries the commands of every page that it finds.
 import os
 
 import pytest
-from quiet_pilot import paint
 
 from app.base.commands import COMMANDS, GLOBAL
 from app.terminal.shell.keys_in_force import list_available
 from app.terminal.timeline import futures
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
+from tests.helpers.quiet_pilot import paint
 
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SMALLEST_USABLE = (60, 18)

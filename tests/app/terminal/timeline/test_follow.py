@@ -3,8 +3,6 @@
 from pathlib import Path
 
 import pytest
-from conftest import Start, Story
-from wallet_player import play_with_coins
 
 from app.run.session import Session
 from app.terminal.timeline.follow import FollowPage, follow_transaction
@@ -12,6 +10,8 @@ from app.timeline.follow.journey import Stage
 from chain.simulation.commands import CutNode, MineBlock, TakeNode
 from chain.units import Address
 from chain.wallet.address import encode_address
+from tests.app.conftest import Start, Story
+from tests.helpers.wallet_player import play_with_coins
 
 VIEWS = ("network", "wallet")
 

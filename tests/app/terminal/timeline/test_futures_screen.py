@@ -6,13 +6,13 @@ from contextlib import AbstractAsyncContextManager
 from typing import Any
 
 import pytest
-from quiet_pilot import in_menu
 from textual.pilot import Pilot
 from textual.widgets import Input
 
 from app.terminal.shell.dialogs import TextDialog
 from app.terminal.timeline import futures
 from chain.lab.futures import Future
+from tests.helpers.quiet_pilot import in_menu
 
 VIEWS = ("network", "lab")
 

@@ -1,8 +1,6 @@
 """The tour on the screen, with users who leave, restart, or do something else."""
 
 import pytest
-from quiet_pilot import USER_TIME
-from wallet_player import PASSWORD, PHRASE, keep_account, play
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
@@ -13,6 +11,8 @@ from app.timeline.tour import Scene, Step
 from chain.simulation.fault_base import find_active
 from chain.wallet.mnemonic import check_phrase
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import USER_TIME
+from tests.helpers.wallet_player import PASSWORD, PHRASE, keep_account, play
 
 SIZE = (80, 24)
 VIEWS = ("wallet", "chain")

@@ -11,8 +11,6 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 from msgspec.structs import replace
-from quiet_pilot import in_menu
-from real_terminal import Terminal
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
@@ -24,6 +22,8 @@ from chain.replay import Bookmark
 from chain.simulation.commands import StopNode
 from chain.wallet.address import encode_address
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.real_terminal import Terminal
 
 PAGE_DOWN = "\x1b[6~"
 PAGE_UP = "\x1b[5~"

@@ -1,12 +1,12 @@
 """A line that the program is started with opens at its moment, or plays the story that leads there."""
 
 import pytest
-from wallet_player import play
 
 from app.run.saves.starting import build_session
 from app.run.sharing import write_line
 from app.timeline.director import list_own_commands
 from chain.simulation import commands as c
+from tests.helpers.wallet_player import play
 
 
 @pytest.mark.parametrize("is_story", [False, True])

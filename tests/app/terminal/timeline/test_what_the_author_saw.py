@@ -23,7 +23,7 @@ from chain.contracts.library import load_artifact
 from chain.scenario import apply_settings, build
 from chain.simulation.commands import Heal, MineBlock, RequestCoins
 from chain.units import COIN
-from tests.caption_walk import read_screen, walk_captions
+from tests.helpers.caption_walk import read_screen, walk_captions
 
 
 class Slide(NamedTuple):

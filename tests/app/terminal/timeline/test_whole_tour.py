@@ -11,10 +11,10 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
-from real_terminal import Terminal
 
 from app.terminal.shell.presses import MOMENT_S
-from tests.installing import ROOT, ROUTES, find_packages, install
+from tests.helpers.installing import ROOT, ROUTES, find_packages, install
+from tests.helpers.real_terminal import Terminal
 
 pytestmark = [pytest.mark.e2e, pytest.mark.needs("pseudo-terminals")]
 ENTER = "\r"

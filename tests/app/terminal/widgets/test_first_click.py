@@ -4,8 +4,6 @@ from itertools import product
 from typing import Any
 
 import pytest
-from conftest import Opened, StillApp, Story
-from quiet_pilot import paint
 from textual.geometry import Offset
 from textual.widget import Widget
 from textual.widgets import OptionList
@@ -22,6 +20,8 @@ from app.terminal.widgets.canvas import PaintedWidget
 from app.terminal.widgets.transport_bar import TransportBar
 from app.views.wallet.wallet import build_new_phrase
 from chain.wallet.secret import Secret
+from tests.app.conftest import Opened, StillApp, Story
+from tests.helpers.quiet_pilot import paint
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from conftest import Stage
 from rich.color import ColorSystem
 from rich.console import Console
 from textual.app import App
@@ -20,6 +19,7 @@ from textual.widget import Widget
 from textual.widgets import Button, Checkbox, Input, OptionList, RadioButton, Static
 
 from app.terminal.widgets import internals
+from tests.app.conftest import Stage
 
 INTERNALS = Path(internals.__file__)
 PACKAGE = INTERNALS.parents[2]

@@ -12,10 +12,8 @@ from typing import Any
 import pytest
 import rich.markup
 import textual.markup
-from quiet_pilot import get_text
 from textual.app import ComposeResult
 from textual.widgets import Button, Input, Label, OptionList, Select, Tabs, TextArea
-from wallet_player import PASSWORD, PHRASE, Player, play
 
 from app.base.commands import COMMANDS, EVERYWHERE, RUN, CommandSpec
 from app.base.entities import Entity
@@ -36,6 +34,8 @@ from chain.scenario import Scenario, load_scenario
 from chain.simulation.commands import SubmitTransaction, TakeNode
 from chain.units import COIN, Address, Hash
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import get_text
+from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play
 
 NAME = "Ana [/] [b]"
 TEXT = "Ana [/] [b] [@click=app.quit]"

@@ -7,7 +7,7 @@ from typing import Any
 from chain.contracts.abi import encode_arguments, read_abi
 from chain.crypto.keccak import compute_keccak
 
-MATERIAL = Path(__file__).parents[3] / "contracts" / "material"
+MATERIAL = Path(__file__).parents[3] / "chain/contracts/material"
 COMPILED = json.loads((MATERIAL / "Ledger.json").read_text(encoding="utf-8"))
 SOURCE = (MATERIAL / "Ledger.sol").read_text(encoding="utf-8")
 PATH = "src/Ledger.sol"

@@ -11,7 +11,7 @@ from app.views.contracts.compiler_worker import limit_resources
 from chain.contracts.artifact import read_artifact
 from chain.errors import InvalidInput
 
-MATERIAL = Path(__file__).parents[3] / "contracts" / "material"
+MATERIAL = Path(__file__).parents[3] / "chain/contracts/material"
 needs_vyper = pytest.mark.skipif(not is_compiler_installed(), reason="needs the Vyper compiler")
 
 

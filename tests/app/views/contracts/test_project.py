@@ -19,7 +19,7 @@ from tests.app.views.contracts.built_projects import (
     build_with_hardhat,
     write,
 )
-from tests.contracts.builds import read_bank
+from tests.chain.contracts.builds import read_bank
 
 
 @pytest.fixture(autouse=True)

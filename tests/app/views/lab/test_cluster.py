@@ -13,13 +13,13 @@ from typing import Any
 
 import pytest
 from click.testing import CliRunner, Result
-from quiet_pilot import PATIENCE_S
 
 import chain
 from app.cli.lab import experiments
 from app.cli.root import cli
 from app.views.lab import cluster
 from app.views.lab.workers import work_on
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 distributed = pytest.importorskip("distributed")
 pytestmark = pytest.mark.filterwarnings("ignore")

@@ -6,13 +6,13 @@ from multiprocessing import get_context
 from pathlib import Path
 
 import pytest
-from quiet_pilot import PATIENCE_S
 
 from app.cli.sources import read_scenario
 from app.views.lab.workers import work_on
 from chain.errors import ChainroomError, InvalidInput, InvalidScenario
 from chain.lab.sweep import Trial, build_trials, run_trial
 from chain.units import SECOND, TimeUs
+from tests.helpers.quiet_pilot import PATIENCE_S
 
 VIEWS = ("network", "lab")
 

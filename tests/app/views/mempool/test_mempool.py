@@ -22,7 +22,7 @@ from chain.scenario import build, load_scenario
 from chain.simulation.commands import MineBlock, StopNode
 from chain.simulation.simulation import Simulation
 from chain.units import COIN, MINUTE, Address, NodeId, TimeUs
-from tests.app.payer import PAYEE, Payer
+from tests.helpers.payer import PAYEE, Payer
 
 
 def sign(person: int, nonce: int, tip: int, cap: int = 10_000) -> SignedTransaction:

@@ -3,8 +3,8 @@
 from app.run.blocks.heads import get_node_tip
 from app.run.blocks.tree import build_tree
 from app.views.network.node import build_fields
-from tests.lab.chaos.workshop import solve
-from tests.trace.schedules import hold, load, play
+from tests.chain.lab.chaos.workshop import solve
+from tests.chain.trace.schedules import hold, load, play
 
 
 def test_a_head_that_has_left_the_final_block_is_not_marked_as_final() -> None:

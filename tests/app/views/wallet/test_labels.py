@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from app.views.wallet.labels import LABEL_LIMIT, LabelBook, format_labels, parse_labels
 from chain.errors import InvalidInput
 from tests.app.views.wallet.published_labels import PUBLISHED_LABELS
-from tests.shared_vectors import find_vectors
+from tests.helpers.shared_vectors import find_vectors
 
 TRANSACTION = bytes(range(32))
 

@@ -32,7 +32,7 @@ from chain.units import COIN, SECOND, Address, Hash, TimeUs
 from chain.wallet.derivation import derive_key, get_path
 from chain.wallet.mnemonic import build_phrase, check_phrase, to_seed
 from chain.wallet.secret import Secret
-from tests.app.payer import PAYS_HALF_BACK, REVERTS, build_initcode
+from tests.helpers.payer import PAYS_HALF_BACK, REVERTS, build_initcode
 
 WORDS = {"Maya": "abandon " * 11 + "about", "Omar": "zoo " * 11 + "wrong"}
 PASSWORD = Secret("violet tractor 81")

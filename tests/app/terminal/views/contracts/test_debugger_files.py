@@ -17,7 +17,7 @@ from chain.ledger.actions import Call, Create, Transfer
 from chain.scenario import build, convert_scenario
 from chain.simulation.commands import PublishContract
 from chain.units import SECOND, NodeId, TimeUs
-from tests.contracts.builds import read_bank
+from tests.chain.contracts.builds import read_bank
 
 VIEWS = ("contracts",)
 TABLE = {

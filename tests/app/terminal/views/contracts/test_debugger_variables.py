@@ -19,7 +19,7 @@ from chain.contracts.evm.transaction import execute_message
 from tests.app.views.contracts.solidity.building import build
 
 pytestmark = pytest.mark.usefixtures("solidity")
-SOURCE = (Path(__file__).parents[4] / "contracts/material/Scopes.sol").read_text(encoding="utf-8")
+SOURCE = (Path(__file__).parents[4] / "chain/contracts/material/Scopes.sol").read_text(encoding="utf-8")
 SENDER = b"\x11" * 20
 
 

@@ -28,7 +28,7 @@ from chain.units import COIN, SECOND, TimeUs
 from chain.wallet.secret import Secret
 
 VIEWS = ("contracts",)
-LEDGER = json.loads((Path(__file__).parents[4] / "contracts" / "material" / "Ledger.json").read_text())
+LEDGER = json.loads((Path(__file__).parents[4] / "chain/contracts/material/Ledger.json").read_text())
 TWO = {"contracts": {"Ledger.sol": {"Ledger": LEDGER, "Twin": LEDGER}}}
 
 

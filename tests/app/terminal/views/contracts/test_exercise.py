@@ -14,7 +14,7 @@ from tests.app.terminal.views.contracts.test_solidity_screens import Student
 
 pytestmark = pytest.mark.usefixtures("solidity")
 VIEWS = ("contracts", "wallet")
-LOAN = (Path(__file__).parents[4] / "contracts/material/Loan.sol").read_text(encoding="utf-8")
+LOAN = (Path(__file__).parents[4] / "chain/contracts/material/Loan.sol").read_text(encoding="utf-8")
 WEEK_S = 7 * 86_400
 
 

@@ -15,7 +15,7 @@ from tests.app.terminal.views.contracts.test_desk import Person
 
 pytestmark = pytest.mark.usefixtures("solidity")
 VIEWS = ("contracts", "wallet")
-PAWNSHOP = (Path(__file__).parents[4] / "contracts/material/Pawnshop.sol").read_text(encoding="utf-8")
+PAWNSHOP = (Path(__file__).parents[4] / "chain/contracts/material/Pawnshop.sol").read_text(encoding="utf-8")
 
 
 class Student(Person):

@@ -4,7 +4,6 @@ from collections.abc import Callable
 from typing import Any
 
 import pytest
-from quiet_pilot import get_text, paint
 from textual.pilot import Pilot
 from textual.widgets import Input
 
@@ -21,6 +20,7 @@ from app.terminal.widgets.explanation import ExplanationModal
 from app.terminal.widgets.field_list import FieldList
 from app.terminal.widgets.timeline import Timeline
 from chain.ledger.parameters import TRANSFER_GAS
+from tests.helpers.quiet_pilot import get_text, paint
 
 Opened = Callable[..., Any]
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -8,7 +8,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quiet_pilot import get_text, paint
 from textual.pilot import Pilot
 from textual.widgets import Input
 
@@ -36,6 +35,7 @@ from chain.proofs import verify
 from chain.scenario import build, load_scenario
 from chain.simulation.commands import MineBlock, SubmitTransaction
 from chain.units import COIN, SECOND, Address, TimeUs
+from tests.helpers.quiet_pilot import get_text, paint
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 SIZES = [(80, 24), (120, 36)]

@@ -5,7 +5,6 @@ from contextlib import AbstractAsyncContextManager
 from typing import Any
 
 import pytest
-from quiet_pilot import in_menu
 from textual.pilot import Pilot
 
 from app.run.saves.last_run import build_document, continue_document
@@ -13,6 +12,7 @@ from app.terminal.timeline import futures
 from app.terminal.views.lab.lab import read_sketches
 from app.views.lab.experiments import measure_attack
 from chain.simulation.faults import find_faults
+from tests.helpers.quiet_pilot import in_menu
 
 VIEWS = ("network", "lab")
 

@@ -6,7 +6,6 @@ from typing import Any
 
 import pytest
 from textual.widgets import Button, Input
-from wallet_player import PASSWORD, PHRASE, Player, play
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
@@ -27,6 +26,7 @@ from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.commands import Partition
 from chain.units import COIN, MINUTE, SECOND, TimeUs
 from chain.wallet.secret import Secret
+from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play
 
 VIEWS = ("network",)
 TITLES = {

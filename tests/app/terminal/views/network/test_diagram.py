@@ -17,7 +17,7 @@ from chain.simulation import commands as c
 from chain.trace.model import Step
 from chain.units import SECOND, TimeUs
 from chainroom import check_protocol, load_protocol
-from tests.lab.chaos.workshop import solve
+from tests.chain.lab.chaos.workshop import solve
 
 VIEWS = ("network",)
 SMALL = (80, 24)

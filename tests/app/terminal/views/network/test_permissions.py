@@ -6,7 +6,6 @@ from importlib.resources import files
 from pathlib import Path
 from typing import Any
 
-from quiet_pilot import in_menu
 from textual.widgets import Button, Input
 
 from app.base.entities import Entity
@@ -32,6 +31,7 @@ from chain.simulation.anchoring import get_anchoring
 from chain.simulation.simulation import Simulation
 from chain.units import SECOND, TimeUs
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import in_menu
 
 VIEWS = ("network",)
 PHRASE = Secret("abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon about")

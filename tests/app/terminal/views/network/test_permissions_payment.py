@@ -4,8 +4,6 @@ import os
 from pathlib import Path
 
 import pytest
-from quiet_pilot import in_menu
-from wallet_player import PASSWORD, PHRASE, play
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
@@ -13,6 +11,8 @@ from app.terminal.views.network.permissions import AccessPage
 from app.terminal.widgets.explanation import ExplanationModal
 from chain.access import Right
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.wallet_player import PASSWORD, PHRASE, play
 
 
 @pytest.fixture(autouse=True)

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from wallet_player import play, play_with_coins
+from tests.helpers.wallet_player import play, play_with_coins
 
 
 async def test_a_click_presses_the_key_that_a_text_names(tmp_path: Path) -> None:

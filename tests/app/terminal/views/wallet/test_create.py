@@ -6,15 +6,15 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from quiet_pilot import PATIENCE_S, USER_TIME
 from textual import events
 from textual.widgets import Input
-from wallet_player import PASSWORD, Player, keep_account, play
 
 from app.terminal.shell.forms import Field
 from app.terminal.wallet_dialogs.create import CreateWallet
 from app.terminal.wallet_dialogs.steps import WordGrid
 from app.views.wallet.wallet import Wallets
+from tests.helpers.quiet_pilot import PATIENCE_S, USER_TIME
+from tests.helpers.wallet_player import PASSWORD, Player, keep_account, play
 
 
 @pytest.fixture(autouse=True)

@@ -8,10 +8,8 @@ from decimal import Decimal
 from pathlib import Path
 
 import pytest
-from quiet_pilot import in_menu
 from textual import events
 from textual.widgets import Button, Input, TextArea
-from wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
 
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
@@ -32,6 +30,8 @@ from chain.ledger.actions import Transfer
 from chain.units import COIN, SECOND
 from chain.wallet.address import decode_address, encode_address
 from chain.wallet.secret import Secret
+from tests.helpers.quiet_pilot import in_menu
+from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
 
 SIZES = [(80, 24), (120, 36)]
 SMALL, LARGE = (SIZES, SIZES) if os.environ.get("CHAINROOM_FULL") else (SIZES[:1], SIZES[1:])

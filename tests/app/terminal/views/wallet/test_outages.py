@@ -1,13 +1,13 @@
 """The form and the review say why a payment would wait, and heal the network by key and by click."""
 
 import pytest
-from wallet_player import play
 
 from app.run.faults.healing import can_heal
 from app.run.faults.syntax import parse_fault
 from app.run.saves.starting import read_shipped_scenario
 from app.terminal.wallet_dialogs.dialogs import ReviewDialog
 from chain.scenario import apply_settings
+from tests.helpers.wallet_player import play
 
 HALT = parse_fault("stop n01 n02 n03 n04 n05 n06")
 WHY = "▲ 6 of 12 validators are off, and 9 must vote."

@@ -3,13 +3,13 @@
 from pathlib import Path
 
 import pytest
-from wallet_player import PASSWORD, play_with_coins
 
 from app.terminal.shell.dialogs import TextDialog
 from app.terminal.wallet_dialogs.manage import show_addresses
 from app.views.wallet import real_addresses
 from app.views.wallet.real_addresses import compute_real_addresses
 from chain.wallet.mnemonic import NO_PASSPHRASE, check_phrase
+from tests.helpers.wallet_player import PASSWORD, play_with_coins
 
 
 @pytest.mark.parametrize(

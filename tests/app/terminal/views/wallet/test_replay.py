@@ -2,9 +2,8 @@
 
 from typing import Any
 
-from quiet_pilot import wait_until
-
 from app.run.saves.starting import Source
+from tests.helpers.quiet_pilot import wait_until
 
 
 async def test_the_keys_that_the_send_form_names_lead_out_of_a_replay(start_still: Any) -> None:

@@ -5,11 +5,11 @@ from pathlib import Path
 import pytest
 from textual import events
 from textual.widgets import Input
-from wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
 
 from app.terminal.wallet_dialogs.restore import PhraseFields, RestoreWallet
 from chain.wallet.derivation import derive_key, get_path
 from chain.wallet.mnemonic import check_phrase, to_seed
+from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play, play_with_coins
 
 
 @pytest.fixture(autouse=True)

@@ -10,7 +10,6 @@ from pathlib import Path
 
 import pytest
 from textual.widgets import Input
-from wallet_player import PASSWORD, make_wallet, play
 
 from app.base.crash_report import describe_crash
 from app.run.saves.last_run import build_document
@@ -20,6 +19,7 @@ from chain.simulation.report import compute_report
 from chain.wallet.derivation import derive_key
 from chain.wallet.mnemonic import check_phrase, to_seed
 from chain.wallet.secret import Secret
+from tests.helpers.wallet_player import PASSWORD, make_wallet, play
 
 PASSPHRASE = "seven purple anchors"
 OTHER = "orange bicycle 52"

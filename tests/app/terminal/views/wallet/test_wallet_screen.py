@@ -6,7 +6,6 @@ from pathlib import Path
 
 import pytest
 from textual.widgets import Input, Static
-from wallet_player import PASSWORD, PHRASE, make_wallet, play, play_with_coins
 
 from app.base.formatting import format_coins
 from app.base.storage.encryption import CHEAPEST
@@ -38,6 +37,7 @@ from chain.simulation.commands import LeaveNode, MineBlock, SetTraffic, TakeNode
 from chain.units import COIN, Address
 from chain.wallet.address import encode_address, encode_ethereum_address, shorten_address
 from chain.wallet.secret import Secret
+from tests.helpers.wallet_player import PASSWORD, PHRASE, make_wallet, play, play_with_coins
 
 SIZES = [(80, 24), (120, 36)]
 

@@ -13,7 +13,7 @@ from app.views.contracts.solidity.packages import OPENZEPPELIN, OPENZEPPELIN_4, 
 from app.views.contracts.solidity.sources import SourceOrigin, SourceSet
 from app.views.contracts.solidity.toolchain import NO_COMPILER, PINNED, SystemToolchain
 from chain.ledger.parameters import LedgerParameters
-from tests.web_host import serve_folder
+from tests.browser.host import serve_folder
 
 pytestmark = [pytest.mark.e2e, pytest.mark.needs("Unix shells")]
 VERSIONED = """

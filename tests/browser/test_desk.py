@@ -1,0 +1,234 @@
+"""From a gradebook's export to its import, through the teacher's desk alone, on a host that got the page's zip."""
+
+import csv
+import io
+import re
+import shutil
+from base64 import b64encode
+from pathlib import Path
+
+from playwright.async_api import Page, expect
+
+from app.course.catalogue import find_lesson
+from app.course.homework.assignment import choose_seed
+from app.course.homework.links import read_set
+from app.course.lesson import roll_lesson
+from app.course.syllabus import list_exams
+from app.course.view import RECORDED
+from tests.app.course.homework.homework_files import pack, play_homework
+from tests.browser.host import serve_folder
+from tests.browser.player import Player, make_guess
+from tests.browser.tab import Tab
+from tests.browser.xterm import KEPT
+
+LESSON = find_lesson("merkle")
+EXAM = list_exams()["exam-consensus"]
+FIRST, SECOND, THIRD = EXAM.task_names[:3]
+HEADING = f"Student;ID;{EXAM.title} (72)"
+MAXIMUM = f"Points Possible;;{len(EXAM.task_names)}"
+ROWS = ["Müller, Jörg;3;", "Müller, Jörg;4;", "Okafor, Ben;5;", "Ruiz, Ana;6;", "Lee, Kim;7;"]
+PUBLISHING = "manual/browser.html#publishing"
+DROP = """
+async (zone, [name, content]) => {
+  const dataTransfer = new DataTransfer();
+  dataTransfer.items.add(new File([Uint8Array.from(atob(content), (letter) => letter.charCodeAt(0))], name));
+  zone.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
+}
+"""
+
+
+async def drop(page: Page, section: str, name: str, content: bytes) -> None:
+    await page.locator(f"{section} .drop").evaluate(DROP, [name, b64encode(content).decode()])
+
+
+async def download(page: Page, button: str) -> bytes:
+    async with page.expect_download() as waiting:
+        await page.get_by_role("button", name=button, exact=True).press("Enter")
+    return Path(await (await waiting.value).path()).read_bytes()
+
+
+def export(*lines: str) -> bytes:
+    return "".join(f"{line}\r\n" for line in lines).encode("cp1252")
+
+
+async def tick(page: Page, title: str) -> None:
+    box = page.get_by_role("checkbox", name=title, include_hidden=True).last
+    await box.locator("xpath=ancestor::details/summary").press("Enter")
+    await box.press("Space")
+
+
+async def download_links(page: Page) -> dict[str, str]:
+    """Return the links by ID."""
+    table = io.StringIO((await download(page, "Download the list with links")).decode("cp1252"))
+    return {row["ID"]: row["Link"] for row in csv.DictReader(table, delimiter=";") if row["ID"]}
+
+
+def sit(link: str, *, right: tuple[str, ...] = (), wrong: tuple[str, ...] = ()) -> bytes:
+    student = read_set(link.partition("#")[2])[1]
+    return pack({f"{name}.json": play_homework(student, name, is_careless=name in wrong) for name in right + wrong})
+
+
+async def enter_name(page: Page, link: str, name: str) -> None:
+    """Open the link of the class, and correct a typo."""
+    await page.goto(link)
+    await page.get_by_label("Your full name, or your student ID").fill(name[:-1])
+    await page.get_by_role("button", name="Next").tap()
+    await page.get_by_role("button", name="Correct it").tap()
+    await expect(page.get_by_role("textbox")).to_have_value(name[:-1])
+    await page.get_by_role("textbox").fill(name)
+    await page.get_by_role("textbox").press("Enter")
+    await page.get_by_role("link", name="Begin").tap()
+
+
+async def do_lesson(page: Page, link: str) -> bytes:
+    await expect(page.locator("#student")).to_be_visible()
+    rolled = roll_lesson(LESSON, choose_seed(LESSON, read_set(page.url.partition("#")[2])[1]))
+    await page.get_by_role("link", name="Start: ").tap()
+    await make_guess(page)
+    player = Player(page, Tab(page))
+    for number in range(1, len(LESSON.step) + 1):
+        await page.wait_for_selector(f"#lesson[data-stage=step][data-step='{number}']")
+        async for _ in player.play_step(rolled, number, errs=False):
+            pass
+        await player.tap(page.locator("#continue"))
+    await page.get_by_role("button", name=rolled.review.right_answer).tap()
+    await page.wait_for_selector("#lesson[data-stage=summary]")
+    await page.goto(link)
+    await page.get_by_role("link", name="Go on", exact=True).tap()  # the name is remembered
+    return await download(page, "Hand in unfinished")
+
+
+async def test_from_a_gradebooks_export_to_its_import(site_zip: Path, desktop: Page, phone: Page, tmp_path) -> None:
+    shutil.unpack_archive(site_zip, tmp_path)
+    page = desktop
+    requests = []
+    page.context.on("request", requests.append)
+    with serve_folder(tmp_path) as host:
+        await page.goto(host.url)
+        await page.get_by_role("link", name="Set and mark homework").press("Enter")
+        await tick(page, f"{LESSON.title} {LESSON.idea}")
+        await tick(page, EXAM.title)
+        await page.get_by_label("Or paste the names").fill("Ana Ruiz\nAna Ruiz")
+        await expect(page.locator("#desk-links")).to_contain_text("More than one student is called Ana Ruiz")
+        await drop(page, "#desk-class", "7b.csv", export(HEADING, MAXIMUM, *ROWS))
+        await page.get_by_role("button", name="Make the links").press("Enter")
+        await expect(page.locator("#desk-links")).to_contain_text("5 links")
+        links = await download_links(page)
+        for_all = await page.locator("#class-link code").inner_text()
+        assert all(link.startswith(f"{host.url}#") for link in (for_all, *links.values()))
+        await expect(page.get_by_role("link", name="Publish the page")).to_have_attribute("href", PUBLISHING)
+        await page.get_by_text("Or put them into your platform").press("Enter")
+        assert b"imsmanifest.xml" in await download(page, "Download a SCORM package")
+
+        await enter_name(phone, for_all, "ana ruiz")
+        hand_ins = {
+            "a.zip": await do_lesson(phone, for_all),
+            "b.zip": sit(links["3"], right=(LESSON.name, FIRST, SECOND)),
+            "c.zip": sit(links["5"], wrong=(FIRST,)),
+            "c (1).zip": sit(links["5"], right=(FIRST, SECOND)),
+            "d.zip": sit(f"{for_all}&student=Kimmy", right=(FIRST,)),
+        }
+
+        # A week later, the browser knows the code, and nothing knows the class. The list has another order.
+        await page.goto(f"{host.url}#desk={LESSON.name},{EXAM.name}")
+        await page.reload()
+        await expect(page.locator("#desk-links")).to_contain_text("1 link")
+        resorted = export(HEADING, MAXIMUM, *ROWS[::-1])
+        await page.set_input_files("#desk-list", {"name": "7b.csv", "mimeType": "text/csv", "buffer": resorted})
+        await expect(page.locator("#desk-links")).to_contain_text("5 links")
+        assert await download_links(page) == links
+        await drop(page, "#desk-files", "all.zip", pack(hand_ins))
+        await expect(page.locator("#desk-marks")).to_contain_text("3 of 5 students marked")
+        await expect(page.get_by_role("row", name="Okafor, Ben")).to_contain_text("taken twice")
+        await expect(page.locator("#desk-problems li")).to_have_count(2)
+        await page.get_by_label("Whose work is that done as Kimmy?").select_option("Lee, Kim")
+        await expect(page.locator("#desk-marks")).to_contain_text("4 of 5 students marked")
+        await expect(page.locator("#desk-choices")).to_contain_text(LESSON.title)
+        top = f"{HEADING};Lessons completed in {LESSON.title}", f"{MAXIMUM};1"
+        marked = ["Lee, Kim;7;1;0", "Ruiz, Ana;6;;1", "Okafor, Ben;5;1;0", "Müller, Jörg;4;;", "Müller, Jörg;3;2;1"]
+        assert await download(page, "Download the marks") == export(*top, *marked)
+
+        # Ben resits. The others keep the marks that the gradebook has by now, and a resit begins afresh.
+        await page.get_by_text("A resit, or another class").press("Enter")
+        await page.get_by_role("button", name="Make new links").press("Enter")
+        await expect(page.locator("#class-link code")).not_to_have_text(for_all)
+        await enter_name(phone, await page.locator("#class-link code").inner_text(), "ana ruiz")
+        await expect(phone.locator("#done")).to_contain_text("0 of")
+        resit = sit((await download_links(page))["5"], right=(FIRST, SECOND, THIRD))
+        await drop(page, "#desk-files", "resit.zip", resit)
+        await drop(page, "#desk-class", "marked.csv", export(*top, *marked))
+        await expect(page.locator("#desk-class")).to_contain_text("marked.csv")
+        await expect(page.locator("#desk-marks")).to_contain_text("3 of 5 students marked")  # lessons still count
+        await expect(page.locator("#desk-problems li")).to_have_count(2)
+        marked[2] = "Okafor, Ben;5;3;0"
+        assert await download(page, "Download the marks") == export(*top, *marked)
+
+        await page.set_viewport_size({"width": 360, "height": 740})
+        assert await page.evaluate("document.documentElement.scrollWidth") == 360
+        stored = await page.evaluate(KEPT) + await page.evaluate("JSON.stringify([localStorage, history.state])")
+        assert "Okafor" not in stored + page.url
+        assert all(sent.method == "GET" and sent.url.startswith((host.url, "blob:")) for sent in requests)
+        await page.get_by_role("button", name="Clear the desk").press("Enter")
+        await expect(page.locator("#desk-marks")).to_have_count(0)
+        await expect(page.get_by_role("checkbox", checked=True, include_hidden=True)).to_have_count(0)
+
+
+async def test_from_an_assigned_exam_to_one_wrong_answer(site: None, desktop: Page, phone: Page, request) -> None:
+    exam = list_exams()["exam-short-path"]
+    with serve_folder(request.config.rootpath / "try") as host:
+        await desktop.goto(f"{host.url}#desk={exam.name}")
+        await desktop.get_by_role("button", name="Make the links").press("Enter")
+        link = await desktop.locator("#class-link code").inner_text()
+        await enter_name(phone, link, "zoe miller")
+        await phone.get_by_role("link", name="Start: ").tap()
+        task = find_lesson(exam.task_names[0])
+        task = roll_lesson(task, choose_seed(task, read_set(phone.url.partition("#")[2])[1]))
+        await phone.wait_for_selector("#lesson[data-stage=step] .figure-step")
+        facts = await phone.locator(".figure-boxes").text_content()
+        async for _ in Player(phone, Tab(phone)).commit(task.wrong[0].values):
+            pass
+        answer = await phone.inner_text("#task .given")
+        await phone.reload()
+        await expect(phone.locator("#task .given")).to_have_text(answer)
+        await expect(phone.get_by_text(task.step[0].task)).to_be_visible()
+        assert not re.search("✓|✗|wrong", await phone.locator("#lesson").aria_snapshot())
+
+        await phone.goto(f"{link}&student=Miller%20Zoe")
+        await expect(phone.locator("#done")).to_contain_text("1 of")
+        assert not re.search("right|wrong", await phone.locator(".trail").aria_snapshot())
+        await drop(desktop, "#desk-files", "zoe.zip", await download(phone, "Hand in unfinished"))
+        cell = desktop.get_by_role("button", name="zoe miller, Task 1: wrong")
+        await cell.press("Enter")
+        await expect(desktop.get_by_role("dialog")).to_contain_text(task.step[0].task)
+        await expect(desktop.locator("#desk-answered .given")).to_have_text(answer.removeprefix(RECORDED).strip(" ."))
+        await expect(desktop.locator("#desk-asked .figure-boxes")).to_have_text(facts)
+        await expect(desktop.locator("#desk-answered .setback")).to_be_visible()
+        await expect(desktop.locator("#desk-solved .happened")).to_be_visible()
+        await expect(desktop.locator("#desk-solved .figure").first).to_be_visible()
+        await desktop.keyboard.press("Escape")
+        await expect(cell).to_be_focused()
+
+
+async def test_a_classmate_with_other_accents_is_asked_first(site: None, phone: Page, request) -> None:
+    with serve_folder(request.config.rootpath / "try") as host:
+        link = f"{host.url}#set={LESSON.name},forks&code=k7"
+        await enter_name(phone, link, "Hùng Trần")
+        await expect(phone.locator("#done")).to_be_visible()
+        await expect(phone.get_by_role("link", name="Teach")).to_have_count(0)
+        await phone.get_by_role("link", name="Start: ").tap()
+        await make_guess(phone)
+        await phone.wait_for_selector("#lesson[data-stage=step]")
+
+        await phone.goto(f"{host.url}#lesson={LESSON.name}&code=k7&student=Hung Tran")
+        await expect(phone.get_by_role("alert")).to_contain_text("Hùng Trần has begun")
+        await expect(phone.locator(".figure-step")).to_have_count(0)
+        await phone.get_by_role("link", name="Yes, go on").tap()
+        await expect(phone.locator(".figure-step")).to_be_visible()
+
+        await phone.goto(f"{link}&student=Hưng Trần")
+        await expect(phone.get_by_role("alert")).to_contain_text("Hùng Trần has begun")
+        await expect(phone.locator(".trail")).to_have_count(0)
+        await phone.get_by_role("link", name="I am someone else").tap()
+        await expect(phone.get_by_role("link", name="Teach")).to_have_count(0)
+        await enter_name(phone, link, "Hưng Trần 12")
+        await expect(phone.get_by_role("link", name="Start: ")).to_be_visible()

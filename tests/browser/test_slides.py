@@ -1,0 +1,45 @@
+"""A recording is presented on the page with a clicker, wherever the focus is, or with the page's buttons."""
+
+from collections.abc import Iterator
+
+import pytest
+from playwright.async_api import Page, expect
+
+from app.base.storage.paths import get_shipped_saves
+from app.base.storage.saves import read_save_file
+from tests.browser.host import Host, serve_folder
+from tests.browser.xterm import press, see
+
+
+@pytest.fixture
+def host(site: None, request: pytest.FixtureRequest) -> Iterator[Host]:
+    with serve_folder(request.config.rootpath / "try") as served:
+        yield served
+
+
+async def test_a_recording_is_presented_with_a_clicker(host: Host, desktop: Page) -> None:
+    page = desktop
+    captions = [mark["name"] for mark in read_save_file(get_shipped_saves() / "a-fork.json")["bookmarks"]]
+    spoken = page.locator("#slide-text")
+
+    async def arrive(number: int) -> None:
+        await expect(spoken).to_have_text(captions[number - 1])
+        await expect(page.locator("#slides")).to_contain_text(f"{number}/{len(captions)}")
+        await see(page, f"{number}/{len(captions)}", "paused")
+
+    await page.set_viewport_size({"width": 1280, "height": 720})
+    await page.goto(f"{host.url}#play=a-fork&present")
+    await expect(page.get_by_role("button", name="Stop presenting")).to_be_visible()
+    await see(page, "paused")
+    begun = int((await page.locator("#slides span").inner_text()).partition("/")[0])
+    await press(page, "PageDown")
+    await arrive(begun + 1)
+    await expect(page.locator(".xterm-rows > div").last).to_be_in_viewport(ratio=1)
+    assert await page.evaluate("parseFloat(getComputedStyle(document.querySelector('.xterm-rows')).fontSize)") >= 20
+
+    await press(page, "F6", "PageDown")  # the focus is on the page's bar
+    await arrive(begun + 2)
+    await page.get_by_role("button", name="Previous caption").click()
+    await arrive(begun + 1)
+    await page.get_by_role("button", name="Stop presenting").click()
+    await expect(page.get_by_role("button", name="Present", exact=True)).to_be_visible()

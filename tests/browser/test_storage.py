@@ -1,0 +1,166 @@
+"""What the page stores in a browser: with several tabs, after an import, and when the browser refuses."""
+
+import re
+import zipfile
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+import pytest
+from playwright.async_api import Page, expect
+
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from chain.wallet.secret import Secret
+from tests.browser.waiting import poll
+from tests.browser.xterm import OTHER, PASSWORD, PHRASE, load_wallet, press, run_python, see, wait_until_kept
+
+pytestmark = pytest.mark.usefixtures("site")
+
+WALLET_VIEW = "#scenario=quiet&view=wallet"
+STORE_AS_BEFORE = """
+async (bytes) => {
+  const request = indexedDB.open("/home/chainroom", 21);
+  request.onupgradeneeded = () => request.result.createObjectStore("FILE_DATA").createIndex("timestamp", "timestamp");
+  await new Promise((done) => (request.onsuccess = done));
+  const transaction = request.result.transaction("FILE_DATA", "readwrite");
+  const record = { timestamp: new Date(), mode: 0o100600, contents: new Uint8Array(bytes) };
+  transaction.objectStore("FILE_DATA").put(record, "/home/chainroom/wallet.json");
+  await new Promise((done) => (transaction.oncomplete = done));
+  request.result.close();
+}
+"""
+"""Stores a wallet as Emscripten's IDBFS does, which earlier releases used."""
+FILL_DISK = """
+() => {
+  const { put } = IDBObjectStore.prototype;
+  IDBObjectStore.prototype.put = () => { throw new DOMException("full", "QuotaExceededError"); };
+  self.freeDisk = () => void (IDBObjectStore.prototype.put = put);
+}
+"""
+LOSE_TRANSACTION = """
+() => new Promise((done) => {
+  const { transaction } = IDBDatabase.prototype;
+  IDBDatabase.prototype.transaction = () => {
+    IDBDatabase.prototype.transaction = transaction;
+    done();
+    return { objectStore: () => ({ count() {}, add() {}, put() {}, delete() {} }) };
+  };
+})
+"""
+"""Lets the next transaction never end, as Chromium does with one that begins while it clears the database."""
+WATCH_PERSIST = "StorageManager.prototype.persist = async () => (window.hasAsked = true)"
+
+
+async def make_wallet(page: Page) -> None:
+    await press(page, "w")
+    await see(page, "step 1/4")
+    await press(page, "1")
+    await see(page, "step 2/4")
+    await press(page, "r")
+    rows = page.locator(".xterm-rows")
+    await expect(rows).to_contain_text(re.compile(r"12\s[a-z]{3}"))
+    words = dict(re.findall(r"(\d+)\s([a-z]{3,})", await rows.inner_text()))
+    await press(page, "Enter")
+    await see(page, "step 3/4")
+    for number in re.findall(r"word\s(\d+)", await rows.inner_text()):
+        await press(page, *words[number], "Enter")
+    await see(page, "step 4/4")
+    await press(page, *PASSWORD, "Enter", *PASSWORD, "Enter")
+    await see(page, "Your wallet is ready")
+
+
+async def test_the_active_tab_saves_without_losing_data_of_other_tabs(
+    serve: Callable[..., Any], desktop: Page, tmp_path: Path
+) -> None:
+    server = serve()
+    site = f"{server.url}/try/"
+    first = desktop
+    await first.context.add_init_script("delete Navigator.prototype.locks")  # as on pages without HTTPS
+    Keystore(tmp_path / "old", cost=CHEAPEST).create(Secret(PHRASE), Secret(PASSWORD), label="Maya")
+    await first.goto(f"{site}program.txt")  # any page of the origin
+    await first.evaluate(STORE_AS_BEFORE, list((tmp_path / "old").read_bytes()))
+    await first.goto(f"{site}?visitor=1{WALLET_VIEW}")
+    await see(first, "Maya · locked")
+
+    # A tab that shows the front page takes nothing away, and its links have no query of another visit.
+    second = await first.context.new_page()
+    await second.goto(f"{site}?visitor=2")
+    await expect(second.locator("html")).to_have_attribute("data-engine", "ready")
+    assert await run_python(second, "from app.base.storage.paths import get_site; get_site()") == site
+    await run_python(first, "open('/home/chainroom/a.txt', 'w').write('still saving')")
+    await wait_until_kept(first, "still saving")
+
+    # The second tab takes over. Its import keeps both wallets.
+    await second.evaluate(f"location.hash = '{WALLET_VIEW}'")
+    await see(second, "Maya · locked")
+    await expect(first.locator("#unsaved")).to_contain_text("another tab")
+    await see(first, "Not saved")
+    await load_wallet(second, tmp_path / "Omar", OTHER)
+    await expect(second.locator("#notice")).to_contain_text("“Wallet 2” is open, and your “Wallet” is kept")
+    await wait_until_kept(second, '"Omar"')
+
+    # Both change one file. A key in the first tab makes it save again, and both versions remain.
+    await run_python(first, "open('/home/chainroom/a.txt', 'w').write('from the first')")
+    await run_python(second, "open('/home/chainroom/a.txt', 'w').write('from the second')")
+    await wait_until_kept(second, "from the second")
+    await press(first, "3")
+    await expect(first.locator("#unsaved")).to_be_hidden()
+    await expect(first.locator("#notice")).to_contain_text("a-other-tab.txt")
+    await expect(second.locator("#unsaved")).to_contain_text("another tab")
+    for text in ("from the first", "from the second", '"Maya"', '"Omar"'):
+        await wait_until_kept(first, text)
+    async with first.expect_download() as download:
+        await first.get_by_role("button", name="Export").click()
+    with zipfile.ZipFile(await (await download.value).path()) as archive:
+        assert {"wallet.json", "wallet-2.json", "a.txt", "a-other-tab.txt"} <= set(archive.namelist())
+
+
+async def test_page_and_wallet_warn_while_storage_fails(serve: Callable[..., Any], desktop: Page) -> None:
+    page = desktop
+    site = f"{serve().url}/try/"
+    await page.add_init_script(WATCH_PERSIST)
+    await page.goto(f"{site}program.txt")
+    for folder in ("/try/", "/other/"):  # memories of an earlier version here, and of a copy elsewhere
+        keep = "async (at) => (await caches.open(`chainroom-${at}`)).put(`${at}chainroom-0/memory`, new Response(''))"
+        await page.evaluate(keep, folder)
+    await page.goto(f"{site}{WALLET_VIEW}")
+    await see(page, "You have no wallet yet")
+    assert await page.evaluate("window.hasAsked")
+    await poll(lambda: page.evaluate("async () => !(await caches.has('chainroom-/try/'))"))
+
+    await page.workers[0].evaluate(FILL_DISK)
+    await make_wallet(page)
+    await see(page, "Your keys are not saved")
+    await expect(page.locator("#unsaved")).to_contain_text("no room")
+    await press(page, "Enter")
+    await see(page, "Not saved: changes are lost")
+
+    await page.workers[0].evaluate("freeDisk()")
+    await expect(page.locator("#unsaved")).to_be_hidden()
+    await expect(page.locator(".xterm-rows")).not_to_contain_text("Not saved")
+    await wait_until_kept(page, '"vault"')
+    assert await page.evaluate("caches.has('chainroom-/other/')")
+
+
+@pytest.mark.parametrize("is_during_transaction", [False, True])
+async def test_an_open_tab_stores_its_files_again_after_the_browser_has_cleared_them(
+    serve, desktop, is_during_transaction
+):
+    server = serve()
+    await desktop.goto(f"{server.url}/try/")
+    await expect(desktop.locator("html")).to_have_attribute("data-engine", "ready")
+    await run_python(desktop, "open('/home/chainroom/a.txt', 'w').write('my homework')")
+    await wait_until_kept(desktop, "my homework")
+
+    if is_during_transaction:
+        await desktop.workers[0].evaluate(LOSE_TRANSACTION)
+    browser = await desktop.context.new_cdp_session(desktop)
+    await browser.send("Storage.clearDataForOrigin", {"origin": server.url, "storageTypes": "indexeddb"})
+    await wait_until_kept(desktop, "my homework")
+
+
+def test_file_names_suit_common_web_hosts(request: pytest.FixtureRequest) -> None:
+    names = [path.name for path in (request.config.rootpath / "try").rglob("*")]
+    assert ".nojekyll" in names
+    assert [name for name in names if name.startswith("_") or name.endswith(".mjs")] == []

@@ -1,0 +1,100 @@
+"""The whole program in a tab of the built site: its terminal, its Python and its stored files."""
+
+import asyncio
+import os
+import zipfile
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+from playwright.async_api import Page, expect
+
+from app.base.storage.encryption import CHEAPEST
+from app.base.storage.keystore import Keystore
+from chain.wallet.secret import Secret
+from tests.browser.waiting import poll
+
+PATIENCE_S = int(os.environ.get("CHAINROOM_PATIENCE", "300"))
+"""Maximum time for a step without a limit of its own, on a busy machine."""
+PASSWORD = "violet tractor 81"
+PHRASE = "abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon about"
+OTHER = "legal winner thank year wave sausage worth useful legal winner thank yellow"
+KEPT = """
+async () => {
+  const databases = await indexedDB.databases();
+  if (!databases.some(({ name }) => name === "/home/chainroom")) return "";
+  const opening = indexedDB.open("/home/chainroom");
+  let database;
+  const files = await new Promise((done) => {
+    const findNothing = () => done([]); // the browser may clear the database at any of these steps
+    opening.onupgradeneeded = () => opening.transaction.abort(); // looking mustn't create it
+    opening.onerror = findNothing;
+    opening.onsuccess = () => {
+      database = opening.result;
+      database.onclose = findNothing;
+      const reading = database.transaction("FILE_DATA").objectStore("FILE_DATA").getAll();
+      reading.onerror = findNothing;
+      reading.onsuccess = () => done(reading.result);
+    };
+  });
+  database?.close();
+  return files.map(({ contents }) => new TextDecoder().decode(contents)).join("");
+}
+"""
+"""Returns the contents of the browser's stored files."""
+
+
+@asynccontextmanager
+async def wait_for(what: str) -> AsyncIterator[None]:
+    """Name what takes too long. Playwright has no limit for keys and scripts."""
+    try:
+        async with asyncio.timeout(PATIENCE_S):
+            yield
+    except TimeoutError:
+        pytest.fail(f"waited in vain for {what}")
+
+
+async def see(page: Page, *texts: str) -> None:
+    for text in texts:
+        try:
+            await expect(page.locator(".xterm-rows")).to_contain_text(text)
+        except AssertionError as error:  # its log has every frame, which would bury what was expected
+            raise AssertionError(str(error).partition("Call log:")[0]) from None
+
+
+async def run_python(page: Page, code: str) -> Any:
+    async with wait_for("Python's answer"):
+        return await page.workers[0].evaluate("(code) => python.runPython(code)", code)
+
+
+async def wait_until_kept(page: Page, text: str) -> None:
+    await poll(lambda: page.evaluate(KEPT), lambda files: text in files)
+
+
+async def tap(page: Page, text: str) -> None:
+    """Tap on a text in the terminal once it stays in its place."""
+    await see(page, text)
+    row = page.locator(".xterm-rows > div").filter(has_text=text).first
+    last = None
+    while last != (box := await row.bounding_box()) or box is None:
+        last = box
+        await page.wait_for_timeout(600)
+    line = (await row.inner_text()).replace("\xa0", " ")
+    fraction = (line.index(text) + len(text) / 2) / len(line)
+    await page.touchscreen.tap(box["x"] + box["width"] * fraction, box["y"] + box["height"] / 2)
+
+
+async def press(page: Page, *keys: str) -> None:
+    async with wait_for(f"the page to take the keys {' '.join(keys)}"):
+        for key in keys:
+            await page.keyboard.press("Space" if key == " " else key)
+
+
+async def load_wallet(page: Page, path: Path, phrase: str) -> None:
+    Keystore(path, cost=CHEAPEST).create(Secret(phrase), Secret(PASSWORD), label=path.name)
+    with zipfile.ZipFile(path.with_suffix(".zip"), "w") as archive:
+        archive.write(path, "chainroom/wallet.json")  # as the Finder compresses an unpacked export
+    await page.locator("#file").set_input_files(path.with_suffix(".zip"))
+    await expect(page.locator("#notice")).to_contain_text("Loaded 1 wallet")
