@@ -95,10 +95,10 @@ class RunDocument(msgspec.Struct, frozen=True, forbid_unknown_fields=True):
 
 def get_format_version(bookmarks: Iterable[Bookmark]) -> int:
     """Return the lowest format version that can hold the bookmarks, so that older releases can open the run."""
-    marks = list(bookmarks)
-    if any(mark.values for mark in marks):
+    bookmarks = list(bookmarks)
+    if any(bookmark.values for bookmark in bookmarks):
         return 3
-    return 2 if any(mark.note for mark in marks) else 1
+    return 2 if any(bookmark.note for bookmark in bookmarks) else 1
 
 
 def record(simulation: Simulation, bookmarks: tuple[Bookmark, ...] = ()) -> dict[str, Any]:

@@ -26,6 +26,6 @@ def test_a_shipped_save_replays_to_its_digest(name: str) -> None:
 def test_a_shipped_save_has_highlights(name: str) -> None:
     document = Replay(Saves(SAVES).read(name)).document
     assert document.scenario["description"]
-    assert all(mark.name[-1] in ".?" for mark in document.bookmarks), "captions are sentences"
+    assert all(bookmark.name[-1] in ".?" for bookmark in document.bookmarks), "captions are sentences"
     assert document.bookmarks
     assert document.highlights

@@ -226,7 +226,7 @@ class ExperimentResult(NamedTuple):
     """What the bars show, if not what this experiment usually does."""
 
 
-class Mark(NamedTuple):
+class TimelineMark(NamedTuple):
     """A mark on the timeline."""
 
     kind: Literal["fork", "bookmark", "attack", "change"]
@@ -255,7 +255,7 @@ class TransportView(NamedTuple):
     """Requested speed, in virtual seconds per second."""
     reached: float | None = None
     """Actual speed, if lower."""
-    marks: tuple[Mark, ...] = ()
+    marks: tuple[TimelineMark, ...] = ()
     moment: str = "now"
     """Label at the right end: ``now``, or the time at the cursor."""
     work: WorkView | None = None

@@ -94,8 +94,8 @@ def _list_weaknesses(faulty_seeds: int, empty_claims: int) -> list[str]:
 
 
 def _print_trial(trial: Trial) -> None:
-    for mark in trial.reached:
-        print_text(f"step {mark.step} of {mark.steps}  {format_clock(mark.time_us)}  {mark.text}")
+    for record in trial.reached:
+        print_text(f"step {record.step} of {record.steps}  {format_clock(record.time_us)}  {record.text}")
     for wrong, setback in trial.setbacks:
         print_text(f"fails  “{wrong.name}” {setback}".rstrip())
 

@@ -211,7 +211,7 @@ def _prepare(position: int, claim: LessonClaim, run: LessonRun) -> _Test:
         entries = progress.fill_values(claim.values, run.world, now_us)
         fields = progress.step.read_values(entries)
         actions = (*progress.step.build_actions(entries), *claim.do)
-    begins = [progress.begin_us, *(mark.time_us for mark in progress.reached[:-1])]
+    begins = [progress.begin_us, *(record.time_us for record in progress.reached[:-1])]
     last_us = max((at_us for at_us, _ in parse_actions(actions)), default=0)
     setup = _Setup(claim.settings, len(progress.reached), actions)
     since_us = now_us if actions else begins[-1]

@@ -40,24 +40,25 @@ NOTE_LETTERS: Final = 390
 def write_draft(replay: Replay, name: str) -> str:
     """Return a lesson's file from a replay that has finished, and the name of its save. Raises InvalidInput."""
     run = replay.simulation
-    marks = [_clean_bookmark(mark) for mark in replay.document.bookmarks]
-    if not 1 <= len(marks) <= MAX_STEPS:
+    bookmarks = [_clean_bookmark(bookmark) for bookmark in replay.document.bookmarks]
+    if not 1 <= len(bookmarks) <= MAX_STEPS:
         allowed = f"1 to {MAX_STEPS}. Choose Bookmark in the menu at the beginning of each step"
-        raise InvalidInput("bookmarks", len(marks), allowed)
-    begins = [max(0, mark.time_us - 1) for mark in marks]  # a command at a bookmark belongs to the step after it
-    notes = [f"{(mark.time_us - begins[0]) // MINUTE}m {mark.note}" for mark in marks if mark.note]
+        raise InvalidInput("bookmarks", len(bookmarks), allowed)
+    # A command at a bookmark belongs to the step after it.
+    begins = [max(0, bookmark.time_us - 1) for bookmark in bookmarks]
+    notes = [f"{(bookmark.time_us - begins[0]) // MINUTE}m {bookmark.note}" for bookmark in bookmarks if bookmark.note]
     head, step = re.split(r"(?=\n\[\[step)", Path(__file__).with_suffix(".txt").read_text(encoding="utf-8"))
     text = head.format(
         title=_quote(_shorten(name[:1].upper() + name[1:].replace("-", " "), TITLE_LETTERS) or "Draft"),
-        idea=_quote(f"A run in {plural(len(marks), 'step')}."),
+        idea=_quote(f"A run in {plural(len(bookmarks), 'step')}."),
         scenario=_quote(write_line(run, TimeUs(begins[0]))),
         notes=_quote(notes),
     )
-    for mark, (since_us, until_us) in zip(marks, pairwise([*begins, run.now_us]), strict=True):
+    for bookmark, (since_us, until_us) in zip(bookmarks, pairwise([*begins, run.now_us]), strict=True):
         done = [(entry.time_us - since_us, entry.command) for entry in run.log if since_us < entry.time_us <= until_us]
         seconds = max(1, ceil((until_us - since_us) / SECOND))
         text += step.format(
-            text=_quote(re.sub(r"^bookmark \d+$", "", mark.name)),
+            text=_quote(re.sub(r"^bookmark \d+$", "", bookmark.name)),
             task=_quote(_write_task(run.world, [command for _, command in done])),
             speed=min(MAX_SPEED, ceil(seconds / WATCHED_S)),
             actions=_quote([f"{at_us / SECOND:.1f}s {_write_action(run.world, command)}" for at_us, command in done]),
@@ -77,8 +78,8 @@ def _shorten(text: str, letters: int) -> str:
     return shorten(clean_lines(text).translate(BRACES), letters, placeholder="…")
 
 
-def _clean_bookmark(mark: Bookmark) -> Bookmark:
-    return Bookmark(mark.time_us, _shorten(mark.name, TEXT_LETTERS), note=_shorten(mark.note, NOTE_LETTERS))
+def _clean_bookmark(bookmark: Bookmark) -> Bookmark:
+    return Bookmark(bookmark.time_us, _shorten(bookmark.name, TEXT_LETTERS), note=_shorten(bookmark.note, NOTE_LETTERS))
 
 
 def _quote(value: object) -> str:

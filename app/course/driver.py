@@ -1,7 +1,7 @@
 """The one driver of a lesson. Terminal, page, class and ``lesson check`` call its methods, and show view.py's
 description of it.
 
-What the learner commits becomes a mark of the run (app/run/lesson_marks.py), so any front end can continue a lesson,
+What the learner commits is recorded in the run (app/run/lesson_records.py), so any front end can continue a lesson,
 also in the middle of a step. The driver is its session's guide: the clock stops for it at each action and at each
 whole second, so the outcome doesn't depend on the speed.
 
@@ -20,13 +20,13 @@ from app.base.formatting import to_sentence
 from app.course.forms import is_plain_payment, write_payment
 from app.course.hints import build_hint, count_hints
 from app.course.lesson import Question, Values
-from app.course.marks import abridge, find_first, find_first_answer, has_missed
 from app.course.progress import Progress
+from app.course.records import abridge, find_first, find_first_answer, has_missed
 from app.course.runs import get_student
 from app.course.wording import Reader
 from app.run.actions.language import Plan, parse_actions
 from app.run.advice import explain_mistake
-from app.run.lesson_marks import REPLY, Kind, Mark, Verdict, read_mark, read_marks
+from app.run.lesson_records import REPLY, Kind, LessonRecord, Verdict, read_record, read_records
 from app.run.session import SPEEDS, Session
 from chain.errors import ChainroomError, CommandRefused, InvalidInput, InvalidTransaction
 from chain.simulation.world import World
@@ -51,10 +51,10 @@ class LessonRun:
         session.guides.append(self)
         progress.own_node = session.own_node
         if session.replay is None and progress.reader is not Reader.CLASS:
-            progress.resume(self.world, self.marks)
+            progress.resume(self.world, self.records)
         self.seen = 0 if self.lesson.is_task else len(progress.reached)
         """The number of steps that the learner has gone on from. A task stays as it was answered."""
-        self.is_reopened = self.lesson.is_task and find_first(self.marks, "first") is not None
+        self.is_reopened = self.lesson.is_task and find_first(self.records, "first") is not None
         """Whether it is a task that was answered before this run was opened."""
         is_marked = (self.lesson.is_exam or bool(get_student(session.simulation))) and not session.is_copy
         self._is_rule_due = progress.has_points and is_marked and not self.lesson.is_task  # the list of tasks has it
@@ -77,7 +77,7 @@ class LessonRun:
         self.memo: dict[Hashable, Any] = {}
         """What the figures have worked out in this attempt at a step."""
         self._pending: list[tuple[TimeUs, Plan]] = []
-        self._planned: Mark | None = None
+        self._planned: LessonRecord | None = None
         self._opened_us = max(session.end_us, session.catch_up_us or 0)
         """Actions up to this moment are already part of the run."""
 
@@ -87,32 +87,32 @@ class LessonRun:
         return self.session.simulation.world
 
     @property
-    def marks(self) -> list[Mark]:
+    def records(self) -> list[LessonRecord]:
         """What the learner has done."""
-        return read_marks(self.session.bookmarks)
+        return read_records(self.session.bookmarks)
 
     @property
     def stage(self) -> Stage:
         """Where the learner is. In a class, the teacher asks the questions."""
         progress = self.progress
-        marks = self.marks
+        records = self.records
         asks = not progress.reader.is_in_class
-        if asks and self.is_story_due and not (marks or progress.reached):
+        if asks and self.is_story_due and not (records or progress.reached):
             return "story"
-        if asks and self.lesson.question and not progress.reached and find_first(marks, "guess") is None:
+        if asks and self.lesson.question and not progress.reached and find_first(records, "guess") is None:
             return "guess"
-        if self._is_rule_due and not marks:
+        if self._is_rule_due and not records:
             return "rule"
         if self.seen < len(progress.reached):
             return "reached"
         if not progress.is_done:
             return "step"
-        return "review" if asks and self.lesson.review and find_first(marks, "review") is None else "summary"
+        return "review" if asks and self.lesson.review and find_first(records, "review") is None else "summary"
 
     @property
     def is_missed(self) -> bool:
         """Whether this is a task of an exam, and its one try has failed."""
-        return self.lesson.is_task and has_missed(self.marks)
+        return self.lesson.is_task and has_missed(self.records)
 
     @property
     def is_task_over(self) -> bool:
@@ -167,9 +167,9 @@ class LessonRun:
     def _note_choice(self, kind: Kind, sentence: str, question: Question, choice: int) -> None:
         if not 0 <= choice < len(question.answers):
             raise InvalidInput("answer", choice, f"0 to {len(question.answers) - 1}")
-        if find_first(self.marks, kind) is None:  # the first answer counts
+        if find_first(self.records, kind) is None:  # the first answer counts
             text = sentence.format(answer=question.answers[choice])
-            self._record(Mark(self.progress.begin_us, text, kind, choice=choice))
+            self._record(LessonRecord(self.progress.begin_us, text, kind, choice=choice))
 
     # A step -----------------------------------------------------------------------------------------------------------
 
@@ -288,7 +288,7 @@ class LessonRun:
         parse_actions(texts)  # before anything has changed
         self.leave_moment()
         text = f"Step {progress.number} was tried."
-        attempt = Mark(session.now_us, text, "try", step=progress.number, fields=dict(entries), actions=texts)
+        attempt = LessonRecord(session.now_us, text, "try", step=progress.number, fields=dict(entries), actions=texts)
         self._note_answer(entries)
         self._forget(progress.number, ("try",))
         self._record(attempt)
@@ -390,15 +390,15 @@ class LessonRun:
 
     def _note_help(self, kind: Kind, sentence: str) -> None:
         number = self.progress.number
-        if not any((mark.kind, mark.step) == (kind, number) for mark in self.marks):
-            self._record(Mark(self.progress.begin_us, sentence.format(number=number), kind, step=number))
+        if not any((record.kind, record.step) == (kind, number) for record in self.records):
+            self._record(LessonRecord(self.progress.begin_us, sentence.format(number=number), kind, step=number))
 
     # First answers ----------------------------------------------------------------------------------------------------
 
     @property
-    def first_answer(self) -> Mark | None:
+    def first_answer(self) -> LessonRecord | None:
         """That of the current step."""
-        return find_first_answer(self.marks, self.progress.number)
+        return find_first_answer(self.records, self.progress.number)
 
     def _note_answer(self, entries: Mapping[str, str]) -> None:
         """Record a step's first answer before its outcome shows, since the learner could go back in between."""
@@ -407,13 +407,13 @@ class LessonRun:
         first = self.first_answer
         if first is None and progress.records_answers:
             text = f"Step {number} was answered."
-            self._record(Mark(progress.begin_us, text, "first", step=number, fields=dict(entries)))
+            self._record(LessonRecord(progress.begin_us, text, "first", step=number, fields=dict(entries)))
         elif first is not None and abridge(first.fields) != abridge(entries):
             self._judge_first(number, "wrong", TAKEN_BACK)
 
     def _judge_first(self, number: int, verdict: Verdict, text: str) -> None:
         """Give a step's first answer its verdict, unless it has one."""
-        first = find_first_answer(self.marks, number)
+        first = find_first_answer(self.records, number)
         if first is None or first.verdict != "open":
             return
         self._forget(number, ("first",))
@@ -428,7 +428,7 @@ class LessonRun:
         """Judge the first answer to a step that has succeeded or failed."""
         progress = self.progress
         step = self.lesson.step[number - 1]
-        is_answered = step.is_manual or any((mark.kind, mark.step) == ("try", number) for mark in self.marks)
+        is_answered = step.is_manual or any((record.kind, record.step) == ("try", number) for record in self.records)
         if number < progress.number and (is_answered or progress.reached[number - 1].fields):
             self._judge_first(number, "right", f"The first answer to step {number} was right.")
         elif number == progress.number and is_answered:  # a clock that merely ran on is no answer
@@ -456,14 +456,14 @@ class LessonRun:
         progress = self.progress
         before = len(progress.reached)
         had_failed = bool(progress.setback)
-        progress.advance(self.world, self.marks, MAX_SECONDS)
+        progress.advance(self.world, self.records, MAX_SECONDS)
         if len(progress.reached) > before or (progress.setback and not had_failed):
             self._end_attempt(before)
         attempt = progress.attempt
         if attempt is not None and progress.is_waiting and not self._is_taken(attempt):
             self._plan(attempt, self._opened_us)  # it was begun before the run was opened
 
-    def _is_taken(self, attempt: Mark) -> bool:
+    def _is_taken(self, attempt: LessonRecord) -> bool:
         """Return whether this driver, another one or another program already performs an attempt."""
         drivers = (guide for guide in self.session.guides if isinstance(guide, LessonRun))
         return self.session.is_copy or any(driver._planned == attempt for driver in drivers)
@@ -479,16 +479,16 @@ class LessonRun:
             self.hints = []
         if session.replay is not None:
             return
-        recorded = {mark.step for mark in self.marks if mark.kind == "step"}
-        for mark in progress.reached[before:]:
-            # A class computes its steps again, because its pages would show their marks a second time, as captions.
-            if mark.step not in recorded and (mark.fields or progress.reader is not Reader.CLASS):
-                self._record(mark)
+        recorded = {record.step for record in self.records if record.kind == "step"}
+        for record in progress.reached[before:]:
+            # A class computes its steps again, because its pages would show their records a second time, as captions.
+            if record.step not in recorded and (record.fields or progress.reader is not Reader.CLASS):
+                self._record(record)
         self._judge_attempt(before + 1)
         if progress.setback and self.lesson.counts_tries:
             self._note_retry()
 
-    def _plan(self, attempt: Mark, after_us: int) -> None:
+    def _plan(self, attempt: LessonRecord, after_us: int) -> None:
         """Plan the actions of an attempt that are due after a moment."""
         self._planned = attempt
         plans = []
@@ -511,7 +511,7 @@ class LessonRun:
                 self._pending = []
                 reason = error.message if isinstance(error, CommandRefused) else explain_mistake(error)
                 text = f"That was refused. {to_sentence(reason)}"
-                self._record(Mark(session.now_us, text, "refusal", step=self.progress.number))
+                self._record(LessonRecord(session.now_us, text, "refusal", step=self.progress.number))
                 self.follow()
 
     def _submit(self, plan: Plan) -> None:
@@ -520,13 +520,13 @@ class LessonRun:
                 self.session.submit(command)
             self.session.settle()
 
-    # Marks ------------------------------------------------------------------------------------------------------------
+    # Records ----------------------------------------------------------------------------------------------------------
 
-    def _record(self, mark: Mark) -> None:
-        self.session.bookmarks.add(mark.build_bookmark())
+    def _record(self, record: LessonRecord) -> None:
+        self.session.bookmarks.add(record.build_bookmark())
 
     def _forget(self, step: int, kinds: Iterable[Kind]) -> None:
         for bookmark in self.session.bookmarks:
-            mark = read_mark(bookmark)
-            if mark is not None and mark.step == step and mark.kind in kinds:
+            record = read_record(bookmark)
+            if record is not None and record.step == step and record.kind in kinds:
                 self.session.bookmarks.remove(bookmark)

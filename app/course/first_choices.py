@@ -10,9 +10,9 @@ from typing import Final, NamedTuple
 
 from app.base.text import clean
 from app.course.lesson import Lesson, Question, Step, Values
-from app.course.marks import find_choice, find_first, find_first_answer
 from app.course.progress import Progress
-from app.run.lesson_marks import Kind, Mark, Verdict
+from app.course.records import find_choice, find_first, find_first_answer
+from app.run.lesson_records import Kind, LessonRecord, Verdict
 from chain.errors import InvalidInput
 
 MAX_LETTERS: Final = 400
@@ -44,13 +44,13 @@ class ChoiceCount(NamedTuple):
     """How many have answered this part at all."""
 
 
-def list_first_choices(progress: Progress, marks: Sequence[Mark]) -> list[FirstChoice]:
+def list_first_choices(progress: Progress, records: Sequence[LessonRecord]) -> list[FirstChoice]:
     """Return what a learner has answered, in the lesson's order. Saves up to 0.4.0 have only the questions."""
     lesson = progress.lesson
     choices = [
-        _read_question(progress, "guess", marks),
-        *(_read_step(step, find_first_answer(marks, number)) for number, step in enumerate(lesson.step, 1)),
-        _read_question(progress, "review", marks),
+        _read_question(progress, "guess", records),
+        *(_read_step(step, find_first_answer(records, number)) for number, step in enumerate(lesson.step, 1)),
+        _read_question(progress, "review", records),
     ]
     return [choice for choice in choices if choice is not None]
 
@@ -59,10 +59,10 @@ def _get_question(lesson: Lesson, kind: Kind) -> Question | None:
     return lesson.question if kind == "guess" else lesson.review
 
 
-def _read_question(progress: Progress, kind: Kind, marks: Sequence[Mark]) -> FirstChoice | None:
+def _read_question(progress: Progress, kind: Kind, records: Sequence[LessonRecord]) -> FirstChoice | None:
     question = _get_question(progress.lesson, kind)
     unshuffled = _get_question(progress.source, kind)
-    if question is None or unshuffled is None or (index := find_choice(question, find_first(marks, kind))) is None:
+    if question is None or unshuffled is None or (index := find_choice(question, find_first(records, kind))) is None:
         return None
     answer = question.answers[index]
     group = f"answer {1 + [*map(progress.fill_dice, unshuffled.answers)].index(answer)}"
@@ -71,17 +71,17 @@ def _read_question(progress: Progress, kind: Kind, marks: Sequence[Mark]) -> Fir
     return FirstChoice(kind, question.ask, group, answer, verdict="wrong", note=question.misconception)
 
 
-def _read_step(step: Step, mark: Mark | None) -> FirstChoice | None:
-    if mark is None or mark.verdict == "open":
+def _read_step(step: Step, record: LessonRecord | None) -> FirstChoice | None:
+    if record is None or record.verdict == "open":
         return None
-    group: str = mark.verdict
-    note = clean(mark.text, MAX_LETTERS) if mark.verdict == "wrong" else ""
-    if mark.verdict == "wrong" and 1 <= mark.setback <= len(step.setback):
-        group = f"setback {mark.setback}"
-        says = step.setback[mark.setback - 1].says
+    group: str = record.verdict
+    note = clean(record.text, MAX_LETTERS) if record.verdict == "wrong" else ""
+    if record.verdict == "wrong" and 1 <= record.setback <= len(step.setback):
+        group = f"setback {record.setback}"
+        says = step.setback[record.setback - 1].says
         note = note if "{" in says else says  # only the attempt knew its measurements
-    label = "Show me" if mark.verdict == "shown" else label_entries(step, mark.fields)
-    return FirstChoice(f"step {mark.step}", step.task, group, label, verdict=mark.verdict, note=note)
+    label = "Show me" if record.verdict == "shown" else label_entries(step, record.fields)
+    return FirstChoice(f"step {record.step}", step.task, group, label, verdict=record.verdict, note=note)
 
 
 def label_entries(step: Step, entries: Values) -> str:

@@ -8,8 +8,8 @@ from msgspec.structs import replace
 
 from app.course.driver import LessonRun
 from app.course.lesson import Step, Values
-from app.course.marks import find_first_entries
 from app.course.probe import Probe
+from app.course.records import find_first_entries
 from app.course.subjects import read_subject
 from app.course.subjects.subject import Moment, Phase
 from app.figures.model import Control, Drag, Entries, Figure, Pick
@@ -43,14 +43,14 @@ def build_moment(run: LessonRun, entries: Entries | None = None) -> Moment:
     progress = run.progress
     index = run.seen
     step = run.lesson.step[index]
-    ends = [progress.begin_us, *(mark.time_us for mark in progress.reached), run.session.now_us]
+    ends = [progress.begin_us, *(record.time_us for record in progress.reached), run.session.now_us]
     at_us = ends[index] if run.is_withheld(index) else ends[index + 1]
     probe = Probe(run.world, ends[index], at_us, progress.begin_us, too_much=progress.too_much)
     starts = progress.build_starts(run.world, index)
     if _is_final(run):
         inputs = {field.key for field in step.input}
         looking_around = {key: value for key, value in run.entries.items() if key not in inputs}
-        present = starts | looking_around | find_first_entries(run.marks, index + 1)
+        present = starts | looking_around | find_first_entries(run.records, index + 1)
     else:
         present = starts | _find_committed(run) | run.entries
     entries = present if entries is None else entries
@@ -71,7 +71,7 @@ def _find_phase(run: LessonRun) -> Phase:
     if run.is_withheld(run.seen):
         return "trying"
     if run.is_missed and not progress.setback:
-        is_judged = run.lesson.step[run.seen].is_asked and find_first_entries(run.marks, run.seen + 1)
+        is_judged = run.lesson.step[run.seen].is_asked and find_first_entries(run.records, run.seen + 1)
         return "refused" if is_judged else "trying"
     if run.seen < len(progress.reached):
         return "done"
@@ -84,8 +84,8 @@ def _find_phase(run: LessonRun) -> Phase:
 
 def _find_committed(run: LessonRun) -> Values:
     """Return the entries of an attempt, which may have been begun before a restart or in another front end."""
-    marks = (mark for mark in run.marks if mark.step == run.seen + 1 and mark.kind in ("try", "step"))
-    return next((mark.fields for mark in marks if mark.fields), {})
+    records = (record for record in run.records if record.step == run.seen + 1 and record.kind in ("try", "step"))
+    return next((record.fields for record in records if record.fields), {})
 
 
 def _read_values(step: Step, entries: Entries) -> Values:

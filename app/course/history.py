@@ -11,11 +11,11 @@ import msgspec
 
 from app.base.storage.saves import SaveDocument, Saves
 from app.course.lesson import Lesson
-from app.course.marks import Independence, compute_independence, find_first
+from app.course.records import Independence, compute_independence, find_first
 from app.course.runs import get_saved_revision, get_saved_student, get_scenario_name, parse_scenario_name
 from app.course.students import find_spelling, identify
 from app.course.syllabus import list_tasks
-from app.run.lesson_marks import Mark, read_mark, read_marks
+from app.run.lesson_records import LessonRecord, read_record, read_records
 from app.run.session import LESSON
 from chain.errors import ChainroomError
 from chain.replay import Bookmark
@@ -40,9 +40,9 @@ class SavedAttempt(NamedTuple):
     student: str
     seed: int
     save: str
-    marks: list[Mark]
+    records: list[LessonRecord]
     revision: int = 1
-    """The revision of the course. The marks of another one may be about other steps."""
+    """The revision of the course. The records of another one may be about other steps."""
 
     @property
     def name(self) -> str:
@@ -57,17 +57,17 @@ class SavedAttempt(NamedTuple):
     @property
     def steps(self) -> int:
         """The number of complete steps."""
-        return max((mark.step for mark in self.marks if mark.kind == "step"), default=0)
+        return max((record.step for record in self.records if record.kind == "step"), default=0)
 
     @property
     def is_done(self) -> bool:
         """Whether all steps are complete."""
-        return any(mark.kind == "step" and mark.step == mark.steps for mark in self.marks)
+        return any(record.kind == "step" and record.step == record.steps for record in self.records)
 
     @property
     def is_reviewed(self) -> bool:
         """Whether the last question is answered."""
-        return find_first(self.marks, "review") is not None
+        return find_first(self.records, "review") is not None
 
 
 def read_attempts(saves: Saves, only_seed: int | None = None) -> list[SavedAttempt]:
@@ -81,26 +81,26 @@ def read_attempts(saves: Saves, only_seed: int | None = None) -> list[SavedAttem
             continue
         try:
             document = saves.read(entry.name)
-            marks = read_saved_marks(document)
+            records = read_saved_records(document)
             seed = msgspec.convert(document.get("seed"), int)
             revision = get_saved_revision(document.get("scenario"))
         except (ChainroomError, msgspec.ValidationError):
             continue
         lesson = scenario.removeprefix(LESSON)
         student = get_saved_student(document)
-        attempts.append(SavedAttempt(lesson, student, seed, save=entry.name, marks=marks, revision=revision))
+        attempts.append(SavedAttempt(lesson, student, seed, save=entry.name, records=records, revision=revision))
     return attempts
 
 
 def read_history(attempts: Sequence[SavedAttempt]) -> tuple[dict[str, Independence], SavedAttempt | None]:
-    """Return the finished lessons, each with its best mark, and the lesson left unfinished most recently."""
+    """Return the finished lessons, each with the least help that it took, and the one left unfinished last."""
     finished: dict[str, Independence] = {}
     tasks = list_tasks()
     lessons = [attempt for attempt in attempts if attempt.lesson not in tasks]
     for attempt in lessons:
         if attempt.is_done:
             earlier = finished.get(attempt.lesson, Independence.SHOWN)
-            finished[attempt.lesson] = min(earlier, compute_independence(attempt.marks), key=list(Independence).index)
+            finished[attempt.lesson] = min(earlier, compute_independence(attempt.records), key=list(Independence).index)
     latest = next((attempt for attempt in lessons if attempt.lesson not in finished), None)
     return finished, find_furthest(attempts, latest.lesson, latest.student) if latest else None
 
@@ -129,38 +129,38 @@ def find_furthest(attempts: Sequence[SavedAttempt], name: str, student: str) -> 
     if not own:
         return None
     furthest = max(own, key=lambda attempt: (attempt.steps, attempt.is_reviewed))  # the newest of equals
-    others = [mark for attempt in own if attempt.sitting == furthest.sitting for mark in attempt.marks]
-    return furthest._replace(marks=add_misses(furthest.marks, others))
+    others = [record for attempt in own if attempt.sitting == furthest.sitting for record in attempt.records]
+    return furthest._replace(records=add_misses(furthest.records, others))
 
 
-def add_misses(marks: list[Mark], others: list[Mark]) -> list[Mark]:
-    """Return some marks with the help that others record, the worst first answer to each step, and the first review.
+def add_misses(records: list[LessonRecord], others: list[LessonRecord]) -> list[LessonRecord]:
+    """Return some records with the help that others have, the worst first answer to each step, and the first review.
 
-    ``others`` are the marks of other saves, newest first.
+    ``others`` are the records of other saves, newest first.
     """
-    answers = [mark for mark in (*marks, *others) if mark.kind == "first"]
-    worst: dict[int, Mark] = {}
+    answers = [record for record in (*records, *others) if record.kind == "first"]
+    worst: dict[int, LessonRecord] = {}
     for answer in sorted(answers, key=lambda answer: PRECEDENCE.index(answer.verdict)):
         worst.setdefault(answer.step, answer)
-    gathered = [mark for mark in marks if mark.kind != "first" or mark == worst[mark.step]]
-    reviews = [mark for mark in (*marks, *others) if mark.kind == "review"][-1:]
-    gathered = [mark for mark in gathered if mark.kind != "review" or mark in reviews]
-    for mark in (*worst.values(), *reviews, *(mark for mark in others if mark.kind in HELP)):
-        if mark not in gathered:
-            gathered.append(mark)
+    gathered = [record for record in records if record.kind != "first" or record == worst[record.step]]
+    reviews = [record for record in (*records, *others) if record.kind == "review"][-1:]
+    gathered = [record for record in gathered if record.kind != "review" or record in reviews]
+    for record in (*worst.values(), *reviews, *(record for record in others if record.kind in HELP)):
+        if record not in gathered:
+            gathered.append(record)
     return gathered
 
 
-def is_ahead(marks: list[Mark], own: list[Mark]) -> bool:
-    """Return whether some marks have progress, a miss or help that one's own lack."""
-    theirs, ours = (sum(mark.kind in ("step", "review") for mark in either) for either in (marks, own))
-    lasting = (mark for mark in marks if mark.kind in HELP or mark.verdict in ("wrong", "shown"))
-    return theirs > ours or any(mark not in own for mark in lasting)
+def is_ahead(records: list[LessonRecord], own: list[LessonRecord]) -> bool:
+    """Return whether some records have progress, a miss or help that one's own lack."""
+    theirs, ours = (sum(record.kind in ("step", "review") for record in either) for either in (records, own))
+    lasting = (record for record in records if record.kind in HELP or record.verdict in ("wrong", "shown"))
+    return theirs > ours or any(record not in own for record in lasting)
 
 
-def read_saved_marks(document: SaveDocument) -> list[Mark]:
-    """Return the marks of a save. Raises ValidationError."""
-    return read_marks(msgspec.convert(document.get("bookmarks", ()), list[Bookmark]))
+def read_saved_records(document: SaveDocument) -> list[LessonRecord]:
+    """Return the records of a save. Raises ValidationError."""
+    return read_records(msgspec.convert(document.get("bookmarks", ()), list[Bookmark]))
 
 
 def get_full_name(lesson: Lesson) -> str:
@@ -168,11 +168,11 @@ def get_full_name(lesson: Lesson) -> str:
     return get_scenario_name(lesson).removeprefix(LESSON)
 
 
-def replace_marks(bookmarks: list[Bookmark], marks: list[Mark]) -> list[Bookmark]:
-    """Return a run's bookmarks with these marks in place of its own; the same list if it lacks none of them."""
-    present = read_marks(bookmarks)
-    lacking = [mark.build_bookmark() for mark in marks if mark not in present]
-    kept = [bookmark for bookmark in bookmarks if read_mark(bookmark) in (None, *marks)]
+def replace_records(bookmarks: list[Bookmark], records: list[LessonRecord]) -> list[Bookmark]:
+    """Return a run's bookmarks with these records in place of its own; the same list if it lacks none of them."""
+    present = read_records(bookmarks)
+    lacking = [record.build_bookmark() for record in records if record not in present]
+    kept = [bookmark for bookmark in bookmarks if read_record(bookmark) in (None, *records)]
     return sorted([*kept, *lacking], key=lambda bookmark: bookmark.time_us) if lacking else bookmarks
 
 
@@ -184,7 +184,7 @@ def gather_attempt(saves: Saves, attempts: Sequence[SavedAttempt], lesson: Lesso
     with saves.lock(furthest.save):
         document = saves.read(furthest.save)
         bookmarks = msgspec.convert(document.get("bookmarks", ()), list[Bookmark])
-        if (updated := replace_marks(bookmarks, furthest.marks)) is not bookmarks:
+        if (updated := replace_records(bookmarks, furthest.records)) is not bookmarks:
             gathered = document | {"bookmarks": msgspec.to_builtins(updated)}
             saves.write(furthest.save, gathered, overwrite=True, other_tables=saves.read_other_tables(furthest.save))
     return furthest.save

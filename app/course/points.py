@@ -1,6 +1,6 @@
 """The points of an exam, or of a lesson of 0.5.0. Only first answers count, since a setback tells what to do instead.
 
-That a step is complete is proved by the run. What was answered first is only recorded in its marks.
+That a step is complete is proved by the run. What was answered first is only known from its records.
 """
 
 from collections.abc import Sequence
@@ -9,9 +9,9 @@ from typing import Final, NamedTuple
 from app.base.formatting import plural
 from app.course.editions import MARKED_REVISIONS
 from app.course.lesson import Lesson, Step
-from app.course.marks import find_first_answer, grade_review, list_shown_steps
 from app.course.progress import Progress
-from app.run.lesson_marks import Mark
+from app.course.records import find_first_answer, grade_review, list_shown_steps
+from app.run.lesson_records import LessonRecord
 
 REASONS: Final = {"wrong": "Wrong at first", "shown": "Shown", "open": "Not done"}
 
@@ -58,19 +58,19 @@ def count_miss(step: Step) -> int:
     return -1 if step.is_either_or else 0
 
 
-def compute_score(progress: Progress, marks: Sequence[Mark]) -> Score:
+def compute_score(progress: Progress, records: Sequence[LessonRecord]) -> Score:
     """Return the points of a lesson that has them."""
     steps = enumerate(progress.lesson.step, 1)
-    parts = [_score_step(progress, number, marks) for number, step in steps if not step.practice]
-    if review := grade_review(progress.lesson, marks):
+    parts = [_score_step(progress, number, records) for number, step in steps if not step.practice]
+    if review := grade_review(progress.lesson, records):
         reason = {"right": "", "wrong": REASONS["wrong"]}.get(review, REASONS["open"])
         parts.append(Part("the last question", int(review == "right"), reason))
     return Score(parts)
 
 
-def _score_step(progress: Progress, number: int, marks: Sequence[Mark]) -> Part:
+def _score_step(progress: Progress, number: int, records: Sequence[LessonRecord]) -> Part:
     name = f"step {number}"
-    first = find_first_answer(marks, number)
+    first = find_first_answer(records, number)
     verdict = first.verdict if first else "right"  # a step that is done by hand has no answer to record
     if verdict == "wrong":
         points = count_miss(progress.lesson.step[number - 1])
@@ -80,14 +80,14 @@ def _score_step(progress: Progress, number: int, marks: Sequence[Mark]) -> Part:
     return Part(name, int(verdict == "right"), REASONS.get(verdict, ""))
 
 
-def compute_percent(progress: Progress, marks: Sequence[Mark]) -> float:
+def compute_percent(progress: Progress, records: Sequence[LessonRecord]) -> float:
     """Return the share of the points, or else of the complete steps. Up to 0.4.0, shown steps don't count."""
     if progress.has_points:
-        score = compute_score(progress, marks)
+        score = compute_score(progress, records)
         return 100 * score.points / max(1, len(score.parts))
     complete = set(range(1, len(progress.reached) + 1))
     if progress.lesson.revision in MARKED_REVISIONS:
-        complete -= list_shown_steps(marks)
+        complete -= list_shown_steps(records)
     return 100 * len(complete) / len(progress.lesson.step)
 
 
@@ -114,13 +114,13 @@ def describe_rule(lesson: Lesson) -> str:
     return f"{earning} a point if your first answer is right{losing}. {freedom.capitalize()}{limits}."
 
 
-def describe_price(progress: Progress, marks: Sequence[Mark]) -> str:
+def describe_price(progress: Progress, records: Sequence[LessonRecord]) -> str:
     """Return what it costs to be shown the current step."""
     if not progress.has_points:
         return "Your mark will say so. In homework, the step then earns nothing."
     if progress.step.practice:
         return "This step is practice, so it costs no point."
-    first = find_first_answer(marks, progress.number)
+    first = find_first_answer(records, progress.number)
     if first is None:
         return "It costs this step's point."
     if first.verdict == "open":

@@ -1,4 +1,4 @@
-"""Progress in a lesson. It is computed from the run and its marks, so it is never lost and can be proved.
+"""Progress in a lesson. It is computed from the run and its records, so it is never lost and can be proved.
 
 Goals and setbacks are checked at every whole second of virtual time, both in a lesson and in grading, so that the two
 agree. An answer counts from the moment it is given. This module only judges; driver.py acts.
@@ -17,12 +17,12 @@ from app.course.editions import MARKED_REVISIONS, get_edition
 from app.course.editions.answers import explain_wrong_answer, is_right
 from app.course.goals import is_personal, probe_goal
 from app.course.lesson import Lesson, Step, Values, adapt_lesson, fill_dice, name_controls
-from app.course.marks import find_first
 from app.course.playgrounds.playground import RULES, Playground, act, get_playground
 from app.course.probe import Probe, get_command_name
+from app.course.records import find_first
 from app.course.runs import compute_begin, get_student, is_sealed
 from app.course.wording import Reader
-from app.run.lesson_marks import REPLY, Mark
+from app.run.lesson_records import REPLY, LessonRecord
 from chain.errors import InvalidInput
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -62,9 +62,9 @@ class Progress:
         """Whether the learner is told only the mark, at the end."""
         self.own_node: int | None = None
         """In a class's terminal, the learner's node. What classmates do doesn't complete personal steps."""
-        self.reached: list[Mark] = []
+        self.reached: list[LessonRecord] = []
         """When and how each step was completed."""
-        self.attempt: Mark | None = None
+        self.attempt: LessonRecord | None = None
         """When the current step's button was pressed, and with which entries."""
         self.setback = ""
         """Why the attempt at the current step has failed. Only a run that branches off earlier can complete it."""
@@ -204,7 +204,7 @@ class Progress:
         except InvalidInput:  # a save may contain anything
             return False
         if outcome:
-            self._reach(replace(self.build_mark(at_us, outcome), fields=fields))
+            self._reach(replace(self.build_record(at_us, outcome), fields=fields))
         return bool(outcome)
 
     def solves(self, world: World, at_us: TimeUs, fields: Values) -> bool:
@@ -269,16 +269,16 @@ class Progress:
 
     # Advancing --------------------------------------------------------------------------------------------------------
 
-    def build_mark(self, at_us: TimeUs, text: str) -> Mark:
-        """Return the mark that completes the current step."""
-        return Mark(at_us, text, "step", step=self.number, steps=len(self.lesson.step))
+    def build_record(self, at_us: TimeUs, text: str) -> LessonRecord:
+        """Return the record that completes the current step."""
+        return LessonRecord(at_us, text, "step", step=self.number, steps=len(self.lesson.step))
 
-    def _reach(self, mark: Mark) -> None:
-        self.reached.append(mark)
+    def _reach(self, record: LessonRecord) -> None:
+        self.reached.append(record)
         self.attempt = None
         self.objection = ""
         self.setback_number = 0
-        self.next_us = max(self.next_us, _get_next_second(mark.time_us))
+        self.next_us = max(self.next_us, _get_next_second(record.time_us))
 
     def restart_step(self) -> None:
         """Forget what has happened in the current step, for a run that has gone back to its beginning."""
@@ -288,32 +288,34 @@ class Progress:
         self.setback_number = 0
         self.next_us = _get_next_second(self.since_us)
 
-    def _list_own(self, marks: Sequence[Mark]) -> list[Mark]:
-        """Return the marks of the current step. A page that leaves out steps counts differently."""
-        spend(len(marks))
-        return [mark for mark in marks if mark.step == self.number and mark.steps in (0, len(self.lesson.step))]
+    def _list_own(self, records: Sequence[LessonRecord]) -> list[LessonRecord]:
+        """Return the records of the current step. A page that leaves out steps counts differently."""
+        spend(len(records))
+        steps = len(self.lesson.step)
+        return [record for record in records if record.step == self.number and record.steps in (0, steps)]
 
-    def resume(self, world: World, marks: Sequence[Mark]) -> None:
-        """Restore completed steps from their marks, without evaluating a long run again."""
-        while not self.is_done and (mark := find_first(self._list_own(marks), "step")):
-            if not (self.is_asked and mark.time_us <= world.now_us and self.answer(world, mark.time_us, mark.fields)):
-                self._reach(mark)
+    def resume(self, world: World, records: Sequence[LessonRecord]) -> None:
+        """Restore completed steps from their records, without evaluating a long run again."""
+        while not self.is_done and (record := find_first(self._list_own(records), "step")):
+            is_due = self.is_asked and record.time_us <= world.now_us
+            if not (is_due and self.answer(world, record.time_us, record.fields)):
+                self._reach(record)
 
-    def advance(self, world: World, marks: Sequence[Mark] = (), max_seconds: int = 10**9) -> bool:
-        """Check further seconds of the run, and the answers among its marks. Return whether that was all."""
+    def advance(self, world: World, records: Sequence[LessonRecord] = (), max_seconds: int = 10**9) -> bool:
+        """Check further seconds of the run, and the answers among its records. Return whether that was all."""
         for _ in range(max_seconds):
-            if self.is_done or self.setback or not self._check_next(world, self._list_own(marks)):
+            if self.is_done or self.setback or not self._check_next(world, self._list_own(records)):
                 return True
         return False
 
-    def _check_next(self, world: World, marks: Sequence[Mark]) -> bool:
-        """Check the next second, or the answers, with the current step's marks. Return whether there may be more."""
+    def _check_next(self, world: World, records: Sequence[LessonRecord]) -> bool:
+        """Check the next second, or the answers, with the current step's records. Return whether there may be more."""
         spend(CHECK_WORK)
         if self.is_asked:
-            return any(self.answer(world, mark.time_us, mark.fields) for mark in marks if mark.kind == "step")
-        if self.attempt is None and self.reader is not Reader.CLASS_TERMINAL:  # there, the marks are the teacher's
-            self.attempt = find_first(marks, "try")
-        refusal = find_first(marks, "refusal")
+            return any(self.answer(world, record.time_us, record.fields) for record in records if record.kind == "step")
+        if self.attempt is None and self.reader is not Reader.CLASS_TERMINAL:  # there, the records are the teacher's
+            self.attempt = find_first(records, "try")
+        refusal = find_first(records, "refusal")
         if refusal is not None and refusal.time_us < self.next_us and self.has_setbacks:
             self.setback = refusal.text
         elif self.is_behind(world):
@@ -325,7 +327,7 @@ class Progress:
         if self.has_setbacks and (forbidden := self._describe_forbidden(world, at_us)):
             self.setback = forbidden
         elif outcome := self.describe_outcome(world, at_us):
-            self._reach(self.build_mark(at_us, outcome))
+            self._reach(self.build_record(at_us, outcome))
         elif self.has_setbacks and (setback := self._describe_setback(world, at_us)):
             self.setback = setback
         else:

@@ -6,10 +6,10 @@ import msgspec
 
 from app.base.storage.saves import SUFFIX, SaveDocument, Saves
 from app.course.editions import get_edition
-from app.course.history import add_misses, gather_attempt, is_ahead, read_attempts, read_saved_marks, replace_marks
+from app.course.history import add_misses, gather_attempt, is_ahead, read_attempts, read_saved_records, replace_records
 from app.course.lesson import Lesson
 from app.course.runs import get_revision, get_save_name, get_student
-from app.run.lesson_marks import read_marks
+from app.run.lesson_records import read_records
 from app.run.saves.journal import PAUSED
 from app.run.saves.last_run import is_continued, keep_run, save_killed, update_save
 from app.run.saves.starting import record_session
@@ -38,15 +38,15 @@ def _recall_misses(saves: Saves, session: Session) -> None:
     run = session.simulation
     if get_student(run) and get_edition(run.rules_version).has_points:
         attempts = (attempt for attempt in read_attempts(saves, run.seed) if attempt.revision == get_revision(run))
-        others = [mark for attempt in attempts for mark in attempt.marks]
-        marks = add_misses(read_marks(session.bookmarks), others)
-        session.bookmarks.replace_all(replace_marks(list(session.bookmarks), marks))
+        others = [record for attempt in attempts for record in attempt.records]
+        records = add_misses(read_records(session.bookmarks), others)
+        session.bookmarks.replace_all(replace_records(list(session.bookmarks), records))
 
 
 def can_replace(saves: Saves, name: str, session: Session) -> bool:
-    """Return whether a save holds nothing that another tab or terminal has added. Puzzles leave only marks."""
+    """Return whether a save holds nothing that another tab or terminal has added. Puzzles leave only records."""
     try:
-        return not is_ahead(read_saved_marks(saves.read(name)), read_marks(session.bookmarks))
+        return not is_ahead(read_saved_records(saves.read(name)), read_records(session.bookmarks))
     except (ChainroomError, msgspec.ValidationError):
         return True
 

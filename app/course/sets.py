@@ -18,7 +18,7 @@ from app.course.catalogue import adopt_lesson, find_known_lesson, find_lesson, f
 from app.course.editions import find_present_revision, list_frozen_revisions, list_revisions
 from app.course.history import SavedAttempt, find_furthest, find_sitting, get_full_name, list_own
 from app.course.lesson import Lesson
-from app.course.marks import compute_independence, has_missed
+from app.course.records import compute_independence, has_missed
 from app.course.runs import is_sealed
 from app.course.students import is_same_student, read_student
 from app.course.syllabus import Exam, list_exams, list_tasks, read_short_path, read_units
@@ -227,7 +227,7 @@ def describe_set(lesson_set: LessonSet, attempts: Sequence[SavedAttempt], studen
 
 def _describe_lesson(lesson: Lesson, attempts: Sequence[SavedAttempt], student: str) -> Row:
     attempt = find_furthest(attempts, get_full_name(lesson), student)
-    if attempt is None or not attempt.marks:
+    if attempt is None or not attempt.records:
         return Row(lesson.name, lesson.title, "open", plural(len(lesson.step), "step"))
     lesson = revise_lesson(lesson, attempt.revision)
     if not attempt.is_done:
@@ -236,7 +236,7 @@ def _describe_lesson(lesson: Lesson, attempts: Sequence[SavedAttempt], student: 
         return Row(lesson.name, lesson.title, "begun", "one last question")
     if is_sealed(lesson, student):
         return Row(lesson.name, lesson.title, "answered", "answered")
-    return Row(lesson.name, lesson.title, "done", compute_independence(attempt.marks))
+    return Row(lesson.name, lesson.title, "done", compute_independence(attempt.records))
 
 
 def _describe_tasks(tasks: Sequence[Lesson], attempts: Sequence[SavedAttempt], student: str) -> Section:
@@ -265,9 +265,9 @@ def _iter_tasks(exam: Exam, attempts: Sequence[SavedAttempt], student: str) -> I
     for number, name in enumerate(exam.task_names, 1):
         attempt = find_furthest(attempts, name, student)
         title = f"Task {number}"
-        if attempt is None or not attempt.marks:
+        if attempt is None or not attempt.records:
             yield Row(name, title, "open")
-        elif has_missed(attempt.marks):
+        elif has_missed(attempt.records):
             yield Row(name, title, "missed", "wrong")
         else:
             yield Row(name, title, "done", "right") if attempt.is_done else Row(name, title, "begun", "begun")

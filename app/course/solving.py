@@ -13,7 +13,7 @@ from app.course.lesson import Lesson, Values, Wrong
 from app.course.progress import UNEXPLAINED, Progress
 from app.course.runs import build_start, perform
 from app.run.bookmarks import Bookmarks
-from app.run.lesson_marks import REPLY, Mark
+from app.run.lesson_records import REPLY, LessonRecord
 from app.run.session import Session
 from chain.errors import ChainroomError, CommandRefused
 from chain.replay import Bookmark
@@ -49,7 +49,7 @@ class MetSetback(NamedTuple):
 class Trial(NamedTuple):
     """What a lesson's solutions have led to."""
 
-    reached: list[Mark]
+    reached: list[LessonRecord]
     setbacks: list[tuple[Wrong, str]]
     """What the learner is told after each wrong solution; empty if nothing happens."""
     met: set[MetSetback]
@@ -148,7 +148,7 @@ def try_lesson(stages: Stages) -> Trial:
         reason = progress.setback or progress.objection
         raise FaultyLesson(f"its solution doesn't reach the goal of step {progress.number}. {reason}".strip(" ."))
     graded = Progress(lesson, solved.session.simulation)
-    graded.advance(solved.world, solved.marks)
+    graded.advance(solved.world, solved.records)
     if all(step.button for step in lesson.step) and graded.reached != progress.reached:
         raise FaultyLesson("grading and playing its solution disagree, so a goal depends on later events")
     setbacks = []
@@ -193,9 +193,11 @@ def _try_all_steps(stages: Stages, wrong: Wrong, end_us: TimeUs) -> str:
     simulation = start.session.simulation
     progress = start.progress
     replies = enumerate(wrong.answers, 1)
-    marks = [Mark(simulation.now_us, "", "step", step=number, fields={REPLY: reply}) for number, reply in replies]
+    records = [
+        LessonRecord(simulation.now_us, "", "step", step=number, fields={REPLY: reply}) for number, reply in replies
+    ]
     perform(simulation, wrong.do, end_us)
-    progress.advance(simulation.world, marks)
+    progress.advance(simulation.world, records)
     if progress.is_done:
         raise FaultyLesson("reaches every goal")
     return progress.setback

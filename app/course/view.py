@@ -14,16 +14,16 @@ from app.course.forms import StepFormModel, build_form, is_offered
 from app.course.gestures import find_leading, list_figures, list_story_figures, list_untouched, needs_gesture
 from app.course.hints import count_hints
 from app.course.lesson import Question, Step, Values
-from app.course.marks import compute_independence, find_choice, find_first, find_first_answer, find_first_entries
 from app.course.playgrounds.figures import build_output
 from app.course.playgrounds.playground import RULES, get_playground
 from app.course.points import compute_score, describe_price, describe_rule
+from app.course.records import compute_independence, find_choice, find_first, find_first_answer, find_first_entries
 from app.course.runs import get_student
 from app.course.story import StoryView, describe_story
 from app.course.wording import Reader
 from app.figures.model import COMMIT, Control, Drag, Figure, Pick, Type
 from app.run.address_holders import get_person_name
-from app.run.lesson_marks import Kind
+from app.run.lesson_records import Kind
 from chain.simulation.double_spend_attack import get_people
 
 Lead = Literal["commit", "go_back", "wait", "by_hand", "program", "teacher", "go_on", "leave", "solution"]
@@ -225,7 +225,7 @@ def is_marked(run: LessonRun) -> bool:
 def find_price(run: LessonRun) -> str:
     """Return what follows from being shown the solution of the current step."""
     if is_marked(run):
-        return describe_price(run.progress, run.marks)
+        return describe_price(run.progress, run.records)
     if get_student(run.session.simulation):
         return "Your teacher will see that it was shown."
     return "You will learn more if you try it yourself first."
@@ -270,13 +270,13 @@ def _add_outcome(run: LessonRun, view: StepView, index: int) -> None:
     """Add what was answered in a step, and what the learner may know of its outcome."""
     progress = run.progress
     step = run.lesson.step[index]
-    entries = find_first_entries(run.marks, index + 1)
+    entries = find_first_entries(run.records, index + 1)
     label = f"{label_entries(step, entries)}." if entries else ""
     if run.is_withheld(index):
         view.answer = f"{RECORDED} {label}".strip()
         view.lead = "go_on" if run.is_missed or index < len(progress.reached) else "wait"
     elif run.is_missed:
-        first = find_first_answer(run.marks, index + 1)
+        first = find_first_answer(run.records, index + 1)
         view.lead = "leave"
         view.setback = progress.setback
         reason = clean(first.text, 2 * MAX_LETTERS) if first and entries else WRONG
@@ -393,17 +393,17 @@ def describe_summary(run: LessonRun) -> SummaryView:
     """Return the learner's mark, and the answers to the lesson's questions."""
     lesson = run.lesson
     if run.is_sealed:
-        mark = "" if lesson.is_task else compute_score(run.progress, run.marks).describe()
+        mark = "" if lesson.is_task else compute_score(run.progress, run.records).describe()
         return SummaryView(mark, "", None, None, ())
 
     def reveal(question: Question, kind: Kind) -> ResultView:
-        own = find_choice(question, find_first(run.marks, kind))
+        own = find_choice(question, find_first(run.records, kind))
         return ResultView(question.ask, question.answers, question.right - 1, own, question.reveal)
 
     guess = reveal(lesson.question, "guess") if lesson.question else None
     review = reveal(lesson.review, "review") if lesson.review else None
-    independence = compute_independence(run.marks)
+    independence = compute_independence(run.records)
     if not run.progress.has_points:
         return SummaryView(independence if is_marked(run) else "", "", guess, review, lesson.background)
-    score = compute_score(run.progress, run.marks)
+    score = compute_score(run.progress, run.records)
     return SummaryView(f"{score.describe()}, {independence}", score.describe_losses(), guess, review, lesson.background)

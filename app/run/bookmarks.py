@@ -9,8 +9,8 @@ from chain.replay import Bookmark
 class Bookmarks(Sequence[Bookmark]):  # noqa: PLW1641  # it changes, so it has no hash
     """Bookmarks in the order of time, and the one that the user has stepped to. They change in place."""
 
-    def __init__(self, marks: Iterable[Bookmark] = ()) -> None:
-        self._marks = tuple(marks)
+    def __init__(self, bookmarks: Iterable[Bookmark] = ()) -> None:
+        self._bookmarks = tuple(bookmarks)
         self.slide: Bookmark | None = None
         """The caption that the user has stepped to or is given time to read (app/timeline/slides.py), or None."""
 
@@ -21,46 +21,46 @@ class Bookmarks(Sequence[Bookmark]):  # noqa: PLW1641  # it changes, so it has n
     def __getitem__(self, index: slice) -> Sequence[Bookmark]: ...
 
     def __getitem__(self, index: int | slice) -> Bookmark | Sequence[Bookmark]:
-        return self._marks[index]
+        return self._bookmarks[index]
 
     def __iter__(self) -> Iterator[Bookmark]:
-        return iter(self._marks)
+        return iter(self._bookmarks)
 
     def __len__(self) -> int:
-        return len(self._marks)
+        return len(self._bookmarks)
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Sequence) and self._marks == tuple(other)
+        return isinstance(other, Sequence) and self._bookmarks == tuple(other)
 
     def __repr__(self) -> str:
-        return f"Bookmarks({self._marks})"
+        return f"Bookmarks({self._bookmarks})"
 
     def list_until(self, time_us: int) -> list[Bookmark]:
         """Return those up to a moment, including it."""
-        return [mark for mark in self._marks if mark.time_us <= time_us]
+        return [bookmark for bookmark in self._bookmarks if bookmark.time_us <= time_us]
 
-    def add(self, mark: Bookmark) -> None:
+    def add(self, bookmark: Bookmark) -> None:
         """Add a bookmark after the others of its moment."""
-        self._sort([*self._marks, mark])
+        self._sort([*self._bookmarks, bookmark])
 
     def remove(self, old: Bookmark) -> None:
         """Remove this very bookmark, and none that is equal to it."""
-        self._marks = tuple(mark for mark in self._marks if mark is not old)
+        self._bookmarks = tuple(bookmark for bookmark in self._bookmarks if bookmark is not old)
         if self.slide is old:
             self.slide = None
 
     def replace(self, old: Bookmark, new: Bookmark) -> None:
         """Put a bookmark in the place of another, or add it if that is gone."""
-        if any(mark is old for mark in self._marks):
-            self._sort(new if mark is old else mark for mark in self._marks)
+        if any(bookmark is old for bookmark in self._bookmarks):
+            self._sort(new if bookmark is old else bookmark for bookmark in self._bookmarks)
         else:
             self.add(new)
         if self.slide is old:
             self.slide = new
 
-    def replace_all(self, marks: Iterable[Bookmark]) -> None:
+    def replace_all(self, bookmarks: Iterable[Bookmark]) -> None:
         """Take other bookmarks, in their order."""
-        self._marks = tuple(marks)
+        self._bookmarks = tuple(bookmarks)
 
-    def _sort(self, marks: Iterable[Bookmark]) -> None:
-        self._marks = tuple(sorted(marks, key=lambda mark: mark.time_us))
+    def _sort(self, bookmarks: Iterable[Bookmark]) -> None:
+        self._bookmarks = tuple(sorted(bookmarks, key=lambda bookmark: bookmark.time_us))

@@ -28,12 +28,12 @@ class SaveLink(NamedTuple):
     name: str = ""
     identity: str = ""
     """Empty for what the run must never change: a recording of the program, a file outside the saves, or ``last``."""
-    marks_digest: str = ""
+    bookmarks_digest: str = ""
     """Of its bookmarks, to notice when another program has changed them."""
 
     def encode(self) -> str:
         """Return the text of its highlight, which is empty if it leads to no save."""
-        return f"{self.identity} {self.marks_digest} {self.name}" if self.identity else ""
+        return f"{self.identity} {self.bookmarks_digest} {self.name}" if self.identity else ""
 
 
 NO_LINK: Final = SaveLink()
@@ -82,7 +82,7 @@ class SaveState(msgspec.Struct):
         self.family = self.family or simulation.compute_digest()
 
 
-def digest_marks(document: SaveDocument) -> str:
+def digest_bookmarks(document: SaveDocument) -> str:
     """Return a digest of a saved run's bookmarks."""
     return hashlib.sha256(json.dumps(document.get("bookmarks", ())).encode()).hexdigest()[:16]
 
@@ -90,7 +90,7 @@ def digest_marks(document: SaveDocument) -> str:
 def link_save(saves: Saves, name: str, document: SaveDocument) -> SaveLink:
     """Return the link to a save that has just been read or written. Raises MissingFile, InvalidInput."""
     entry = saves.get_entry(name)
-    return SaveLink(entry.name, "" if entry.name == LAST else entry.identity, digest_marks(document))
+    return SaveLink(entry.name, "" if entry.name == LAST else entry.identity, digest_bookmarks(document))
 
 
 def link_file(saves: Saves, path: Path, document: SaveDocument) -> SaveLink:
@@ -106,8 +106,8 @@ def read_link(document: SaveDocument) -> SaveLink:
     """Return the link that is recorded in a saved run that is known to be readable."""
     text = "".join(highlight["text"] for highlight in document.get("highlights", ()) if highlight["kind"] == ORIGIN)
     match text.split(" ", 2):
-        case [identity, marks_digest, name]:
-            return SaveLink(fit_name(name), identity, marks_digest)
+        case [identity, bookmarks_digest, name]:
+            return SaveLink(fit_name(name), identity, bookmarks_digest)
     return NO_LINK
 
 

@@ -24,7 +24,7 @@ from app.base.models import ExperimentResult
 from app.run.blocks.index import get_index
 from app.run.bookmarks import Bookmarks
 from app.run.engine_thread import Job
-from app.run.lesson_marks import read_mark
+from app.run.lesson_records import read_record
 from app.run.save_state import SaveState
 from app.run.snapshots.checkpoints import Checkpoints
 from app.run.snapshots.run_cache import iter_cached
@@ -100,7 +100,7 @@ class Guide(Protocol):
 
     @property
     def is_sealed(self) -> bool:
-        """Whether its marks would give verdicts away."""
+        """Whether its lesson's records would give verdicts away."""
 
     def advance(self) -> None:
         """Act on the run as it is now. It may give commands, and stop the clock."""
@@ -204,9 +204,9 @@ class Session(msgspec.Struct, eq=False, dict=True):
 
     @property
     def shown_bookmarks(self) -> Sequence[Bookmark]:
-        """The bookmarks without the marks of an assigned exam."""
+        """The bookmarks without the records of an assigned exam."""
         if any(guide.is_sealed for guide in self.guides):
-            return [bookmark for bookmark in self.bookmarks if read_mark(bookmark) is None]
+            return [bookmark for bookmark in self.bookmarks if read_record(bookmark) is None]
         return self.bookmarks
 
     @property
@@ -535,7 +535,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
         return record.subject
 
     def _complete_moment(self, time_us: TimeUs) -> None:
-        """Handle all events up to a time. Not in a lesson, whose marks and grading rely on the times of its actions."""
+        """Handle all events up to a time. Not in a lesson, whose records and grading need the times of its actions."""
         if self.is_lesson:
             return
         with self._surviving_failure():
@@ -551,9 +551,9 @@ class Session(msgspec.Struct, eq=False, dict=True):
         """Bookmark a moment, by default the one under the cursor."""
         if at_us is None and self.is_at_work and not (self.is_busy or self.is_copy or self.simulation.failure):
             self._complete_moment(self.now_us)  # a pause may lie between events of one microsecond, but a slide can't
-        mark = Bookmark(self.cursor_us if at_us is None else at_us, name)
-        self.bookmarks.add(mark)
-        return mark
+        bookmark = Bookmark(self.cursor_us if at_us is None else at_us, name)
+        self.bookmarks.add(bookmark)
+        return bookmark
 
     def branch(self, run: Simulation | None = None) -> "Session":
         """Return a new future that continues from the cursor. This session is paused but otherwise unchanged.

@@ -352,9 +352,9 @@ class ChainroomApp(WalletProgram):
 
         get_index(self.session.simulation.world)
         if self.session.has_applications:
-            from app.views.contracts.exploits import mark_attacks
+            from app.views.contracts.exploits import bookmark_attacks
 
-            mark_attacks(self.session)
+            bookmark_attacks(self.session)
         if self.session.is_lesson:
             from app.terminal.course.attempt import follow_lesson
 

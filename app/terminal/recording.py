@@ -127,17 +127,17 @@ async def build_film(app: _Stage, session: Session) -> str:
     header = {"version": 2, "width": SIZE[0], "height": SIZE[1], "title": clean_lines(app.title)}
     events: list[tuple[float, str, str]] = []
     shown = [""] * SIZE[1]
-    app.follow_run()  # it marks attacks on contracts
+    app.follow_run()  # it bookmarks attacks on contracts
     slides = list_slides(session)
-    marks = [mark for mark in session.bookmarks if find_index(slides, mark) is None]
+    bookmarks = [bookmark for bookmark in session.bookmarks if find_index(slides, bookmark) is None]
     begin_s = 0.0
     for shot in _iter_shots(session):
         await _show(app, session, shot)
         now = [strip.render(console) for strip in render_screen(app.screen)]
         changed = [(y, text) for y, text in enumerate(now) if text != shown[y]]
         events.append((begin_s, "o", "".join(f"\x1b[{y + 1};1H{text}" for y, text in changed)))
-        while marks and marks[0].time_us <= shot.at_us:
-            events.append((begin_s, "m", clean_lines(marks.pop(0).name)))
+        while bookmarks and bookmarks[0].time_us <= shot.at_us:
+            events.append((begin_s, "m", clean_lines(bookmarks.pop(0).name)))
         if shot.slide is not None:
             events.append((begin_s, "m", clean_lines(shot.slide.name)))
         shown = now

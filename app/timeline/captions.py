@@ -12,7 +12,7 @@ from app.run.blocks.heads import get_canonical, get_running_heads
 from app.run.commands.command_words import describe_recorded, find_transaction
 from app.run.faults.side_words import describe_sides
 from app.run.faults.sides import is_disrupted, list_sides
-from app.run.lesson_marks import read_mark
+from app.run.lesson_records import read_record
 from app.run.protocols.events import get_log
 from app.run.protocols.presentation import get_making, get_presentation
 from app.run.saves.last_run import is_own
@@ -64,12 +64,13 @@ class RunCaption(NamedTuple):
 
 def build_note(session: Session) -> str:
     """Return the presenter's note at the previous bookmark, and the next bookmark. Empty for runs without notes."""
-    marks = [bookmark for bookmark in session.bookmarks if read_mark(bookmark) is None]
-    if not any(mark.note for mark in marks):
+    bookmarks = [bookmark for bookmark in session.bookmarks if read_record(bookmark) is None]
+    if not any(bookmark.note for bookmark in bookmarks):
         return ""
-    index = count_reached(session, marks)
-    note = marks[index - 1].note if index else ""
-    ahead = [f"next, at {format_clock(mark.time_us)[:-4]}: {mark.name}" for mark in marks[index : index + 1]]
+    index = count_reached(session, bookmarks)
+    note = bookmarks[index - 1].note if index else ""
+    following = bookmarks[index : index + 1]
+    ahead = [f"next, at {format_clock(bookmark.time_us)[:-4]}: {bookmark.name}" for bookmark in following]
     return " · ".join(filter(None, (note, *ahead)))
 
 

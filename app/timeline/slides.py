@@ -16,7 +16,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from app.base.storage.accounts import WalletAccount
-from app.run.lesson_marks import read_mark
+from app.run.lesson_records import read_record
 from app.run.session import FOUND, LONGEST_TICK_S, SPEEDS, Session
 from app.timeline.locations import LOCATION, read_account, read_location
 from chain.replay import Bookmark
@@ -37,16 +37,16 @@ _TIME: Final = attrgetter("time_us")
 
 
 def is_caption(bookmark: Bookmark) -> bool:
-    """Return whether a bookmark tells the audience something. Of a lesson's marks, only the outcomes in the run do."""
-    mark = read_mark(bookmark)
-    if mark is not None:
-        return mark.kind in ("step", "end") and not mark.fields
+    """Return whether a bookmark tells the audience anything. Of a lesson's records, only the outcomes in the run do."""
+    record = read_record(bookmark)
+    if record is not None:
+        return record.kind in ("step", "end") and not record.fields
     return bool(bookmark.name.strip()) and not re.fullmatch(UNNAMED, bookmark.name)
 
 
 def hide_notes(bookmarks: Iterable[Bookmark]) -> list[Bookmark]:
-    """Return bookmarks for an audience. In a lesson's marks of earlier releases, the note is the record."""
-    return [bookmark if read_mark(bookmark) else replace(bookmark, note="") for bookmark in bookmarks]
+    """Return bookmarks for an audience. Earlier releases kept a lesson's record in the note, which has to stay."""
+    return [bookmark if read_record(bookmark) else replace(bookmark, note="") for bookmark in bookmarks]
 
 
 def list_slides(session: Session) -> list[Bookmark]:
@@ -76,18 +76,18 @@ def get_stay(session: Session) -> int:
     return max(STAYS_US, round(STAYS_S * session.speed * SECOND))
 
 
-def count_reached(session: Session, marks: Sequence[Bookmark]) -> int:
+def count_reached(session: Session, bookmarks: Sequence[Bookmark]) -> int:
     """Return how many of some bookmarks lie behind the audience, including the one on screen."""
-    if (stepped := find_index(marks, session.bookmarks.slide)) is not None:
+    if (stepped := find_index(bookmarks, session.bookmarks.slide)) is not None:
         return stepped if session.is_on_way else stepped + 1
-    passed = bisect_left(marks, session.cursor_us, key=_TIME)
-    is_at_mark = passed < len(marks) and marks[passed].time_us == session.cursor_us
-    return passed + is_at_mark  # of those at the cursor, the first is on screen
+    passed = bisect_left(bookmarks, session.cursor_us, key=_TIME)
+    is_at_bookmark = passed < len(bookmarks) and bookmarks[passed].time_us == session.cursor_us
+    return passed + is_at_bookmark  # of those at the cursor, the first is on screen
 
 
-def find_index(marks: Sequence[Bookmark], wanted: Bookmark | None) -> int | None:
+def find_index(bookmarks: Sequence[Bookmark], wanted: Bookmark | None) -> int | None:
     """Return the position of this very bookmark, since two may be equal."""
-    return next((index for index, mark in enumerate(marks) if mark is wanted), None)
+    return next((index for index, bookmark in enumerate(bookmarks) if bookmark is wanted), None)
 
 
 def find_slide(session: Session) -> Bookmark | None:

@@ -4,7 +4,7 @@ import re
 from typing import Final, NamedTuple
 
 from app.base.formatting import format_clock
-from app.base.models import Bars, HeaderView, Mark, Transport, TransportView
+from app.base.models import Bars, HeaderView, TimelineMark, Transport, TransportView
 from app.run.blocks.heads import get_canonical, get_finalized
 from app.run.cache import per_world
 from app.run.commands.command_words import describe_recorded
@@ -77,11 +77,11 @@ class TimelineMarks:
         ]
         return [*self._marks, *bookmarks]
 
-    def build_marks(self, session: Session) -> tuple[Mark, ...]:
+    def build_marks(self, session: Session) -> tuple[TimelineMark, ...]:
         """Return the latest marks with their positions on the timeline."""
         end_us = max(1, session.end_us)
         marks = self.find(session)[-MAX_MARKS:]
-        return tuple(Mark(mark.kind, mark.time_us / end_us, mark.text) for mark in marks)  # type: ignore[arg-type]
+        return tuple(TimelineMark(mark.kind, mark.time_us / end_us, mark.text) for mark in marks)  # type: ignore[arg-type]
 
     def update(self, world: World) -> None:
         """Add new marks."""

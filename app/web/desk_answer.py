@@ -9,8 +9,8 @@ from app.course.catalogue import find_lesson_of
 from app.course.driver import LessonRun
 from app.course.first_choices import label_entries
 from app.course.homework.submissions import MAX_SAVE_BYTES
-from app.course.marks import find_first_entries
 from app.course.progress import Progress
+from app.course.records import find_first_entries
 from app.course.runs import build_start
 from app.course.solving import solve_step
 from app.course.view import StepView, describe_step
@@ -47,7 +47,7 @@ def open_task(path: Path) -> OpenedTask:
 
 def _describe(run: LessonRun) -> StepView:
     view = describe_step(run, 0)
-    view.answer = label_entries(run.lesson.step[0], find_first_entries(run.marks, 1))
+    view.answer = label_entries(run.lesson.step[0], find_first_entries(run.records, 1))
     return view
 
 

@@ -13,7 +13,7 @@ from app.course.lesson import Lesson, Question, format_notes
 from app.course.progress import Progress
 from app.course.runs import get_lesson_name
 from app.course.wording import PHONE, fill_controls
-from app.run.lesson_marks import read_mark, read_marks
+from app.run.lesson_records import read_record, read_records
 from app.run.saves.last_run import continue_document
 from app.run.session import Session
 from app.timeline.captions import build_caption
@@ -28,7 +28,7 @@ from chain.simulation.chain_picture import CHAIN_STYLE, draw_chain, draw_key
 from chain.simulation.world import World
 from chain.units import TimeUs
 
-MAX_UNMARKED: Final = 7
+MAX_COMMAND_MOMENTS: Final = 7
 """Number of commands that become scenes in a run without bookmarks."""
 STYLE: Final = """
 body { font: 11pt/1.4 sans-serif; margin: 1.5cm auto; padding: 0 .5cm; max-width: 18cm; color: #111 }
@@ -61,7 +61,8 @@ def build_handout(document: SaveDocument) -> str:
     session = continue_document(document, lambda _: None, sys.maxsize)
     scenario: Any = session.simulation.scenario
     progress = _find_progress(session)
-    moments = sorted(_iter_moments(session, progress), key=lambda moment: moment.at_us) or _list_unmarked(session)
+    moments = sorted(_iter_moments(session, progress), key=lambda moment: moment.at_us)
+    moments = moments or _list_command_moments(session)
     parts = [_draw_moment(session, moment) for moment in moments]
     notes = [f"{format_clock(moment.at_us)[:-4]}: {moment.note}" for moment in moments if moment.note]
     if progress is not None:
@@ -92,28 +93,28 @@ def _find_progress(session: Session) -> Progress | None:
     except ChainroomError:  # the lesson isn't on this computer, but its run can be shown
         return None
     if not progress.is_sealed:  # a completed step is a verdict
-        progress.advance(session.simulation.world, read_marks(session.bookmarks))
+        progress.advance(session.simulation.world, read_records(session.bookmarks))
     return progress
 
 
 def _iter_moments(session: Session, progress: Progress | None) -> Iterator[_Moment]:
     """Yield the completed steps of a lesson, and the bookmarks that are not its records."""
     if progress is not None:
-        for index, mark in enumerate(progress.reached):
+        for index, record in enumerate(progress.reached):
             step = progress.written.step[index]
             task = fill_controls(step.task) if step.button else ""  # otherwise it names keys, which paper lacks
             lead = f"{fill_controls(step.text, PHONE)} {task}"
-            yield _Moment(mark.time_us, mark.text, lead=lead, has_picture=not step.goal.get("page"))
+            yield _Moment(record.time_us, record.text, lead=lead, has_picture=not step.goal.get("page"))
     for bookmark in session.bookmarks:
-        if read_mark(bookmark) is None:
+        if read_record(bookmark) is None:
             yield _Moment(bookmark.time_us, bookmark.name if is_caption(bookmark) else "", note=bookmark.note)
         elif progress is None and is_caption(bookmark):
             yield _Moment(bookmark.time_us, bookmark.name)
 
 
-def _list_unmarked(session: Session) -> list[_Moment]:
+def _list_command_moments(session: Session) -> list[_Moment]:
     """Return the moments of the last commands, and the end."""
-    times = [entry.time_us for entry in session.simulation.log][-MAX_UNMARKED:]
+    times = [entry.time_us for entry in session.simulation.log][-MAX_COMMAND_MOMENTS:]
     return [_Moment(at_us) for at_us in dict.fromkeys([*times, session.simulation.now_us])]
 
 

@@ -8,7 +8,7 @@ from app.course.history import SavedAttempt, find_furthest, read_attempts, read_
 from app.course.runs import get_student
 from app.course.sets import describe_sittings, list_results
 from app.course.syllabus import choose_next, list_tasks, read_units
-from app.run.lesson_marks import read_marks
+from app.run.lesson_records import read_records
 from app.run.saves.journal import SUFFIX, read_journal
 from app.run.session import LESSON, Session
 
@@ -18,7 +18,7 @@ class Visits:
     """The progress in the course."""
 
     finished: dict[str, str]
-    """The best mark of each lesson, and the result of each exam."""
+    """The least help that each lesson took, and the result of each exam."""
     begun: list[str]
     stored: list[str]
     """The lessons with anyone's save, or with a file of the visitor's own. They may not open with their question."""
@@ -31,9 +31,9 @@ class Visits:
 def read_visits(saves: Saves, present: str = "") -> Visits:
     """Return which lessons are finished or begun, and where to go on, perhaps from a present one."""
     attempts = read_attempts(saves)
-    marks, _ = read_history(attempts)
-    finished = {**marks, **list_results(attempts)}
-    begun = {attempt.lesson for attempt in attempts if not attempt.student} - {*marks, *list_tasks()}
+    done, _ = read_history(attempts)
+    finished = {**done, **list_results(attempts)}
+    begun = {attempt.lesson for attempt in attempts if not attempt.student} - {*done, *list_tasks()}
     for name, sitting in describe_sittings(attempts).items():
         if name not in finished and any(row.state != "open" for row in sitting.rows):
             begun.add(name)
@@ -67,5 +67,5 @@ def is_overtaken(saves: Saves, session: Session) -> bool:
     simulation = session.simulation
     name = simulation.scenario.name.removeprefix(LESSON)
     furthest = find_furthest(read_attempts(saves), name, get_student(simulation))
-    known = read_marks(session.bookmarks)
-    return furthest is not None and any(mark not in known for mark in furthest.marks)
+    known = read_records(session.bookmarks)
+    return furthest is not None and any(record not in known for record in furthest.records)

@@ -1,7 +1,7 @@
 """A set whose progress is kept by the page around this one, such as a SCORM package. Nothing of it is saved here.
 
-To resume, the lesson's own solution is played up to the learner's step, and the learner's marks replace its marks. Such
-a run would pass as homework that nobody has done, so it must never reach a save.
+To resume, the lesson's own solution is played up to the learner's step, and the learner's records replace its own.
+Such a run would pass as homework that nobody has done, so it must never reach a save.
 """
 
 from dataclasses import dataclass
@@ -18,7 +18,7 @@ from app.course.homework.suspended import Entry, build_entry, read_entries, writ
 from app.course.points import list_points
 from app.course.sets import SetView, describe_set, resume_set, revise_set
 from app.course.solving import solve_step
-from app.run.lesson_marks import read_mark
+from app.run.lesson_records import read_record
 from app.web.page_run import Values
 from app.web.web_lesson import WebLesson
 from chain.work import Job
@@ -121,20 +121,20 @@ class HostedLesson(WebLesson):
         session = self.session
         session.is_playing = False
         for bookmark in session.bookmarks:
-            if (mark := read_mark(bookmark)) and mark.kind in ("first", "retry"):
+            if (record := read_record(bookmark)) and record.kind in ("first", "retry"):
                 session.bookmarks.remove(bookmark)
-        for mark in entry.iter_marks(self.progress.begin_us):
-            session.bookmarks.add(mark.build_bookmark())
-        self._marks = tuple(session.bookmarks)
+        for record in entry.iter_records(self.progress.begin_us):
+            session.bookmarks.add(record.build_bookmark())
+        self._bookmarks = tuple(session.bookmarks)
 
     def on_restart(self, values: Values) -> None:
         """Do nothing. Only the host can begin a new attempt."""
 
     def save(self) -> None:
-        """Note the marks for the host. A run that could not be restored in full takes no points away."""
+        """Note the records for the host. A run that could not be restored in full takes no points away."""
         entries = self._hosted.entries
-        entry = build_entry(self.progress, self.run.marks)
-        if self.run.marks and entry.done >= entries.get(entry.name, entry).done:
+        entry = build_entry(self.progress, self.run.records)
+        if self.run.records and entry.done >= entries.get(entry.name, entry).done:
             entries[entry.name] = entry
             self._suspended = self._hosted.suspend()
 

@@ -106,7 +106,7 @@ class WebLesson(PageRun):
         session.is_playing = False
         self.progress = Progress(find_lesson_of(session.simulation), session.simulation, Reader.PAGE)
         self.run = LessonRun(session, self.progress)
-        self._marks = tuple(session.bookmarks)
+        self._bookmarks = tuple(session.bookmarks)
         self._figures: list[Figure] = []
         """Those that the page shows, until the next action. A gesture then needs only the next ones to be computed."""
         self._story_index = 0
@@ -129,7 +129,7 @@ class WebLesson(PageRun):
         super().tick(elapsed_s)
         if not self.session.is_busy:
             self.run.advance()
-            self._keep_marks()
+            self._keep_records()
 
     # What the learner does -------------------------------------------------------------------------------------------
 
@@ -140,7 +140,7 @@ class WebLesson(PageRun):
                 super().act(action, values)
             finally:
                 self._figures = []
-                self._keep_marks()
+                self._keep_records()
 
     def on_start(self, values: Values) -> None:
         """Leave the story."""
@@ -212,15 +212,15 @@ class WebLesson(PageRun):
 
     # Saving ----------------------------------------------------------------------------------------------------------
 
-    def _keep_marks(self) -> None:
-        """Save the run after each new mark. A run that has gone back replaces its own save."""
+    def _keep_records(self) -> None:
+        """Save the run after each new record. A run that has gone back replaces its own save."""
         session = self.run.session
         if session is not self.session:
             self.session = session
             if self._save_name and can_replace(self._saves, self._save_name, session):
                 self._saves.write(self._save_name, record_session(session), overwrite=True)
-        if session.bookmarks != self._marks:
-            self._marks = tuple(session.bookmarks)
+        if session.bookmarks != self._bookmarks:
+            self._bookmarks = tuple(session.bookmarks)
             self.save()
 
     def save(self) -> None:
@@ -268,7 +268,7 @@ class WebLesson(PageRun):
     def _describe_progress(self) -> dict[str, object]:
         """Return what a framed page tells its host, who may be anyone. docs/embedding.md promises these keys."""
         progress = self.progress
-        score = compute_score(progress, self.run.marks) if progress.has_points else None
+        score = compute_score(progress, self.run.records) if progress.has_points else None
         is_over = progress.is_done and (progress.lesson.review is None or self.stage == "summary")
         is_secret = progress.is_sealed and (progress.lesson.is_task or not is_over)  # a task's point is its verdict
         return {

@@ -35,7 +35,7 @@ HAS_MEMORY = """async () => {
   const folders = await Promise.all((await caches.keys()).map(async (name) => (await caches.open(name)).keys()));
   return folders.flat().some(({ url }) => url.endsWith("/page-memory"));
 }"""
-GUESSES = "[mark.text for mark in lesson.run.marks if mark.kind == 'guess']"
+GUESSES = "[record.text for record in lesson.run.records if record.kind == 'guess']"
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ from playwright.async_api import Locator, Page, expect
 
 from app.course.catalogue import find_lesson, get_own
 from app.course.exploring import Gesture
-from app.course.marks import list_shown_steps
+from app.course.records import list_shown_steps
 from app.course.subjects.chart import formula
 from app.figures.model import Type
 from tests.browser.bridge import Bridge
@@ -77,7 +77,7 @@ async def test_a_finger_finishes_a_lesson_that_fits_the_phone(bridge: Bridge, na
         assert not await page.locator("#map").count(), moment
     assert flaws == []
     assert await page.inner_text("#mark") == "✓ The lesson is complete."
-    assert not list_shown_steps(bridge.lesson.run.marks)
+    assert not list_shown_steps(bridge.lesson.run.records)
 
 
 async def test_the_label_of_an_arrow_between_two_lanes_covers_no_card(bridge: Bridge) -> None:

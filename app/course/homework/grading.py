@@ -20,12 +20,12 @@ from app.course.first_choices import FirstChoice, list_first_choices
 from app.course.homework.submissions import MAX_NAME_LETTERS, MAX_SAVE_BYTES, Submission
 from app.course.homework.tries import Try, read_try
 from app.course.lesson import Lesson
-from app.course.marks import compute_independence, grade_review
 from app.course.points import compute_percent
 from app.course.progress import Progress
+from app.course.records import compute_independence, grade_review
 from app.course.runs import get_saved_revision, get_saved_student, parse_scenario_name, prepare_start
 from app.course.students import Student, iter_seeds, list_endings, read_student
-from app.run.lesson_marks import Mark, read_marks
+from app.run.lesson_records import LessonRecord, read_records
 from chain.errors import ChainroomError, InvalidReplay, InvalidScenario, TooMuchWork
 from chain.replay import Replay, RunDocument, check_rules_version, read
 from chain.scenario import Scenario, convert_scenario
@@ -187,10 +187,10 @@ def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[Homewo
         start = yield from scale_job(prepare_start(lesson, saved.seed, student, saved.rules_version), 0, 0.1)
         _check_start(saved, start)
         run = yield from scale_job(_replay(document, budgets * IDLE_WORK), 0.1, 0.7)
-        marks = read_marks(saved.bookmarks)
+        records = read_records(saved.bookmarks)
         progress = Progress(lesson, run)
         work = budgets * (IDLE_WORK + RECORD_WORK * len(run.history.records))
-        yield from scale_job(limit_job(_judge(progress, run, marks), work, TOO_MUCH), 0.7, 1)
+        yield from scale_job(limit_job(_judge(progress, run, records), work, TOO_MUCH), 0.7, 1)
     except InvalidReplay:
         raise
     except TooMuchWork as error:
@@ -201,13 +201,13 @@ def _grade_run(document: SaveDocument, student: str, budgets: int) -> Job[Homewo
     return unjudged._replace(
         steps=f"{len(progress.reached)} of {len(lesson.step)}",
         result="done" if progress.is_done else "not done",
-        help=compute_independence(marks) if progress.reached and records_help else "",
-        review=grade_review(progress.lesson, marks),
-        percent=compute_percent(progress, marks),
+        help=compute_independence(records) if progress.reached and records_help else "",
+        review=grade_review(progress.lesson, records),
+        percent=compute_percent(progress, records),
         is_mark=lesson.is_exam or lesson.revision in MARKED_REVISIONS,
         completed=len(progress.reached),
-        choices=tuple(list_first_choices(progress, marks)),
-        exam_try=read_try(progress, marks, saved.seed) if lesson.is_exam and progress.has_points else None,
+        choices=tuple(list_first_choices(progress, records)),
+        exam_try=read_try(progress, records, saved.seed) if lesson.is_exam and progress.has_points else None,
     )
 
 
@@ -251,6 +251,6 @@ def _replay(document: SaveDocument, idle_work: int) -> Job[Simulation]:
     return run
 
 
-def _judge(progress: Progress, run: Simulation, marks: Sequence[Mark]) -> Job[None]:
-    while not progress.advance(run.world, marks, SLICE_SECONDS):
+def _judge(progress: Progress, run: Simulation, records: Sequence[LessonRecord]) -> Job[None]:
+    while not progress.advance(run.world, records, SLICE_SECONDS):
         yield min(1, progress.next_us / max(1, run.now_us))

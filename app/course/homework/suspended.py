@@ -13,10 +13,10 @@ from typing import Final, NamedTuple
 from app.course.editions import find_present_revision, list_revisions
 from app.course.history import SavedAttempt
 from app.course.lesson import Lesson
-from app.course.marks import DIGEST, DIGEST_LETTERS, abridge, find_first, find_first_answer
 from app.course.points import compute_score
 from app.course.progress import Progress
-from app.run.lesson_marks import Kind, Mark, Verdict
+from app.course.records import DIGEST, DIGEST_LETTERS, abridge, find_first, find_first_answer
+from app.run.lesson_records import Kind, LessonRecord, Verdict
 from chain.errors import ChainroomError
 from chain.units import TimeUs
 
@@ -55,51 +55,55 @@ class Entry(NamedTuple):
         """Return the entry's part of the text."""
         return f"{self.name}:{self.points}:{self.done}:{self.guess}:{self.review}:{self.steps}"
 
-    def iter_marks(self, begin_us: TimeUs) -> Iterator[Mark]:
-        """Yield the marks of answers and help, which lie at the lesson's beginning."""
+    def iter_records(self, begin_us: TimeUs) -> Iterator[LessonRecord]:
+        """Yield the records of answers and help, which lie at the lesson's beginning."""
         if self.guess:
-            yield Mark(begin_us, "The guess was made.", "guess", choice=int(self.guess))
+            yield LessonRecord(begin_us, "The guess was made.", "guess", choice=int(self.guess))
         if self.review:
-            yield Mark(begin_us, "The last question was answered.", "review", choice=int(self.review))
+            yield LessonRecord(begin_us, "The last question was answered.", "review", choice=int(self.review))
         for number, step in enumerate(self.steps.split("."), 1):
             letters, _, digest = step.partition("-")
             text = f"Step {number} was begun earlier."
             for letter in letters:
                 if letter in HELP:
-                    yield Mark(begin_us, text, HELP[letter], step=number)
+                    yield LessonRecord(begin_us, text, HELP[letter], step=number)
                 else:
-                    yield Mark(begin_us, text, "first", step=number, verdict=VERDICTS[letter], fields={DIGEST: digest})
+                    yield LessonRecord(
+                        begin_us, text, "first", step=number, verdict=VERDICTS[letter], fields={DIGEST: digest}
+                    )
 
     def build_attempt(self, lesson: Lesson, student: str) -> SavedAttempt:
         """Return what a set's list needs to know."""
         start_us = TimeUs(0)
         count = len(lesson.step)
-        steps = [Mark(start_us, "", "step", step=index + 1, steps=count) for index in range(min(self.done, count))]
-        marks = [*self.iter_marks(start_us), *steps]
-        return SavedAttempt(self.name, student, seed=0, save="", marks=marks, revision=lesson.revision)
+        steps = [
+            LessonRecord(start_us, "", "step", step=index + 1, steps=count) for index in range(min(self.done, count))
+        ]
+        records = [*self.iter_records(start_us), *steps]
+        return SavedAttempt(self.name, student, seed=0, save="", records=records, revision=lesson.revision)
 
 
-def build_entry(progress: Progress, marks: Sequence[Mark]) -> Entry:
+def build_entry(progress: Progress, records: Sequence[LessonRecord]) -> Entry:
     """Return the entry for a run."""
     lesson = progress.lesson
     return Entry(
         name=lesson.name,
-        points=compute_score(progress, marks).points if progress.has_points else 0,
+        points=compute_score(progress, records).points if progress.has_points else 0,
         done=len(progress.reached),
-        guess=_write_choice(find_first(marks, "guess")),
-        review=_write_choice(find_first(marks, "review")),
-        steps=".".join(_write_step(marks, index + 1) for index in range(len(lesson.step))),
+        guess=_write_choice(find_first(records, "guess")),
+        review=_write_choice(find_first(records, "review")),
+        steps=".".join(_write_step(records, index + 1) for index in range(len(lesson.step))),
     )
 
 
-def _write_choice(mark: Mark | None) -> str:
-    return "" if mark is None else str(mark.choice)
+def _write_choice(record: LessonRecord | None) -> str:
+    return "" if record is None else str(record.choice)
 
 
-def _write_step(marks: Sequence[Mark], number: int) -> str:
-    kinds = {mark.kind for mark in marks if mark.step == number}
+def _write_step(records: Sequence[LessonRecord], number: int) -> str:
+    kinds = {record.kind for record in records if record.step == number}
     helps = "".join(letter for letter, kind in HELP.items() if kind in kinds)
-    first = find_first_answer(marks, number)
+    first = find_first_answer(records, number)
     if first is None:
         return helps
     letter = next(letter for letter, verdict in VERDICTS.items() if verdict == first.verdict)

@@ -7,10 +7,10 @@ try.
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from app.course.marks import abridge, find_first_answer, grade_review
 from app.course.points import compute_score
 from app.course.progress import Progress
-from app.run.lesson_marks import Mark
+from app.course.records import abridge, find_first_answer, grade_review
+from app.run.lesson_records import LessonRecord
 
 
 class Answer(NamedTuple):
@@ -32,19 +32,19 @@ class Try(NamedTuple):
     answers: tuple[Answer, ...]
 
 
-def read_try(progress: Progress, marks: Sequence[Mark], seed: int) -> Try:
+def read_try(progress: Progress, records: Sequence[LessonRecord], seed: int) -> Try:
     """Return the first answers in a run that has points."""
-    parts = compute_score(progress, marks).parts
+    parts = compute_score(progress, records).parts
     counted = [number for number, step in enumerate(progress.lesson.step, 1) if not step.practice]
     answers = []
     for index, number in enumerate(counted):
-        first = find_first_answer(marks, number)
+        first = find_first_answer(records, number)
         points = parts[index].points
         if first is not None or points:
             is_judged = points or (first is not None and first.verdict in ("wrong", "shown"))
             entries = abridge(first.fields) if first else ""
             answers.append(Answer(index, entries, points if is_judged else None))
-    if (review := grade_review(progress.lesson, marks)) in ("right", "wrong"):
+    if (review := grade_review(progress.lesson, records)) in ("right", "wrong"):
         answers.append(Answer(len(counted), review, parts[-1].points))
     return Try(seed, len(parts), tuple(answers))
 

@@ -70,4 +70,4 @@ def _is_part(other: SaveDocument, document: SaveDocument) -> bool:
         read(other)
     except ChainroomError:
         return False
-    return continues(document, other, has_marks=False)
+    return continues(document, other, has_bookmarks=False)

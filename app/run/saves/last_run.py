@@ -123,7 +123,7 @@ def keep_run(saves: Saves, document: SaveDocument, written_s: float = float("inf
             except DamagedFile:
                 kept = set_aside(saves.directory / f"{LAST}.json", "unreadable")
                 saves.on_notice(f"The previous run cannot be read. Its file is kept as {kept}")
-            if not continues(document, other, has_marks=not is_last):
+            if not continues(document, other, has_bookmarks=not is_last):
                 if saved_s > written_s:
                     _keep_aside(saves, document, written_s, ())
                     return ""
@@ -211,18 +211,18 @@ def update_save(saves: Saves, name: str, document: SaveDocument) -> bool:
     with saves.lock(name):
         other_tables = {}
         with suppress(ChainroomError):  # missing, or unreadable: ``write`` keeps such a file
-            if not continues(document, saves.read(name), has_marks=False):
+            if not continues(document, saves.read(name), has_bookmarks=False):
                 return False
             other_tables = saves.read_other_tables(name)
         saves.write(name, document, overwrite=True, other_tables=other_tables)
     return True
 
 
-def continues(document: SaveDocument, other: SaveDocument, *, has_marks: bool = True) -> bool:
-    """Return whether a run continues another one. With ``has_marks``, it must also contain the other's bookmarks."""
+def continues(document: SaveDocument, other: SaveDocument, *, has_bookmarks: bool = True) -> bool:
+    """Return whether a run continues another one. With ``has_bookmarks``, it must also contain the other's bookmarks."""
     try:
         has_same_start = document["seed"] == other["seed"] and _has_same_scenario(document, other)
-        is_complete = not has_marks or all(
+        is_complete = not has_bookmarks or all(
             bookmark in document.get("bookmarks", ()) for bookmark in other.get("bookmarks", ())
         )
         has_schedule = {*read_scheduled(other)} <= {*read_scheduled(document)}
@@ -365,7 +365,7 @@ def find_saved_futures(saves: Saves, session: Session, futures: Sequence[Session
     known = list(filter(None, map(build_document, futures)))
     names = []
     for name in sorted(relatives, key=lambda name: (-relatives[name]["end_us"], FUTURE not in name)):
-        if not any(continues(document, relatives[name], has_marks=False) for document in known):
+        if not any(continues(document, relatives[name], has_bookmarks=False) for document in known):
             known.append(relatives[name])
             names.append(name)
     return names

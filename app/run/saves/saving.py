@@ -16,7 +16,7 @@ from app.base.storage.saves import BEFORE, LAST, NAME_LIMIT, SaveDocument, Saves
 from app.run.futures.branches import propose_future
 from app.run.saves.journal import NOTES, PAUSED, list_pauses
 from app.run.saves.last_run import RESULT, continues
-from app.run.save_state import NO_LINK, ORIGIN, SaveLink, digest_marks, link_save
+from app.run.save_state import NO_LINK, ORIGIN, SaveLink, digest_bookmarks, link_save
 from app.run.session import Session
 from app.run.saves.starting import is_automatic, record_session
 from chain.errors import ChainroomError
@@ -77,8 +77,8 @@ def _replace_own(saves: Saves, session: Session, name: str, document: SaveDocume
 def keep_future(saves: Saves, session: Session, document: SaveDocument) -> None:
     """Write a future over its save, or else under a new name. Raises StorageError."""
     try:
-        # A lesson adds marks to its save by itself.
-        with _hold(saves, session.save.future, document, checks_marks=not session.is_lesson) as (name, _):
+        # A lesson adds records to its save by itself.
+        with _hold(saves, session.save.future, document, checks_bookmarks=not session.is_lesson) as (name, _):
             saves.write(name, document, overwrite=True)
     except _Unchangeable:
         name = propose_future(saves, session)
@@ -120,10 +120,10 @@ def _change_bookmarks(saves: Saves, session: Session, link: SaveLink) -> str:
         if session.replay is not None and saved["end_us"] < document["end_us"]:  # no other save would have the rest
             raise _Unchangeable
         known = read(saved).bookmarks
-        marks = tuple(mark for mark in session.bookmarks if mark.time_us <= saved["end_us"] or mark in known)
-        if marks == known:
+        bookmarks = tuple(bookmark for bookmark in session.bookmarks if bookmark.time_us <= saved["end_us"] or bookmark in known)
+        if bookmarks == known:
             return ""
-        changed = saved | _write_bookmarks(marks)
+        changed = saved | _write_bookmarks(bookmarks)
         saves.write(name, changed, overwrite=True)
         session.save.update(link.identity, link_save(saves, name, changed))
     return name
@@ -140,7 +140,7 @@ def _set_origin(session: Session, link: SaveLink) -> None:
 
 @contextmanager
 def _hold(
-    saves: Saves, link: SaveLink, document: SaveDocument, *, checks_marks: bool = True
+    saves: Saves, link: SaveLink, document: SaveDocument, *, checks_bookmarks: bool = True
 ) -> Iterator[tuple[str, SaveDocument]]:
     """Lock a linked save that holds nothing which a run doesn't know, and yield its name and content.
 
@@ -154,12 +154,12 @@ def _hold(
     with saves.lock(entry.name):
         try:
             saved = saves.read(entry.name)
-            is_within = read(saved).end_us <= document["end_us"] and continues(document, saved, has_marks=False)
+            is_within = read(saved).end_us <= document["end_us"] and continues(document, saved, has_bookmarks=False)
             is_same = saves.get_entry(entry.name).identity == link.identity  # it was found without the lock
         except ChainroomError:
             raise _Unchangeable from None
-        has_known_marks = not checks_marks or digest_marks(saved) == link.marks_digest
-        if not (is_same and is_within and has_known_marks):
+        has_known_bookmarks = not checks_bookmarks or digest_bookmarks(saved) == link.bookmarks_digest
+        if not (is_same and is_within and has_known_bookmarks):
             raise _Unchangeable(f"The save {entry.name} has been changed elsewhere")
         yield entry.name, saved
 
@@ -174,5 +174,5 @@ def _record(session: Session) -> SaveDocument:
     return document | _write_bookmarks(session.bookmarks) | {"highlights": highlights}
 
 
-def _write_bookmarks(marks: Sequence[Bookmark]) -> SaveDocument:
-    return {"bookmarks": msgspec.to_builtins(tuple(marks)), "format_version": get_format_version(marks)}
+def _write_bookmarks(bookmarks: Sequence[Bookmark]) -> SaveDocument:
+    return {"bookmarks": msgspec.to_builtins(tuple(bookmarks)), "format_version": get_format_version(bookmarks)}

@@ -62,7 +62,7 @@ async def touch_board(room: Classroom, number: int, control: str, value: str) ->
     board = describe_board(room)
     if progress is None or board is None or board.number != number or not session.is_at_work:
         raise Refusal("", GONE_ON)
-    marks = tuple(session.bookmarks)
+    bookmarks = tuple(session.bookmarks)
     progress.is_watched = True
     room.lessons.notes.is_demonstrated = progress.is_demonstrated
     driver = progress.get_driver(session)
@@ -70,5 +70,5 @@ async def touch_board(room: Classroom, number: int, control: str, value: str) ->
         with ending_vote(room) if commits(touched) else nullcontext():
             use(driver, touched, value)
     room.forget_shared()
-    if session.bookmarks != marks:
+    if session.bookmarks != bookmarks:
         await room.host.store()

@@ -42,7 +42,7 @@ def describe_lesson(room: Classroom, *, is_teacher: bool = False) -> LessonWords
     lesson = progress.lesson
     happened = _describe_latest(room, progress, is_teacher=is_teacher)
     if progress.is_done:
-        is_by_each = any(mark.kind == "end" for mark in progress.reached)
+        is_by_each = any(record.kind == "end" for record in progress.reached)
         if is_by_each and room.list_present() - (finished := list_finished(room, progress)):
             happened = _describe_done(room, finished, "all steps")
             return LessonWords(title=lesson.title, happened=happened, task="The others can still catch up.")

@@ -9,7 +9,7 @@ from app.course.catalogue import find_lesson_of
 from app.course.driver import LessonRun
 from app.course.forms import is_offered
 from app.course.lesson import Lesson, Step
-from app.course.marks import find_first
+from app.course.records import find_first
 from app.course.runs import get_lesson_name
 from app.course.wording import PHONE, list_commands
 from app.run.actions.language import FORMS, describe_contract_action, parse_timed
@@ -167,7 +167,7 @@ class LessonFollower:
         """Return a progress that leaves personal steps to the teacher, or to the participants if there are any."""
         session = self.host.session
         driver = progress.get_driver(session)
-        has_participants = bool(self.host.world.tables.owners or find_first(driver.marks, "end"))
+        has_participants = bool(self.host.world.tables.owners or find_first(driver.records, "end"))
         is_demonstrated = self.notes.is_demonstrated or not has_participants
         if is_demonstrated == progress.is_demonstrated:
             return progress

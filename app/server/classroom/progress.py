@@ -8,11 +8,11 @@ from app.course.driver import LessonRun
 from app.course.forms import is_plain_payment, read_amount
 from app.course.goals import evaluate_goal, is_personal
 from app.course.lesson import Lesson, Step, Values, adapt_lesson, name_controls
-from app.course.marks import find_first
 from app.course.payment_goal import iter_own
 from app.course.progress import Progress
+from app.course.records import find_first
 from app.course.wording import Reader
-from app.run.lesson_marks import Mark
+from app.run.lesson_records import LessonRecord
 from app.run.session import Session
 from chain.simulation.simulation import Simulation
 from chain.simulation.world import World
@@ -20,7 +20,7 @@ from chain.units import COIN, TimeUs
 
 
 class ClassProgress(Progress):
-    """The steps that a class has completed. A mark ends each personal step."""
+    """The steps that a class has completed. A record ends each personal step."""
 
     def __init__(self, lesson: Lesson, run: Simulation, *, is_demonstrated: bool = False) -> None:
         super().__init__(lesson, run, Reader.CLASS)
@@ -48,18 +48,18 @@ class ClassProgress(Progress):
         return self.attempt is not None and self.next_us > self.attempt.time_us
 
     def describe_outcome(self, world: World, at_us: TimeUs) -> str:
-        """Return what happened if the current step's goal is reached at a moment. Personal steps wait for marks."""
+        """Return what happened if the current step's goal is reached at a moment. Personal steps wait for records."""
         return "" if self.is_personal else super().describe_outcome(world, at_us)
 
-    def build_end(self, at_us: TimeUs, text: str) -> Mark:
-        """Return the mark that ends a personal step. Students' terminals go on only when their own step is done."""
-        return replace(self.build_mark(at_us, text), kind="end")
+    def build_end(self, at_us: TimeUs, text: str) -> LessonRecord:
+        """Return the record that ends a personal step. Students' terminals go on only when their own step is done."""
+        return replace(self.build_record(at_us, text), kind="end")
 
-    def _check_next(self, world: World, marks: Sequence[Mark]) -> bool:
-        if self.is_personal and (end := find_first(marks, "end")):
+    def _check_next(self, world: World, records: Sequence[LessonRecord]) -> bool:
+        if self.is_personal and (end := find_first(records, "end")):
             self._reach(end)
             return True
-        return super()._check_next(world, marks)
+        return super()._check_next(world, records)
 
     def waits_for_teacher(self) -> bool:
         """Return whether the clock should stand until the teacher presses a button."""

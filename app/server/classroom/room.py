@@ -66,9 +66,9 @@ class KeptNotes(BaseModel):
     answers: dict[str, KeptAnswers] = {}
 
 
-def _has_undone(mark: Bookmark, end_us: int) -> bool:
+def _has_undone(bookmark: Bookmark, end_us: int) -> bool:
     """Return whether a bookmark is where the class left a run that ended at a time."""
-    return mark.values.get(UNDONE) == end_us or mark.note == f"{RELEASED_UNDONE}{format_clock(end_us)}."
+    return bookmark.values.get(UNDONE) == end_us or bookmark.note == f"{RELEASED_UNDONE}{format_clock(end_us)}."
 
 
 def name_serve(saves: Saves, *words: str) -> str:
@@ -306,20 +306,22 @@ class Classroom:
 
     def find_undone(self) -> Bookmark | None:
         """Return the bookmark that identifies the run from before ``go_back``."""
-        marks = reversed(self.host.session.bookmarks)
-        return next((mark for mark in marks if UNDONE in mark.values or mark.note.startswith(RELEASED_UNDONE)), None)
+        for bookmark in reversed(self.host.session.bookmarks):
+            if UNDONE in bookmark.values or bookmark.note.startswith(RELEASED_UNDONE):
+                return bookmark
+        return None
 
     async def undo_going_back(self) -> None:
         """Return to the run from before ``go_back``. Raises CommandRefused, MissingFile."""
-        if (mark := self.find_undone()) is None:
+        if (bookmark := self.find_undone()) is None:
             raise CommandRefused("session/past", "There is nothing to undo.")
         run = self.host.session.simulation
         saves = self.host.saves
         left = self.host.session.parent
-        if left is None or not _has_undone(mark, left.now_us):  # the server has restarted since
+        if left is None or not _has_undone(bookmark, left.now_us):  # the server has restarted since
             same = {"scenario": run.scenario.name, "seed": run.seed}.items()
             found = (entry for entry in saves.get_entries() if same <= entry.summary.items())
-            name = next((save.name for save in found if _has_undone(mark, int(save.summary["end_us"]))), None)
+            name = next((save.name for save in found if _has_undone(bookmark, int(save.summary["end_us"]))), None)
             if name is None:
                 raise MissingFile("The undone run is no longer saved.")
             left = await asyncio.to_thread(continue_document, saves.read(name), lambda _: None, sys.maxsize)

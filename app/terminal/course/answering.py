@@ -6,7 +6,7 @@ from app.course.dice import roll
 from app.course.lesson import Step, Values
 from app.course.playgrounds.task import Task
 from app.course.progress import PRESS
-from app.run.lesson_marks import REPLY
+from app.run.lesson_records import REPLY
 from app.terminal.course.attempt import driving, get_attempt
 from app.terminal.course.playground import PlaygroundScreen
 from app.terminal.shell.forms import Refused

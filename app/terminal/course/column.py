@@ -52,7 +52,7 @@ def build_column(app: Program) -> Content | None:
     if attempt is None or attempt.is_closed or attempt.has_screen:
         return None
     lesson = attempt.lesson
-    reached = sum(mark.time_us <= session.cursor_us for mark in attempt.progress.reached)
+    reached = sum(record.time_us <= session.cursor_us for record in attempt.progress.reached)
     optional: list[Part] = [(lesson.title, "bold $primary")]
     if reached:
         optional.append(_describe_reached(attempt, reached - 1))

@@ -7,7 +7,7 @@ from textual.content import Content
 
 from app.base.models import Choice
 from app.course.catalogue import Heading, get_teaser
-from app.course.marks import Independence
+from app.course.records import Independence
 from app.course.sets import EXAM_RULE
 from app.course.syllabus import Exam, Unit, find_exam_after, list_exams, read_short_path, read_units
 from app.terminal.course.questions import OptionsForm, ScrollingText
@@ -21,9 +21,9 @@ DOTS: Final = {
     Independence.HINTS: "◆",
     Independence.SHOWN: "◌",
 }
-"""How a lesson appears on the map, by its mark."""
-LEGEND: Final = "  ".join(f"{dot} {mark or 'open'}" for mark, dot in DOTS.items())
-Marks = Mapping[str, Independence]
+"""How a lesson appears on the map, by the help that it took."""
+LEGEND: Final = "  ".join(f"{dot} {independence or 'open'}" for independence, dot in DOTS.items())
+Finished = Mapping[str, Independence]
 Results = Mapping[str, str]
 """Those of the finished exams, by name."""
 
@@ -32,16 +32,16 @@ class CourseMap(ChoiceDialog):
     """Lists the units, or the lessons that match a search. Returns ``unit/NUMBER``, ``next/NAME`` or another key."""
 
     def __init__(
-        self, first: Choice, others: Sequence[Choice], lessons: Sequence[Heading], marks: Marks, results: Results
+        self, first: Choice, others: Sequence[Choice], lessons: Sequence[Heading], finished: Finished, results: Results
     ) -> None:
-        units = [_build_unit_line(number, unit, marks, results) for number, unit in enumerate(list_units())]
-        own = [_build_lesson_line(lesson, marks) for lesson in lessons if not lesson.part]
+        units = [_build_unit_line(number, unit, finished, results) for number, unit in enumerate(list_units())]
+        own = [_build_lesson_line(lesson, finished) for lesson in lessons if not lesson.part]
         self._overview = [first, Choice("", LEGEND), *units]
         if own:
             self._overview += [Choice("", "Your own lessons"), *own]
         if others:
             self._overview += [Choice("", "This lesson"), *others]
-        lines = [_build_lesson_line(lesson, marks) for lesson in lessons]
+        lines = [_build_lesson_line(lesson, finished) for lesson in lessons]
         lines += (_build_exam_line(exam, results) for exam in list_exams().values())
         searched = [line for line in (*lines, *units, *others) if line.key != first.key]
         super().__init__("How do strangers agree?", [first, *searched], hint="type to search the lessons")
@@ -56,18 +56,18 @@ def list_units() -> tuple[Unit, ...]:
     return read_short_path(), *read_units()
 
 
-def _build_unit_line(number: int, unit: Unit, marks: Marks, results: Results) -> Choice:
+def _build_unit_line(number: int, unit: Unit, finished: Finished, results: Results) -> Choice:
     width = max(len(other.lessons) for other in list_units())
-    dots = "".join(DOTS[marks.get(name)] for name in unit.lessons)
-    done = sum(name in marks for name in unit.lessons)
+    dots = "".join(DOTS[finished.get(name)] for name in unit.lessons)
+    done = sum(name in finished for name in unit.lessons)
     note = f"{dots:<{width}}  {done} of {len(unit.lessons)} done"
     if (exam := find_exam_after(unit)) and (result := results.get(exam.name)):
         note = f"{dots:<{width}}  exam: {result}"
     return Choice(f"unit/{number}", f"{number or '':>2} {unit.title}", note, detail=unit.question)
 
 
-def _build_lesson_line(lesson: Heading, marks: Marks) -> Choice:
-    title = f"{DOTS[marks.get(lesson.name)]} {lesson.title}"
+def _build_lesson_line(lesson: Heading, finished: Finished) -> Choice:
+    title = f"{DOTS[finished.get(lesson.name)]} {lesson.title}"
     words = f"{lesson.name} {lesson.words}, {lesson.idea}"
     return Choice(f"next/{lesson.name}", title, lesson.part, more=words, detail=get_teaser(lesson))
 
@@ -88,14 +88,14 @@ def _note_exam(exam: Exam, results: Results) -> str:
 class UnitDialog(Dialog):
     """A unit's question, lessons, objectives and reading, and any exam. Returns the name of what is chosen."""
 
-    def __init__(self, unit: Unit, lessons: Mapping[str, Heading], marks: Marks, results: Results) -> None:
+    def __init__(self, unit: Unit, lessons: Mapping[str, Heading], finished: Finished, results: Results) -> None:
         names = [name for name in unit.lessons if name in lessons]
         options = []
         for name in names:
             lesson = lessons[name]
-            notes = (lesson.kind if lesson.kind != "lesson" else "", marks.get(name, ""))
+            notes = (lesson.kind if lesson.kind != "lesson" else "", finished.get(name, ""))
             note = " · ".join(filter(None, notes))
-            options.append(Content.assemble(f"{DOTS[marks.get(name)]} {lesson.title}  ", (note, "dim")))
+            options.append(Content.assemble(f"{DOTS[finished.get(name)]} {lesson.title}  ", (note, "dim")))
         if exam := find_exam_after(unit):
             names.append(exam.name)
             title = f"{_get_exam_dot(exam, results)} {exam.title}  "

@@ -11,12 +11,12 @@ from app.course.glossary import find_entries, find_terms
 from app.course.hints import count_hints, iter_entries
 from app.course.history import gather_attempt, read_attempts, read_history
 from app.course.lesson import Lesson, format_notes
-from app.course.marks import compute_independence
+from app.course.records import compute_independence
 from app.course.runs import build_start, get_student, roll_seed
 from app.course.sets import EXAM_RULE, build_set, list_results
 from app.course.syllabus import choose_next, list_exams
 from app.course.view import describe_step, describe_summary, find_price, find_rule
-from app.run.lesson_marks import REPLY
+from app.run.lesson_records import REPLY
 from app.run.saves.starting import LIVE, Source
 from app.run.session import Answer
 from app.terminal.course.answering import commit, open_playground
@@ -267,7 +267,7 @@ def _undo(app: Program, attempt: Attempt) -> None:
         with driving(app, attempt):
             attempt.take_back_answer()
     else:
-        begins = [progress.begin_us, *(mark.time_us for mark in progress.reached)]
+        begins = [progress.begin_us, *(record.time_us for record in progress.reached)]
         if progress.reached and (progress.is_done or progress.step.button):
             begins.pop()  # the clock may have run on after the previous step
         session.seek(max((begin for begin in begins if begin < session.cursor_us - JUST_BEGUN_US), default=begins[0]))
@@ -304,7 +304,7 @@ def show_course(app: Program) -> None:
     exams = list_exams()
     present = attempt.lesson.exam_name or attempt.lesson.name if attempt is not None else ""
     if attempt is not None and attempt.progress.is_done and not attempt.lesson.is_task:
-        finished.setdefault(present, compute_independence(attempt.marks))
+        finished.setdefault(present, compute_independence(attempt.records))
     waiting = choose_next([*lessons], {*finished, *results}, present)
     verb = "Next" if finished or present else "Start"
     if waiting in exams:

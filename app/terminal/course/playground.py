@@ -16,7 +16,7 @@ from app.course.playgrounds.figures import build_output
 from app.course.playgrounds.playground import PLAYGROUNDS, RULES, Box, Playground, act, get_typed
 from app.course.playgrounds.task import Task
 from app.course.view import RECORDED
-from app.run.lesson_marks import REPLY
+from app.run.lesson_records import REPLY
 from app.terminal.figures.layout import import_painter
 from app.terminal.figures.view import FigureView
 from app.terminal.shell.forms import Refused

@@ -66,7 +66,7 @@ def go_on_in_exam(app: Program, lesson_set: LessonSet, student: str, exam: str) 
 def _describe(app: Program, lesson_set: LessonSet, student: str) -> SetView:
     attempt = get_attempt(app.run_shown)
     is_own = attempt is not None and attempt.session.replay is None and not attempt.session.is_copy
-    if attempt is not None and is_own and attempt.marks:  # the list is read from the saves
+    if attempt is not None and is_own and attempt.records:  # the list is read from the saves
         attempt.name = save_lesson(app.saves, attempt.session, attempt.name)
     return describe_set(lesson_set, read_attempts(app.saves), student)
 
@@ -111,7 +111,7 @@ def _open(app: Program, lesson: Lesson, student: str) -> None:
 def _is_on_screen(app: Program, lesson: Lesson, student: str) -> bool:
     """Return whether a task is waiting for its answer below the list. Opening it again would roll new numbers."""
     attempt = get_attempt(app.run_shown)
-    if attempt is None or attempt.marks or attempt.is_closed or student or not lesson.is_task:
+    if attempt is None or attempt.records or attempt.is_closed or student or not lesson.is_task:
         return False
     session = attempt.session
     is_own = session.replay is None and not session.is_copy and not get_student(session.simulation)

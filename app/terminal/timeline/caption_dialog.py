@@ -5,7 +5,7 @@ from typing import Final
 from msgspec.structs import replace
 
 from app.base.formatting import format_clock
-from app.run.lesson_marks import read_mark
+from app.run.lesson_records import read_record
 from app.run.saves.saving import keep_captions
 from app.run.session import Session
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
@@ -25,10 +25,10 @@ NO_SCREEN: Final = "A caption can't return to this page, so it is shown on which
 def ask_caption(app: WalletProgram) -> None:
     """Edit the bookmark of this moment and screen, which is set first if there is none."""
     location = find_location(app)
-    _edit(app, _find_mark(app, location), location)
+    _edit(app, _find_bookmark(app, location), location)
 
 
-def _edit(app: WalletProgram, mark: Bookmark | None, location: Location, at_us: TimeUs | None = None) -> None:
+def _edit(app: WalletProgram, bookmark: Bookmark | None, location: Location, at_us: TimeUs | None = None) -> None:
     """Edit a bookmark, or a new one. What has changed is saved when the dialog closes."""
     session = app.run_shown
     before = tuple(session.bookmarks)
@@ -41,69 +41,69 @@ def _edit(app: WalletProgram, mark: Bookmark | None, location: Location, at_us: 
     def close(_: object) -> None:
         app.attempt(keep)
 
-    form = _build_form(app, mark or _set_mark(session, at_us), location)
+    form = _build_form(app, bookmark or _set_bookmark(session, at_us), location)
     app.push_screen(Dialog(form), close)
 
 
-def _set_mark(session: Session, at_us: TimeUs | None = None) -> Bookmark:
+def _set_bookmark(session: Session, at_us: TimeUs | None = None) -> Bookmark:
     return session.bookmark(f"bookmark {len(session.bookmarks) + 1}", at_us)
 
 
-def _find_mark(app: WalletProgram, location: Location) -> Bookmark | None:
+def _find_bookmark(app: WalletProgram, location: Location) -> Bookmark | None:
     """Return the bookmark that the user is looking at. One of this moment with another subject is another slide."""
     session = app.run_shown
     slide = session.bookmarks.slide
 
-    def is_here(mark: Bookmark) -> bool:
-        own = read_location(mark)
+    def is_here(bookmark: Bookmark) -> bool:
+        own = read_location(bookmark)
         has_subject = own.screen not in PAGES or bool(PAGES[own.screen].kinds)
         is_same = own.screen == location.screen and (own.subject in ("", location.subject) or not has_subject)
-        is_stepped_to = mark is slide and not session.is_on_way  # a refused command has moved the cursor
-        is_now = mark.time_us == session.cursor_us or is_stepped_to
-        return is_now and read_mark(mark) is None and (is_same or not can_show(app, own))
+        is_stepped_to = bookmark is slide and not session.is_on_way  # a refused command has moved the cursor
+        is_now = bookmark.time_us == session.cursor_us or is_stepped_to
+        return is_now and read_record(bookmark) is None and (is_same or not can_show(app, own))
 
-    found = [mark for mark in session.bookmarks if is_here(mark)]
+    found = [bookmark for bookmark in session.bookmarks if is_here(bookmark)]
     return slide if find_index(found, slide) is not None else next(reversed(found), None)
 
 
-def _build_form(app: WalletProgram, mark: Bookmark, location: Location) -> Form:
+def _build_form(app: WalletProgram, bookmark: Bookmark, location: Location) -> Form:
     session = app.run_shown
 
     def save(values: Values) -> None:
         if not values["name"] and not values.get("note"):
             raise Refused("Write a caption, or press esc.", "name")
-        name = values["name"] or (f"bookmark {len(session.bookmarks)}" if is_caption(mark) else mark.name)
-        written = put_location(replace(mark, name=name, note=values.get("note", mark.note)), location)
-        session.bookmarks.replace(mark, written)
+        name = values["name"] or (f"bookmark {len(session.bookmarks)}" if is_caption(bookmark) else bookmark.name)
+        written = put_location(replace(bookmark, name=name, note=values.get("note", bookmark.note)), location)
+        session.bookmarks.replace(bookmark, written)
         if is_caption(written) and not session.is_playing and session.cursor_us == written.time_us:
             session.bookmarks.slide = written
 
     def remove(_: Values) -> bool:
-        session.bookmarks.remove(mark)
+        session.bookmarks.remove(bookmark)
         return True
 
     def add_another(values: Values) -> bool:
         save(values)
-        app.call_later(_edit, app, None, location, mark.time_us)
+        app.call_later(_edit, app, None, location, bookmark.time_us)
         return True
 
-    name = mark.name if is_caption(mark) else ""
+    name = bookmark.name if is_caption(bookmark) else ""
     fields = [Field("name", "caption", name, "what the audience reads", max_length=CAPTION_LETTERS)]
     if not app.is_presenting:
         hint = "only for you: presenter mode hides it"
-        fields.append(Field("note", "note", mark.note, hint, is_optional=True, max_length=NOTE_LETTERS))
+        fields.append(Field("note", "note", bookmark.note, hint, is_optional=True, max_length=NOTE_LETTERS))
     others = [
         FormButton("Remove", remove, tooltip="Delete this mark, with its caption."),
         FormButton("Add another", add_another, tooltip="Save, and write a further caption for this moment."),
     ]
-    title = f"Bookmark at {format_clock(mark.time_us)}"
-    form = Form(title, _describe(session, mark, location), fields, "Save", act=save, others=others)
+    title = f"Bookmark at {format_clock(bookmark.time_us)}"
+    form = Form(title, _describe(session, bookmark, location), fields, "Save", act=save, others=others)
     form.main.tooltip = "Keep the caption with this bookmark."
     return form
 
 
-def _describe(session: Session, mark: Bookmark, location: Location) -> str:
+def _describe(session: Session, bookmark: Bookmark, location: Location) -> str:
     slides = list_slides(session)
-    if (index := find_index(slides, mark)) is not None:
+    if (index := find_index(slides, bookmark)) is not None:
         return f"You are editing caption {index + 1} of {len(slides)}."
     return NEW if location.screen else NO_SCREEN

@@ -46,8 +46,8 @@ def solve_by_gestures(run: LessonRun) -> LessonRun:
 
 
 def summarize(run: LessonRun) -> tuple[object, ...]:
-    results = [(mark.time_us, mark.text) for mark in run.progress.reached]
-    return results, run.session.simulation.compute_digest(), compute_percent(run.progress, run.marks)
+    results = [(record.time_us, record.text) for record in run.progress.reached]
+    return results, run.session.simulation.compute_digest(), compute_percent(run.progress, run.records)
 
 
 @pytest.mark.statistics

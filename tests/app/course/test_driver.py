@@ -12,7 +12,7 @@ from app.course.homework.assignment import Assignment
 from app.course.homework.grading import grade
 from app.course.progress import Progress
 from app.course.view import describe
-from app.run.lesson_marks import read_mark
+from app.run.lesson_records import read_record
 from app.run.saves.last_run import continue_document
 from app.run.session import Session
 from chain.errors import CommandRefused, InvalidInput
@@ -189,12 +189,13 @@ def test_a_refusal_stays_until_the_learner_goes_back():
 
 
 def test_going_back_forgets_an_attempt_that_was_refused_in_the_first_moment_of_its_step():
-    """A branch keeps the marks of the moment at which it begins."""
+    """A branch keeps the records of the moment at which it begins."""
     run = begin(BY_HAND)
     run.begin(["0s mine-block node=99"])
-    assert [mark.time_us for mark in run.marks if mark.kind in ("try", "refusal")] == [run.progress.since_us] * 2
+    times_us = [record.time_us for record in run.records if record.kind in ("try", "refusal")]
+    assert times_us == [run.progress.since_us] * 2
     run.go_back()
-    assert {"try", "refusal"}.isdisjoint(mark.kind for mark in run.marks)
+    assert {"try", "refusal"}.isdisjoint(record.kind for record in run.records)
     assert reopen(run).progress.setback == ""
 
 
@@ -254,7 +255,7 @@ def test_the_hints_end_with_a_recipe():
     assert not view.has_more_hints
 
 
-def test_a_mark_survives_the_rewording_of_the_lesson_and_of_its_bookmarks(tmp_path):
+def test_a_record_survives_the_rewording_of_the_lesson_and_of_its_bookmarks(tmp_path):
     run = begin()
     run.hint()
     finish(run)
@@ -280,10 +281,10 @@ def test_a_mark_survives_the_rewording_of_the_lesson_and_of_its_bookmarks(tmp_pa
         ("Review: One", "review 1", {"kind": "review", "choice": 0}),
     ],
 )
-def test_reads_the_marks_of_earlier_releases(name, note, values):
-    assert read_mark(Bookmark(0, name, note)).build_bookmark().values == values
+def test_reads_the_records_of_earlier_releases(name, note, values):
+    assert read_record(Bookmark(0, name, note)).build_bookmark().values == values
 
 
 @pytest.mark.parametrize("values", [{}, {"kind": "win"}, {"kind": "step", "step": "one"}, {"undone_end_us": 5}])
-def test_other_bookmarks_are_no_marks(values):
-    assert read_mark(Bookmark(0, "A fork.", "step by step", values)) is None
+def test_other_bookmarks_are_no_records(values):
+    assert read_record(Bookmark(0, "A fork.", "step by step", values)) is None

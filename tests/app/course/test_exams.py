@@ -76,7 +76,7 @@ def test_a_task_is_solved_and_its_misconceptions_fail(name: str) -> None:
     for seed in range(100 if IS_FULL else 3):
         stages = Stages(task, seed)
         try_lesson(stages)
-        assert compute_percent(stages.last.progress, stages.last.marks) == 100
+        assert compute_percent(stages.last.progress, stages.last.records) == 100
         run = stages.open(0)
         run.leave_moment()
         solution = run.progress.build_solution(run.world, run.session.now_us)
@@ -173,7 +173,7 @@ def test_a_task_has_no_help_and_no_second_try(name: str) -> None:
     run.leave_moment()
     assert count_hints(run.progress) == 0
     run.show()
-    assert not run.marks
+    assert not run.records
     solution = run.progress.build_solution(run.world, run.session.now_us)
     run.enter(run.progress.fill_values(run.lesson.wrong[0].values, run.world, run.session.now_us))
     assert not play_entries(run)
@@ -183,7 +183,7 @@ def test_a_task_has_no_help_and_no_second_try(name: str) -> None:
     step = describe(run).step
     assert step.lead == "leave"
     assert step.setback or step.objection
-    assert compute_percent(run.progress, run.marks) == 0
+    assert compute_percent(run.progress, run.records) == 0
 
 
 def test_the_course_leads_to_each_exam_after_its_last_lesson() -> None:

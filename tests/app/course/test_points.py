@@ -46,7 +46,7 @@ def review(run, *, is_right=True):
 
 
 def list_points(run):
-    return [part.points for part in compute_score(run.progress, run.marks).parts]
+    return [part.points for part in compute_score(run.progress, run.records).parts]
 
 
 @pytest.mark.parametrize("is_right", [True, False])
@@ -103,7 +103,7 @@ def test_a_step_that_is_shown_earns_nothing():
     run = begin(SCORED)
     run.show()
     play(run)
-    score = compute_score(run.progress, run.marks)
+    score = compute_score(run.progress, run.records)
     assert (score.points, score.describe_losses()) == (0, "Shown: step 1. Not done: step 2, the last question.")
 
 
@@ -112,7 +112,7 @@ def test_a_practice_step_has_no_point_to_lose():
     answer(run, LATE)
     finish(run)
     review(run)
-    assert (list_points(run), compute_percent(run.progress, run.marks)) == ([1, 1], 100)
+    assert (list_points(run), compute_percent(run.progress, run.records)) == ([1, 1], 100)
 
 
 def test_a_lesson_for_earlier_rules_keeps_its_mark():
@@ -120,7 +120,7 @@ def test_a_lesson_for_earlier_rules_keeps_its_mark():
     answer(run, LATE)
     finish(run)
     review(run, is_right=False)
-    assert compute_percent(run.progress, run.marks) == 100
+    assert compute_percent(run.progress, run.records) == 100
 
 
 def test_signing_everything_and_then_correcting_scores_badly():
@@ -130,7 +130,7 @@ def test_signing_everything_and_then_correcting_scores_badly():
         if run.progress.setback:
             answer(run, {"reply": "Reject"})
     review(run)
-    assert compute_percent(run.progress, run.marks) <= 100 * 3 / 11  # four to six requests are frauds
+    assert compute_percent(run.progress, run.records) <= 100 * 3 / 11  # four to six requests are frauds
 
 
 def test_counts_first_choices_across_dice_and_shuffled_answers():
@@ -141,7 +141,7 @@ def test_counts_first_choices_across_dice_and_shuffled_answers():
         run = start(student)
         run.guess(2 - run.lesson.question.right)
         answer(run, entries)
-        choices += list_first_choices(run.progress, reopen(run).marks)
+        choices += list_first_choices(run.progress, reopen(run).records)
     assert len({choice.label for choice in choices if choice.part == "guess"}) > 1
     counts = count_first_choices(choices)
     assert [(count.choice.part, count.choice.group, count.learners, count.answered) for count in counts] == [
@@ -230,7 +230,7 @@ async def test_homework_asks_before_it_shows_and_keeps_the_notes_closed(still_ap
         assert "It costs this step's point." in learner.app.get_text()
         await learner.follow("Press Enter. Press i. Choose “Notes for the teacher”.")
         assert learner.app.is_in_lesson
-        assert [mark.kind for mark in learner.attempt.marks] == ["guess"]
+        assert [record.kind for record in learner.attempt.records] == ["guess"]
 
 
 @pytest.mark.parametrize("has_figures", [True, False])

@@ -17,7 +17,7 @@ from app.course.catalogue import find_known_lesson, find_last_revision, find_les
 from app.course.homework.hand_in import build_set_hand_in
 from app.course.homework.links import read_set
 from app.course.homework.suspended import UnreadableProgress
-from app.course.marks import has_missed
+from app.course.records import has_missed
 from app.course.runs import build_start
 from app.run.saves.starting import read_shipped_scenario
 from app.run.session import Session
@@ -354,8 +354,8 @@ def test_a_miss_does_not_pass_to_another_revision(course: Course, saves: Saves, 
     page = begin("merkle&student=Ana", saves)
     saves.write("imported", other.read("merkle Ana"))
     answer(page)
-    assert WebLesson("merkle&student=Ana", saves).run.marks == page.run.marks
-    assert not has_missed(page.run.marks)
+    assert WebLesson("merkle&student=Ana", saves).run.records == page.run.records
+    assert not has_missed(page.run.records)
 
 
 def test_a_sitting_of_an_exam_ends_as_it_began_and_the_next_is_new(course: Course, saves: Saves) -> None:

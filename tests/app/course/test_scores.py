@@ -6,7 +6,7 @@ from msgspec.structs import replace
 from app.course.catalogue import adopt_text
 from app.course.points import compute_percent, compute_score, count_points, describe_price, describe_rule
 from app.course.solving import Stages
-from app.run.lesson_marks import Mark
+from app.run.lesson_records import LessonRecord
 from tests.app.course.test_driver import OUTAGE
 
 pytestmark = pytest.mark.usefixtures("third_edition")
@@ -20,8 +20,8 @@ def reach(solved, text=SCORED):
     return Stages(adopt_text("outage", text)).open(solved).progress
 
 
-def build_marks(verdicts):
-    return [Mark(0, "", "first", step, verdict=verdict) for step, verdict in enumerate(verdicts, 1)]
+def build_records(verdicts):
+    return [LessonRecord(0, "", "first", step, verdict=verdict) for step, verdict in enumerate(verdicts, 1)]
 
 
 @pytest.mark.parametrize(
@@ -43,18 +43,18 @@ def build_marks(verdicts):
 )
 def test_counts_first_answers_to_steps_that_the_run_proves(solved, verdicts, is_review_right, points, losses):
     progress = reach(solved)
-    marks = build_marks(verdicts)
+    records = build_records(verdicts)
     if is_review_right is not None:
         right = progress.lesson.review.right - 1
-        marks.append(Mark(0, "", "review", choice=right if is_review_right else 1 - right))
-    score = compute_score(progress, marks)
+        records.append(LessonRecord(0, "", "review", choice=right if is_review_right else 1 - right))
+    score = compute_score(progress, records)
     assert (score.describe(), score.describe_losses()) == (f"{points} of 3 points", losses)
-    assert compute_percent(progress, marks) == pytest.approx(100 * points / 3)
+    assert compute_percent(progress, records) == pytest.approx(100 * points / 3)
 
 
 @pytest.mark.parametrize(("solved", "shown", "percent"), [(0, [], 0), (1, [2], 50), (2, [1], 50), (2, [], 100)])
 def test_earlier_rules_count_the_steps_that_were_not_shown(solved, shown, percent):
-    assert compute_percent(reach(solved, OUTAGE), [Mark(0, "", "shown", step) for step in shown]) == percent
+    assert compute_percent(reach(solved, OUTAGE), [LessonRecord(0, "", "shown", step) for step in shown]) == percent
 
 
 def test_the_rule_mentions_only_what_the_lesson_has():
@@ -84,4 +84,4 @@ def test_the_rule_mentions_only_what_the_lesson_has():
     ids=["earlier rules", "practice", "unanswered", "open", "missed"],
 )
 def test_says_what_being_shown_costs(text, verdicts, price):
-    assert price in describe_price(reach(0, text), build_marks(verdicts))
+    assert price in describe_price(reach(0, text), build_records(verdicts))

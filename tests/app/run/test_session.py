@@ -161,7 +161,7 @@ def test_bookmarks_stay_in_order() -> None:
     session.bookmark("later")
     session.seek(TimeUs(30 * SECOND))
     session.bookmark("earlier")
-    assert [mark.name for mark in session.bookmarks] == ["earlier", "later"]
+    assert [bookmark.name for bookmark in session.bookmarks] == ["earlier", "later"]
 
 
 def test_pending_payments_are_not_counted_again_in_every_tick(monkeypatch: pytest.MonkeyPatch) -> None:

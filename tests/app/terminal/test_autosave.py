@@ -191,7 +191,9 @@ async def test_another_run_can_be_opened_at_any_moment(
             await app.wait_until(lambda left=left: app.run_shown is not left)
             await pilot.pause()
         await pilot.press("q")
-    kept = [mark["name"] for entry in saves.get_entries() for mark in saves.read(entry.name).get("bookmarks", ())]
+    kept = [
+        bookmark["name"] for entry in saves.get_entries() for bookmark in saves.read(entry.name).get("bookmarks", ())
+    ]
     assert sorted(kept) == sorted(seen)
     assert not list(saves.directory.glob("*.journal*"))
 

@@ -18,7 +18,7 @@ from app.base.storage.paths import get_saves
 from app.base.storage.saves import Saves
 from app.course.catalogue import find_lesson
 from app.course.runs import build_start
-from app.run.lesson_marks import read_marks
+from app.run.lesson_records import read_records
 from app.run.saves.starting import build_session
 from app.run.sharing import write_line
 from app.terminal.views.contracts.editor import ContractEditor
@@ -63,8 +63,8 @@ async def open_run(player: Player, text: str) -> None:
     await change_run(player, "enter")
 
 
-def list_marks(player: Player) -> list[tuple[str, str]]:
-    return [(mark.name, mark.note) for mark in player.session.bookmarks]
+def list_captions(player: Player) -> list[tuple[str, str]]:
+    return [(bookmark.name, bookmark.note) for bookmark in player.session.bookmarks]
 
 
 # What a user can write
@@ -138,8 +138,8 @@ def has_source(player: Player) -> bool:
 ELSEWHERE = ("open another run", "new run")
 OF_THE_RUN = "belong to their run, and a new run has none"
 THINGS = {
-    "caption": Thing(write_caption, lambda player: "My words" in dict(list_marks(player)), ELSEWHERE, OF_THE_RUN),
-    "note": Thing(write_note, lambda player: ("My words", "Ask them") in list_marks(player), ELSEWHERE, OF_THE_RUN),
+    "caption": Thing(write_caption, lambda player: "My words" in dict(list_captions(player)), ELSEWHERE, OF_THE_RUN),
+    "note": Thing(write_note, lambda player: ("My words", "Ask them") in list_captions(player), ELSEWHERE, OF_THE_RUN),
     "label": Thing(write_label, lambda player: "pocket money" in player.app.wallets.labels.transactions.values()),
     "contact": Thing(write_contact, lambda player: "Bakery" in player.app.wallets.get_labels().values()),
     "contract source": Thing(write_source, has_source),
@@ -151,7 +151,7 @@ THINGS = {
     ),
     "lesson answer": Thing(
         answer_lesson,
-        lambda player: [mark.kind for mark in read_marks(player.session.bookmarks)] == ["guess"],
+        lambda player: [record.kind for record in read_records(player.session.bookmarks)] == ["guess"],
         ELSEWHERE,
         OF_THE_RUN,
     ),
@@ -328,7 +328,7 @@ async def edit_caption(player: Player, time_us: int, caption: str) -> None:
 
 
 def read_captions(name: str) -> list[str]:
-    return [mark["name"] for mark in Saves(get_saves(None)).read(name)["bookmarks"]]
+    return [bookmark["name"] for bookmark in Saves(get_saves(None)).read(name)["bookmarks"]]
 
 
 async def test_a_save_follows_its_captions_and_no_other_is_written_over(home: Path) -> None:

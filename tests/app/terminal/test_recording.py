@@ -37,7 +37,7 @@ def test_a_film_has_frames_and_markers(document, still_app) -> None:
     assert [event[2] for event in events if event[1] == "m"] == ["Who <b>wins</b>?", "The end"]
     assert [event[0] for event in events] == sorted(event[0] for event in events)
     assert "Who <b>wins</b>?" in "".join(event[2] for event in events if event[1] == "o"), "captions are in the picture"
-    waits_s = [compute_reading_s(Bookmark(**mark)) for mark in document["bookmarks"]]
+    waits_s = [compute_reading_s(Bookmark(**bookmark)) for bookmark in document["bookmarks"]]
     assert events[-1][0] == pytest.approx(8 + sum(waits_s), abs=0.2), "forty seconds at five times the speed"
 
 

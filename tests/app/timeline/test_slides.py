@@ -24,7 +24,7 @@ from app.timeline.slides import (
     step_back,
     step_on,
 )
-from app.views.contracts.exploits import mark_attacks
+from app.views.contracts.exploits import bookmark_attacks
 from app.web.handout import build_handout
 from chain.replay import Bookmark, iter_verification
 from chain.scenario import build
@@ -200,7 +200,7 @@ def test_a_caption_about_a_screen_ends_with_the_next_command() -> None:
 
 def test_an_edited_caption_keeps_its_place_among_those_of_its_moment(session: Session) -> None:
     session.bookmarks.replace(session.bookmarks[2], Bookmark(HOUR, "This side"))
-    assert [mark.name for mark in session.bookmarks[2:4]] == ["This side", "The other side"]
+    assert [bookmark.name for bookmark in session.bookmarks[2:4]] == ["This side", "The other side"]
 
 
 def test_only_the_presenter_reads_the_note_of_the_caption_on_screen(session: Session) -> None:
@@ -239,7 +239,7 @@ async def test_the_list_of_runs_presents_a_save_which_can_be_saved_again(start_s
             session.tick(0)
         await pilot.press(*in_menu("Bookmark"), *"Hi", "enter", "ctrl+s", "enter")
         assert [entry.name for entry in app.saves.get_own_entries() if entry.name != "last"] == ["monday"]
-        assert [mark["name"] for mark in app.saves.read("monday")["bookmarks"]] == ["Hi"]
+        assert [bookmark["name"] for bookmark in app.saves.read("monday")["bookmarks"]] == ["Hi"]
 
 
 def test_the_marks_of_attacks_on_contracts_are_no_stops_in_an_authors_story() -> None:
@@ -249,7 +249,7 @@ def test_the_marks_of_attacks_on_contracts_are_no_stops_in_an_authors_story() ->
         session.tick(0)
     written = list(session.bookmarks)
     session.bookmarks.replace_all([])
-    mark_attacks(session)
+    bookmark_attacks(session)
     found = list(session.bookmarks)
     assert list_slides(session) == found != []
     session.bookmarks.add(written[0])

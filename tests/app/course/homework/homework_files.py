@@ -18,7 +18,7 @@ from app.course.homework.assignment import Assignment, choose_seed
 from app.course.lesson import Question, Values, fill_lesson, roll_lesson
 from app.course.runs import compute_begin, perform
 from app.course.solving import Stages, play_entries
-from app.run.lesson_marks import Mark
+from app.run.lesson_records import LessonRecord
 from app.run.saves.starting import record_session
 from chain.replay import record
 from chain.units import SECOND, TimeUs
@@ -40,7 +40,7 @@ def do_homework(student: str, steps: int = 2, lesson: str = "forks") -> bytes:
     for step in rolled.step[: min(steps, SOLVABLE_STEPS[lesson])]:
         perform(run, step.build_actions(step.solution), TimeUs(run.now_us + 15 * SECOND))
     right = fill_lesson(find_lesson(lesson), run.seed).review.right - 1
-    review = Mark(compute_begin(rolled), "Review", "review", choice=right)
+    review = LessonRecord(compute_begin(rolled), "Review", "review", choice=right)
     is_done = min(steps, SOLVABLE_STEPS[lesson]) == len(rolled.step)
     return write_save(record(run, (review.build_bookmark(),) if is_done else ()))
 

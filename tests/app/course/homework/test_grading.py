@@ -65,7 +65,7 @@ def test_grading_agrees_with_live_progress(name: str) -> None:
     lesson = read_lesson(FIRST_EDITION / f"{name}.toml")
     run = solve(lesson)
     again = Progress(lesson, build_start(lesson))
-    again.advance(run.world, run.marks)
+    again.advance(run.world, run.records)
     assert again.is_done
     assert again.reached == run.progress.reached
 

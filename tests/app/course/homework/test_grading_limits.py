@@ -13,7 +13,7 @@ from app.course.homework.submissions import Submission
 from app.course.probe import Probe
 from app.course.progress import Progress
 from app.course.runs import build_start, perform
-from app.run.lesson_marks import Mark
+from app.run.lesson_records import LessonRecord
 from chain.consensus.block_tree import BlockTree
 from chain.replay import record
 from chain.scenario import build, load_scenario
@@ -42,12 +42,12 @@ def folder(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
 
 
-def play(student="Ana", actions=SOLUTION, marks=(), idle_s=0):
+def play(student="Ana", actions=SOLUTION, records=(), idle_s=0):
     lesson = adopt_text("stop", LESSON)
     run = build_start(lesson, choose_seed(lesson, student), student)
     run.run_until(run.now_us + idle_s * SECOND)
     perform(run, actions, run.now_us + 3 * SECOND)
-    return record(run, tuple(mark.build_bookmark() for mark in marks))
+    return record(run, tuple(map(LessonRecord.build_bookmark, records)))
 
 
 def hand_in(document, **options):
@@ -69,10 +69,10 @@ def test_an_unsolved_lesson_is_accepted_with_no_points():
 
 
 @pytest.mark.parametrize(
-    ("marks", "help_"), [((), "solved alone"), ((Mark(5 * SECOND, "Hint", "hint", 1),), "with hints")]
+    ("records", "help_"), [((), "solved alone"), ((LessonRecord(5 * SECOND, "Hint", "hint", 1),), "with hints")]
 )
-def test_a_solved_lesson_says_what_help_it_took(marks, help_):
-    row = hand_in(play(marks=marks))
+def test_a_solved_lesson_says_what_help_it_took(records, help_):
+    row = hand_in(play(records=records))
     assert (row.percent, row.completed, row.describe_result(), row.help) == (100, 1, "done", help_)
 
 

@@ -152,8 +152,8 @@ def test_a_fresh_attempt_does_not_hide_a_miss(saves: Saves, tmp_path: Path, step
     page = WebLesson("merkle&student=Ana", saves)
     assert len(page.progress.reached) == steps
     finish(page)
-    assert [mark.verdict for mark in page.run.marks if mark.kind == "first" and mark.step == 1] == ["wrong"]
-    assert compute_percent(page.progress, page.run.marks) < 100
+    assert [record.verdict for record in page.run.records if record.kind == "first" and record.step == 1] == ["wrong"]
+    assert compute_percent(page.progress, page.run.records) < 100
 
 
 def test_a_lesson_that_is_done_again_continues_the_new_attempt(saves: Saves, monkeypatch) -> None:

@@ -57,7 +57,7 @@ def advance(session: Session, end_us: int) -> None:
 
 def write_caption(saves: Saves, session: Session, text: str, at_us: int = 0) -> str:
     """Write or correct the caption of a moment, and return the name of the save that has changed."""
-    old = next((mark for mark in session.bookmarks if mark.time_us == at_us), None)
+    old = next((bookmark for bookmark in session.bookmarks if bookmark.time_us == at_us), None)
     if old is None:
         session.bookmarks.add(Bookmark(TimeUs(at_us), text))
     else:
@@ -66,7 +66,7 @@ def write_caption(saves: Saves, session: Session, text: str, at_us: int = 0) -> 
 
 
 def read_captions(saves: Saves, name: str) -> dict[int, str]:
-    return {mark["time_us"]: mark["name"] for mark in saves.read(name)["bookmarks"]}
+    return {bookmark["time_us"]: bookmark["name"] for bookmark in saves.read(name)["bookmarks"]}
 
 
 def restart(saves: Saves, session: Session) -> Session:

@@ -98,7 +98,7 @@ async def test_a_task_asks_once_before_its_try_is_spent_on_an_untouched_slider(s
     async with begin_lesson(still_app, task, task.seed) as learner:
         await learner.press("enter", "enter")
         assert "You haven't set" in learner.read_screen()
-        assert not learner.attempt.marks
+        assert not learner.attempt.records
         await learner.press("enter")
         assert learner.attempt.is_missed
 

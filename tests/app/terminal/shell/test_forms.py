@@ -20,7 +20,7 @@ from app.base.storage.accounts import WalletAccount
 from app.base.storage.encryption import CHEAPEST
 from app.base.storage.keystore import Keystore
 from app.course.catalogue import iter_lessons, list_headings
-from app.course.marks import Independence
+from app.course.records import Independence
 from app.course.syllabus import read_units
 from app.course.view import ResultView, SummaryView
 from app.terminal.course.course_map import CourseMap, UnitDialog

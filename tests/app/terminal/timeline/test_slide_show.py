@@ -165,7 +165,11 @@ async def test_the_command_edits_the_caption_on_screen_and_hides_its_note_from_t
         await pilot.press("C")
         await pilot.click(offset=app.find_text("Add another"))
         await pilot.press("D", "enter", *in_menu("Presenter mode"))
-        assert [(mark.name, mark.note) for mark in session.bookmarks] == [("C", "psst"), ("B", ""), ("D", "")]
+        assert [(bookmark.name, bookmark.note) for bookmark in session.bookmarks] == [
+            ("C", "psst"),
+            ("B", ""),
+            ("D", ""),
+        ]
 
 
 async def check_return(app: Any, pilot: Any, choose: Callable[[int], object]) -> None:
@@ -223,7 +227,7 @@ async def test_a_refused_command_leaves_the_caption_to_be_edited(start_still: An
         await pilot.press("space", *in_menu("Bookmark"), "A", "enter")
         assert not app.submit(StopNode(99))
         await pilot.press(*in_menu("Bookmark"), "B", "enter")
-        assert [mark.name for mark in app.run_shown.bookmarks] == ["B"]
+        assert [bookmark.name for bookmark in app.run_shown.bookmarks] == ["B"]
 
 
 async def test_a_recording_waits_for_its_readers_and_its_presenter_hears_refusals(start_still: Any) -> None:
@@ -236,7 +240,7 @@ async def test_a_recording_waits_for_its_readers_and_its_presenter_hears_refusal
             session.tick(app.clock.pace_replay(session, 0.1))
             if session.bookmarks.slide is not None:
                 waits_s[session.bookmarks.slide.name] += 0.1
-        assert list(waits_s) == [mark.name for mark in session.bookmarks]
+        assert list(waits_s) == [bookmark.name for bookmark in session.bookmarks]
         assert all(wait_s > len(text) / 15 for text, wait_s in waits_s.items())
 
         app.set_presenting(True)

@@ -2,11 +2,13 @@
 
 import pytest
 
-from app.base.models import HeaderView, Mark, TransportView
+from app.base.models import HeaderView, TimelineMark, TransportView
 from app.terminal.widgets.header import HeaderBar, TabBar
 from app.terminal.widgets.transport_bar import TransportBar
 
-VIEW = TransportView("playing", 0.5, 60, None, (Mark("fork", 0.2), Mark("bookmark", 0.6), Mark("attack", 0.8)))
+VIEW = TransportView(
+    "playing", 0.5, 60, None, (TimelineMark("fork", 0.2), TimelineMark("bookmark", 0.6), TimelineMark("attack", 0.8))
+)
 HEADER = HeaderView("chainroom", ("Proof of Work", "public", "24 nodes"), "PoW", 812, "806", "day 0  02:14:37.250")
 TABS = ["Network", "Chain", "Wallet", "Mempool", "Contracts", "Lab", "Analytics"]
 
@@ -109,7 +111,7 @@ async def test_the_mouse_scrubs_and_presses_buttons(stage) -> None:
 
 
 async def test_a_mark_shows_its_description(stage) -> None:
-    bar = TransportBar(VIEW._replace(marks=(Mark("fork", 0.3, "fork at #5"),)))
+    bar = TransportBar(VIEW._replace(marks=(TimelineMark("fork", 0.3, "fork at #5"),)))
     async with stage(bar).run_test(size=(120, 1)) as pilot:
         await pilot.hover(bar, offset=(bar._get_cell(0.3), 0))
         assert str(bar.tooltip) == "fork at #5"

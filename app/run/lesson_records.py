@@ -1,6 +1,6 @@
-"""What a learner has done in a lesson. Each mark is a bookmark with values, so it is saved and branched with the run.
+"""What a learner has done in a lesson. Each record is a bookmark with values, so it is saved and branched with the run.
 
-Marks of help and of first answers lie at the lesson's beginning, so that going back doesn't remove them.
+Records of help and of first answers lie at the lesson's beginning, so that going back doesn't remove them.
 """
 
 import re
@@ -22,7 +22,7 @@ REPLY: Final = "reply"
 """The field of an answer that is read off a page."""
 
 
-class Mark(msgspec.Struct, frozen=True, omit_defaults=True):
+class LessonRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """An event of a lesson."""
 
     time_us: TimeUs
@@ -38,30 +38,30 @@ class Mark(msgspec.Struct, frozen=True, omit_defaults=True):
     fields: dict[str, str] = {}
     """What the learner has entered."""
     actions: tuple[str, ...] | None = None
-    """For ``try``: what it performs, each with its time since the mark."""
+    """For ``try``: what it performs, each with its time since the record."""
     verdict: Verdict = "open"
     """For ``first``. The text of a wrong one is what the learner was told."""
     setback: int = 0
     """For a wrong ``first``: the number of the step's setback that it has led to, from 1; 0 if none."""
 
     def build_bookmark(self) -> Bookmark:
-        """Return the mark as a run stores it."""
+        """Return the record as a run stores it."""
         values = msgspec.json.decode(msgspec.json.encode(self))  # equal to what is read from a save
         return Bookmark(values.pop("time_us"), values.pop("text"), values=values)
 
 
-def read_marks(bookmarks: Iterable[Bookmark]) -> list[Mark]:
-    """Return the marks among a run's bookmarks."""
-    return [mark for mark in map(read_mark, bookmarks) if mark is not None]
+def read_records(bookmarks: Iterable[Bookmark]) -> list[LessonRecord]:
+    """Return the records among a run's bookmarks."""
+    return [record for record in map(read_record, bookmarks) if record is not None]
 
 
-def read_mark(bookmark: Bookmark) -> Mark | None:
-    """Return the mark that a bookmark stores; None if it is another kind of bookmark."""
+def read_record(bookmark: Bookmark) -> LessonRecord | None:
+    """Return the record that a bookmark stores; None if it is another kind of bookmark."""
     values = bookmark.values or _migrate(bookmark)
     if "kind" not in values:
         return None
     try:
-        return msgspec.convert(values | {"time_us": bookmark.time_us, "text": bookmark.name}, Mark)
+        return msgspec.convert(values | {"time_us": bookmark.time_us, "text": bookmark.name}, LessonRecord)
     except msgspec.ValidationError:  # a save may contain anything
         return None
 
@@ -80,7 +80,7 @@ _NOTE: Final = re.compile(
 
 
 def _migrate(bookmark: Bookmark) -> dict[str, object]:
-    """Return the values of a mark of an earlier release; nothing if the bookmark isn't one."""
+    """Return the values of a record of an earlier release; nothing if the bookmark isn't one."""
     if bookmark.name.startswith(_GUESS):
         return {"kind": "guess", "fields": {REPLY: bookmark.name.removeprefix(_GUESS)}}
     note = _NOTE.fullmatch(bookmark.note)

@@ -5,7 +5,7 @@ from enum import StrEnum
 from typing import Final
 
 from app.course.lesson import Lesson, Question
-from app.run.lesson_marks import REPLY, Kind, Mark
+from app.run.lesson_records import REPLY, Kind, LessonRecord
 from chain.crypto.hashing import digest
 
 DIGEST: Final = "#digest"
@@ -22,9 +22,9 @@ class Independence(StrEnum):
     SHOWN = "shown"
 
 
-def compute_independence(marks: Iterable[Mark]) -> Independence:
-    """Return the most help that some marks record."""
-    kinds = {mark.kind for mark in marks}
+def compute_independence(records: Iterable[LessonRecord]) -> Independence:
+    """Return the most help that some records show."""
+    kinds = {record.kind for record in records}
     if "shown" in kinds:
         return Independence.SHOWN
     if "hint" in kinds:
@@ -32,29 +32,29 @@ def compute_independence(marks: Iterable[Mark]) -> Independence:
     return Independence.RETRIES if "retry" in kinds else Independence.ALONE
 
 
-def has_missed(marks: Iterable[Mark]) -> bool:
-    """Return whether some marks record a wrong first answer."""
-    return any(mark.verdict == "wrong" for mark in marks)
+def has_missed(records: Iterable[LessonRecord]) -> bool:
+    """Return whether some records have a wrong first answer."""
+    return any(record.verdict == "wrong" for record in records)
 
 
-def list_shown_steps(marks: Iterable[Mark]) -> set[int]:
+def list_shown_steps(records: Iterable[LessonRecord]) -> set[int]:
     """Return the steps whose solution was shown, counted from 1."""
-    return {mark.step for mark in marks if mark.kind == "shown"}
+    return {record.step for record in records if record.kind == "shown"}
 
 
-def find_first(marks: Iterable[Mark], kind: Kind) -> Mark | None:
-    """Return the first mark of a kind."""
-    return next((mark for mark in marks if mark.kind == kind), None)
+def find_first(records: Iterable[LessonRecord], kind: Kind) -> LessonRecord | None:
+    """Return the first record of a kind."""
+    return next((record for record in records if record.kind == kind), None)
 
 
-def find_first_answer(marks: Iterable[Mark], step: int) -> Mark | None:
+def find_first_answer(records: Iterable[LessonRecord], step: int) -> LessonRecord | None:
     """Return the first answer to a step, counted from 1."""
-    return find_first((mark for mark in marks if mark.step == step), "first")
+    return find_first((record for record in records if record.step == step), "first")
 
 
-def find_first_entries(marks: Iterable[Mark], step: int) -> dict[str, str]:
+def find_first_entries(records: Iterable[LessonRecord], step: int) -> dict[str, str]:
     """Return what was entered as the first answer to a step; nothing if that wasn't kept."""
-    first = find_first_answer(marks, step)
+    first = find_first_answer(records, step)
     return {} if first is None or DIGEST in first.fields else first.fields
 
 
@@ -63,19 +63,19 @@ def abridge(entries: Mapping[str, str]) -> str:
     return entries.get(DIGEST) or digest("answer", repr(sorted(entries.items())).encode()).hex()[:DIGEST_LETTERS]
 
 
-def find_choice(question: Question, mark: Mark | None) -> int | None:
-    """Return the index of the answer that a mark gives; None if the question doesn't have it."""
-    if mark is None:
+def find_choice(question: Question, record: LessonRecord | None) -> int | None:
+    """Return the index of the answer that a record gives; None if the question doesn't have it."""
+    if record is None:
         return None
-    given = (mark.choice, mark.fields.get(REPLY))  # earlier releases stored a guess as its text
+    given = (record.choice, record.fields.get(REPLY))  # earlier releases stored a guess as its text
     return next((index for index, answer in enumerate(question.answers) if index in given or answer in given), None)
 
 
-def grade_review(lesson: Lesson, marks: Iterable[Mark]) -> str:
+def grade_review(lesson: Lesson, records: Iterable[LessonRecord]) -> str:
     """Return ``right``, ``wrong`` or ``not answered``; empty if the filled-in lesson has no review question."""
     if lesson.review is None:
         return ""
-    mark = find_first(marks, "review")
-    if mark is None:
+    record = find_first(records, "review")
+    if record is None:
         return "not answered"
-    return "right" if mark.choice == lesson.review.right - 1 else "wrong"
+    return "right" if record.choice == lesson.review.right - 1 else "wrong"
