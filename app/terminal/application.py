@@ -1,4 +1,4 @@
-"""The interactive program, put together from its members: startup and shutdown, and the actions that work everywhere.
+"""The interactive program, put together from its members: its start, the run that it follows, and its end.
 
 The first paint needs no engine: a skeleton is drawn, then the engine is imported and the run built in the background.
 The clock, the switcher and the autosave need the engine, so they are made on first use, when there is a run.
@@ -6,61 +6,45 @@ The clock, the switcher and the autosave need the engine, so they are made on fi
 
 import asyncio
 import os
-import re
 import time
 from collections.abc import Callable
 from contextlib import suppress
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 from rich.text import Text
 from textual import events
-from textual.dom import DOMNode
-from textual.geometry import Offset
-from textual.screen import Screen
 
 from app.base.background import IS_POSSIBLE, run_beside
-from app.base.commands import EVERYWHERE, get_command, iter_commands
-from app.base.entities import Entity
-from app.base.models import Explanation, WorkView
+from app.base.commands import EVERYWHERE
+from app.base.models import WorkView
 from app.base.storage.errors import StorageError
 from app.terminal.delivery import Delivery
 from app.terminal.entry import show_entry
 from app.terminal.first_run import FirstRun
-from app.terminal.main_screen import MainScreen
-from app.terminal.obstacles import OBSTACLES, Situation
+from app.terminal.navigation import NavigableProgram
 from app.terminal.shell.bindings import get_bindings
-from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.garbage_collection import calm_collector
-from app.terminal.shell.keys_in_force import find_key, list_nodes
+from app.terminal.shell.keys_in_force import find_key
 from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
 from app.terminal.shell.themes import DEFAULT_THEME
-from app.terminal.wallet_dialogs.program import WalletProgram
-from app.terminal.widgets.internals import list_bindings
-from chain.units import TimeUs
 
 if TYPE_CHECKING:
     from app.base.storage.accounts import WalletAccount
     from app.base.storage.saves import SaveDocument, Saves
-    from app.run.address_holders import Holders
     from app.run.save_state import SaveLink
     from app.run.saves.starting import Source
     from app.run.session import Session
     from app.terminal.autosave import Autosave
     from app.terminal.clock import Clock
     from app.terminal.course.attempt import Attempt
-    from app.terminal.shell.menu import MenuEntry
-    from app.terminal.shell.view import View
     from app.terminal.switcher import Switcher
     from app.terminal.timeline.guide import TourGuide
     from app.terminal.timeline.slides import SlideShow
-    from app.terminal.wallet_dialogs.program import ContractLookup
     from chain.scenario import Scenario
-    from chain.simulation.simulation import Simulation
 
-W = TypeVar("W")
 PROJECTOR: Final = "projector"
 """The theme of presenter mode."""
 NOTE_EVERY_S: Final = 2.0
@@ -71,7 +55,7 @@ PREPARE_AFTER_S: Final = 1.5
 """Delay after startup, and after the latest key, before the explorer's pages are mounted in the background."""
 
 
-class ChainroomApp(WalletProgram):
+class ChainroomApp(NavigableProgram):
     """The interface. ``scenario`` is a scenario, the name of a shipped one, or None for the default."""
 
     TITLE = "chainroom"
@@ -120,13 +104,6 @@ class ChainroomApp(WalletProgram):
         """None unless the tour has been on since the program started."""
         self.input_queue.intercept = self._intercept
 
-    @property
-    def home(self) -> MainScreen:
-        """The screen at the bottom of the stack."""
-        screen = self.screen_stack[0]
-        assert isinstance(screen, MainScreen)
-        return screen
-
     @cached_property
     def autosave(self) -> "Autosave":
         """What keeps the run on disk."""
@@ -156,10 +133,6 @@ class ChainroomApp(WalletProgram):
         return SlideShow(self)
 
     # Starting and ending ----------------------------------------------------------------------------------------------
-
-    def get_default_screen(self) -> Screen[None]:
-        """Return the home screen."""
-        return MainScreen()
 
     async def on_event(self, event: events.Event) -> None:
         """Hand the user's input to the delivery. It also resets the timer that locks the wallet."""
@@ -468,143 +441,7 @@ class ChainroomApp(WalletProgram):
             self.tour = TourGuide(self)
         getattr(self.tour, what)()
 
-    # Pages ------------------------------------------------------------------------------------------------------------
-
-    def get_view(self, name: str = "") -> "View | None":
-        """Return a numbered view; by default, the visible one."""
-        return self.home.get_view(name)
-
-    def get_view_name(self) -> str:
-        """Return the name of the visible numbered view; empty before there is one."""
-        view = self.get_view()
-        return "" if view is None else str(view.id)
-
-    def action_go(self, name: str) -> None:
-        """Show a numbered view."""
-        self.last_refusal = None
-        while len(self.screen_stack) > 1:
-            self.pop_screen()
-        self.home.go(name)
-
-    def action_send(self) -> None:
-        """Go to the wallet's payment form."""
-        from app.terminal.views.wallet.wallet import WalletView
-
-        self.action_go("wallet")
-        for view in self.home.query(WalletView):  # none while the program starts
-            view.start_payment()
-
-    def open_entity(self, entity: Entity) -> None:
-        """Open an entity's page."""
-        from app.terminal.kept_pages import open_entity
-
-        open_entity(self, entity)
-
-    def explain_entity(self, entity: Entity | None) -> Explanation | None:
-        """Return an entity's explanation."""
-        from app.views.explorer.pages import explain_entity
-
-        return self._ask(explain_entity, entity)
-
-    def copy_entity(self, entity: Entity | None) -> None:
-        """Copy an entity's name or hash, and confirm it."""
-        from app.views.explorer.pages import get_copy_text
-
-        found = self._ask(get_copy_text, entity)
-        if found is None:
-            self.show_notice("Nothing is selected that can be copied.")
-        else:
-            copy_text(self, *found)
-
-    @cached_property
-    def contract_lookup(self) -> "ContractLookup":
-        """What the wallet knows about contracts."""
-        from app.terminal.views.contracts.lookup import LibraryLookup
-
-        return LibraryLookup(self)
-
-    def _ask(
-        self, describe: "Callable[[Simulation, Holders, Entity, TimeUs], W | None]", entity: Entity | None
-    ) -> W | None:
-        """Call an explorer function for an entity at the cursor."""
-        from app.terminal.wallet_dialogs.holders import get_holders
-
-        session = self.session
-        if session is None or entity is None:
-            return None
-        return describe(session.simulation, get_holders(self, session.simulation.world), entity, session.cursor_us)
-
-    # Dialogs ----------------------------------------------------------------------------------------------------------
-
-    def action_find(self) -> None:
-        """Open the search."""
-        from app.terminal.kept_pages import open_search
-
-        if self.session is not None:
-            open_search(self)
-
-    def action_menu(self, pointer: Offset | None = None, group: str = "") -> None:
-        """Open the menu of the selected item, or one of its groups; near a click if there was one."""
-        from app.terminal.menu import build_menu
-
-        self._open_menu(build_menu, pointer, group)
-
-    def action_command_palette(self) -> None:
-        """Open the menu as one list of all commands."""
-        from app.terminal.menu import build_palette
-
-        self._open_menu(build_palette)
-
-    def _open_menu(
-        self, build: "Callable[[WalletProgram], MenuEntry]", pointer: Offset | None = None, group: str = ""
-    ) -> None:
-        from app.terminal.palette import list_offers
-        from app.terminal.shell.menu import MenuScreen
-
-        if isinstance(self.screen, MenuScreen):
-            self.screen.dismiss()
-        elif self.session is not None and (menu := build(self)).group:
-            offers = list if self.screen.is_modal else partial(list_offers, self)
-            self.push_screen(MenuScreen(menu, pointer, group, offers), self._run_entry)
-
-    def choose_entry(self, title: str) -> None:
-        """Do what an entry of the menu does."""
-        from app.terminal.menu import build_menu
-        from app.terminal.shell.menu import find_entries
-
-        for entry in find_entries([build_menu(self)], title)[:1]:
-            self._run_entry(partial(self.show_notice, entry.obstacle) if entry.obstacle else entry.act)
-
-    def find_obstacle(self, screen: Screen[Any], command_id: str, item: Entity | None) -> str:
-        """Return why a command can't be done now; empty if it can."""
-        explain = OBSTACLES.get(command_id)
-        return "" if explain is None or self.session is None else explain(Situation(self, screen, item))
-
-    def _run_entry(self, act: Callable[[], object] | None) -> None:
-        if act is not None:
-            self.call_later(act)  # when the menu has closed
-
-    def action_choose_theme(self) -> None:
-        """Choose a theme, with a preview."""
-        from app.terminal.timeline.saved_runs import ask_theme
-
-        ask_theme(self)
-
-    def export_screenshot(self, *, title: str | None = None, simplify: bool = False) -> str:
-        """Return the screen as SVG, without Rich's fonts, which viewers would load from the internet."""
-        return re.sub(r"(?s)@font-face\s*{.*?}", "", super().export_screenshot(title=title, simplify=simplify))
-
-    def action_picture(self) -> None:
-        """Save a picture of the screen."""
-        from app.terminal.shell.screenshots import save_screenshot
-
-        self.attempt(partial(save_screenshot, self))
-
-    def action_help(self) -> None:
-        """Open the help for the focused element."""
-        from app.terminal.shell.help import HelpScreen
-
-        self.push_screen(HelpScreen(self.screen))
+    # Presenter mode ---------------------------------------------------------------------------------------------------
 
     def action_presenter(self) -> None:
         """Toggle presenter mode."""
@@ -620,19 +457,3 @@ class ChainroomApp(WalletProgram):
         self.apply_theme(PROJECTOR if is_presenting else self._own_theme, is_kept=False)
         self.clear_notifications()
         self.set_class(is_presenting, "-presenting")
-
-    # The registry -----------------------------------------------------------------------------------------------------
-
-    async def run_command(self, command_id: str) -> None:
-        """Run a command in its own scope, since the focused widget may have an action with the same name."""
-        spec = get_command(command_id)
-        scope = {command.id for command in iter_commands(spec.scope)}
-        home = next((node for node in list_nodes(self.screen) if scope & _get_bound_ids(node)), None)
-        if home is None and (home := self.get_view(spec.scope)) is not None:
-            self.action_go(spec.scope)
-        if home is not None:
-            await self.run_action(spec.action, default_namespace=home)
-
-
-def _get_bound_ids(node: DOMNode) -> set[str | None]:
-    return {binding.id for binding in list_bindings(node)}

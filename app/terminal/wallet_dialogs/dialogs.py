@@ -12,9 +12,10 @@ from app.base.background import run_beside
 from app.base.commands import name_key
 from app.base.formatting import format_coins
 from app.base.models import Choice
+from app.base.storage.accounts import WalletAccount
 from app.base.text import clean
 from app.run import reasons
-from app.run.address_holders import write_address
+from app.run.address_holders import Holders, write_address
 from app.run.advice import get_advice
 from app.run.faults.healing import can_heal, heal
 from app.run.payments.outlook import Outlook
@@ -22,7 +23,7 @@ from app.run.payments.signing_warnings import Preview
 from app.run.payments.transaction_words import describe_reason
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
-from app.terminal.wallet_dialogs.holders import write_account
+from app.terminal.wallet_dialogs.holders import get_kind, write_account
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.review import Row, build_lines, build_preview_lines, build_review
 from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines
@@ -122,6 +123,28 @@ class Recipient(NamedTuple):
     name: str
     kind: str
     address: Address
+
+
+def list_recipients(app: WalletProgram, holders: Holders, account: WalletAccount) -> tuple[Recipient, ...]:
+    """Return recipients that can be paid by name, participants first."""
+    wallets = app.wallets
+    mine = [Recipient(contact.label, "address book", contact.address) for contact in wallets.contacts]
+    mine += [Recipient(other.label, get_kind(other), other.address) for other in wallets.accounts if other != account]
+    known = {account.address, *(recipient.address for recipient in mine)}
+    people = [
+        Recipient(holders.name_payee(holder), holder.kind, address)
+        for address, holder in holders.search("", 200)
+        if holder.kind in ("participant", "person") and address not in known
+    ]
+    found = dict[str, Recipient]()
+    for recipient in sorted((*mine, *people), key=lambda other: other.address not in holders.participants):
+        name = (
+            f"{recipient.name} ({holders.shorten(recipient.address)})"
+            if recipient.name.casefold() in found
+            else recipient.name
+        )
+        found[name.casefold()] = recipient._replace(name=name)
+    return tuple(found.values())
 
 
 class RecipientDialog(ChoiceDialog):

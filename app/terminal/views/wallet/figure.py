@@ -16,6 +16,8 @@ from app.terminal.widgets.run_memory import OfRun
 
 STILL: Final = WalletFigure(sentence="", title="", assets=())
 """What a sheet needs of a figure in which nothing is a control."""
+CRAMPED_CELLS: Final = 60  # beside a lesson
+TIGHT_CELLS: Final = 64  # phones have 60: below this width, columns and buttons move together
 
 
 class Balances(CanvasWidget):
@@ -33,7 +35,7 @@ class Balances(CanvasWidget):
 
 
 class History(FigureRows):
-    """The payments, newest first."""
+    """Rows of payments."""
 
     count: OfRun[int] = 0
     _build_entry: OfRun[Callable[[int], Entry]]

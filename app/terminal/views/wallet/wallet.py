@@ -1,11 +1,10 @@
 """The wallet view: the figure ``wallet`` with its send form, and as tabs its numbers, the accounts and the contacts.
 
 Shows the run at the session's cursor as the wallet's node sees it. Addresses and balances are public, so they stay
-visible while the wallet is locked. Actions that need neither the form nor a selected row are in ``manage``,
-``accounts`` and ``pay``.
+visible while the wallet is locked. This module arranges the parts and binds the keys; ``card`` and ``history`` fill
+theirs. Actions that need neither the form nor a selected row are in ``manage``, ``accounts`` and ``pay``.
 """
 
-import sys
 from functools import partial
 from typing import Any, Final
 
@@ -16,16 +15,11 @@ from textual.containers import Horizontal, Vertical
 from textual.content import Content
 from textual.widgets import Button, Static
 
-from app.base.background import IS_POSSIBLE
 from app.base.commands import WALLET_GROUP, name_key
 from app.base.entities import Entity
-from app.base.formatting import format_amount
-from app.base.models import Cell, Explanation, Tone
+from app.base.models import Cell, Explanation
 from app.base.storage.accounts import WalletAccount
-from app.base.storage.errors import StorageError
-from app.base.storage.persistence import PERSISTENCE
 from app.base.text import clean, wrap
-from app.figures.wallet import Asset
 from app.run.address_holders import Holders, write_address
 from app.run.faults.healing import heal
 from app.run.payments.fee_estimates import FeeChoice
@@ -35,14 +29,14 @@ from app.run.protocols.finality import get_promise
 from app.run.session import Session
 from app.terminal.figures.wallet import DIGITS, count_large
 from app.terminal.shell.bindings import get_bindings
-from app.terminal.shell.dialogs import build_save_dialog
-from app.terminal.shell.forms import Dialog, Field, Form, Values
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.wallet.accounts import get_coins
-from app.terminal.views.wallet.figure import Balances, History
-from app.terminal.wallet_dialogs.dialogs import ContactDialog, Recipient
-from app.terminal.wallet_dialogs.holders import get_holders, get_kind, write_account
+from app.terminal.views.wallet.card import build_card, build_invitation
+from app.terminal.views.wallet.figure import CRAMPED_CELLS, TIGHT_CELLS, Balances
+from app.terminal.views.wallet.history import ELSEWHERE, NO_PAYMENTS, PaymentHistory
+from app.terminal.wallet_dialogs.dialogs import ContactDialog, list_recipients
+from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import OF_LESSON, need_account
 from app.terminal.wallet_dialogs.pay import (
     explain_no_replacement,
@@ -53,9 +47,9 @@ from app.terminal.wallet_dialogs.pay import (
 )
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.terminal.wallet_dialogs.send import PaymentRequest, SendForm
-from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Line, Lines, Span
+from app.terminal.wallet_dialogs.widgets import HEAL_KEY, Lines
 from app.terminal.widgets.field_list import FieldList
-from app.terminal.widgets.keys import Offer, bind, build_key_link
+from app.terminal.widgets.keys import bind, build_key_link
 from app.terminal.widgets.run_memory import OfRun
 from app.terminal.widgets.virtual_table import VirtualTable
 from app.timeline.locations import Location, write_subject
@@ -65,29 +59,12 @@ from app.views.wallet.payment_history import (
     ACCOUNT_COLUMNS,
     CONTACT_COLUMNS,
     FEE,
-    abbreviate_strangers,
     build_account_row,
-    build_csv,
-    build_entry,
-    compute_row_key,
-    describe_keys,
     explain_payment,
-    filter_payments,
 )
 from chain.ledger.actions import Transfer
 
-NO_PAYMENTS: Final = (
-    f"No payments yet in this network. Press {name_key('wallet.faucet')} for coins, "
-    f"{name_key('run.open')} for earlier networks."
-)
-ELSEWHERE: Final = f"No payments yet in this account. Press {name_key('wallet.next')} for the next one."
-NONE_FOUND: Final = (
-    f"No matching payments. Press {name_key('wallet.filter')} to change the search, or clear it to show all."
-)
 OF_AUTHOR: Final = "This is the account of the captions' author. It is read-only."
-NOT_SAVED: Final = "Not saved: changes are lost when this tab closes."
-CRAMPED_CELLS: Final = 60  # beside a lesson
-TIGHT_CELLS: Final = 64  # phones have 60: below this width, columns and buttons move together
 FORM_ROWS: Final = 7
 """With its heading."""
 FRAME_CELLS: Final = 4
@@ -140,14 +117,10 @@ class WalletView(Panels, View):
     accounts = getters.query_one("#wallet-accounts", VirtualTable)
     contacts = getters.query_one("#wallet-contacts", VirtualTable)
     form = getters.query_one(SendForm)
-    history = getters.query_one("#wallet-history", History)
+    history = getters.query_one("#wallet-history", PaymentHistory)
     numbers = getters.query_one("#wallet-numbers", FieldList)
     view: OfRun[AccountView | None] = None
     """The selected account at the cursor."""
-    shown: OfRun[tuple[Payment, ...]] = ()
-    """Its listed payments, newest first, filtered by ``words``."""
-    words: OfRun[str] = ""
-    """The search text."""
     _title = ""
     _is_sending = False
     _fees: tuple[FeeChoice, ...] = ()
@@ -174,7 +147,7 @@ class WalletView(Panels, View):
                 yield Static("── Send " + "─" * 200, id="wallet-divider")
                 yield SendForm(id="wallet-send")
         # the entry: in a field of the form, keys such as f would be typed
-        yield History(id="wallet-history", classes="panel entry", empty=NO_PAYMENTS)
+        yield PaymentHistory(id="wallet-history", classes="panel entry", empty=NO_PAYMENTS)
         with Horizontal(id="wallet-tools"):
             yield _build_button("speed up u", "u", id="do-speed-up", disabled=True, tooltip="Offer a higher fee (u)")
             yield _build_button(
@@ -239,7 +212,7 @@ class WalletView(Panels, View):
         return "" if self.app.lesson_account is None else OF_LESSON
 
     def get_payment(self) -> Payment | None:
-        return self.shown[self.history.cursor] if self.history.cursor < len(self.shown) else None
+        return self.history.get_payment()
 
     # Showing ---------------------------------------------------------------------------------------------------------
 
@@ -265,7 +238,7 @@ class WalletView(Panels, View):
             }
         )
         if account is None:
-            self.query_one("#wallet-invitation", Lines).show(_build_invitation(wallets.problem))
+            self.query_one("#wallet-invitation", Lines).show(build_invitation(wallets.problem))
             return
         views = [payments.compute_account(account.address) for account in accounts]
         self.view = view = views[accounts.index(account)]
@@ -278,8 +251,10 @@ class WalletView(Panels, View):
         self._show_side(accounts, views, account, holders)
         self._show_account(session, account, view, holders)
         everything = [*self.app.contract_lookup.list_token_payments(account.address), *view.payments]
-        listed = view._replace(payments=tuple(sorted(everything, key=lambda payment: -payment.time_us)))
-        self._show_history(listed, holders, ELSEWHERE if any(view.payments for view in views) else NO_PAYMENTS)
+        listed = tuple(sorted(everything, key=lambda payment: -payment.time_us))
+        empty = ELSEWHERE if any(view.payments for view in views) else NO_PAYMENTS
+        self.history.show_payments(listed, holders, empty, self.size.width)
+        self._show_replacing()
         self.fold()
 
     def _show_side(
@@ -328,8 +303,18 @@ class WalletView(Panels, View):
         balances = self.query_one(Balances)
         balances.show(assets[:large])
         balances.display = bool(large)
-        lines = self._build_card(account, view, assets[max(1, large) :], session.is_live)
-        if lending := self._describe_lending():
+        lending = self._describe_lending()
+        lines = build_card(
+            self.app,
+            account,
+            view,
+            assets[max(1, large) :],
+            width=self.size.width,
+            is_live=session.is_live,
+            is_own=not lending,
+            is_sending=self._is_sending,
+        )
+        if lending:
             lines.append([(lending, "muted")])
         elif not has_form:  # which would say so
             lines += ([(line, "warning")] for line in wrap(hindrance or self.form.describe_outage(), cells) if line)
@@ -343,99 +328,15 @@ class WalletView(Panels, View):
         self.numbers.show(list_numbers(payments.world, payments.node, account, view.balance, tokens))
         names = holders.labels, holders.participants
         if self.is_new("known", (names, self.app.wallets.accounts, account)):
-            self.form.offer(self._list_recipients(holders, account))
+            self.form.offer(list_recipients(self.app, holders, account))
         self.form.show(account, view.balance, self._fees, hindrance)
 
-    def _build_card(
-        self, account: WalletAccount, view: AccountView, tokens: tuple[Asset, ...], is_live: bool
-    ) -> list[Line]:
-        """Return the lines below the balances. ``tokens`` are those that have no room there."""
-        address = write_account(account, self.app.ledger)
-        is_own = not self._describe_lending()
-        copying = _offer("y copy", "Q show QR") if self.size.width >= 80 and account == self.app.account else []
-        can_pay = is_live and is_own and not account.is_watch_only
-        paying = _offer("s send", "f get coins", tone="tab") if can_pay and not self._is_sending else []
-        listed = " · ".join(f"{token.whole}{token.fraction} {token.label}" for token in tokens)
-        more: list[Line] = [[("tokens    ", "muted"), (listed, "strong")]] if tokens else []
-        if account.policy is not None:
-            more.append([("keys      ", "muted"), (describe_keys(account), "text")])
-        if self.app.wallets.throwaway is not None and is_own:
-            when = "you quit" if IS_POSSIBLE else "this tab closes"
-            more.append([(f"This account is lost when {when}.  ", "pending"), (Offer("w keep it"), "tab")])
-        elif PERSISTENCE.problem:
-            more.append([(NOT_SAVED, "bad")])
-        return [
-            [("address " if self.size.width < CRAMPED_CELLS else "address   ", "muted"), (address, "accent"), *copying],
-            [
-                ("spendable " if is_live else "balance then ", "muted"),
-                (format_amount(view.balance.spendable, self.app.ledger, 4), "strong"),
-                *paying,
-            ],
-            *more,
-        ]
-
-    def _list_recipients(self, holders: Holders, account: WalletAccount) -> tuple[Recipient, ...]:
-        """Return recipients that can be paid by name, participants first."""
-        wallets = self.app.wallets
-        mine = [Recipient(contact.label, "address book", contact.address) for contact in wallets.contacts]
-        mine += [
-            Recipient(other.label, get_kind(other), other.address) for other in wallets.accounts if other != account
-        ]
-        known = {account.address, *(recipient.address for recipient in mine)}
-        people = [
-            Recipient(holders.name_payee(holder), holder.kind, address)
-            for address, holder in holders.search("", 200)
-            if holder.kind in ("participant", "person") and address not in known
-        ]
-        found = dict[str, Recipient]()
-        for recipient in sorted((*mine, *people), key=lambda other: other.address not in holders.participants):
-            name = (
-                f"{recipient.name} ({holders.shorten(recipient.address)})"
-                if recipient.name.casefold() in found
-                else recipient.name
-            )
-            found[name.casefold()] = recipient._replace(name=name)
-        return tuple(found.values())
-
-    def _show_history(self, view: AccountView, holders: Holders, empty: str) -> None:
-        table = self.history
-        labels = self.app.wallets.labels
-        is_narrow = self.size.width < 98
-        shown = filter_payments(view.payments, self.words, holders, labels.get_transaction_label)
-        names = holders.labels, holders.participants, labels.records
-        row_keys = [compute_row_key(payment) for payment in shown]
-        if self.is_new("history", (row_keys, empty, self.size.width, self.words, names)):
-            promise = get_promise(self.app.payments.world)
-            title = f"History · {len(shown)} of {len(view.payments)} with '{clean(self.words, 30)}'"
-            table.border_title = Content(title if self.words else "History")
-            table.empty = NONE_FOUND if self.words and view.payments else empty
-            cursor = table.cursor
-            if 0 < cursor < len(self.shown):  # keep the selected payment when new ones appear above
-                chosen = self.shown[cursor]
-                rows = (
-                    at for at, payment in enumerate(shown) if (payment.id, payment.part) == (chosen.id, chosen.part)
-                )
-                cursor = next(rows, cursor)
-            self.shown = shown
-            is_cramped = self.size.width < CRAMPED_CELLS
-            parts = abbreviate_strangers(shown, holders) if self.size.width < TIGHT_CELLS else {}
-            build_row = partial(
-                build_entry,
-                holders=holders,
-                parts=parts,
-                is_narrow=is_narrow,
-                promise=promise,
-                is_cramped=is_cramped,
-            )
-            table.show(
-                len(shown), lambda row: build_row(shown[row], label=labels.get_transaction_label(shown[row].id)), cursor
-            )
-        payment = self.get_payment()
-        can_replace = not explain_no_replacement(payment)
+    def _show_replacing(self) -> None:
+        can_replace = not explain_no_replacement(self.get_payment())
         if self.is_new("buttons", can_replace):
             usual = (("enter open", "enter"), ("? why", "question_mark"))
             keys = (("u speed up", "u"), ("x cancel", "x")) if can_replace else usual
-            table.border_subtitle = Content(" ").join(build_key_link(f" {text} ", key) for text, key in keys)
+            self.history.border_subtitle = Content(" ").join(build_key_link(f" {text} ", key) for text, key in keys)
             for name in ("#do-speed-up", "#do-cancel"):
                 self.query_one(name, Button).disabled = not can_replace
 
@@ -529,49 +430,13 @@ class WalletView(Panels, View):
     # The history -----------------------------------------------------------------------------------------------------
 
     def action_label(self) -> None:
-        payment = self.get_payment()
-        labels = self.app.wallets.labels
-        if payment is None:
-            self.app.show_notice("Select a payment in the history first.")
-            return
-
-        def keep(values: Values) -> None:
-            labels.set_transaction_label(payment.id, values["label"])
-
-        lead = "Only you see this note. It is exported with your other labels. Leave it empty to remove it."
-        field = Field("label", "label", labels.get_transaction_label(payment.id), "what this was for")
-        self.app.push_screen(
-            Dialog(Form(title="Label the payment", lead=lead, fields=[field], button="Save", act=keep))
-        )
+        self.history.ask_label()
 
     def action_filter(self) -> None:
-        def search(values: Values) -> None:
-            self.words = values["words"]
-            self.history.cursor = 0
-
-        lead = (
-            "Shows payments that contain all these words: a state (pending, final, refused), in or out, a name, a "
-            "memo, a label, an amount or a hash."
-        )
-        field = Field("words", "words", self.words, "leave empty to show all")
-        self.app.push_screen(
-            Dialog(Form(title="Search the history", lead=lead, fields=[field], button="Search", act=search))
-        )
+        self.history.ask_words()
 
     def action_export_csv(self) -> None:
-        payments = self.app.payments
-        address = (self.app.shown_account or need_account(self.app)).address
-
-        def build() -> str:  # when it is written, since payments go on meanwhile
-            holders = get_holders(self.app, payments.world)
-            get_label = self.app.wallets.labels.get_transaction_label
-            found = payments.compute_account(address, sys.maxsize).payments  # the screen lists only the newest
-            return build_csv(filter_payments(found, self.words, holders, get_label), holders, get_label)
-
-        which = f"only the payments with “{clean(self.words, 30)}”. To export all, clear the search"
-        contents = which if self.words else "all payments of this account"
-        lead = f"The file contains {contents}."
-        self.app.push_screen(build_save_dialog("history.csv", build, lead=lead))
+        self.history.ask_export()
 
     def get_chosen(self) -> tuple[Entity | None, Explanation | None]:
         """Return the selected payment, contact or account, and an explanation: mostly of the payment."""
@@ -600,30 +465,6 @@ class WalletView(Panels, View):
             super().open_chosen()
 
 
-def _offer(*texts: str, tone: Tone = "muted") -> list[Span]:
-    """Return texts that begin with a key, which a click on them presses."""
-    gap: Span = ("   ", "muted")
-    return [span for text in texts for span in (gap, (Offer(text), tone))]
-
-
 def _build_button(text: str, key: str, *, compact: bool = True, **options: Any) -> Button:
     """Return a button that simulates a key press."""
     return Button(text, compact=compact, action=f"app.simulate_key({key!r})", **options)
-
-
-def _build_invitation(problem: StorageError | None) -> list[Line]:
-    first = "You have no wallet yet."
-    rest = [
-        "",
-        "Get coins and pay at once, from a throwaway account",  # short enough to fit next to a lesson
-        "that you can keep later. Or make a wallet first: it",
-        "keeps the key to your coins, and takes two minutes.",
-    ]
-    if problem:
-        reasons = wrap(f"{problem.describe()}.", 66)
-        first = "This wallet file cannot be read."
-        rest = [*reasons[:3], f"Press {name_key('wallet.restore')} to restore its keys from the phrase."]
-    lines: list[Line] = [[(text, "text")] for text in rest]
-    if PERSISTENCE.problem:
-        lines.append([(NOT_SAVED, "bad")])
-    return [[(first, "bad" if problem else "strong")], *lines]

@@ -131,7 +131,7 @@ async def test_every_menu_item_opens_in_both_sizes_and_closes_on_a_click(home: P
             assert player.app.screen is player.app.home, f"{key}\n{player.text}"
             if key == "filter":
                 await player.see("No matching payments")
-                player.wallet.words = ""
+                player.wallet.history.words = ""
                 await player.see("✓ confirmed")
         check_harmless(player.text)
 

@@ -1,0 +1,83 @@
+"""The text at the top of the wallet view: the card of an account, or the invitation to make one."""
+
+from typing import Final
+
+from app.base.background import IS_POSSIBLE
+from app.base.commands import name_key
+from app.base.formatting import format_amount
+from app.base.models import Tone
+from app.base.storage.accounts import WalletAccount
+from app.base.storage.errors import StorageError
+from app.base.storage.persistence import PERSISTENCE
+from app.base.text import wrap
+from app.figures.wallet import Asset
+from app.terminal.views.wallet.figure import CRAMPED_CELLS
+from app.terminal.wallet_dialogs.holders import write_account
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.wallet_dialogs.widgets import Line, Span
+from app.terminal.widgets.keys import Offer
+from app.views.wallet.balances import AccountView
+from app.views.wallet.payment_history import describe_keys
+
+NOT_SAVED: Final = "Not saved: changes are lost when this tab closes."
+
+
+def build_card(
+    app: WalletProgram,
+    account: WalletAccount,
+    view: AccountView,
+    tokens: tuple[Asset, ...],
+    *,
+    width: int,
+    is_live: bool,
+    is_own: bool,
+    is_sending: bool,
+) -> list[Line]:
+    """Return the lines below the balances. ``tokens`` are those that have no room there."""
+    address = write_account(account, app.ledger)
+    copying = _offer("y copy", "Q show QR") if width >= 80 and account == app.account else []
+    can_pay = is_live and is_own and not account.is_watch_only
+    paying = _offer("s send", "f get coins", tone="tab") if can_pay and not is_sending else []
+    listed = " · ".join(f"{token.whole}{token.fraction} {token.label}" for token in tokens)
+    more: list[Line] = [[("tokens    ", "muted"), (listed, "strong")]] if tokens else []
+    if account.policy is not None:
+        more.append([("keys      ", "muted"), (describe_keys(account), "text")])
+    if app.wallets.throwaway is not None and is_own:
+        when = "you quit" if IS_POSSIBLE else "this tab closes"
+        more.append([(f"This account is lost when {when}.  ", "pending"), (Offer("w keep it"), "tab")])
+    elif PERSISTENCE.problem:
+        more.append([(NOT_SAVED, "bad")])
+    return [
+        [("address " if width < CRAMPED_CELLS else "address   ", "muted"), (address, "accent"), *copying],
+        [
+            ("spendable " if is_live else "balance then ", "muted"),
+            (format_amount(view.balance.spendable, app.ledger, 4), "strong"),
+            *paying,
+        ],
+        *more,
+    ]
+
+
+def build_invitation(problem: StorageError | None) -> list[Line]:
+    """Return what the view says while there is no account."""
+    first = "You have no wallet yet."
+    rest = [
+        "",
+        "Get coins and pay at once, from a throwaway account",  # short enough to fit next to a lesson
+        "that you can keep later. Or make a wallet first: it",
+        "keeps the key to your coins, and takes two minutes.",
+    ]
+    if problem:
+        reasons = wrap(f"{problem.describe()}.", 66)
+        first = "This wallet file cannot be read."
+        rest = [*reasons[:3], f"Press {name_key('wallet.restore')} to restore its keys from the phrase."]
+    lines: list[Line] = [[(text, "text")] for text in rest]
+    if PERSISTENCE.problem:
+        lines.append([(NOT_SAVED, "bad")])
+    return [[(first, "bad" if problem else "strong")], *lines]
+
+
+def _offer(*texts: str, tone: Tone = "muted") -> list[Span]:
+    """Return texts that begin with a key, which a click on them presses."""
+    gap: Span = ("   ", "muted")
+    return [span for text in texts for span in (gap, (Offer(text), tone))]

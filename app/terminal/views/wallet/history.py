@@ -1,0 +1,135 @@
+"""The history of the wallet view: the payments of an account, with their search, labels and export."""
+
+import sys
+from functools import partial
+from typing import Final
+
+from textual.content import Content
+
+from app.base.commands import name_key
+from app.base.text import clean
+from app.run.address_holders import Holders
+from app.run.payments.payment import Payment
+from app.run.protocols.finality import get_promise
+from app.terminal.shell.dialogs import build_save_dialog
+from app.terminal.shell.forms import Dialog, Field, Form, Values
+from app.terminal.views.wallet.figure import CRAMPED_CELLS, TIGHT_CELLS, History
+from app.terminal.wallet_dialogs.holders import get_holders
+from app.terminal.wallet_dialogs.manage import need_account
+from app.terminal.wallet_dialogs.program import WalletProgram
+from app.terminal.widgets.run_memory import OfRun
+from app.views.wallet.payment_history import (
+    abbreviate_strangers,
+    build_csv,
+    build_entry,
+    compute_row_key,
+    filter_payments,
+)
+
+NO_PAYMENTS: Final = (
+    f"No payments yet in this network. Press {name_key('wallet.faucet')} for coins, "
+    f"{name_key('run.open')} for earlier networks."
+)
+ELSEWHERE: Final = f"No payments yet in this account. Press {name_key('wallet.next')} for the next one."
+NONE_FOUND: Final = (
+    f"No matching payments. Press {name_key('wallet.filter')} to change the search, or clear it to show all."
+)
+
+
+class PaymentHistory(History):
+    """The payments, newest first."""
+
+    app: WalletProgram
+    shown: OfRun[tuple[Payment, ...]] = ()
+    """The listed payments, newest first, filtered by ``words``."""
+    words: OfRun[str] = ""
+    """The search text."""
+    _built_from: OfRun[object] = None
+
+    def get_payment(self) -> Payment | None:
+        """Return the selected payment."""
+        return self.shown[self.cursor] if self.cursor < len(self.shown) else None
+
+    def show_payments(self, payments: tuple[Payment, ...], holders: Holders, empty: str, width: int) -> None:
+        """List the payments that the search finds. ``width`` is that of the view."""
+        labels = self.app.wallets.labels
+        is_narrow = width < 98
+        shown = filter_payments(payments, self.words, holders, labels.get_transaction_label)
+        names = holders.labels, holders.participants, labels.records
+        row_keys = [compute_row_key(payment) for payment in shown]
+        key = (row_keys, empty, width, self.words, names)
+        if key == self._built_from:
+            return
+        self._built_from = key
+        promise = get_promise(self.app.payments.world)
+        title = f"History · {len(shown)} of {len(payments)} with '{clean(self.words, 30)}'"
+        self.border_title = Content(title if self.words else "History")
+        self.empty = NONE_FOUND if self.words and payments else empty
+        cursor = self.cursor
+        if 0 < cursor < len(self.shown):  # keep the selected payment when new ones appear above
+            chosen = self.shown[cursor]
+            rows = (at for at, payment in enumerate(shown) if (payment.id, payment.part) == (chosen.id, chosen.part))
+            cursor = next(rows, cursor)
+        self.shown = shown
+        is_cramped = width < CRAMPED_CELLS
+        parts = abbreviate_strangers(shown, holders) if width < TIGHT_CELLS else {}
+        build_row = partial(
+            build_entry,
+            holders=holders,
+            parts=parts,
+            is_narrow=is_narrow,
+            promise=promise,
+            is_cramped=is_cramped,
+        )
+        self.show(
+            len(shown), lambda row: build_row(shown[row], label=labels.get_transaction_label(shown[row].id)), cursor
+        )
+
+    def ask_label(self) -> None:
+        """Ask for a private note on the selected payment."""
+        payment = self.get_payment()
+        labels = self.app.wallets.labels
+        if payment is None:
+            self.app.show_notice("Select a payment in the history first.")
+            return
+
+        def keep(values: Values) -> None:
+            labels.set_transaction_label(payment.id, values["label"])
+
+        lead = "Only you see this note. It is exported with your other labels. Leave it empty to remove it."
+        field = Field("label", "label", labels.get_transaction_label(payment.id), "what this was for")
+        self.app.push_screen(
+            Dialog(Form(title="Label the payment", lead=lead, fields=[field], button="Save", act=keep))
+        )
+
+    def ask_words(self) -> None:
+        """Ask for the search text."""
+
+        def search(values: Values) -> None:
+            self.words = values["words"]
+            self.cursor = 0
+
+        lead = (
+            "Shows payments that contain all these words: a state (pending, final, refused), in or out, a name, a "
+            "memo, a label, an amount or a hash."
+        )
+        field = Field("words", "words", self.words, "leave empty to show all")
+        self.app.push_screen(
+            Dialog(Form(title="Search the history", lead=lead, fields=[field], button="Search", act=search))
+        )
+
+    def ask_export(self) -> None:
+        """Ask where to write all payments that the search finds."""
+        payments = self.app.payments
+        address = (self.app.shown_account or need_account(self.app)).address
+
+        def build() -> str:  # when it is written, since payments go on meanwhile
+            holders = get_holders(self.app, payments.world)
+            get_label = self.app.wallets.labels.get_transaction_label
+            found = payments.compute_account(address, sys.maxsize).payments  # the screen lists only the newest
+            return build_csv(filter_payments(found, self.words, holders, get_label), holders, get_label)
+
+        which = f"only the payments with “{clean(self.words, 30)}”. To export all, clear the search"
+        contents = which if self.words else "all payments of this account"
+        lead = f"The file contains {contents}."
+        self.app.push_screen(build_save_dialog("history.csv", build, lead=lead))
