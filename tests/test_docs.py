@@ -212,6 +212,11 @@ def test_documented_layers_match_the_import_linter() -> None:
         assert written == [layer.split(" | ") for layer in layers[package]]
 
 
+def test_the_design_names_every_folder_of_the_open_run() -> None:
+    written = re.findall(r"`(\w+)`", " ".join(get_cells("docs/design.md", "### The open run")))
+    assert set(written) == {path.parent.name for path in (ROOT / "app/run").glob("*/__init__.py")}
+
+
 def test_every_dependency_is_documented() -> None:
     project = tomllib.loads(read("pyproject.toml"))["project"]
     extras = project["optional-dependencies"]

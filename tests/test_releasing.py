@@ -56,6 +56,15 @@ def test_the_workflow_tests_the_oldest_and_the_newest_python_and_every_promise()
     assert 'run: python tools/check_installed.py tests -m "not quick" tests/released\n' in workflow
 
 
+def test_the_workflow_runs_the_walk_and_the_tests_that_cross_features() -> None:
+    workflow = (ROOT / ".github/workflows/test.yml").read_text(encoding="utf-8")
+    assert 'run: python tools/check_installed.py tests -m "crossing and not quick"\n' in workflow
+    marker = re.compile(r"^pytestmark = .*pytest\.mark\.crossing", re.MULTILINE)
+    tests = (ROOT / "tests/app").rglob("test_*.py")
+    crossing = {path.stem.removeprefix("test_") for path in tests if marker.search(path.read_text(encoding="utf-8"))}
+    assert crossing >= {"walk", "leaving", "what_the_author_saw", "proposals", "known_chain", "every_protocol"}
+
+
 @pytest.mark.parametrize(
     ("urls", "repository"),
     [

@@ -56,3 +56,6 @@ jobs:
       - name: Run the other tests of what earlier releases promised
         if: runner.os == 'Linux'
         run: python tools/check_installed.py tests -m "not quick" tests/released
+      - name: Run the tests that cross features, and the walk
+        if: runner.os == 'Linux'
+        run: python tools/check_installed.py tests -m "crossing and not quick"

@@ -24,7 +24,7 @@ from chain.scenario import apply_settings, build
 from chain.units import SECOND
 from tests.app.test_proposals import FILES, VARIANTS, VOTED, load
 
-pytestmark = pytest.mark.statistics
+pytestmark = [pytest.mark.statistics, pytest.mark.crossing]
 SEEDS = range(12) if os.environ.get("CHAINROOM_FULL") else (1, 7)
 NODES = 6
 END_S = 70

@@ -34,6 +34,8 @@ from chain.units import SECOND
 from tests.chain.trace.schedules import load, read_source
 from tests.protocol_files import VOTING, edit
 
+pytestmark = pytest.mark.crossing
+
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SEED = 7
 NODES = 6

@@ -16,6 +16,8 @@ from app.terminal.widgets.phase import Phase
 from chain.analytics.diagnosis.cases import MAX_NODES
 from chain.consensus.registry import PROTOCOLS
 
+pytestmark = pytest.mark.crossing
+
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 FILE = "starter.py"
 ALL_PROTOCOLS = [*PROTOCOLS, FILE]

@@ -29,6 +29,8 @@ from chain.wallet.address import decode_address
 from chain.wallet.secret import Secret
 from tests.helpers.wallet_player import PASSWORD, PHRASE, Player, play
 
+pytestmark = pytest.mark.crossing
+
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 ROOT = Path(__file__).parents[3]
 BAKERY = "cr1qd27q4l9hcfl3mpg6vhj3z5cw7l0ajelr64dy0l"

@@ -40,6 +40,8 @@ from chain.simulation.world import World
 from tests.helpers.quiet_pilot import get_text, wait_until
 from tests.helpers.walker import Walker
 
+pytestmark = pytest.mark.crossing
+
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 SEEDS = range(10 if IS_FULL else 1)
 ACTIONS = 115 if IS_FULL else 30

@@ -24,6 +24,8 @@ from chain.scenario import apply_settings, build
 from chain.simulation import commands as c
 from chain.units import SECOND
 
+pytestmark = pytest.mark.crossing
+
 VARIANTS = {
     "proof-of-stake": ["consensus.slots_per_epoch=2"],
     "delegated-proof-of-stake": ["consensus.repetitions=1"],

@@ -20,6 +20,8 @@ from chain.simulation.facts import is_never_final
 from chain.units import SECOND
 from tests.helpers.payer import Payer
 
+pytestmark = pytest.mark.crossing
+
 IS_FULL = bool(os.environ.get("CHAINROOM_FULL"))
 PAYMENTS = 40 if IS_FULL else 5
 INTERVAL_S = 2

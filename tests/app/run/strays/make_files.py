@@ -12,7 +12,7 @@ from app.lessons.homework import choose_seed
 from app.lessons.lesson import build_start
 from app.storage.saves import Saves
 
-from app.run.saves.journal import Journal
+from app.run.journal import Journal
 from app.run.session import Session
 from chain.errors import CommandRefused
 from chain.replay import record

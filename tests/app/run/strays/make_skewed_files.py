@@ -9,9 +9,9 @@ from pathlib import Path
 
 from app.storage.saves import Saves
 
-from app.run.saves.journal import Journal
-from app.run.saves.starting import read_shipped_scenario
+from app.run.journal import Journal
 from app.run.session import Session
+from app.run.starting import read_shipped_scenario
 from chain.errors import CommandRefused
 from chain.replay import record
 from chain.scenario import apply_settings, build

@@ -17,6 +17,8 @@ from chain.errors import CommandRefused
 from chain.scenario import apply_settings, build
 from chain.units import MILLISECOND, SECOND
 
+pytestmark = pytest.mark.crossing
+
 STARTER = str(get_shipped_manual() / "starter.py")
 MINED = ("ghost", "proof-of-work")
 SHOP = "0x" + "77" * 20

@@ -25,6 +25,8 @@ from chain.simulation.commands import Heal, MineBlock, RequestCoins
 from chain.units import COIN
 from tests.helpers.caption_walk import read_screen, walk_captions
 
+pytestmark = pytest.mark.crossing
+
 
 class Slide(NamedTuple):
     screen: str

@@ -23,6 +23,8 @@ from chain.scenario import apply_settings, build
 from chain.simulation.simulation import Simulation
 from chain.units import MINUTE, SECOND, TimeUs, format_time
 
+pytestmark = pytest.mark.crossing
+
 VIEWS = ("analytics",)
 SEEDS = range(6 if os.environ.get("CHAINROOM_FULL") else 1)
 FAULTS = ("partition half", "partition n00 n01", "stop half", "stop n02")
