@@ -6,7 +6,7 @@ screen, for spectators (app/terminal/audience.py), and when they were written.
 
 A crash can cut off the last line, which is then ignored. Any other damage is found by a checksum in each line, which
 continues that of the line before. The run is then restored as far as possible (journal_repair.py), and the journal is
-kept, with a mark beside it so that it is read only once.
+kept, with a marker beside it so that it is read only once.
 
 The program holds the journal's lock while writing. An unlocked journal was left by a crash or a failed save, and the
 next start saves its run. A journal is deleted only after its run has been saved.
@@ -270,7 +270,7 @@ def _take(path: Path, save: Callable[[SaveDocument, float], str], problem: str) 
     if damage:
         if not problem:
             with suppress(OSError):  # then the next start reads it again
-                _get_mark(path).touch(FILE_MODE)
+                _get_marker(path).touch(FILE_MODE)
         found.append(Abandoned({}, written_s, f"{path}: {damage}"))
     elif not problem:
         _delete(path)
@@ -310,12 +310,12 @@ def delete_unless_open(path: Path, is_unwanted: Callable[[Path], bool] = lambda 
         with explain_errors(path, "cannot be deleted: %s"), suppress(FileNotFoundError, NewerFile):
             if is_unwanted(path):
                 path.unlink()
-                _delete(_get_mark(path))
+                _delete(_get_marker(path))
     finally:
         _release(lock)
 
 
-def _get_mark(path: Path) -> Path:
+def _get_marker(path: Path) -> Path:
     """Return the file which says that all that is readable in a damaged journal has been saved."""
     return path.with_name(f"{path.name}.damaged")
 
@@ -332,7 +332,7 @@ def _list(directory: Path) -> list[Path]:
     found = []
     for path in directory.glob(f"*{SUFFIX}"):
         with suppress(OSError):
-            if not _get_mark(path).exists():
+            if not _get_marker(path).exists():
                 found.append((path.stat().st_mtime, path))
     return [path for _, path in sorted(found)]
 
@@ -340,7 +340,7 @@ def _list(directory: Path) -> list[Path]:
 def read_journal(path: Path) -> SaveDocument:
     """Return the run up to its first unreadable line. Empty if there is none or the run is a recording."""
     try:
-        return {} if _get_mark(path).exists() else _read(path).document
+        return {} if _get_marker(path).exists() else _read(path).document
     except NewerFile:
         return {}
 

@@ -50,7 +50,7 @@ export interface Scene {
   starred: string[];
 }
 
-/** app/web/step_form.py */
+/** app/course/forms.py */
 export interface StepForm {
   label: string;
   inputs: {
