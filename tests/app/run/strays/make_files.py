@@ -10,9 +10,9 @@ from pathlib import Path
 from app.lessons.catalogue import find_lesson
 from app.lessons.homework import choose_seed
 from app.lessons.lesson import build_start
+from app.run.journal import Journal
 from app.storage.saves import Saves
 
-from app.run.journal import Journal
 from app.run.session import Session
 from chain.errors import CommandRefused
 from chain.replay import record

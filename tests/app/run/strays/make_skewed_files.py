@@ -7,11 +7,11 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
+from app.run.journal import Journal
+from app.run.starting import read_shipped_scenario
 from app.storage.saves import Saves
 
-from app.run.journal import Journal
 from app.run.session import Session
-from app.run.starting import read_shipped_scenario
 from chain.errors import CommandRefused
 from chain.replay import record
 from chain.scenario import apply_settings, build
