@@ -287,6 +287,11 @@ async def test_the_opening_picture_respects_reduced_motion(desktop: Page) -> Non
     assert await desktop.evaluate(count) > 100
     await desktop.emulate_media(reduced_motion="reduce")
     assert await desktop.evaluate(count) == 0
-    shown = "".join(await desktop.locator("g[opacity='1'] text").all_text_contents())
-    assert "Mined" in shown
+    letters = {}  # frames share letters, so one word may be spread over several elements
+    for text in await desktop.locator("g[opacity='1'] text").all():
+        y = float(await text.get_attribute("y"))
+        positions = [(y, float(x)) for x in (await text.get_attribute("x")).split()]
+        letters |= dict(zip(positions, await text.text_content(), strict=True))
+    shown = "".join(letters[position] for position in sorted(letters))
+    assert "Minedinblock" in shown
     assert "Spreading" not in shown
