@@ -58,7 +58,12 @@ def test_the_flags_shape_the_chain_and_a_saved_one_continues(start_node: Callabl
 def test_every_command_finds_a_killed_first_chain_as_last(start_node: Callable[..., Node], tmp_path: Path) -> None:
     node = start_node()
     node.ask("anvil_mine", 5)
-    node.wait_until(lambda: any(b"ine" in path.read_bytes() for path in tmp_path.glob("home/saves/*.journal")))
+
+    def has_all_blocks(journal: Path) -> bool:
+        whole_lines = journal.read_bytes().rpartition(b"\n")[0]
+        return whole_lines.count(b'"command":"mine-block"') >= 5
+
+    node.wait_until(lambda: any(map(has_all_blocks, tmp_path.glob("home/saves/*.journal"))))
     node.process.kill()
     node.process.wait()
     commands = (["saves", "show", "last"], ["analyse", "last"], ["saves", "export", "last", str(tmp_path / "a.json")])
