@@ -19,7 +19,7 @@ from app.base.formatting import read_amount
 from app.base.storage.list_table import DELIMITERS, WrittenRow, split_rows, split_table
 from app.base.text import clean
 from app.run.advice import explain_mistake
-from app.views.wallet.payment_columns import PaymentColumns, UnclearHeading, find_columns, is_heading
+from app.views.wallet.payment_columns import PaymentColumns, UnclearHeading, find_amounts, find_columns, is_heading
 from chain.errors import ChainroomError, InvalidInput
 from chain.ledger.actions import MAX_TRANSFERS, Transfer
 from chain.ledger.parameters import LedgerParameters
@@ -192,9 +192,17 @@ def _find_heading(rows: list[WrittenRow], is_known: IsKnown) -> WrittenRow | Non
     unpaid = [row for row in top if not _is_payment(row, is_known)]
     other_readings = [reading for row in unpaid for reading in _list_readings(row)[1:]]
     heading = next(filter(_is_heading, [*top, *other_readings]), None)
-    if heading is not None and '"' not in heading.written and any("\t" in title for title in heading.cells):
-        return split_rows(heading.written, "\t", heading.line)[0]  # it was pasted above typed rows
-    return heading
+    if heading is None:
+        return None
+    readings = (reading for reading in _list_readings(heading) if len(reading.cells) > 1)
+    return max((reading for reading in readings if find_amounts(reading.cells)), key=_rate_heading)
+
+
+def _rate_heading(reading: WrittenRow) -> tuple[bool, int, bool]:
+    """Rate a reading of a heading, which may be pasted above typed rows. A sign before a space may be punctuation."""
+    sign = reading.delimiter
+    unspaced = reading.written.count(sign) - reading.written.count(f"{sign} ")
+    return sign == "\t", unspaced, sign == ";" and "," not in reading.cells[0]
 
 
 def _is_heading(row: WrittenRow) -> bool:

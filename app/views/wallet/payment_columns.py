@@ -45,7 +45,7 @@ class UnclearHeading(ChainroomError):
 
 def is_heading(cells: Sequence[str]) -> bool:
     """Return whether a row names columns. A payment with a mistake doesn't, even if its memo is “total”."""
-    amounts = _find_amounts(cells)
+    amounts = find_amounts(cells)
     if len(cells) < 2 or not amounts:
         return False
     if 1 in amounts and not re.search(r"\d", cells[1]):
@@ -59,7 +59,7 @@ def find_columns(cells: Sequence[str], count_known: Callable[[int], int]) -> Pay
 
     ``count_known`` tells how many known recipients a column has, since an “Address” may be a street.
     """
-    amounts = _find_amounts(cells)
+    amounts = find_amounts(cells)
     recipients = _find_recipients(cells)
     is_short = len(cells) <= 3
     if is_short and 1 in amounts and (0 in recipients or not recipients):
@@ -72,11 +72,13 @@ def find_columns(cells: Sequence[str], count_known: Callable[[int], int]) -> Pay
     memos = _find_named(cells, MEMO) + _find_named(cells, REMARK)
     unnamed = [column for column in range(len(cells)) if column not in (amount, *memos)]
     if not recipients and len(unnamed) != 1:
-        raise UnclearHeading("no column is named for the recipients; call it “recipient”")
+        recipients = _find_recipients([re.split("[,;]", cell)[0] for cell in cells])  # as in “Name, first name”
+        if not recipients:
+            raise UnclearHeading("no column is named for the recipients; call it “recipient”")
     return PaymentColumns(max(recipients or unnamed, key=count_known), amount, next(iter(memos), None))
 
 
-def _find_amounts(cells: Sequence[str]) -> list[int]:
+def find_amounts(cells: Sequence[str]) -> list[int]:
     """Return the columns that are most clearly amounts: “Amount (CR)” before “Total”, and that before “Value date”."""
     mention = rf"\b({AMOUNT}|{SUM})\b|{UNSPACED_AMOUNT}"
     mentions = [column for column, cell in enumerate(cells) if re.search(mention, fold_heading(cell))]

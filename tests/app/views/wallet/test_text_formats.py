@@ -28,7 +28,7 @@ from app.views.wallet.payments import build_action
 from app.views.wallet.wallet import Wallets
 from chain.errors import InvalidInput
 from chain.ledger.actions import Batch, Transfer
-from chain.ledger.parameters import NINE_DECIMALS, LedgerParameters
+from chain.ledger.parameters import NINE_DECIMALS
 from chain.scenario import apply_settings, build, load_scenario
 from chain.simulation.commands import MineBlock, RequestCoins
 from chain.simulation.simulation import Simulation
@@ -384,14 +384,31 @@ def test_rejects_a_huge_line_with_a_short_message() -> None:
     assert problems == ("a cell has more than 131,072 characters",)
 
 
-def test_a_pasted_heading_with_a_comma_stands_above_typed_rows():
-    addresses = {"Omar": Address(bytes(range(20)))}
-
-    def find_address(name):
-        if name not in addresses:
-            raise InvalidInput("recipient", name, "a known name")
-        return addresses[name]
-
-    text = "Name\tAmount\tMemo, optional\nOmar,5,rent\nOmar,2,food"
-    reading = parse_payments(text, find_address, LedgerParameters())
+@pytest.mark.parametrize("in_rows", "\t;,")
+@pytest.mark.parametrize(
+    "heading",
+    [
+        "Name\tAmount\tMemo, optional",
+        "Recipient;Amount (CR);Memo, optional",
+        "Name, first\tAmount, CR\tNote",
+        "Name, first;Amount, CR;Note",
+        "Name; Amount; Memo, optional",
+        "Name,Amount; CR,Memo",
+    ],
+)
+def test_a_pasted_heading_keeps_its_own_delimiter_above_typed_rows(heading: str, in_rows: str) -> None:
+    text = "\n".join([heading, in_rows.join(["Bakery", "5", "rent"]), in_rows.join(["Bakery", "2", "food"])])
+    reading = parse_payments(text, find_address, NINE_DECIMALS)
     assert [payment.memo for payment in reading.payments] == ["rent", "food"]
+
+
+def test_a_recipients_title_can_have_a_remark_after_a_comma() -> None:
+    reading = parse_payments("Name, first;Amount;Memo;Date\nBakery;5;rent;1 May", find_address, NINE_DECIMALS)
+    assert [(payment.recipient, payment.memo) for payment in reading.payments] == [(BAKERY, "rent")]
+
+
+@pytest.mark.parametrize("delimiter", "\t;")
+def test_a_comma_in_a_title_does_not_turn_a_reference_into_the_amount(delimiter: str) -> None:
+    text = "Name, first|Reference|Amount\nBakery|4711|5".replace("|", delimiter)
+    reading = parse_payments(text, find_address, NINE_DECIMALS)
+    assert reading.payments == (Transfer(BAKERY, 5 * COIN, "4711"),)
