@@ -34,8 +34,8 @@ class Balances(CanvasWidget):
         paint_assets(Sheet(canvas, STILL), self.assets, 0, 0, is_large=True)
 
 
-class History(FigureRows):
-    """Rows of payments."""
+class PaymentRows(FigureRows):
+    """Draws the rows of payments that fit. ``history`` says which payments there are."""
 
     count: OfRun[int] = 0
     _build_entry: OfRun[Callable[[int], Entry]]

@@ -13,7 +13,7 @@ from app.run.payments.payment import Payment
 from app.run.protocols.finality import get_promise
 from app.terminal.shell.dialogs import build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, Values
-from app.terminal.views.wallet.figure import CRAMPED_CELLS, TIGHT_CELLS, History
+from app.terminal.views.wallet.figure import CRAMPED_CELLS, TIGHT_CELLS, PaymentRows
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.manage import need_account
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -36,7 +36,7 @@ NONE_FOUND: Final = (
 )
 
 
-class PaymentHistory(History):
+class PaymentHistory(PaymentRows):
     """The payments, newest first."""
 
     app: WalletProgram
