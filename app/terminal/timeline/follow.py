@@ -40,7 +40,9 @@ from chain.units import NEVER, SECOND, Hash, TimeUs
 SIDE_BY_SIDE_FROM: Final = 76
 """Columns from which the caption stands beside the map."""
 WORDS_EVERY: Final = 2
-"""Frames between updates of the caption and the blocks, which need the mempool."""
+"""Frames between updates of the caption and the blocks, which need the mempool.
+
+They also follow the map's legend at once, because the caption counts the same nodes."""
 
 
 class FollowPage(RunScreen):
@@ -158,9 +160,10 @@ class FollowPage(RunScreen):
         self.journey = journey
         self.map.is_large = self.app.is_presenting
         glow_us = max(1, round(GLOW_S * session.speed * SECOND))
-        self.map.show(build_map(self._presenter, journey, glow_us, has_links=self.map.node_layout != "map"))
+        view = build_map(self._presenter, journey, glow_us, has_links=self.map.node_layout != "map")
+        self.map.show(view)
         subject = (traveller.signed.id, journey.stage, journey.dead_end, journey.view.confirmations, session.is_playing)
-        if self._words_pace.is_due(session, *subject, session.bookmarks.slide):
+        if self._words_pace.is_due(session, *subject, session.bookmarks.slide, view.keys):
             holders = get_holders(self.app, world)
             self.rail.show(build_heading(holders, journey.view), build_stops(world, journey))
             self.card.show(Captioner(world, holders, journey).build(), self._build_prompt(session, journey))

@@ -1,5 +1,6 @@
 """The page that follows a transaction, as a user meets it."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -119,6 +120,28 @@ async def test_follows_a_past_transaction_through_a_reorg(start_still: Start, st
         await app.wait_until(lambda: "Not signed" in app.get_text())
         await pilot.press("escape")
         await app.wait_until(lambda: session.is_live)
+
+
+async def test_the_caption_counts_the_same_nodes_as_the_map_in_every_frame(start_still: Start, story: Story) -> None:
+    async with start_still(run=story.simulation, seconds=0) as (app, pilot):
+        session = app.run_shown
+        follow_transaction(app, story.transaction)
+        await app.wait_until(lambda: "faucet signed it" in app.get_text())
+        page = app.screen
+        session.seek(story.moments["included"])
+        app.show()
+        spread = session.simulation.world.spreads[page.journey.block.hash]
+        counts = set()
+        for arrival_us in sorted(spread.arrival.tolist())[:-1]:  # then the caption is about confirmations
+            session.is_playing = True
+            session.seek(arrival_us)
+            page.show_body(session)
+            session.is_playing = False
+            await pilot.pause()
+            (on_map,) = re.findall(r"in a block (\d+)", app.get_text())
+            assert f"{on_map} of 6 nodes" in app.get_text()
+            counts.add(on_map)
+        assert len(counts) > 2
 
 
 async def test_another_run_does_not_inherit_the_slow_motion(start_still: Start) -> None:
