@@ -35,7 +35,7 @@ class Balances(CanvasWidget):
 
 
 class PaymentRows(FigureRows):
-    """Draws the rows of payments that fit. ``history`` says which payments there are."""
+    """Rows of payments."""
 
     count: OfRun[int] = 0
     _build_entry: OfRun[Callable[[int], Entry]]
