@@ -380,6 +380,16 @@ async def test_a_first_visit_that_is_left_at_once_leaves_the_attempt_open(report
         assert (reporting.kept[STATUS], reporting.kept.get("cmi.core.score.raw")) == ("completed", "75")
 
 
+async def test_leaving_while_the_connection_is_probed_keeps_the_result(reporting: Platform) -> None:
+    await reporting.launch()
+    await report(reporting, LAST_ANSWER | {"state": "1.2;50", "percent": 50})
+    await reporting.page.route("**/player.js", lambda _: None)  # a slow platform, which hasn't answered yet
+    async with reporting.page.expect_request("**/player.js"):
+        await report(reporting, LAST_ANSWER | {"state": "1.2;75", "percent": 75})
+    await reporting.leave()
+    assert (reporting.kept[STATUS], reporting.kept["cmi.core.score.raw"]) == ("completed", "75")
+
+
 async def test_a_package_without_a_platform_says_that_nothing_is_graded(host: Host, other: Host, desktop: Page) -> None:
     zipfile.ZipFile(io.BytesIO(build_package(host.url, build_set(["short-path"])).content)).extractall(other.folder)
     await desktop.goto(other.url)

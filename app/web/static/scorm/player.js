@@ -93,7 +93,7 @@ function store() {
   isInDoubt = false;
   clearTimeout(retryTimer);
   showProblem("");
-  if (canProbe) probe()?.catch(doubt); // without a connection, Moodle reports success
+  if (canProbe) probe()?.catch(() => canProbe && doubt()); // without a connection, Moodle reports success
 }
 
 function doubt() {
@@ -166,6 +166,7 @@ function getStudent() {
 }
 
 function finish() {
+  canProbe = false; // leaving aborts a probe, which is no outage
   if (isGraded) api.LMSSetValue("cmi.core.session_time", writeSessionTime());
   api.LMSFinish("");
 }
