@@ -220,7 +220,9 @@ class BaseApp(App[None]):
         """Ignore errors of a page or a program that was closed while it was still loading."""
         node = active_message_pump.get(self)
         is_closed = isinstance(node, DOMNode) and any(ancestor._pruning for ancestor in node.ancestors_with_self)
-        if not self._exit and not is_closed:
+        # A headless program is stopped without ``exit``. From then on, Textual starts no widget's children.
+        is_stopped = isinstance(node, Widget) and not self.is_running
+        if not (self._exit or is_closed or is_stopped):
             super()._handle_exception(error)
 
     def _fatal_error(self) -> None:

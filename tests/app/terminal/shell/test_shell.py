@@ -9,6 +9,8 @@ from typing import Any
 
 import pytest
 from textual import events
+from textual.containers import Horizontal
+from textual.screen import Screen
 from textual.widgets import Button, ContentSwitcher, Input, OptionList, Static
 
 from app.base.commands import COMMANDS, EVERYWHERE, HINTED, RUN, get_command
@@ -156,6 +158,51 @@ async def test_quitting_while_pages_load_does_not_crash(seconds: float) -> None:
         app.exit()
         await pilot.pause()
     assert app.return_code == 0
+
+
+class LateForm(Static):
+    """Builds its row only when the program has stopped."""
+
+    async def on_compose(self) -> None:
+        while self.app.is_running:
+            await asyncio.sleep(0)
+
+    def compose(self):
+        yield Horizontal(Button())
+
+    def on_mount(self) -> None:
+        self.query_one(Button)
+
+
+async def test_stopping_while_a_view_loads_below_a_page_does_not_crash(start_still: Any) -> None:
+    form = LateForm()
+
+    class Page(Screen):
+        async def on_unmount(self) -> None:
+            while not form.is_mounted:  # the screen below is closed only after this one
+                await asyncio.sleep(0)
+
+    async with start_still() as (app, _):
+        await app.push_screen(Page())
+        app.home.mount(form)
+    assert not app.return_code
+
+
+async def test_a_view_that_fails_to_load_ends_the_program(start_still: Any) -> None:
+    class Broken(Static):
+        def on_mount(self) -> None:
+            raise LookupError("no such field")
+
+    with pytest.raises(LookupError, match="no such field"):
+        async with start_still() as (app, _):
+            await app.home.mount(Broken())
+
+
+async def test_an_error_before_the_program_runs_is_reported(still_app: Any, tmp_path: Path) -> None:
+    app = still_app()
+    app.css_path = [tmp_path / "missing.tcss"]
+    await app.run_async(headless=True)
+    assert app.return_code == 1
 
 
 async def test_quits_with_exit_code_zero(start_still: Any) -> None:
