@@ -195,7 +195,7 @@ def _find_heading(rows: list[WrittenRow], is_known: IsKnown) -> WrittenRow | Non
     if heading is None:
         return None
     readings = (reading for reading in _list_readings(heading) if len(reading.cells) > 1)
-    return max((reading for reading in readings if find_amounts(reading.cells)), key=_rate_heading)
+    return max((reading for reading in readings if find_amounts(_list_titles(reading))), key=_rate_heading)
 
 
 def _rate_heading(reading: WrittenRow) -> tuple[bool, int, bool]:

@@ -402,6 +402,11 @@ def test_a_pasted_heading_keeps_its_own_delimiter_above_typed_rows(heading: str,
     assert [payment.memo for payment in reading.payments] == ["rent", "food"]
 
 
+def test_padding_does_not_hide_the_title_of_the_amounts() -> None:
+    text = "Name;" + "How".ljust(100) + "'much\nBakery;5"
+    assert parse_payments(text, find_address, NINE_DECIMALS).payments == (Transfer(BAKERY, 5 * COIN, ""),)
+
+
 def test_a_recipients_title_can_have_a_remark_after_a_comma() -> None:
     reading = parse_payments("Name, first;Amount;Memo;Date\nBakery;5;rent;1 May", find_address, NINE_DECIMALS)
     assert [(payment.recipient, payment.memo) for payment in reading.payments] == [(BAKERY, "rent")]
