@@ -279,6 +279,10 @@ class HeaderView(NamedTuple):
     is_replay: bool = False
     finality: str = ""
     """The kind of finality that ``final`` has, which narrow screens leave out."""
+    clock: str = ""
+    """A shorter form of ``moment``, for narrow screens."""
+    run: str = ""
+    """The name of the open run."""
 
 
 class Invitation(NamedTuple):

@@ -5,7 +5,7 @@ import os
 import sys
 import time
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -13,6 +13,9 @@ from app.base.storage.installation import name_program
 from app.cli.base import ascii_option, debug_option, get_state, open_saves, saves_option
 from app.cli.root_group import RootGroup
 from app.cli.scenario_options import build_settings, consensus_option, nodes_option, settings_option
+
+if TYPE_CHECKING:
+    from app.terminal.application import ChainroomApp
 
 SECTIONS: dict[str, dict[str, tuple[str, ...]]] = {
     "Start": {
@@ -116,6 +119,22 @@ def open_interface(
         raise click.ClickException(f"The interface needs a terminal. Without one, use '{name_program()} run'.")
     gc.disable()  # until all has been imported, since nothing of it is garbage
     os.environ.setdefault("TEXTUAL_FPS", "120")  # read on import; halves the delay after a key press
+    app = build_interface(source, seed, settings, is_presented=is_presented)
+    app.first_page = first_page
+    app.run()
+    if app.return_code == 1:
+        _discard_typing()
+    click.get_current_context().exit(app.return_code or 0)
+
+
+def build_interface(
+    source: str | None = None,
+    seed: int | None = None,
+    settings: tuple[str, ...] = (),
+    *,
+    is_presented: bool = False,
+) -> "ChainroomApp":
+    """Return the application for a command line. Raises ChainroomError, UsageError."""
     from app.base.storage.paths import get_saves
     from app.terminal.application import ChainroomApp
 
@@ -145,12 +164,8 @@ def open_interface(
     app.entry = entry
     app.origin = origin
     app.keeps_chain_id = keeps_chain_id
-    app.first_page = first_page
     app.starts_presenting = is_presented
-    app.run()
-    if app.return_code == 1:
-        _discard_typing()
-    click.get_current_context().exit(app.return_code or 0)
+    return app
 
 
 def _discard_typing() -> None:

@@ -144,8 +144,8 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
         from app.base.storage.saves import LAST
         from app.cli.sources import read_save
         from app.run.csv_export import write_csv
-        from app.run.session import LESSON
         from app.run.sharing import is_line
+        from app.run.tag import LESSON
         from app.terminal.widgets.screenshot import build_png
 
         document = read_save(name)
@@ -169,8 +169,8 @@ def export_save(name: str, target: Path, with_keys: bool, password: PasswordSour
 
 def _is_class(name: str) -> bool:
     from app.base.storage.errors import StorageError
-    from app.run.saves.last_run import read_run
     from app.run.saves.saved_classes import to_class_run
+    from app.run.saves.states import read_run
 
     try:
         return to_class_run(read_run(open_saves(), name)).has_people
@@ -191,7 +191,8 @@ def _export_class(name: str, target: Path, password: PasswordSource, force: bool
     from app.base.formatting import plural
     from app.base.storage.errors import MissingFile
     from app.run.saves.journal import find_journal
-    from app.run.saves.last_run import read_run, save_killed
+    from app.run.saves.last_run import save_killed
+    from app.run.saves.states import read_run
     from app.server.classroom.keys import export_class
 
     if target.suffix.lower() in FORMATS:

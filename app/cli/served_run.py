@@ -16,18 +16,12 @@ from app.cli.idle_keys import note_idle_keys
 from app.cli.protocol_files import leave_out_files
 from app.cli.scenario_options import list_short_options
 from app.cli.sources import ignore_protocol, is_scenario, link_source, read_save, read_scenario, refuse_changes
-from app.run.saves.last_run import (
-    find_save,
-    get_notes,
-    is_requested,
-    link_continued,
-    open_session,
-    read_run,
-    save_killed,
-)
+from app.run.saves.last_run import find_save, is_requested, link_continued, open_session, save_killed
 from app.run.saves.saved_classes import ClassRun, continue_class, list_class_runs, open_class, to_class_run
 from app.run.saves.starting import DEFAULT_SCENARIO
+from app.run.saves.states import get_notes, read_run
 from app.run.session import Session
+from app.run.tag import is_experiment
 from app.server.classroom.room import name_serve
 from app.server.rpc.chains import build_dev_chain, give_chain_id
 from chain.replay import read
@@ -110,7 +104,8 @@ def open_served(
                 _report_kept(saves, other, _KILLED, to_class_run(other).class_id)
         session = open_session(saves, wanted, request.seed, on_progress)
     if link is not None:
-        link_continued(session, link)
+        link_continued(saves, session, link)
+    session.tag.is_visit &= is_experiment(session.simulation.scenario.name)
     return session
 
 

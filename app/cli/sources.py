@@ -26,11 +26,12 @@ from app.cli.idle_keys import note_idle_keys
 from app.cli.protocol_files import leave_out_files
 from app.cli.scenario_options import SHORT_FOR, list_short_options, note_own_protocol
 from app.run.new_run import warn_of_line, warn_of_memory
-from app.run.save_state import NO_LINK, SaveLink, link_file, link_save
+from app.run.saves.saving import link_file, link_save
 from app.run.saves.starting import list_scenarios
 from app.run.sharing import describe_failure, is_line, is_link, read_line
 from app.run.snapshots.checkpoints import Checkpoints
 from app.run.snapshots.run_cache import cache_run
+from app.run.tag import NO_LINK, SaveLink
 from chain.consensus.protocol_file import find_file_name
 from chain.consensus.registry import find_loaded
 from chain.errors import InvalidInput, InvalidScenario

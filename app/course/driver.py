@@ -323,7 +323,7 @@ class LessonRun:
         while self.session.catch_up_us is not None:
             self.session.tick(0)
         self.session.parent = left.parent
-        self.session.began_us = left.began_us
+        self.session.tag = left.tag
         self.session.guides.append(self)
         left.guides.remove(self)
         self._forget(self.progress.number, ("try", "refusal"))

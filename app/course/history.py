@@ -16,7 +16,8 @@ from app.course.runs import get_saved_revision, get_saved_student, get_scenario_
 from app.course.students import find_spelling, identify
 from app.course.syllabus import list_tasks
 from app.run.lesson_records import LessonRecord, read_record, read_records
-from app.run.session import LESSON
+from app.run.saves.last_run import find_save
+from app.run.tag import LESSON, find_tag, put_tag, read_tag
 from chain.errors import ChainroomError
 from chain.replay import Bookmark
 
@@ -186,5 +187,7 @@ def gather_attempt(saves: Saves, attempts: Sequence[SavedAttempt], lesson: Lesso
         bookmarks = msgspec.convert(document.get("bookmarks", ()), list[Bookmark])
         if (updated := replace_records(bookmarks, furthest.records)) is not bookmarks:
             gathered = document | {"bookmarks": msgspec.to_builtins(updated)}
+            if find_tag(document) and not saves.get_entry(furthest.save).is_automatic:  # the learner has named it
+                return find_save(saves, put_tag(gathered, read_tag(document).copy()))
             saves.write(furthest.save, gathered, overwrite=True, other_tables=saves.read_other_tables(furthest.save))
     return furthest.save

@@ -16,8 +16,8 @@ from app.course.lesson import Lesson, choose_rules, roll_lesson
 from app.course.students import OF, find_student_in_title, read_student
 from app.run.actions.language import parse_actions
 from app.run.saves.starting import read_shipped_scenario
-from app.run.session import LESSON
 from app.run.sharing import is_line, read_line
+from app.run.tag import LESSON
 from chain.errors import InvalidReplay
 from chain.scenario import Scenario, apply_settings, build
 from chain.simulation.simulation import Simulation

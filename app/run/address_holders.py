@@ -18,7 +18,7 @@ from app.base.text import clean
 from app.run.blocks.index import get_index
 from app.run.cache import per_world
 from app.run.lookalikes import shorten_apart
-from app.run.session import LESSON
+from app.run.tag import LESSON
 from chain.contracts.evm.host import ZERO_ADDRESS
 from chain.errors import InvalidInput
 from chain.ledger.actions import Call, Create

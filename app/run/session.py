@@ -18,6 +18,7 @@ from typing import Protocol
 
 import msgspec
 from msgspec import field
+from msgspec.structs import replace
 
 from app.base.commands import NOW_KEY, name_key
 from app.base.models import ExperimentResult
@@ -25,9 +26,9 @@ from app.run.blocks.index import get_index
 from app.run.bookmarks import Bookmarks
 from app.run.engine_thread import Job
 from app.run.lesson_records import read_record
-from app.run.save_state import SaveState
 from app.run.snapshots.checkpoints import Checkpoints
 from app.run.snapshots.run_cache import iter_cached
+from app.run.tag import LESSON, RunTag, is_experiment
 from chain.errors import CommandRefused, InvalidTransaction, SimulationFailed
 from chain.ledger.block_run import runs_code
 from chain.replay import Bookmark, Replay
@@ -41,8 +42,6 @@ from chain.units import NEVER, SECOND, TimeUs
 
 SPEEDS = (0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 60, 100, 200, 500, 1000, 2000, 5000, 10_000)
 BEGINNING = TimeUs(0)
-LESSON = "lesson-"
-"""Prefix of the names of lesson scenarios."""
 FOUND = "is_found"
 """The value of a bookmark that the program has set for something that it noticed in the run."""
 _BRANCH = name_key("run.branch")
@@ -122,9 +121,11 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """The replay being watched. None once the user continues from its end."""
     parent: "Session | None" = None
     """The future that this one branched from."""
-    began_us: TimeUs = BEGINNING
-    """Virtual time of the branch."""
-    save: SaveState = field(default_factory=SaveState)
+    tag: RunTag = field(default_factory=RunTag)
+    saved_changes: tuple[int, list[Bookmark]] = field(default_factory=lambda: (0, []))
+    """``changes`` when the run was last read from the disk or written to it."""
+    has_unsaved_captions: bool = False
+    """Whether the user has changed the bookmarks of a replay, and no save has that yet."""
     scheduled: tuple[str, ...] = ()
     """The ids of the payments that were scheduled in this future (app/views/wallet/scheduled_payments.py)."""
     results: dict[str, ExperimentResult] = field(default_factory=dict)
@@ -154,8 +155,6 @@ class Session(msgspec.Struct, eq=False, dict=True):
     """Whether the run belongs to another program, whose commands and clock it follows."""
     failure: Failure | None = None
     """The latest exception in the engine, which has paused the clock."""
-    is_visit: bool = False
-    """Whether the user came here from their own network, and was told the way back."""
     own_from: int = -1
     """Position in the log of the first command that the user gave. By default, those so far are somebody else's."""
     hurried_speed: float | None = None
@@ -175,6 +174,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
 
     def __post_init__(self) -> None:
         self._computed_from_us = self.now_us
+        self.tag.is_visit |= self.replay is not None or is_experiment(self.simulation.scenario.name)
         if self.own_from < 0:
             self.own_from = len(self.simulation.log)
 
@@ -192,6 +192,12 @@ class Session(msgspec.Struct, eq=False, dict=True):
     def is_on_way(self) -> bool:
         """Whether the cursor has yet to reach the caption that the user has stepped to."""
         return self.bookmarks.slide is not None and self.cursor_us < self.bookmarks.slide.time_us
+
+    def stamp(self) -> RunTag:
+        """Return the tag for a state of the run that is about to be written."""
+        self.tag.revision += 1
+        is_in_past = not self.is_live and not self.notes  # a class always returns to its present
+        return replace(self.tag, cursor_us=self.cursor_us if is_in_past else None, speed=self.speed)
 
     def get_notes(self) -> str:
         """Return the notes to save with the run."""
@@ -502,9 +508,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
         A long event continues during the next ticks (``is_busy``).
         """
         if self.replay is not None:
-            raise CommandRefused(
-                "session/replay", f"this is a replay: press {_BRANCH} to branch here and make it your own"
-            )
+            raise CommandRefused("session/replay", f"this is a replay: press {_BRANCH} to branch here and try it")
         if not self.is_live:
             raise CommandRefused("session/past", PAST)
         if isinstance(command, MineBlock) and not self.simulation.world.consensus.rules.proposes_on_demand:
@@ -564,8 +568,7 @@ class Session(msgspec.Struct, eq=False, dict=True):
         at_us = self.cursor_us
         other = Session(run or self.build_branch(at_us), self.speed, self.is_playing, clock=self.clock)
         other.parent = self
-        other.save.family = self.save.family
-        other.began_us = at_us
+        other.tag = self.tag.derive(branched_us=at_us)
         other.own_from = min(self.own_from, sum(entry.time_us <= at_us for entry in self.simulation.log))
         other.bookmarks = Bookmarks(self.bookmarks.list_until(at_us))
         other.catch_up_us = at_us

@@ -17,8 +17,8 @@ import msgspec
 
 from app.base.storage.installation import name_command
 from app.base.storage.paths import get_shipped_scenarios
-from app.run.session import LESSON
 from app.run.snapshots.run_cache import iter_cached
+from app.run.tag import LESSON
 from chain.consensus.protocol_file import find_file_name
 from chain.encoding import build_reader, encode
 from chain.errors import ChainroomError, InvalidInput, InvalidProtocol, InvalidReplay

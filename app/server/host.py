@@ -53,8 +53,10 @@ class SessionHost:
         """Experiments (app/server/routes/jobs.py)."""
         self.on_tick: Callable[[], None] = lambda: None
         """Called after each tick, before what has happened is stored."""
-        self.is_on_hold: Callable[[], bool] = lambda: False
-        """Whether the program that moves the run has turned away from its present, and may return to a saved copy."""
+        self.find_hold: Callable[[], str] = str
+        """If the program that moves the run has turned away from its present: what the teacher has to do about it."""
+        self._left: Session | None = None
+        """The run that is being replaced."""
         self._broadcast_count = len(session.simulation.history.records)
         self._journal = Journal(saves.directory)
         self._waiting: list[asyncio.Future[None]] = []
@@ -80,9 +82,19 @@ class SessionHost:
         return self.session.now_us
 
     @property
+    def hold(self) -> str:
+        """Why the run is on hold, and how the teacher ends that; empty if it isn't."""
+        return "" if self._left is self.session else self.find_hold()
+
+    def check_present(self) -> None:
+        """Raise CommandRefused unless the run can be left now."""
+        if not self.session.is_live:
+            raise CommandRefused("session/past", self.hold or "Another run is being prepared. Try again in a moment.")
+
+    @property
     def is_playing(self) -> bool:
         """Whether the clock runs for the clients."""
-        return self.session.is_playing and not self.is_on_hold()
+        return self.session.is_playing and not self.hold
 
     async def run(self) -> None:
         """Advance the clock until cancelled."""
@@ -175,7 +187,7 @@ class SessionHost:
             await self.settle()
             session = self.session
             is_carried_over = isinstance(command, TakeNode) and session.is_live  # seats go with the class
-            if self.is_on_hold() and not is_carried_over:
+            if self.hold and not is_carried_over:
                 raise CommandRefused("session/past", ON_HOLD)
             earlier = session.failure
             try:
@@ -247,19 +259,20 @@ class SessionHost:
 
         Raises CommandRefused if another run is already being prepared, and StorageError, after which the run continues.
         """
-        left = self.session
-        if not left.is_live:
-            raise CommandRefused("session/past", "Another run is being prepared. Try again in a moment.")
+        self.check_present()
+        left = self._left = self.session
         left.is_playing = False
         left.seek(left.now_us - 1)  # refuses commands from now on
         await self.finish_writing()
         if problem := await asyncio.to_thread(keep_run, self.saves, build_document(left) or {}):
+            self._left = None
             left.go_live()
             raise StorageError(problem)
         return left
 
     def open(self, session: Session) -> None:
         """Continue with another run."""
+        self._left = None
         self.session = session
         self._broadcast_count = len(session.simulation.history.records)
 

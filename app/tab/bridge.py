@@ -1,5 +1,7 @@
 """Messages to the page. app/web/static/site/engine.js receives them."""
 
+from functools import partial
+
 import js
 import msgspec
 from pyodide.ffi import to_js
@@ -25,4 +27,4 @@ def send_file(name: str, content: bytes) -> None:
 
 def open_saves() -> Saves:
     """Return the visitor's saved runs."""
-    return Saves(get_saves(), get_shipped_saves(), js.console.warn)
+    return Saves(get_saves(), get_shipped_saves(), partial(send, "notice"))

@@ -25,7 +25,7 @@ from app.course.homework.hand_in import build_set_hand_in
 from app.course.homework.links import LESSON_KEY, read_set, trust_link
 from app.course.saving import build_hand_in, save_lesson
 from app.run.saves.journal import SUFFIX
-from app.run.saves.last_run import is_own, save_killed
+from app.run.saves.last_run import save_killed
 from app.tab.bridge import open_saves, send, send_file
 from app.tab.loop import TabLoop, finish_in_turns
 from app.tab.merge import Merge, import_archive, read_export
@@ -267,8 +267,8 @@ def resize(columns: int, rows: int) -> None:
 def open_own() -> None:
     """Return from a lesson or an attack to the visitor's own network."""
     app = visit.app
-    if app is not None and app.session is not None and app.autosave.is_on and not is_own(app.session):
-        app.call_later(app.action_page, "timeline.saved_runs:open_own")
+    if app is not None and app.session is not None and app.autosave.is_on and app.session.tag.is_visit:
+        app.call_later(app.action_page, "timeline.own_run:open_own")
 
 
 def press(name: str) -> None:

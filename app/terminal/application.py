@@ -34,9 +34,9 @@ from app.terminal.shell.themes import DEFAULT_THEME
 if TYPE_CHECKING:
     from app.base.storage.accounts import WalletAccount
     from app.base.storage.saves import SaveDocument, Saves
-    from app.run.save_state import SaveLink
     from app.run.saves.starting import Source
     from app.run.session import Session
+    from app.run.tag import SaveLink
     from app.terminal.autosave import Autosave
     from app.terminal.clock import Clock
     from app.terminal.course.attempt import Attempt
@@ -226,7 +226,7 @@ class ChainroomApp(NavigableProgram):
             return
         if self.settings["tour"] == "on":
             self.action_tour("follow_run")
-        if self.settings["tour"] != "new" or self.run_shown.save.changes_in_last is not None or self.keystore.exists():
+        if self.settings["tour"] != "new" or self._first_run.is_continued or self.keystore.exists():
             return
         from app.terminal.course.welcome import FirstRunScreen
 
@@ -263,6 +263,7 @@ class ChainroomApp(NavigableProgram):
     async def _quit(self, return_code: int) -> None:
         """Quit. If the run can't be saved, ask first, or print the error after a signal."""
         problem = ""
+        notices: list[str] = []
         has_run = self.session is not None and self.clock.is_started
 
         async def leave() -> None:
@@ -272,16 +273,17 @@ class ChainroomApp(NavigableProgram):
                 await self.autosave.end_journal()
             if return_code > 128 and not (self.is_headless or os.isatty(0)):
                 os._exit(return_code)  # the window is closed, and Textual would wait until it can write to it
-            if problem:
-                self.exit(return_code=1, message=Text(problem))
-            else:
-                self.exit(return_code=return_code)
+            message = "\n".join(filter(None, [*notices, problem]))
+            self.exit(return_code=1 if problem else return_code, message=Text(message) if message else None)
             for child in active_children():  # experiments, whose next result Python would wait for
                 child.terminate()
 
         with self.life_cycle.closing():
             if has_run:
+                on_notice = self.saves.on_notice
+                self.saves.on_notice = notices.append  # the screen is about to close
                 problem = await self.autosave.save_run()
+                self.saves.on_notice = on_notice
             may_ask = has_run and not return_code
             if not (may_ask and self.autosave.ask_to_leave(problem, lambda: self.run_worker(leave()))):
                 await leave()

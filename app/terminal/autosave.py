@@ -8,17 +8,17 @@ start another journal.
 import asyncio
 from collections.abc import Callable
 from contextlib import nullcontext, suppress
+from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from app.base.background import IS_POSSIBLE, run_beside
 from app.base.models import WorkView
 from app.base.storage.errors import StorageError
-from app.base.storage.saves import SaveDocument
+from app.base.storage.saves import SaveDocument, Saves
 from app.run.blocks.index import get_index
-from app.run.save_state import put_link
 from app.run.saves.journal import Journal
-from app.run.saves.last_run import build_document, keep_run
-from app.run.saves.saving import keep_captions, keep_future
+from app.run.saves.last_run import build_document, keep_future, keep_run
+from app.run.saves.saving import keep_captions
 from app.run.session import Session
 from app.run.snapshots.run_cache import measure_work, take_snapshot
 from app.terminal.shell.program import Program
@@ -33,11 +33,11 @@ SAVING: Final = WorkView("Saving the run", escape="save without the cache", stat
 CACHING: Final = WorkView("Keeping this moment for next time", escape="skip", state="saving")
 
 
-async def _save_once(session: Session, write: Callable[[Session, SaveDocument], str], wait: Wait | None) -> str:
+async def _save_once(session: Session, write: Callable[[SaveDocument], str], wait: Wait | None) -> str:
     """Save a run as it is, and cache it. Without ``wait``, the run may go on meanwhile."""
     document = build_document(session)
     snapshot = None if wait or session.is_busy else take_snapshot(session.simulation, session.checkpoints)
-    if document is not None and (problem := await run_beside(write, session, document)):
+    if document is not None and (problem := await run_beside(write, document)):
         return problem
     if wait is not None:
         await _cache_beside(session, wait)
@@ -135,9 +135,9 @@ class Autosave:
         """Save the run so that the next start continues it, and the futures that couldn't be saved before."""
         for future in self._unsaved[:]:
             document = build_document(future)
-            if document is None or not await run_beside(self._write_future, future, document):
+            if document is None or not await run_beside(keep_future, self._app.saves, document):
                 self._unsaved.remove(future)
-        problem = await self._save(self._write_last)
+        problem = await self._save(keep_run)
         if problem and not self._journal.is_behind:
             problem += " Its journal has all of it: the next start saves the run."
         for future in self._list_captioned():
@@ -149,35 +149,18 @@ class Autosave:
 
     def _list_captioned(self) -> list[Session]:
         """Return the open replays with captions that couldn't be saved when they were changed."""
-        return [future for future in self._app.futures if future.save.has_unsaved_captions]
+        return [future for future in self._app.futures if future.has_unsaved_captions]
 
     async def save_future(self) -> None:
         """Save the run under its own name before switching to another of its futures."""
         session = self._app.session
-        problem = await self._save(self._write_future)
+        problem = await self._save(keep_future)
         if problem and session is not None:
             self._unsaved.append(session)
             self._app.show_notice(f"This future is only kept until you quit: {problem}", "warning")
             await self.end_journal()
 
-    def _write_last(self, session: Session, document: SaveDocument) -> str:
-        changes = session.changes
-        save = session.save
-        problem = self._write_future(session, document) if save.future.name else ""
-        document = put_link(document, save.lasting_link)  # the future's save may be the linked one
-        problem = problem or keep_run(self._app.saves, document, is_last=save.changes_in_last is not None)
-        if not problem:
-            save.changes_in_last = changes
-        return problem
-
-    def _write_future(self, session: Session, document: SaveDocument) -> str:
-        try:
-            keep_future(self._app.saves, session, document)
-        except StorageError as error:
-            return str(error)
-        return ""
-
-    async def _save(self, write: Callable[[Session, SaveDocument], str]) -> str:
+    async def _save(self, write: Callable[[Saves, SaveDocument], str]) -> str:
         """Save the run, including changes made meanwhile, and end its journal."""
         if not self.is_on:
             return ""
@@ -190,20 +173,21 @@ class Autosave:
                     await asyncio.sleep(0)
                 done = session.changes
                 with self._app.waits.begin(SAVING) if self.is_slow else nullcontext() as wait:
-                    problem = await _save_once(session, write, wait)
+                    problem = await _save_once(session, partial(write, self._app.saves), wait)
                 if done == session.changes:
                     break
             if problem:
                 with suppress(OSError, StorageError):  # a line may fit on a disk that is too full for a save
                     await self._write_line(session)
             else:
+                session.saved_changes = done
                 self._journal.close()
         return problem
 
     def ask_to_leave(self, problem: str, leave: Callable[[], object]) -> bool:
         """Ask for confirmation if work would be lost. Return whether a question is open."""
         session = self._app.session
-        is_changed = session is not None and session.changes != (session.save.changes_in_last or (0, []))
+        is_changed = session is not None and session.changes != session.saved_changes
         is_lost = is_changed and self._journal.is_behind
         if not problem or not (is_lost or self._unsaved or self._list_captioned()):
             return False

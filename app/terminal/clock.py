@@ -135,7 +135,8 @@ class Clock:
         is_watching = session.is_playing and session.replay is not None and not session.is_on_way
         app.guard(partial(self._advance, elapsed_s=elapsed_s))
         if is_watching and session.is_over and not session.is_playing:
-            app.show_notice(f"Press {describe_way(app, 'run.pause')} to continue this recording as a run of your own.")
+            adoption = f", or {describe_way(app, 'run.adopt')}" if app.offers("run.adopt") else ""
+            app.show_notice(f"Press {describe_way(app, 'run.pause')} to continue this recording{adoption}.")
         self._report_slow_block(session, now_s)
         self._report_failure(session)
         frames_per_s = self._choose_frames_per_s(session)

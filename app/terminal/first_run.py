@@ -17,8 +17,8 @@ from chain.errors import ChainroomError
 
 if TYPE_CHECKING:
     from app.base.storage.saves import SaveDocument
-    from app.run.save_state import SaveLink
     from app.run.session import Session
+    from app.run.tag import SaveLink
     from chain.scenario import Scenario
 
 OFFER_AFTER_S = 1.0
@@ -33,6 +33,8 @@ class FirstRun:
     scenario: "Scenario | str | None"
     seed: int | None
     document: "SaveDocument | None"
+    is_continued: bool = False
+    """Whether it has turned out to be the last run."""
     _is_new_offered: bool = False
     _is_new_wanted: bool = False
 
@@ -71,6 +73,7 @@ class FirstRun:
                 show_notice(f"The last run could not be continued: {error}", "warning")
             else:
                 if session is not None:
+                    self.is_continued = True
                     return session
             finally:
                 self._is_new_offered = False
@@ -79,7 +82,7 @@ class FirstRun:
         report = report_percent(partial(self._follow_opening, home))
         session = build_session(self.scenario, self.seed, self.document, report, keeps_chain_id=keeps_chain_id)
         if origin is not None:
-            session.save.origin = origin
+            session.tag.save = origin
         return session
 
     def _follow_opening(self, home: MainScreen, percent: int) -> None:

@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING, Any
 from weakref import WeakKeyDictionary
 
 from app.base.background import IS_POSSIBLE
+from app.base.commands import NOW_KEY, name_key
 from app.base.storage.paths import get_home
 from app.run.session import Session
 from app.server.addresses import find_addresses
@@ -22,6 +23,7 @@ PORT = 8000
 """The port of ``chainroom serve``, so that open pages find a class that continues here."""
 DIALOG_ROWS = 9
 """Rows that the dialog needs in addition to the QR code."""
+OTHER_CLASS = "This run belongs to another class. The one that you are serving waits in its own network."
 _serving: "WeakKeyDictionary[Program, tuple[Any, Classroom]]" = WeakKeyDictionary()
 """The server and its class, by program."""
 
@@ -53,46 +55,82 @@ def ask_serve(app: "Program") -> None:
 
 
 class _SessionLink:
-    """Keeps the program and the server on the same run, whichever of them opens another one."""
+    """Keeps the program and the server on the same run, whichever of them opens another one, except during visits."""
 
     def __init__(self, app: "Program", room: "Classroom") -> None:
         self._app = app
         self._room = room
-        self._shared = room.host.session
-        self._rejected = room.host.session
-        """The latest run that was too small for the class, so that the notice comes only once."""
+        self._rejected: Session | None = None
+        """The latest run that the class couldn't enter, so that the notice comes only once."""
+        self._entered = {room.host.session.tag.id}
+        """The runs whose saves hold nothing about the class that it doesn't know."""
+        app.class_run = room.host.session
 
     async def follow(self) -> None:
+        app = self._app
         host = self._room.host
-        opened = self._app.session
-        if host.session is not self._shared:
-            self._app.session = self._shared = host.session
-            self._app.futures.append(self._shared)
-        elif opened is not None and opened.is_at_work and opened not in (self._shared, self._rejected):
+        opened = app.run_shown
+        if host.session is not app.class_run:
+            if opened is not app.class_run:  # the server has saved only its own run
+                await app.switch_future(host.session)
+            self._share(host.session)
+        elif opened.is_at_work and opened not in (app.class_run, self._rejected):
             await self._move_class(opened)
         host.follow()
 
-    def is_on_hold(self) -> bool:
-        """Return whether the program shows something else than the class's present, so that its clock stands."""
-        is_shared = self._room.host.session is self._shared  # otherwise the program is about to follow the server
-        return is_shared and not (self._app.session is self._shared and self._shared.is_live)
+    def _share(self, session: Session) -> None:
+        app = self._app
+        app.session = app.class_run = session
+        self._entered.add(session.tag.id)
+        self._rejected = None
+        relatives = (future for future in app.futures if future.tag.family == session.tag.family)
+        app.futures = [*(future for future in relatives if future.tag.id != session.tag.id), session]
+
+    def find_hold(self) -> str:
+        """Return what the teacher is told while the program shows something else than the class's present."""
+        session = self._room.host.session
+        if session is not self._app.class_run:  # the program is about to follow the server
+            return ""
+        if session is not self._app.session:
+            return f"The class is on hold while your terminal shows another run. Press {name_key('run.own')} there."
+        if not session.is_live:
+            return f"The class is on hold while your terminal shows the past. Press {NOW_KEY} there."
+        return ""
 
     def drop_class(self) -> None:
-        """Let go of the runs of a class that has been replaced, or the program would save them again."""
-        self._app.session = self._shared = self._room.host.session
-        self._app.futures = [self._shared]
+        """Let go of the run of a class that has been replaced, or the program would save it again."""
+        app = self._app
+        if app.class_run is not None and app.run_shown.tag.family == app.class_run.tag.family:
+            self._share(self._room.host.session)
 
     async def _move_class(self, opened: Session) -> None:
-        try:
-            larger = await self._room.enlarge(opened)
-        except ChainroomError:
-            self._rejected = opened
-            notice = "This run has too few nodes for your class, which waits in its own network."
-            self._app.show_notice(notice, "warning")
+        """Take the class along into the teacher's own run or a lesson."""
+        room = self._room
+        if opened.tag.is_visit and not (opened.is_lesson or opened.notes):
             return
-        if self._app.session is opened:
-            self._app.session = self._shared = larger
-            self._room.open(larger, "Another run has been opened, or this one was turned back.")
+        if self._app.is_closed_to_class(opened):
+            self._reject(opened, OTHER_CLASS)
+            return
+        try:
+            larger = await room.enlarge(opened)
+        except ChainroomError:
+            self._reject(opened, "This run has too few nodes for your class, which waits in its own network.")
+            return
+        if self._app.session is not opened:
+            return
+        if larger.notes and larger.tag.id not in self._entered:  # its save may have answers of another day
+            larger.tag = larger.tag.copy()
+        if not room.host.session.is_lesson:
+            room.lessons.own = room.host.session
+        self._app.futures = [future for future in self._app.futures if future is not opened]
+        self._share(larger)
+        room.open(larger, "Another run has been opened, or this one was turned back.")
+
+    def _reject(self, opened: Session, notice: str) -> None:
+        self._rejected = opened
+        opened.tag.is_visit = True
+        opened.tag.home = self._room.host.session.tag.own_id
+        self._app.show_notice(notice, "warning")
 
 
 def _start(app: "Program") -> None:
@@ -120,7 +158,7 @@ def _start(app: "Program") -> None:
     server = Server(build_api(host, access, {*LOOPBACK, *names}, room))
     link = _SessionLink(app, room)
     room.on_new_class = link.drop_class
-    host.is_on_hold = link.is_on_hold
+    host.find_hold = link.find_hold
 
     async def serve() -> None:
         clock = app.set_interval(1 / TICKS_PER_S, link.follow)
@@ -131,6 +169,7 @@ def _start(app: "Program") -> None:
             await server.shutdown([listener])
         finally:
             _serving.pop(app, None)
+            app.class_run = None
             clock.stop()
             listener.close()
             await host.close()

@@ -9,7 +9,6 @@ from typing import Final
 from textual.notifications import Notification
 
 from app.base.background import run_beside
-from app.base.commands import name_key
 from app.base.crash_report import OUT_OF_MEMORY
 from app.base.formatting import format_clock
 from app.base.models import WorkView
@@ -17,7 +16,8 @@ from app.base.storage.saves import LAST
 from app.run.blocks.index import get_index
 from app.run.new_run import warn_of_line
 from app.run.saves import last_run
-from app.run.saves.starting import Source
+from app.run.saves.saving import take_captions
+from app.run.saves.starting import OWN, Source
 from app.run.session import Session
 from app.terminal.autosave import Autosave
 from app.terminal.clock import Clock
@@ -51,6 +51,8 @@ def _name_moment(at_us: int) -> str:
 
 
 def _name_run(source: Source) -> str:
+    if source.kind == OWN:
+        return "Your network"
     if source.name.startswith("moment:"):
         return "This moment"
     return f"The {'lesson' if source.prepare else 'run'} {source.name[:40]}"
@@ -86,26 +88,35 @@ class Switcher:
             app.show_notice(BRANCH_CANCELLED)
             return
         if session is app.session and session.cursor_us == at_us:
-            session.save.found_family(session.simulation)
             await self._autosave.save_future()
         if session is not app.session or session.cursor_us != at_us:
             app.show_notice(f"There is no branch, because you went to another moment. Press {way} to branch here.")
             return
-        app.session = session.branch(run)
-        app.futures.append(app.session)
+        self._enter(session.branch(run))
+        app.futures.append(app.run_shown)
         calm_collector(app)
-        where = f" and is saved as {session.save.future.name}" if session.save.future.name else ""
-        way = describe_way(app, "run.futures")
-        app.show_notice(f"A new future begins here. The other one stays open{where}. Press {way} to go back to it.")
+        if app.offers("run.adopt"):
+            way_on = f"To go on with it as your own, press {describe_way(app, 'run.adopt')}."
+        else:
+            way_on = f"The other one stays open. Press {describe_way(app, 'run.futures')} to go back to it."
+        app.show_notice(f"A new future begins here. {way_on}")
         app.follow_run()
         app.show()
+
+    def _enter(self, session: Session) -> None:
+        """Make a run the open one. Unless it is a visit, it is the user's own from now on."""
+        app = self._app
+        session.tag.is_visit |= app.is_closed_to_class(session)
+        session.tag.home = app.run_shown.tag.own_id if session.tag.is_visit else ""
+        take_captions(app.saves, session)
+        app.session = session
 
     async def switch_future(self, session: Session) -> None:
         """Switch to another future and pause this one."""
         app = self._app
         await self._autosave.save_future()
         app.run_shown.is_playing = False
-        app.session = session
+        self._enter(session)
         app.follow_run()
         app.show()
 
@@ -133,11 +144,15 @@ class Switcher:
         self._app.withdraw(_tells_opening)
         name = "the run" if source.name.startswith("moment:") else source.name[:40]
         name = "your last run" if source.name == LAST else name
+        name = "your network" if source.kind == OWN else name
         self._app.show_notice(f"Opening {name} …{progress}", lasts_s=OPENING_NOTICE_S)
 
     async def _build_run(self, source: Source, wait: Wait) -> Session:
         """Return the session of a run, ready to be shown. Raises Cancelled, ChainroomError."""
         app = self._app
+        if source.kind == OWN and app.class_run is not None and app.class_run.tag.id == source.name:
+            app.class_run.go_live()
+            return app.class_run
         has_bars = not app.is_in_lesson
         progress_shown_s = time.monotonic()
 
@@ -149,7 +164,6 @@ class Switcher:
                 app.call_from_thread(self._show_opening_notice, source, f" {percent} %. Press esc to cancel.")
 
         session = await run_beside(lambda: last_run.open_source(source, app.saves, show_progress))
-        session.is_visit = source.is_visit
         if source.is_presented:
             begin_slides(session)
         for order in source.orders:
@@ -207,13 +221,10 @@ class Switcher:
         await self._autosave.end_journal()
         if source.is_presented:  # first, so that no note is drawn
             app.set_presenting(True)
-        if last_run.is_own(app.run_shown) and (session.is_visit or not (last_run.is_own(session) or session.is_lesson)):
-            session.is_visit = True
-            app.show_notice(f"Press {name_key('run.own')} to return to your own network.")
-        elif session.is_lesson and app.run_shown.simulation.log and not app.is_in_exam:
-            way = f"Press {name_key('run.open')} to open the last one again."
-            app.show_notice(f"This lesson has a network and coins of its own. {way}")
-        app.session = session
+        left = app.run_shown
+        self._enter(session)
+        if session.is_lesson and left.simulation.log and not left.is_lesson:
+            app.show_notice("This lesson has a network and coins of its own. Yours are kept.")
         app.futures = [session]
         calm_collector(app)
         app.follow_run()
@@ -251,7 +262,7 @@ class Switcher:
             app.show_notice(f"Stopped at {_name_moment(session.now_us)}, on the way to {wanted}.")
         else:
             app.futures = [future for future in app.futures if future is not session]
-            app.session = session.parent
+            self._enter(session.parent)
             app.clear_notifications()
             app.show_notice(BRANCH_CANCELLED)
         app.follow_run()

@@ -15,7 +15,6 @@ from app.run.faults.sides import is_disrupted, list_sides
 from app.run.lesson_records import read_record
 from app.run.protocols.events import get_log
 from app.run.protocols.presentation import get_making, get_presentation
-from app.run.saves.last_run import is_own
 from app.run.session import Session
 from app.timeline.headlines import find_shown_story
 from app.timeline.slides import STAYS_US, count_reached, find_slide, get_stay, has_slides, list_slides
@@ -93,7 +92,11 @@ def build_view(session: Session, *, is_presenting: bool, is_taught: bool) -> Cap
         return CaptionView()
     from app.run.attacks import describe_attack
 
-    is_over = not is_taught and is_own(session) and describe_attack(session.simulation.world, session.cursor_us).is_over
+    is_over = (
+        not is_taught
+        and not session.tag.is_visit
+        and describe_attack(session.simulation.world, session.cursor_us).is_over
+    )
     return CaptionView(build_caption(session), WAY_BACK if is_over else "")
 
 

@@ -8,6 +8,7 @@ from app.base.models import Bars, HeaderView, TimelineMark, Transport, Transport
 from app.run.blocks.heads import get_canonical, get_finalized
 from app.run.cache import per_world
 from app.run.commands.command_words import describe_recorded
+from app.run.names import name_run
 from app.run.protocols.events import get_log
 from app.run.protocols.finality import get_promise
 from app.run.protocols.presentation import get_presentation
@@ -152,8 +153,10 @@ def build_header(session: Session) -> HeaderView:
         final=final,
         finality=finality,
         moment=format_time(at_us),
+        clock=format_clock(at_us),
         state=get_state(session),
         is_replay=session.replay is not None,
+        run=name_run(session, is_short=True),
     )
 
 

@@ -10,7 +10,8 @@ from app.course.sets import describe_sittings, list_results
 from app.course.syllabus import choose_next, list_tasks, read_units
 from app.run.lesson_records import read_records
 from app.run.saves.journal import SUFFIX, read_journal
-from app.run.session import LESSON, Session
+from app.run.session import Session
+from app.run.tag import LESSON
 
 
 @dataclass

@@ -10,6 +10,7 @@ that only when the program changes it.
 
 A file records when it was saved, because copying a folder changes the files' times. Tables of later releases are kept.
 It also records an identity, which it keeps when it is renamed or brought up to date, and which an export lacks.
+An automatic save records the name that the program gave it, so under any other name it is a named save.
 """
 
 import hashlib
@@ -20,7 +21,7 @@ import stat
 import time
 import unicodedata
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from contextlib import AbstractContextManager
 from datetime import UTC, datetime
 from itertools import chain, count
@@ -84,6 +85,8 @@ _IDENTITY = re.compile(r"[0-9a-f]{16}")
 _LATEST_S = 2**34  # a time that every system can convert
 _LEFT_AT = re.compile(r" (\d{4}-\d\d-\d\d \d\d\.\d\d( \d+)?$|\d\d? [A-Z][a-z]{2}( \d\d\.\d\d( \d+)?)?, )")
 """The time in the names of replaced runs, at which they were left."""
+FUTURE = " future "
+"""Stands before the number in the names of futures that were left."""
 _KINDS = {"submit-transaction": "payment", "request-coins": "faucet request"}
 _KINDS |= dict.fromkeys(("double-spend", "turn-byzantine", "reorg"), "attack")
 """What commands are called in the names of runs. Others are changes."""
@@ -107,6 +110,8 @@ class SaveEntry(NamedTuple):
     """Why the file cannot be read, if so."""
     identity: str = ""
     """Tells it from other saves that have had its name. Empty if it is packaged or damaged."""
+    is_automatic: bool = False
+    """Whether the program has saved it when its run was left."""
 
     @property
     def problem(self) -> str | None:
@@ -160,6 +165,11 @@ def is_left(name: str) -> bool:
     return _LEFT_AT.search(name) is not None
 
 
+def _has_automatic_name(name: str) -> bool:
+    """Return whether a name is like those that the program gives. Earlier releases recorded nothing else."""
+    return is_left(name) or re.search(rf"{FUTURE}\d+$", name) is not None
+
+
 def build_stem(scenario: object) -> str:
     """Return a scenario's name in a form that save names can begin with."""
     plain = "".join(letter if letter.isalnum() or letter in "-_" else "-" for letter in str(scenario))
@@ -189,6 +199,8 @@ def get_other_tables(database: TinyDB) -> Tables:
 
 def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveEntry:
     """Return the summary of a file, even if it is damaged. ``name`` is by default that of the file."""
+    name = name or remove_suffix(path.name, SUFFIX)
+    is_automatic = _has_automatic_name(name)
     summary = {}
     failure = None
     identity = ""
@@ -200,11 +212,13 @@ def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveE
             size_bytes = status.st_size
             changed_s = status.st_mtime
         database = open_save_file(path)
-        summary = _get_summary(_get_run(database, path))
+        summary = summarize(_get_run(database, path))
         stamp = get_document(database, _STAMP_TABLE) or {}
         saved_s = stamp.get("at_s")
         if isinstance(saved_s, int | float) and 0 <= saved_s < _LATEST_S:
             changed_s = saved_s
+        if "automatic" in stamp:
+            is_automatic = stamp["automatic"] == name
         identity = str(stamp.get("id"))
         if not _IDENTITY.fullmatch(identity):  # earlier releases recorded none; an update records this one
             identity = hashlib.sha256(repr((changed_s, summary)).encode()).hexdigest()[: 2 * _IDENTITY_BYTES]
@@ -212,7 +226,7 @@ def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveE
         failure = error
     changed_at = datetime.fromtimestamp(changed_s, UTC)
     return SaveEntry(
-        name=name or remove_suffix(path.name, SUFFIX),
+        name=name,
         path=path,
         is_shipped=is_shipped,
         size_bytes=size_bytes,
@@ -220,6 +234,7 @@ def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveE
         summary=summary,
         error=failure,
         identity="" if is_shipped else identity,
+        is_automatic=(is_automatic or name == LAST) and not is_shipped,
     )
 
 
@@ -298,11 +313,12 @@ class Saves:
         saved_s: float | None = None,
         other_tables: Tables | None = None,
         identity: str = "",
+        is_automatic: bool = False,
     ) -> Path:
         """Save a run and return its file. An overwritten run is kept as the backup.
 
         ``saved_s`` is the time to record, by default the present one if the run has changed. Without an
-        ``identity``, an overwritten save is brought up to date, and keeps its own.
+        ``identity``, an overwritten save is brought up to date: it keeps its own, and stays automatic or named.
 
         Raises ExistingFile, StorageError, InvalidInput.
         """
@@ -319,8 +335,14 @@ class Saves:
             is_replaced = not _is_same(get_document(database, _TABLE), document)
             was_protected = _is_protected(path)
             if saved_s is not None or is_replaced:
-                identity = identity or read_entry(path).identity or make_identity()
-                stamp = {"at_s": time.time() if saved_s is None else saved_s, "id": identity}
+                if not identity and (former := read_entry(path)).identity:
+                    identity = former.identity
+                    is_automatic = former.is_automatic
+                stamp = {
+                    "at_s": time.time() if saved_s is None else saved_s,
+                    "id": identity or make_identity(),
+                    "automatic": name if is_automatic else "",
+                }
                 put_document(database, _STAMP_TABLE, stamp)
             put_document(database, _TABLE, document)
             database.storage.write((database.storage.read() or {}) | (other_tables or {}))
@@ -355,16 +377,23 @@ class Saves:
                 _move(old, new)
         return new_name
 
-    def propose_name(self, document: SaveDocument, left_s: float, class_name: str = "") -> str:
-        """Return an unused name for a run that was left at a given time: ``classroom 22 Dec, 3 payments, 1 attack``."""
+    def propose_name(
+        self, document: SaveDocument, left_s: float, class_name: str = "", free: Container[str] = ()
+    ) -> str:
+        """Return an unused or ``free`` name for a run that was left at a time: ``classroom 22 Dec, 3 payments``."""
         left = datetime.fromtimestamp(left_s).astimezone()
-        summary = _get_summary(document)
+        summary = summarize(document)
         stem = build_stem(f"{class_name[:_CLASS_LETTERS]} {summary.get('scenario', '')}")
         done = summary.get("done", "only watched")
         day = f"{left.day} {left:%b}"
         days = chain((day, f"{day} {left:%H.%M}"), (f"{day} {left:%H.%M} {number}" for number in count(2)))
         names = (f"{stem} {day}, {done}"[:NAME_LIMIT].rstrip(" ,") for day in days)
-        return next(name for name in names if not self.is_own(name))
+        return next(name for name in names if name in free or not self.is_own(name))
+
+    def propose_future(self, document: SaveDocument) -> str:
+        """Return an unused name for a future: ``classroom future 2``."""
+        stem = build_stem(document["scenario"].get("name"))
+        return next(name for number in count(1) if not self.is_own(name := f"{stem}{FUTURE}{number}"))
 
     def export(self, name: str, target: Path, *, overwrite: bool = False, more: Tables | None = None) -> Path:
         """Write a copy of a run to ``target``, a file or directory, with ``more`` tables. Return the file.
@@ -426,8 +455,9 @@ class Saves:
         own = _name_saves(self.directory)
         name = find_name(own, typed, SUFFIX) or check_name(typed)
         if name == BEFORE:  # earlier releases kept only one replaced run, under this name
-            left = (other for other in own if other == BEFORE or is_left(other))
-            name = max(left, key=lambda other: read_entry(own[other]).changed_at, default=name)
+            alike = (read_entry(path, other) for other, path in own.items() if other == BEFORE or is_left(other))
+            times = {entry.name: entry.changed_at for entry in alike if entry.is_automatic or entry.name == BEFORE}
+            name = max(times, key=times.__getitem__, default=name)
         path = own.get(name, self._get_path(name))
         if os.path.lexists(path) or backup_of(path).exists():
             return _SaveFile(name, path)
@@ -491,7 +521,8 @@ def _get_run(database: TinyDB, path: Path) -> SaveDocument:
     return document
 
 
-def _get_summary(document: SaveDocument) -> dict[str, str | int]:
+def summarize(document: SaveDocument) -> dict[str, str | int]:
+    """Return what lists say about a run."""
     scenario = document.get("scenario")
     named = document
     if isinstance(scenario, dict):

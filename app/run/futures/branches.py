@@ -1,11 +1,9 @@
-"""Futures of a run: their names, where they diverge, and how they differ."""
+"""Futures of a run: where they diverge, and how they differ."""
 
 from collections.abc import Iterable, Iterator
-from itertools import count
 from typing import Any, NamedTuple
 
 from app.base.formatting import format_clock, format_coins
-from app.base.storage.saves import Saves, build_stem
 from app.run.blocks.known_chain import KnownChain
 from app.run.commands.command_words import describe_recorded
 from app.run.session import Session
@@ -14,7 +12,6 @@ from chain.simulation.joining import Joining
 from chain.simulation.report import compute_report
 from chain.units import Address, TimeUs
 
-SUFFIX = " future "
 MAX_ACCOUNTS = 12
 """Maximum number of accounts shown, those with the largest differences first."""
 LABELS = {
@@ -35,13 +32,6 @@ class Divergence(NamedTuple):
     time_us: TimeUs
     reason: str
     """The command that made the difference, or empty."""
-
-
-def propose_future(saves: Saves, session: Session) -> str:
-    """Return an unused name for a future: ``classroom future 2``."""
-    stem = build_stem(session.simulation.scenario.name)
-    taken = {entry.name for entry in saves.get_entries()}
-    return next(name for number in count(1) if (name := f"{stem}{SUFFIX}{number}") not in taken)
 
 
 def find_parting(one: Session, other: Session) -> Divergence:

@@ -21,7 +21,7 @@ from app.base.storage.saves import SUFFIX, SaveDocument, Saves, is_left
 from app.run.saves.erasing import erase_snapshots
 from app.run.saves.journal import SUFFIX as JOURNAL
 from app.run.saves.journal import delete_unless_open
-from app.run.session import LESSON
+from app.run.tag import LESSON
 
 _OWN_FILE: Final = re.compile(r".+\.(json(\.bak|\.(damaged|unreadable)-.+|\..+\.tmp)*|journal)")
 _ID: Final = re.compile(rb'\\"id\\": ?\\"([0-9a-f]{8})\\", ?\\"opened_s')

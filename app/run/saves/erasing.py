@@ -10,7 +10,7 @@ from app.base.storage.database import backup_of, follow_links, get_lock_path
 from app.base.storage.errors import DamagedFile, MissingFile, NewerFile, StorageError
 from app.base.storage.saves import SaveDocument, Saves, read_save_file
 from app.run.saves.journal import delete_abandoned
-from app.run.saves.last_run import continues, read_run
+from app.run.saves.states import continues, read_run
 from app.run.snapshots.run_cache import keep_only
 from chain.errors import ChainroomError
 from chain.replay import RunDocument, read

@@ -22,13 +22,14 @@ from pathlib import Path
 from typing import Any, Final, NamedTuple
 
 import msgspec
+from msgspec.structs import replace
 
 from app.base.storage.atomic import FILE_MODE, explain_errors, make_directory
 from app.base.storage.errors import MissingFile, NewerFile, StorageBusy, StorageError
 from app.base.storage.saves import SaveDocument
 from app.run.saves.journal_repair import repair_run
-from app.run.save_state import ORIGIN
 from app.run.session import Session
+from app.run.tag import FAMILY, NOTES, ORIGIN, TAG, read_tag
 from chain.errors import InvalidReplay
 from chain.replay import FORMAT, FORMAT_VERSION, LINE, get_format_version, read, record
 from chain.rules_version import RULES_VERSION
@@ -39,13 +40,11 @@ from chain.simulation.simulation import Simulation
 SUFFIX: Final = ".journal"
 PAUSED: Final = "paused"
 """Highlight kind for the moment at which the clock was stopped when the run was saved."""
-NOTES: Final = "notes"
-"""Highlight kind for what a class has besides its run."""
-FAMILY: Final = "family"
-"""Highlight kind that keeps ``SaveState.family``."""
+RESULT: Final = "result"
+"""Highlight kind that keeps the result of an experiment."""
 SCHEDULED: Final = "scheduled"
 """Highlight kind that keeps ``Session.scheduled``, separated by spaces."""
-_TEXT_KINDS: Final = (NOTES, FAMILY, SCHEDULED, ORIGIN)
+_TEXT_KINDS: Final = (NOTES, SCHEDULED, TAG, FAMILY, ORIGIN)
 _OPEN_FLAGS: Final = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_APPEND | getattr(os, "O_BINARY", 0)
 """Without O_BINARY, Windows writes two bytes for each line end."""
 _LINE_START: Final = b'{"view":{'
@@ -100,21 +99,19 @@ class Journal:
             "is_playing": session.is_playing,
             "page": page,
             "is_recording": session.replay is not None,
-            ORIGIN: session.save.lasting_link.encode(),
+            TAG: replace(session.tag, revision=0),  # for the comparison with the line before
         }
         if lesson is not None:
             view["lesson"] = lesson
         if session.bookmarks.slide in session.bookmarks:
             view["slide"] = session.bookmarks.index(session.bookmarks.slide)
-        if session.save.family:
-            view["family"] = session.save.family
         if session.scheduled:
             view[SCHEDULED] = " ".join(session.scheduled)
         state = (run, run.now_us, run.world.kernel.steps, len(run.log), tuple(session.bookmarks), view, notes)
         if state == self._state or session.is_busy or session.catch_up_us is not None:
             return {}
         is_noted = run is self._simulation and notes == self._state[-1]
-        line: dict[str, Any] = {"view": view | {"written_s": time.time()}}
+        line: dict[str, Any] = {"view": view | {TAG: session.stamp().encode(), "written_s": time.time()}}
         if not is_noted:
             line["view"]["notes"] = notes
         if run is not self._simulation:
@@ -227,6 +224,18 @@ def find_journal(directory: Path) -> Path:
         except StorageBusy:
             return path
     raise MissingFile(f"no other chainroom is running with saves in {directory}")
+
+
+def is_open(directory: Path, run_id: str) -> bool:
+    """Return whether a program is writing the journal of a run."""
+    for path in _list(directory):
+        with suppress(OSError, StorageError):
+            try:
+                _release(_lock(path))
+            except StorageBusy:
+                if (document := read_journal(path)) and read_tag(document).id == run_id:
+                    return True
+    return False
 
 
 def take_abandoned(directory: Path, save: Callable[[SaveDocument, float], str]) -> Iterator[Abandoned]:

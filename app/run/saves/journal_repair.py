@@ -36,11 +36,12 @@ class _RecordedLine(msgspec.Struct):
     is_recording: bool | None = None
     notes: str | None = None
     scheduled: str | None = None
+    tag: str | None = None
     origin: str | None = None
     written_s: float | None = None
 
 
-_VIEW_KEYS: Final = ("is_playing", "is_recording", "notes", "scheduled", "origin", "written_s")
+_VIEW_KEYS: Final = ("is_playing", "is_recording", "notes", "scheduled", "tag", "origin", "written_s")
 
 
 class RepairedRun(NamedTuple):

@@ -4,17 +4,19 @@ The save named ``last`` contains commands and digests but no state, like all sav
 re-executes the run, from its snapshot if the cache has one, and compares every digest. If that fails or
 would take too long, it explains why and starts a new run. The old save is kept until the new run replaces it.
 
-Before a run with commands or bookmarks is replaced, it is saved under a name of its own.
+Before another run takes its place, a run that was used is set aside under a name of its own. So is the user's own run
+during a visit.
 """
 
 import sys
 import time
 from collections.abc import Callable, Sequence
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from functools import partial
-from typing import Any, Final
+from typing import Final
 
 import msgspec
+from msgspec.structs import replace
 
 from app.base.commands import name_key
 from app.base.models import ExperimentResult
@@ -24,31 +26,39 @@ from app.base.storage.import_export import read_path
 from app.base.storage.installation import name_command, name_program
 from app.base.storage.saves import LAST, SaveDocument, Saves, is_left, read_save_file
 from app.run.bookmarks import Bookmarks
-from app.run.futures.branches import SUFFIX as FUTURE
-from app.run.snapshots.checkpoints import Checkpoints
 from app.run.saves.class_stamp import read_stamp
-from app.run.saves.journal import NOTES, PAUSED, Abandoned, list_pauses, take_abandoned
-from app.run.snapshots.run_cache import skip_ahead
-from app.run.save_state import NO_LINK, SaveLink, link_file, link_save, put_link, read_link
-from app.run.session import Session
+from app.run.saves.journal import PAUSED, RESULT, Abandoned, is_open, list_pauses, take_abandoned
+from app.run.saves.saving import link_file, link_save, take_captions
 from app.run.saves.starting import (
     DEFAULT_SCENARIO,
     FILE,
     LIVE,
+    OWN,
     Source,
     build_session,
-    is_automatic,
-    is_experiment,
-    read_family,
     read_own_from,
     read_scheduled,
     record_session,
 )
+from app.run.saves.states import (
+    SavedState,
+    continues,
+    find_own,
+    get_notes,
+    is_earlier,
+    list_earlier,
+    list_states,
+    read_run,
+)
+from app.run.session import SPEEDS, Session
+from app.run.snapshots.checkpoints import Checkpoints
+from app.run.snapshots.run_cache import skip_ahead
+from app.run.tag import NO_LINK, NOTES, SaveLink, is_experiment, put_tag, read_tag
 from chain.consensus.protocol_file import MissingProtocol
 from chain.errors import ChainroomError, InvalidReplay
 from chain.ledger.parameters import MAINNET
 from chain.replay import LINE, Replay, read, record
-from chain.rules_version import OLDEST_RULES_VERSION, RULES_VERSION
+from chain.rules_version import RULES_VERSION
 from chain.scenario import Scenario, apply_settings, convert_scenario
 from chain.simulation.simulation import Simulation
 from chain.snapshot import Report
@@ -56,8 +66,6 @@ from chain.units import TimeUs
 
 MAX_EVENTS: Final = 400_000
 """Runs with more events, which take about a minute, are not continued automatically."""
-RESULT: Final = "result"
-"""Highlight kind that keeps the result of an experiment."""
 CLASS_NODES: Final = 40
 """Minimum number of nodes for a class."""
 _SLICE_EVENTS: Final = 500
@@ -74,7 +82,7 @@ def build_document(session: Session) -> SaveDocument | None:
     texts += [(NOTES, notes)] if (notes := session.get_notes()) else []
     document["highlights"] += tuple({"time_us": session.now_us, "kind": kind, "text": text} for kind, text in texts)
     document["highlights"] += list_pauses(session)
-    return put_link(document, session.save.lasting_link)
+    return put_tag(document, session.stamp())
 
 
 def extend_document(document: SaveDocument, simulation: Simulation) -> SaveDocument:
@@ -89,50 +97,56 @@ def extend_document(document: SaveDocument, simulation: Simulation) -> SaveDocum
     return extended
 
 
-def read_run(saves: Saves, name: str) -> SaveDocument:
-    """Return a saved run that this release can continue. Raises the errors of ``Saves.read``, which name the file."""
-    document = saves.read(name)
-    try:
-        version = read(document).rules_version
-    except InvalidReplay as error:
-        raise DamagedFile(str(error), saves.get_entry(name).path) from None
-    if not OLDEST_RULES_VERSION <= version <= RULES_VERSION:
-        known = f"this program has versions {OLDEST_RULES_VERSION} to {RULES_VERSION}"
-        raise NewerFile(f"recorded with rules version {version}; {known}", saves.get_entry(name).path)
-    return document
-
-
-def keep_run(saves: Saves, document: SaveDocument, written_s: float = float("inf"), *, is_last: bool = False) -> str:
-    """Save a run as the last one, and keep the previous one under its own name. Return an error message or "".
+def keep_run(saves: Saves, document: SaveDocument, written_s: float = float("inf")) -> str:
+    """Save a run as the last one, and set the previous one aside. Return an error message or "".
 
     ``written_s`` is when the run ended. If another run has been saved since then, that one remains the last.
-    ``is_last`` means that the save is an earlier state of this run. Bookmarks that only the save has were deleted.
     """
     try:
         with saves.lock(LAST):  # several programs may end at the same time
-            other = document
-            saved_s = 0.0
-            try:
-                other = read_run(saves, LAST)
-                saved_s = saves.get_entry(LAST).changed_at.timestamp()
-            except MissingFile:
-                pass
-            except NewerFile:
-                name = saves.move_aside(LAST, "last of another release")
-                saves.on_notice(f"The previous run is from another release. It is kept as the save “{name}”.")
-            except DamagedFile:
-                kept = set_aside(saves.directory / f"{LAST}.json", "unreadable")
-                saves.on_notice(f"The previous run cannot be read. Its file is kept as {kept}")
-            if not continues(document, other, has_bookmarks=not is_last):
-                if saved_s > written_s:
-                    _keep_aside(saves, document, written_s, ())
-                    return ""
-                is_way_back = is_experiment(document["scenario"]["name"])
-                _keep_aside(saves, other, saved_s, (LAST,), is_way_back=is_way_back)
-            saves.write(LAST, document, overwrite=True, saved_s=min(written_s, time.time()))
+            previous = _read_previous(saves)
+            tag = read_tag(document)
+            if tag.is_visit and not tag.home and (own := find_own(list_states(saves))):
+                tag.home = own.tag.id
+            if previous is not None:
+                is_home = tag.is_visit and tag.home == read_tag(previous).id
+                if is_home or not is_earlier(previous, document):
+                    saved_s = saves.get_entry(LAST).changed_at.timestamp()
+                    if saved_s > written_s:
+                        if _is_used(document) and not is_earlier(document, previous):
+                            _save_aside(saves, document, written_s)
+                        return ""
+                    if is_home or _is_used(previous):
+                        _save_aside(saves, previous, saved_s)
+            saves.write(LAST, put_tag(document, tag), overwrite=True, saved_s=min(written_s, time.time()))
     except ChainroomError as error:
         return f"The run is not saved: {error}."
     return ""
+
+
+def _read_previous(saves: Saves) -> SaveDocument | None:
+    """Return the last run. One that can't be continued is moved out of the way."""
+    try:
+        return read_run(saves, LAST)
+    except MissingFile:
+        pass
+    except NewerFile:
+        name = saves.move_aside(LAST, "last of another release")
+        saves.on_notice(f"The previous run is from another release. It is kept as the save “{name}”.")
+    except DamagedFile:
+        kept = set_aside(saves.directory / f"{LAST}.json", "unreadable")
+        saves.on_notice(f"The previous run cannot be read. Its file is kept as {kept}")
+    return None
+
+
+def keep_future(saves: Saves, document: SaveDocument) -> str:
+    """Save a run that is left for another of its futures, even if it was only watched. Return any error message."""
+    try:
+        with saves.lock(LAST):
+            _save_aside(saves, document, time.time(), saves.propose_future(document))
+    except ChainroomError as error:
+        return str(error)
+    return keep_run(saves, document)
 
 
 def keep_last(saves: Saves) -> str:
@@ -140,59 +154,40 @@ def keep_last(saves: Saves) -> str:
     try:
         with saves.lock(LAST):
             left_s = saves.get_entry(LAST).changed_at.timestamp()
-            name = _save_aside(saves, saves.read(LAST), left_s, (LAST,))
+            name = _save_aside(saves, read_run(saves, LAST), left_s)
     except ChainroomError as error:
         return f"Your last run could not be saved under its own name: {error}"
     return f"Your last run is saved as {name}. Press {name_key('run.open')} to open it."
 
 
-def _keep_aside(
-    saves: Saves, document: SaveDocument, left_s: float, names: Sequence[str], *, is_way_back: bool = False
-) -> None:
-    """Save a run under its own name if the user has done something in it, unless a save besides ``names`` has it.
-
-    With ``is_way_back``, a network that was only watched is saved too, for the key that leads back to it.
-    """
-    is_watched = is_way_back and not is_experiment(document["scenario"]["name"])
+def _is_used(document: SaveDocument) -> bool:
+    """Return whether a run is worth keeping."""
     is_class = read_stamp(get_notes(document)).is_prepared
-    is_used = document.get("commands") or document.get("bookmarks") or read_scheduled(document)
-    if is_used or is_watched or is_class:
-        _save_aside(saves, document, left_s, names)
+    return bool(document.get("commands") or document.get("bookmarks") or read_scheduled(document) or is_class)
 
 
-def _save_aside(saves: Saves, document: SaveDocument, left_s: float, names: Sequence[str]) -> str:
-    """Save a run under its own name, unless a save other than ``names`` contains it. Return the name of its save."""
-    outdated = []
-    for entry in saves.get_entries():
-        is_candidate = entry.summary.get("seed") == document.get("seed") and not entry.is_shipped
-        if is_candidate and entry.name not in names:
-            other = saves.read(entry.name)
-            if not _is_comparable(other):
-                continue
-            if continues(other, document) and get_notes(document) in ("", get_notes(other)):
-                return entry.name
-            if is_left(entry.name) and continues(document, other):
-                outdated.append((entry.name, other))
-    name = saves.propose_name(document, left_s, read_stamp(get_notes(document)).name)
-    saves.write(name, document)
-    for old_name, old in outdated:
-        with saves.lock(old_name), suppress(MissingFile):
-            if saves.read(old_name) == old:  # no other program has changed it meanwhile
-                saves.delete(old_name)
+def _save_aside(saves: Saves, document: SaveDocument, left_s: float, name: str = "") -> str:
+    """Give a run an automatic save besides ``last``, in place of its earlier ones. Return the name of that save."""
+    tag = read_tag(document)
+    states = [state for state in list_states(saves, document["seed"]) if state.entry.name != LAST]
+    for state in states:
+        may_stand_in = not state.is_named and (state.tag.id == tag.id or tag.is_visit)  # a lesson saves itself
+        if may_stand_in and is_earlier(document, state.document):
+            return state.entry.name
+    with ExitStack() as locks:
+        outdated = []
+        for state in list_earlier(states, document):
+            locks.enter_context(saves.lock(state.entry.name))
+            with suppress(MissingFile):
+                if saves.read(state.entry.name) == state.document and not state.entry.is_protected:
+                    outdated.append(state.entry.name)  # no other program has changed it meanwhile
+        name = next((old for old in outdated if not is_left(old)), name)  # a future keeps its name
+        name = name or saves.propose_name(document, left_s, read_stamp(get_notes(document)).name, outdated)
+        saves.write(name, document, overwrite=name in outdated, is_automatic=True)
+        for old in outdated:
+            if old != name:
+                saves.delete(old)
     return name
-
-
-def _is_comparable(document: SaveDocument) -> bool:
-    """Return whether a save is a run at all, so that it may stand in for another one or be replaced by it."""
-    try:
-        return read(document).rules_version <= RULES_VERSION
-    except InvalidReplay:
-        return False
-
-
-def get_notes(document: SaveDocument) -> str:
-    """Return what a class has saved besides its run, or an empty string."""
-    return "".join(highlight["text"] for highlight in document.get("highlights", ()) if highlight["kind"] == NOTES)
 
 
 def is_continued(saves: Saves, name: str, document: SaveDocument) -> bool:
@@ -218,31 +213,6 @@ def update_save(saves: Saves, name: str, document: SaveDocument) -> bool:
     return True
 
 
-def continues(document: SaveDocument, other: SaveDocument, *, has_bookmarks: bool = True) -> bool:
-    """Return whether a run continues another one. With ``has_bookmarks``, it must also contain the other's bookmarks."""
-    try:
-        has_same_start = document["seed"] == other["seed"] and _has_same_scenario(document, other)
-        is_complete = not has_bookmarks or all(
-            bookmark in document.get("bookmarks", ()) for bookmark in other.get("bookmarks", ())
-        )
-        has_schedule = {*read_scheduled(other)} <= {*read_scheduled(document)}
-        is_longer = str(document["digests"]["short"]).startswith(other["digests"]["short"])
-    except (KeyError, TypeError):  # unreadable anyway
-        return True
-    return has_same_start and is_longer and is_complete and has_schedule
-
-
-def _has_same_scenario(document: SaveDocument, other: SaveDocument) -> bool:
-    """Return whether two saves mean the same scenario. That of an earlier release lacks the keys added since."""
-    if msgspec.json.encode(document["scenario"]) == msgspec.json.encode(other["scenario"]):
-        return True
-    try:
-        ours, theirs = (convert_scenario(save["scenario"], save["rules_version"]) for save in (document, other))
-    except ChainroomError:
-        return False
-    return ours == theirs
-
-
 def continue_run(saves: Saves, on_progress: Callable[[int], None], unsaved: Sequence[Abandoned] = ()) -> Session | None:
     """Return a live session at the end of the last run, or None. The time needed depends on the run's length.
 
@@ -265,7 +235,7 @@ def continue_run(saves: Saves, on_progress: Callable[[int], None], unsaved: Sequ
     except MissingProtocol as error:
         name = find_save(saves, document)  # the next run replaces the last one
         raise InvalidReplay(error.describe(name_command("play", name))) from None
-    session.save.changes_in_last = session.changes
+    _take_up(saves, session)
     return session
 
 
@@ -289,25 +259,33 @@ def continue_document(document: SaveDocument, on_progress: Callable[[int], None]
     )
     session.cursor_us = TimeUs(session.now_us)
     session.own_from = read_own_from(replay.document)
-    session.save.family = read_family(document)
+    session.tag = read_tag(document)
+    session.saved_changes = session.changes
     session.scheduled = read_scheduled(document)
-    session.save.origin = read_link(document)
     session.is_playing = all(highlight.kind != PAUSED for highlight in replay.document.highlights)
-    notes = "".join(highlight.text for highlight in replay.document.highlights if highlight.kind == NOTES)
-    session.notes = notes
+    session.notes = get_notes(document)
     with suppress(msgspec.MsgspecError):  # damaged results are left out
         texts = [highlight.text for highlight in replay.document.highlights if highlight.kind == RESULT]
         session.results = dict(msgspec.json.decode(text, type=tuple[str, ExperimentResult]) for text in texts)
     return session
 
 
-def link_continued(session: Session, link: SaveLink) -> None:
-    """Tie a continued run to the save that it was read from. That of an automatic save also keeps its own origin."""
-    if is_automatic(link.name):
-        session.save.continued = link
-        session.save.update(link.identity, link)  # it may be that origin itself
-    else:
-        session.save.origin = link
+def link_continued(saves: Saves, session: Session, link: SaveLink) -> None:
+    """Tie a continued run to the save that it was read from. Going on from an earlier state begins another run."""
+    states = list_states(saves, session.simulation.seed)
+    if any(state.tag.id == session.tag.id and state.tag.revision > session.tag.revision for state in states):
+        session.tag = session.tag.copy()
+    session.tag.home = ""
+    if not link.is_automatic:
+        session.tag.save = link
+    _take_up(saves, session)
+
+
+def _take_up(saves: Saves, session: Session) -> None:
+    """Bring a continued run up to date. If another program has it open, this one goes on with a copy."""
+    if is_open(saves.directory, session.tag.id):
+        session.tag = session.tag.copy()
+    take_captions(saves, session)
 
 
 def report_percent(on_progress: Callable[[int], None]) -> Report:
@@ -329,13 +307,13 @@ def open_source(source: Source, saves: Saves, on_progress: Callable[[int], None]
         start = source.prepare(report_percent(on_progress))
         speed = start.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
         return Session(start, speed, is_playing=False, cursor_us=start.now_us)
+    if source.kind == OWN:
+        return _open_own(saves, source.name, on_progress)
     if source.kind == LIVE:
         saved = saves.read(source.name)
-        link = link_save(saves, source.name, saved)
         session = continue_document(saved, on_progress, sys.maxsize)
-        link_continued(session, link)
-        if link.name != LAST and not is_left(link.name):  # those names say what was done
-            session.save.future = link
+        link_continued(saves, session, link_save(saves, source.name, saved))
+        session.tag.is_visit &= is_experiment(session.simulation.scenario.name)
         return session
     document = None
     link = NO_LINK
@@ -347,67 +325,65 @@ def open_source(source: Source, saves: Saves, on_progress: Callable[[int], None]
         document = read_save_file(path)
         link = link_file(saves, path, document)
     session = build_session(source.scenario or source.name, source.seed, document, report_percent(on_progress))
-    session.save.origin = link
+    session.tag.save = link
+    session.tag.is_visit |= source.is_visit
     return session
 
 
-def find_saved_futures(saves: Saves, session: Session, futures: Sequence[Session]) -> list[str]:
-    """Return the names of the saves with futures of a run, without those that an open or a later future continues."""
-    if not session.save.family:
-        return []
-    relatives = {}
-    for entry in saves.get_own_entries():
-        if entry.summary.get("seed") == session.simulation.seed:
-            with suppress(ChainroomError):  # deleted or damaged meanwhile
-                document = saves.read(entry.name)
-                if _is_comparable(document) and read_family(document) == session.save.family:
-                    relatives[entry.name] = document
+def _open_own(saves: Saves, own_id: str, on_progress: Callable[[int], None]) -> Session:
+    """Return the user's own run at the moment and speed at which it was left, or a new one if there is none."""
+    own = find_own(list_states(saves), own_id)
+    if own is None:
+        if own_id:
+            saves.on_notice("Your own network is no longer saved, so this is a new one.")
+        return build_session(DEFAULT_SCENARIO, None, None)
+    session = continue_state(saves, own, on_progress)
+    session.tag.is_visit = False
+    if 0 < session.tag.speed <= SPEEDS[-1]:
+        session.speed = session.tag.speed
+    if session.tag.cursor_us is not None:
+        session.seek(session.tag.cursor_us)
+    return session
+
+
+def continue_state(saves: Saves, state: SavedState, on_progress: Callable[[int], None]) -> Session:
+    """Return a live session for a run's latest save. Raises ChainroomError."""
+    session = continue_document(_link_named(saves, state), on_progress, sys.maxsize)
+    _take_up(saves, session)
+    return session
+
+
+def _link_named(saves: Saves, state: SavedState) -> SaveDocument:
+    """Return a saved run to go on with. That of a named save belongs to this save."""
+    if state.entry.is_automatic:
+        return state.document
+    return put_tag(state.document, replace(state.tag, save=link_save(saves, state.entry.name, state.document)))
+
+
+def find_saved_futures(saves: Saves, session: Session, futures: Sequence[Session]) -> list[SavedState]:
+    """Return the latest saves of those futures of a run that aren't open."""
     known = list(filter(None, map(build_document, futures)))
-    names = []
-    for name in sorted(relatives, key=lambda name: (-relatives[name]["end_us"], FUTURE not in name)):
-        if not any(continues(document, relatives[name], has_bookmarks=False) for document in known):
-            known.append(relatives[name])
-            names.append(name)
-    return names
+    replayed = {future.tag.save.identity for future in futures if future.replay is not None}
+    found = []
+    for state in list_states(saves, session.simulation.seed):
+        is_other = state.tag.family == session.tag.family and state.entry.identity not in replayed
+        if is_other and not any(is_earlier(state.document, document) for document in known):
+            known.append(state.document)
+            found.append(state)
+    return found
 
 
-def is_own(session: Session) -> bool:
-    """Return whether a run is the user's: not a lesson, an attack, a recording or an untouched demonstration."""
-    scenario: Any = session.simulation.scenario
-    is_used = scenario.name in (DEFAULT_SCENARIO, "classroom") or session.simulation.log or session.bookmarks
-    return session.replay is None and not is_experiment(scenario.name) and bool(is_used)
-
-
-def find_own(saves: Saves, session: Session | None = None) -> Source:
-    """Return the user's latest run that is neither a lesson nor an attack nor this one, or else a new run."""
-    shown: object = None
-    if session is not None and session.replay is None:
-        shown = (session.simulation.scenario.name, session.simulation.seed)
-    for entry in sorted(saves.get_entries(), key=lambda entry: entry.changed_at, reverse=True):
-        name = str(entry.summary.get("scenario", ""))
-        seed = entry.summary.get("seed")
-        is_own = not (entry.is_shipped or entry.problem or is_experiment(name))
-        if is_own and (name, seed) != shown:
-            return Source(LIVE, entry.name)
-    return Source("scenario", DEFAULT_SCENARIO)
-
-
-def choose_own(saves: Saves) -> None:
-    """Let the next start continue the user's own run, even if the last one was a lesson. Raises StorageError."""
+def choose_own(saves: Saves, own_id: str = "") -> None:
+    """Let the next start continue the user's own run, even if the last one was a visit. Raises StorageError."""
     save_killed(saves)
-    with suppress(MissingFile):
-        if not is_experiment(saves.read(LAST)["scenario"]["name"]):
-            return
-        with saves.lock(LAST):
-            keep_last(saves)
-            own = find_own(saves)
-            if own.kind == LIVE:
-                document = saves.read(own.name)
-                if not is_automatic(own.name):
-                    document = put_link(document, link_save(saves, own.name, document))
-                saves.write(LAST, document, overwrite=True)
-            else:
+    with saves.lock(LAST):
+        own = find_own(list_states(saves), own_id)
+        if own is None:
+            with suppress(MissingFile):
+                find_save(saves, read_run(saves, LAST))
                 saves.delete(LAST)
+        elif own.entry.name != LAST and (problem := keep_run(saves, _link_named(saves, own))):
+            raise StorageError(problem)
 
 
 def save_killed(saves: Saves) -> list[SaveDocument]:
@@ -426,7 +402,7 @@ def save_killed(saves: Saves) -> list[SaveDocument]:
 def is_requested(document: SaveDocument, wanted: Scenario | SaveDocument, seed: int | None) -> bool:
     """Return whether a run began as the requested one: with the same scenario and settings, or from the same save."""
     if not isinstance(wanted, Scenario):
-        return _is_comparable(wanted) and continues(document, wanted)
+        return wanted["rules_version"] <= RULES_VERSION and continues(document, wanted)
     try:
         scenario = convert_scenario(document["scenario"], document["rules_version"])
     except ChainroomError:
@@ -439,7 +415,7 @@ def is_requested(document: SaveDocument, wanted: Scenario | SaveDocument, seed: 
 def find_save(saves: Saves, document: SaveDocument) -> str:
     """Return the name of a save that keeps a run when others follow, and make one if needed. Raises StorageError."""
     with saves.lock(LAST):
-        return _save_aside(saves, document, time.time(), (LAST,))
+        return _save_aside(saves, document, time.time())
 
 
 def open_session(
@@ -465,5 +441,6 @@ def open_session(
     if not isinstance(wanted, dict):
         return build_session(wanted, seed, None)
     session = continue_document(wanted, on_progress, sys.maxsize)
+    _take_up(saves, session)
     session.is_playing |= not is_class  # without a teacher, there may be no one to start the clock
     return session

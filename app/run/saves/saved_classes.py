@@ -15,8 +15,10 @@ from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.saves import LAST, SaveDocument, Saves
 from app.run.bookmarks import Bookmarks
 from app.run.saves.class_stamp import ClassStamp, read_stamp
-from app.run.saves.last_run import CLASS_NODES, get_notes, open_session, read_run, save_killed
-from app.run.session import LESSON, Session
+from app.run.saves.last_run import CLASS_NODES, open_session, save_killed
+from app.run.saves.states import get_notes, read_run
+from app.run.session import Session
+from app.run.tag import LESSON
 from chain.errors import ChainroomError, CommandRefused, InvalidReplay, InvalidScenario, InvalidTransaction
 from chain.replay import read
 from chain.rules_version import RULES_VERSION
@@ -78,6 +80,15 @@ def find_own_network(runs: Sequence[ClassRun], class_id: str) -> ClassRun | None
     """Return the latest run of a class that is not a lesson. It has no id if an earlier release saved it."""
     networks = [run for run in runs if not run.is_lesson]
     return next((run for wanted in (class_id, "") for run in networks if run.class_id == wanted), None)
+
+
+def has_other_class(saves: Saves, session: Session, served: Session) -> bool:
+    """Return whether a run has the students or the preparations of another class than the served one."""
+    stamp = read_stamp(session.get_notes())
+    has_people = any(isinstance(entry.command, TakeNode) for entry in session.simulation.log)
+    if has_people and not stamp.id:
+        stamp = read_stamp(find_notes(saves, session.simulation))
+    return stamp.id != read_stamp(served.get_notes()).id and (has_people or stamp.is_prepared)
 
 
 def find_notes(saves: Saves, simulation: Simulation) -> str:
@@ -178,6 +189,7 @@ def grow(session: Session, count: int, *, adds_seats: bool = False) -> Session:
     key = "seats" if adds_seats or session.simulation.world.setup.seats else "network.nodes"
     run = _rebuild(session.simulation, f"{key}={count}")
     larger = Session(run, session.speed, session.is_playing, bookmarks=Bookmarks(session.bookmarks))
+    larger.tag = session.tag.derive()
     larger.notes = session.notes
     larger.go_live()
     return larger

@@ -1,24 +1,38 @@
 """Saving a run under a name of the user's, and keeping the captions that they change in it.
 
-A session may write over the saves that it is linked to (app/run/save_state.py), and no others, as long as nothing else
-has changed them. Recordings of the program, files outside the saves and write-protected saves are never changed.
+A session may write over the save that its tag links to, and no other, as long as nothing else has changed it.
+Recordings of the program, files outside the saves and write-protected saves are never changed.
 """
 
+import hashlib
+import json
+import os
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
+from pathlib import Path
 from typing import Final
 
 import msgspec
+from msgspec.structs import replace
 
 from app.base.storage.errors import ExistingFile, StorageError
 from app.base.storage.file_names import choose_free
-from app.base.storage.saves import BEFORE, LAST, NAME_LIMIT, SaveDocument, Saves, check_name, fit_name
-from app.run.futures.branches import propose_future
-from app.run.saves.journal import NOTES, PAUSED, list_pauses
-from app.run.saves.last_run import RESULT, continues
-from app.run.save_state import NO_LINK, ORIGIN, SaveLink, digest_bookmarks, link_save
+from app.base.storage.saves import (
+    BEFORE,
+    LAST,
+    NAME_LIMIT,
+    SaveDocument,
+    SaveEntry,
+    Saves,
+    check_name,
+    fit_name,
+    name_file,
+)
+from app.run.saves.journal import PAUSED, RESULT, list_pauses
+from app.run.saves.starting import record_session
+from app.run.saves.states import continues, find_state, get_notes, list_states
 from app.run.session import Session
-from app.run.saves.starting import is_automatic, record_session
+from app.run.tag import NO_LINK, NOTES, SaveLink, put_tag, read_tag
 from chain.errors import ChainroomError
 from chain.replay import Bookmark, get_format_version, read
 from chain.units import HOUR, MINUTE
@@ -30,13 +44,48 @@ _OF_THE_SAVE: Final = (NOTES, RESULT)
 class _Unchangeable(Exception):
     """A run's save must stay as it is. The message says why, and is empty if the save is gone."""
 
+    def report(self, saves: Saves) -> None:
+        if str(self):
+            saves.on_notice(f"{self}, so the change is not saved there.")
+
+
+def link_save(saves: Saves, name: str, document: SaveDocument) -> SaveLink:
+    """Return the link to a save that has just been read or written. Raises MissingFile, InvalidInput, InvalidReplay."""
+    entry = saves.get_entry(name)
+    digest = _digest(read(document).bookmarks)
+    if not entry.is_automatic:
+        return SaveLink(entry.name, entry.identity, digest)
+    run_id = "" if get_notes(document) else read_tag(document).id  # a class may be open, and would write over it
+    return SaveLink(entry.name, run_id, digest, is_automatic=True)
+
+
+def link_file(saves: Saves, path: Path, document: SaveDocument) -> SaveLink:
+    """Return the link to a file that has just been read. It only lends its name, unless it is one of the saves."""
+    name = name_file(path)
+    with suppress(ChainroomError, OSError):
+        if os.path.samefile(saves.get_entry(name).path, path):
+            return link_save(saves, name, document)
+    return SaveLink(name)
+
+
+def _digest(bookmarks: Sequence[Bookmark]) -> str:
+    return hashlib.sha256(json.dumps(msgspec.to_builtins(bookmarks)).encode()).hexdigest()[:16]
+
+
+def _find_entry(saves: Saves, link: SaveLink) -> SaveEntry | None:
+    """Return a linked save, wherever it is now."""
+    if not link.is_automatic:
+        return saves.find_entry(link.identity, link.name)
+    state = find_state(list_states(saves), link.identity)
+    return state.entry if state is not None and state.entry.is_automatic else None
+
 
 def propose_name(saves: Saves, session: Session) -> str:
     """Return the name of the run's save. Without one, a free name: after its origin, or scenario, seed and duration."""
-    link = session.save.lasting_link
-    entry = saves.find_entry(link.identity, link.name)
+    link = session.tag.save
+    entry = _find_entry(saves, link)
     name = link.name if entry is None else entry.name
-    if not name or is_automatic(name):
+    if not name or link.is_automatic:
         hours = session.now_us // HOUR
         minutes = session.now_us % HOUR // MINUTE
         name = fit_name(f"{session.simulation.scenario.name}-{session.simulation.seed}-{hours}h{minutes:02d}")
@@ -60,13 +109,15 @@ def save_session(saves: Saves, session: Session, name: str) -> None:
         except _Unchangeable as error:
             reason = str(error) or f"A run named {name} already exists"
             raise ExistingFile(f"{reason}. Choose another name.") from None
-        _set_origin(session, link_save(saves, name, document))
+        session.tag.save = link_save(saves, name, document)
+        session.has_unsaved_captions = False
 
 
 def _replace_own(saves: Saves, session: Session, name: str, document: SaveDocument) -> None:
     """Write a run over an existing save if that is its own. Raises _Unchangeable, StorageError."""
-    identity = saves.get_entry(name).identity
-    link = next((own for own in (session.save.origin, session.save.continued) if own.identity == identity), NO_LINK)
+    link = session.tag.save
+    if link.identity != saves.get_entry(name).identity:
+        raise _Unchangeable
     with _hold(saves, link, document) as (own_name, saved):
         if own_name != name:  # a copy of its file
             raise _Unchangeable
@@ -74,79 +125,80 @@ def _replace_own(saves: Saves, session: Session, name: str, document: SaveDocume
         saves.write(name, document | {"highlights": document["highlights"] + kept}, overwrite=True)
 
 
-def keep_future(saves: Saves, session: Session, document: SaveDocument) -> None:
-    """Write a future over its save, or else under a new name. Raises StorageError."""
-    try:
-        # A lesson adds records to its save by itself.
-        with _hold(saves, session.save.future, document, checks_bookmarks=not session.is_lesson) as (name, _):
-            saves.write(name, document, overwrite=True)
-    except _Unchangeable:
-        name = propose_future(saves, session)
-        saves.write(name, document)
-    link = link_save(saves, name, document)
-    session.save.future = link
-    session.save.update(link.identity, link)
-
-
 def keep_captions(saves: Saves, session: Session) -> str:
     """Write changed bookmarks into the run's save, as far as that goes. Return its name if it has changed.
 
     A replay that has no such save gets one, since leaving it saves nothing. Raises StorageError.
     """
-    session.save.has_unsaved_captions = session.replay is not None
+    is_replay = session.has_unsaved_captions = session.replay is not None
+    link = session.tag.save
+    if not is_replay and (link.is_automatic or not link.identity):
+        return ""
     name = ""
-    with suppress(_Unchangeable):
-        name = _change_bookmarks(saves, session, session.save.continued)
     try:
-        name = _change_bookmarks(saves, session, session.save.origin) or name
+        session.tag.save = _change_bookmarks(saves, link, _record(session), needs_all=is_replay)
+        name = session.tag.save.name if session.tag.save.bookmarks_digest != link.bookmarks_digest else ""
     except _Unchangeable as error:
-        if str(error) and not session.is_lesson:
-            saves.on_notice(f"{error}, so the change is not saved there.")
-        if session.replay is not None:
+        if not session.is_lesson:
+            error.report(saves)
+        if is_replay:
             name = propose_name(saves, session)
             document = _record(session)
             saves.write(name, document)
-            _set_origin(session, link_save(saves, name, document))
-    session.save.has_unsaved_captions = False
+            session.tag.save = link_save(saves, name, document)
+    session.has_unsaved_captions = False
     return name
 
 
-def _change_bookmarks(saves: Saves, session: Session, link: SaveLink) -> str:
-    """Return the name of a save if its bookmarks had to be changed. Raises _Unchangeable, StorageError."""
-    if not link.identity:
-        raise _Unchangeable
-    document = _record(session)
+def _change_bookmarks(saves: Saves, link: SaveLink, document: SaveDocument, *, needs_all: bool = False) -> SaveLink:
+    """Give a save the bookmarks of a run, and return the new link. Raises _Unchangeable, StorageError."""
     with _hold(saves, link, document) as (name, saved):
-        if session.replay is not None and saved["end_us"] < document["end_us"]:  # no other save would have the rest
+        if needs_all and saved["end_us"] < document["end_us"]:  # no other save would have the rest
             raise _Unchangeable
         known = read(saved).bookmarks
-        bookmarks = tuple(bookmark for bookmark in session.bookmarks if bookmark.time_us <= saved["end_us"] or bookmark in known)
+        bookmarks = tuple(own for own in read(document).bookmarks if own.time_us <= saved["end_us"] or own in known)
         if bookmarks == known:
-            return ""
+            return link
         changed = saved | _write_bookmarks(bookmarks)
+        if link.is_automatic:  # this is a new state of its run, which may have a named save
+            tag = read_tag(saved)
+            tag.revision += 1
+            try:
+                tag.save = tag.save if tag.save.is_automatic else _change_bookmarks(saves, tag.save, changed)
+            except _Unchangeable as error:
+                error.report(saves)
+            changed = put_tag(changed, tag)
         saves.write(name, changed, overwrite=True)
-        session.save.update(link.identity, link_save(saves, name, changed))
-    return name
+        return link_save(saves, name, changed)
 
 
-def _set_origin(session: Session, link: SaveLink) -> None:
-    """Let a run belong to a save. The one that it has belonged to so far stays as it is from now on."""
-    session.save.update(session.save.origin.identity, link)
-    session.save.update(link.identity, link)
-    session.save.origin = link
-    session.save.continued = NO_LINK
-    session.save.has_unsaved_captions = False
+def take_captions(saves: Saves, session: Session) -> None:
+    """Give a run the captions that were changed in its named save meanwhile, unless it has changed them too."""
+    link = session.tag.save
+    with suppress(ChainroomError):  # then the run keeps its own
+        if session.is_lesson or link.is_automatic or (entry := _find_entry(saves, link)) is None:
+            return
+        session.tag.save = link._replace(name=entry.name)
+        saved = read(saves.read(entry.name))
+        if _digest(saved.bookmarks) == link.bookmarks_digest or saved.end_us > session.end_us:
+            return
+        own = [*session.bookmarks]
+        for count in range(len(own) + 1):  # those after the save's end are the run's alone
+            if _digest(own[:count]) == link.bookmarks_digest:
+                merged = [*saved.bookmarks, *(later for later in own[count:] if later not in saved.bookmarks)]
+                session.bookmarks.replace_all(sorted(merged, key=lambda bookmark: bookmark.time_us))
+                session.bookmarks.slide = None
+                session.tag.save = SaveLink(entry.name, entry.identity, _digest(saved.bookmarks))
+                return
 
 
 @contextmanager
-def _hold(
-    saves: Saves, link: SaveLink, document: SaveDocument, *, checks_bookmarks: bool = True
-) -> Iterator[tuple[str, SaveDocument]]:
+def _hold(saves: Saves, link: SaveLink, document: SaveDocument) -> Iterator[tuple[str, SaveDocument]]:
     """Lock a linked save that holds nothing which a run doesn't know, and yield its name and content.
 
     Raises _Unchangeable, StorageError.
     """
-    entry = saves.find_entry(link.identity, link.name)
+    entry = _find_entry(saves, link)
     if entry is None:
         raise _Unchangeable
     if entry.is_protected:
@@ -155,11 +207,10 @@ def _hold(
         try:
             saved = saves.read(entry.name)
             is_within = read(saved).end_us <= document["end_us"] and continues(document, saved, has_bookmarks=False)
-            is_same = saves.get_entry(entry.name).identity == link.identity  # it was found without the lock
+            is_same = link_save(saves, entry.name, saved) == link._replace(name=entry.name)
         except ChainroomError:
             raise _Unchangeable from None
-        has_known_bookmarks = not checks_bookmarks or digest_bookmarks(saved) == link.bookmarks_digest
-        if not (is_same and is_within and has_known_bookmarks):
+        if not (is_same and is_within):
             raise _Unchangeable(f"The save {entry.name} has been changed elsewhere")
         yield entry.name, saved
 
@@ -168,10 +219,12 @@ def _record(session: Session) -> SaveDocument:
     """Return the whole run, also of a replay that has not been computed to its end."""
     if session.replay is None:
         session.settle()
-        return record_session(session) | _write_bookmarks(session.bookmarks.list_until(session.now_us))
-    document: SaveDocument = msgspec.to_builtins(session.replay.document)
-    highlights = tuple(kept for kept in document["highlights"] if kept["kind"] not in (PAUSED, ORIGIN, *_OF_THE_SAVE))
-    return document | _write_bookmarks(session.bookmarks) | {"highlights": highlights}
+        document = record_session(session) | _write_bookmarks(session.bookmarks.list_until(session.now_us))
+    else:
+        document = msgspec.to_builtins(session.replay.document)
+        highlights = tuple(kept for kept in document["highlights"] if kept["kind"] not in (PAUSED, *_OF_THE_SAVE))
+        document |= _write_bookmarks(session.bookmarks) | {"highlights": highlights}
+    return put_tag(document, replace(session.stamp(), home="", save=NO_LINK))  # the file may be given to others
 
 
 def _write_bookmarks(bookmarks: Sequence[Bookmark]) -> SaveDocument:

@@ -10,17 +10,16 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from app.base.formatting import format_clock
 from app.base.models import Choice
 from app.base.storage.paths import get_shipped_scenarios
-from app.base.storage.saves import LAST, SaveDocument, SaveEntry, Saves, is_left
+from app.base.storage.saves import SaveDocument
 from app.run.bookmarks import Bookmarks
-from app.run.futures.branches import SUFFIX as FUTURE
-from app.run.saves.briefs import RECORDING_BRIEFS, SCENARIO_BRIEFS
-from app.run.saves.journal import FAMILY, PAUSED, SCHEDULED
-from app.run.snapshots.run_cache import skip_ahead
-from app.run.session import LESSON, Session
+from app.run.saves.briefs import SCENARIO_BRIEFS
+from app.run.saves.journal import PAUSED, SCHEDULED
+from app.run.session import Session
 from app.run.sharing import is_line, read_line
+from app.run.snapshots.run_cache import skip_ahead
+from app.run.tag import RunTag, is_experiment, read_tag
 from chain.ledger.parameters import MAINNET
 from chain.randomness import draw_below
 from chain.replay import Replay, RunDocument, record
@@ -32,27 +31,15 @@ from chain.snapshot import Report, ignore_progress
 DEFAULT_SCENARIO: Final = "sandbox"
 LIVE: Final = "live"
 FILE: Final = "file"
-STARTING_POINTS: Final = (
-    f"scenario/{DEFAULT_SCENARIO}",
-    "save/payment-taken-back",
-    "save/split-and-heal",
-    "scenario/classroom-pos",
-    "scenario/attack-reentrancy",
-)
+OWN: Final = "own"
 RETIRED_SCENARIOS: Final = ("war-game",)
 """No menu offers them, but they still open by name."""
 FIRST_SCENARIOS: Final = (DEFAULT_SCENARIO, "classroom-pos", "attack-double-spend", "token-launch", "bitcoin-2019")
 """What ``scenario list`` begins with."""
-HEADINGS: Final = {
-    "saved": "saved by you, to replay",
-    "left": "runs you left, to continue",
-    "lessons": "lessons and attacks you left",
-    "recordings": "more recordings",
-    "contracts": "contracts in use",
-    "attacks": "attacks",
-    "networks": "more networks",
-}
-"""The groups in the list of runs, in their order."""
+CONTRACTS: Final = "contracts in use"
+ATTACKS: Final = "attacks"
+NETWORKS: Final = "more networks"
+"""The headings of scenarios in lists."""
 FIRST_ID: Final = 2**20
 """Lowest generated chain ID. Real networks use lower ones."""
 OWN_FROM: Final = "own from"
@@ -63,7 +50,8 @@ class Source(NamedTuple):
     """A scenario or saved run to open."""
 
     kind: str
-    """``scenario``, ``moment``, ``save`` or ``file`` for a replay, or ``live`` to continue a saved run at its end."""
+    """``scenario``, ``moment``, ``save`` or ``file`` for a replay, ``live`` to continue a saved run at its end, or
+    ``own`` to return to the user's own run, whose id is the name."""
     name: str
     scenario: Scenario | None = None
     """A customized scenario, or None for the packaged one."""
@@ -98,7 +86,7 @@ def build_session(
         speed = replay.simulation.scenario.view.speed  # type: ignore[attr-defined]  # built from a scenario
         session = Session(replay.simulation, speed=speed, replay=replay, bookmarks=Bookmarks(replay.document.bookmarks))
         session.own_from = read_own_from(replay.document)
-        session.save.family = read_family(document)
+        session.tag.family = read_tag(document).family
         session.scheduled = read_scheduled(document)
         for highlight in replay.document.highlights:
             if highlight.kind == PAUSED and highlight.time_us < replay.document.end_us:
@@ -115,6 +103,7 @@ def build_session(
             is_playing=False,
             catch_up_us=line.at_us,
             check=line.check,
+            tag=RunTag(is_visit=True),
             is_story=line.is_story,
             own_from=len(line.commands),
         )
@@ -136,12 +125,10 @@ def rewind(session: Session) -> None:
 
 
 def record_session(session: Session) -> SaveDocument:
-    """Return a session's run with its bookmarks, family and scheduled payments, and which commands are the user's."""
+    """Return a session's run with its bookmarks and scheduled payments, and which commands are the user's."""
     document = record(session.simulation, tuple(session.bookmarks))
     if session.own_from < len(session.simulation.log):
         document["highlights"] += ({"time_us": session.now_us, "kind": OWN_FROM, "text": str(session.own_from)},)
-    if session.save.family:
-        document["highlights"] += ({"time_us": session.now_us, "kind": FAMILY, "text": session.save.family},)
     if session.scheduled:
         document["highlights"] += ({"time_us": session.now_us, "kind": SCHEDULED, "text": " ".join(session.scheduled)},)
     return document
@@ -151,11 +138,6 @@ def read_scheduled(document: SaveDocument) -> tuple[str, ...]:
     """Return ``Session.scheduled`` of a saved run that is known to be readable."""
     texts = (highlight["text"] for highlight in document.get("highlights", ()) if highlight["kind"] == SCHEDULED)
     return tuple(" ".join(texts).split())
-
-
-def read_family(document: SaveDocument) -> str:
-    """Return ``SaveState.family`` of a saved run that is known to be readable."""
-    return "".join(highlight["text"] for highlight in document.get("highlights", ()) if highlight["kind"] == FAMILY)
 
 
 def read_own_from(document: RunDocument) -> int:
@@ -223,81 +205,18 @@ def group_scenarios() -> dict[str, list[str]]:
     groups = {"start here": [*FIRST_SCENARIOS]}
     for name in list_scenarios():
         if name not in FIRST_SCENARIOS:
-            groups.setdefault(HEADINGS[_find_scenario_group(name)], []).append(name)
+            groups.setdefault(find_heading(name), []).append(name)
     return groups
 
 
-def build_choices(saves: Saves) -> list[Choice]:
-    """Return what can be opened: some starting points, then the rest in groups. Damaged saves are disabled."""
-    entries = sorted(saves.get_entries(), key=lambda entry: 0 if entry.is_shipped else -entry.changed_at.timestamp())
-    groups: dict[str, list[Choice]] = {heading: [] for heading in HEADINGS.values()}
-    found = [(_find_group(entry), _build_choice(entry)) for entry in entries]
-    found += [(_find_scenario_group(choice.title), choice) for choice in list_scenario_choices()]
-    known = {choice.key: choice for group, choice in found if group not in ("saved", "left", "lessons")}
-    new = Choice("new/", "a new run …", "choose its protocol, size and seed")
-    first = [new, *(known[key] for key in STARTING_POINTS if key in known)]
-    for group, choice in found:
-        if choice not in first:
-            groups[HEADINGS[group]].append(choice)
-    choices = [Choice("", "good starting points"), *first]
-    for heading, members in groups.items():
-        choices += [Choice("", heading), *members] if members else []
-    return choices
-
-
-def is_experiment(scenario: str) -> bool:
-    """Return whether a scenario belongs to a lesson or an attack."""
-    return scenario.startswith((LESSON, "attack-"))
-
-
-def is_automatic(name: str) -> bool:
-    """Return whether a name is one that the program gives to a run that the user leaves."""
-    return is_left(name) or name == LAST or FUTURE in name
-
-
-def _is_continued(entry: SaveEntry) -> bool:
-    """Return whether the program saved a run when the user left it. People continue those, and replay the others."""
-    return not entry.is_shipped and is_automatic(entry.name)
-
-
-def _find_group(entry: SaveEntry) -> str:
-    if entry.is_shipped:
-        return "recordings"
-    if not _is_continued(entry):
-        return "saved"
-    return "lessons" if is_experiment(str(entry.summary.get("scenario", ""))) else "left"
-
-
-def _find_scenario_group(name: str) -> str:
+def find_heading(name: str) -> str:
+    """Return the heading under which a packaged scenario is listed."""
     if is_experiment(name):
-        return "attacks"
-    return "contracts" if _read_all_scenarios()[name].application else "networks"
-
-
-def _build_choice(entry: SaveEntry) -> Choice:
-    kind = LIVE if _is_continued(entry) else "save"
-    title = entry.name
-    if entry.name == LAST and entry.summary:
-        title = f"{LAST}: {entry.summary.get('scenario')}"
-    key = f"{kind}/{entry.name}"
-    if entry.error is not None:
-        return Choice(key, title, f"unreadable · {entry.error.reason}", is_possible=False)
-    length = format_clock(int(entry.summary.get("end_us", 0)))[:-4]
-    description = str(entry.summary.get("description") or "")
-    if entry.is_shipped:
-        note = _join("recording", RECORDING_BRIEFS.get(entry.name, ""))
-        return Choice(key, title, note, detail=_join(length, description))
-    done = str(entry.summary.get("done", ""))
-    protocol = str(entry.summary.get("protocol", "")).replace("-", " ")
-    note = _join("" if done in entry.name else done, length, protocol)
-    return Choice(key, title, note, detail=_join(note, description))
-
-
-def _join(*parts: str) -> str:
-    return " · ".join(filter(None, parts))
+        return ATTACKS
+    return CONTRACTS if _read_all_scenarios()[name].application else NETWORKS
 
 
 def parse_choice(key: str) -> Source:
-    """Parse the key of a choice from ``build_choices``."""
+    """Parse the key of a line in the list of runs."""
     kind, _, name = key.partition("/")
     return Source(kind, name)

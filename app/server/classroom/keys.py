@@ -19,8 +19,8 @@ from app.base.storage.errors import DamagedFile, WrongPassword
 from app.base.storage.passwords import check_password
 from app.base.storage.paths import get_home
 from app.base.storage.saves import CLASS_TABLE, NAME_LIMIT, SaveDocument, Saves, check_name, open_save_file
-from app.run.saves.last_run import read_run
 from app.run.saves.saved_classes import find_own_network, list_class_runs, to_class_run
+from app.run.saves.states import read_run
 from app.server.authentication import Authenticator
 from chain.replay import read
 from chain.simulation.commands import TakeNode

@@ -12,7 +12,7 @@ from app.run.session import Session
 from app.server.classroom.controls import SavedClass
 from app.server.classroom.room import Classroom, name_serve
 from app.server.classroom.steps import load_own_run
-from chain.errors import ChainroomError, CommandRefused
+from chain.errors import ChainroomError
 from chain.scenario import apply_settings
 
 
@@ -57,8 +57,7 @@ async def delete_class(room: Classroom) -> None:
         with suppress(ChainroomError):
             known.append(await load_own_run(room))
     await host.finish_writing()  # no await from here on, or the class could be written again
-    if not host.session.is_live:
-        raise CommandRefused("session/past", "Another run is being prepared. Try again in a moment.")
+    host.check_present()
     runs = filter(None, map(build_document, known))
     files = find_class_files(host.saves, room.id, runs, is_early=room.members.is_early)
     room.members.keys.remove(files.addresses)

@@ -181,6 +181,7 @@ class Classroom:
         """Make a run the class's latest one, even if this computer's clock is behind."""
         self._opened_s = max(time.time(), self._opened_s + 0.001)
         session.notes = self
+        session.tag.is_visit = session.is_lesson or session.replay is not None
 
     def rank_after(self, opened_s: float) -> None:
         """Make this class later than one that was opened at a time."""
@@ -282,6 +283,7 @@ class Classroom:
 
     async def go_back(self, span_us: int) -> None:
         """Return the class to a past moment, with the clock paused."""
+        self.host.check_present()
         now_us = self.host.now_us  # the bookmark keeps the run's save, even if another one is longer, as of a lesson
         self.host.session.bookmarks.add(Bookmark(now_us, "bookmark 1", "The class went back from here."))
         at_us = max(0, now_us - max(1, span_us))
@@ -360,6 +362,7 @@ class Classroom:
 
     def open(self, session: Session, notice: str) -> None:
         """Continue with another run, in which all participants keep their nodes."""
+        session.tag.home = self.host.session.tag.own_id
         self.members.carry_over(session)
         self._attach(session)
         self.host.open(session)

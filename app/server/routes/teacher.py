@@ -90,7 +90,7 @@ class ClassModel(SharedModel):
     can_undo: bool = Field(description="Whether going back in time can be undone.")
     url: str = Field(description="Address at which phones reach the class.")
     command: str = Field(description="Continues the class if the server has stopped.")
-    warnings: list[str] = Field(description="What needs attention: the class is full, or can't be saved.")
+    warnings: list[str] = Field(description="What needs attention: the class is full, on hold, or can't be saved.")
     screen: str = Field(description="Link to the projector's page.")
     scene: str = Field(description="What the projector shows.")
     plan: OutlineModel | None
@@ -148,7 +148,7 @@ async def get_class(room: Room, connection: HTTPConnection) -> ClassModel:
         "asked": [question.show(is_teacher=True) for question in room.questions.list_all()],
         "expected": find_expected(room, room.question),
     }
-    about["warnings"] = [text for text in (room.host.problem, room.explain_full()) if text]
+    about["warnings"] = [text for text in (room.host.problem, room.host.hold, room.explain_full()) if text]
     return ClassModel(**about, participants=participants)
 
 

@@ -42,7 +42,8 @@ ONLY_WATCHING: Final = "This terminal only watches. Use the other one to go on."
 SET_LIST: Final = "course.set_list"
 STORY: Final = Choice("story", "The story", "Read how the lesson began.")
 OTHERS: Final = (
-    Choice("close", "Close the lesson", "The network stays as it is."),
+    Choice("close", "Close the lesson", "Return to your own network."),
+    Choice("stay", "Stay in its network", "Hide the lesson, and look around."),
     Choice("notes", "Notes for the teacher", "They give the answers away."),
 )
 
@@ -186,7 +187,7 @@ def _offer_help(app: Program, attempt: Attempt) -> None:
             "undo", "Undo", "Go back to the start of this step, or to the previous one.", not attempt.lesson.is_exam
         ),
         Choice("list", "Another lesson", "Your progress is saved."),
-        *OTHERS,
+        *_list_others(app),
     ]
     if attempt.lesson.story is not None and not attempt.lesson.is_exam:
         choices.insert(3, STORY)
@@ -319,7 +320,7 @@ def show_course(app: Program) -> None:
     others: tuple[Choice, ...] = ()
     if attempt is not None and not attempt.is_closed:
         has_story = attempt.lesson.story is not None and not attempt.lesson.is_exam and attempt.stage != "story"
-        others = (STORY, *OTHERS) if has_story else OTHERS
+        others = (STORY, *_list_others(app)) if has_story else _list_others(app)
 
     def open_named(name: str | None) -> None:
         if name is None:
@@ -345,10 +346,18 @@ def show_course(app: Program) -> None:
         app.show_notice("\n".join(problems), "warning")
 
 
+def _list_others(app: Program) -> tuple[Choice, ...]:
+    """A terminal that follows another program has no network of its own to return to."""
+    return tuple(choice for choice in OTHERS if choice.key != "close" or app.is_visiting)
+
+
 def _do_other(app: Program, attempt: Attempt, key: str) -> None:
-    """Hide the lesson, show it again, or show its notes or its story."""
-    attempt.is_closed = key == "close" or (key != "open" and attempt.is_closed)
-    if key == "notes":
+    """Leave the lesson, hide it, show it again, or show its notes or its story."""
+    if key == "close":
+        app.action_page("timeline.own_run:open_own")
+    elif key in ("stay", "open"):
+        attempt.is_closed = key != "open"
+    elif key == "notes":
         show_notes(app)
     elif key == "story" and attempt.lesson.story is not None:
         app.push_screen(Dialog(Form(attempt.lesson.title, "", [ScrollingText(build_story(attempt.lesson.story))])))

@@ -34,6 +34,7 @@ from chain.errors import ChainroomError
 
 HELP_KEY: Final = get_command("go.lesson").key
 BUTTON_KEY: Final = get_command("go.answer").key
+OWN: Final = get_command("run.own")
 TYPING_HELP_KEY: Final = "f2"
 """For help while letters go into a text."""
 LEAD_ROWS: Final = 3
@@ -44,13 +45,22 @@ TALL: Final = 30
 WIDEST: Final = 140
 """As in the screen's style sheet."""
 SCROLLED_ROWS: Final = 3
+WAY_BACK_FROM: Final = 72
+"""Below this width, the header needs all its room for the title."""
 
 
 class LessonHeader(CanvasWidget):
-    """``chainroom  Transaction fees        step 1 of 3``."""
+    """``chainroom  Transaction fees        O my network   step 1 of 3``."""
 
     DEFAULT_CSS = "LessonHeader { height: 1; }"
     texts = ("", "")
+    way_back = ""
+
+    def show_way_back(self, keys: str) -> None:
+        """Name the keys that lead to the learner's own network."""
+        if keys != self.way_back:
+            self.way_back = keys
+            self.redraw()
 
     def show(self, title: str, position: str) -> None:
         self.texts = (title, position)
@@ -60,8 +70,11 @@ class LessonHeader(CanvasWidget):
         title, position = self.texts
         x = canvas.put(0, 0, " chainroom ", "brand") + 1
         end = canvas.width - cell_len(position) - 1
-        canvas.put(x, 0, cut(clean(title), end - x - 1), "strong")
         canvas.put(end, 0, position, "muted")
+        if self.way_back and canvas.width >= WAY_BACK_FROM:
+            end -= cell_len(f"{self.way_back} my network   ")
+            canvas.put(canvas.put(end, 0, self.way_back, "key"), 0, " my network", "muted")
+        canvas.put(x, 0, cut(clean(title), end - x - 1), "strong")
 
 
 class Words(Static):
@@ -106,6 +119,7 @@ class LessonScreen(RunScreen, inherit_bindings=False):
         bind("escape", "back", "lesson.program", "Look at the network and the rest of the program"),
         bind(f"{HELP_KEY},{TYPING_HELP_KEY}", "help", "lesson.help", "Hints, Show me, undo, and other lessons"),
         bind(BUTTON_KEY, "go_on", "lesson.button", "Press the lesson's button"),
+        bind(OWN.key, OWN.action, "lesson.own", OWN.title),
         bind("down,pagedown", "read(1)", "lesson.down", "Scroll a long text down"),
         bind("up,pageup", "read(-1)", "lesson.up", "Scroll a long text up"),
     ]
@@ -212,7 +226,10 @@ class LessonScreen(RunScreen, inherit_bindings=False):
             hints.insert(0, Hint("lesson.down", key, "more text", press, is_pinned=True))
         if self.page.is_step and isinstance(self.figure_view.control, Pick) and COMMIT in self.figure_view.list_stops():
             hints.append(Hint("lesson.button", BUTTON_KEY, "done", BUTTON_KEY))
-        key = TYPING_HELP_KEY if self.figure_view.has_class("typed") else HELP_KEY
+        is_typing = self.figure_view.has_class("typed")
+        way_back = f"esc {OWN.key}" if is_typing else OWN.key
+        self.query_one(LessonHeader).show_way_back(way_back if self.app.is_visiting else "")
+        key = TYPING_HELP_KEY if is_typing else HELP_KEY
         hints.append(Hint("lesson.help", key, "hint" if self.page.has_hints else "more", key, is_pinned=True))
         hints.append(Hint("lesson.program", "esc", "network", "escape", is_pinned=True))
         self.query_one(KeyHints).show([] if self.app.is_following else hints)

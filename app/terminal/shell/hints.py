@@ -14,7 +14,8 @@ COMMON: Final = ("why", "copy")
 """What many widgets can do. It follows what only this page can."""
 ARROWS: Final = {"left": "←", "right": "→", "up": "↑", "down": "↓"}
 BACK: Final = "go.back"
-_NAMED: Final = {MENU, BACK}.union(*(ids for _, *ids in HINTED), *PANEL_KEYS.values())
+OWN: Final = "run.own"
+_NAMED: Final = {MENU, BACK, OWN}.union(*(ids for _, *ids in HINTED), *PANEL_KEYS.values())
 _CANDIDATES: Final = [spec for spec in COMMANDS if spec.scope not in GLOBAL or spec.id in _NAMED]
 """The commands that the key line may show. It is built several times a second, so the others aren't looked at."""
 
@@ -43,6 +44,8 @@ def build_hints(screen: Screen[Any]) -> list[Hint]:
     ]
     always = [MENU] if screen is app.screen_stack[0] else [BACK, MENU]
     pinned = [_build_hint(keyed[command_id])._replace(is_pinned=True) for command_id in always if command_id in keyed]
+    if app.is_visiting and OWN in keyed:
+        pinned.insert(0, _build_hint(keyed[OWN])._replace(title="my network", is_pinned=True))
     hints = dict[str, Hint]()
     for hint in cancel + own + general + pinned:
         hints.setdefault(hint.key, hint)

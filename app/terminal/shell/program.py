@@ -9,7 +9,7 @@ import importlib
 import re
 from abc import abstractmethod
 from collections.abc import Awaitable, Callable, Sequence
-from functools import cached_property
+from functools import cached_property, partial
 from inspect import iscoroutinefunction
 from math import inf
 from typing import TYPE_CHECKING, Any, Final, Literal
@@ -114,6 +114,8 @@ class Program(BaseApp):
         """None until the run has been built, after the first paint."""
         self.futures: list[Session] = []
         """The current run and those it was branched from."""
+        self.class_run: Session | None = None
+        """The run of the class that this program serves. It stays open during a visit."""
         self.last_refusal: Explanation | None = None
         """Explained by ``?`` if nothing is selected."""
         self.waits = Waits(self, self.show)
@@ -230,6 +232,19 @@ class Program(BaseApp):
         return any(screen.has_class("-lesson") for screen in self.screen_stack)
 
     @property
+    def is_visiting(self) -> bool:
+        """Whether the run on screen is a visit, from which there is a way back to the user's own."""
+        return self.session is not None and self.session.tag.is_visit and not self.is_following
+
+    def is_closed_to_class(self, session: "Session") -> bool:
+        """Return whether this program serves a class that must not move into a run, because another class is in it."""
+        if self.class_run is None or self.class_run in (session, session.parent):
+            return False
+        from app.run.saves.saved_classes import has_other_class
+
+        return has_other_class(self.saves, session, self.class_run)
+
+    @property
     def run_shown(self) -> "Session":
         """The run on screen. It exists from the first paint on."""
         assert self.session is not None
@@ -259,6 +274,8 @@ class Program(BaseApp):
         """Return whether to show a command. Fingers need no letters; not all protocols let a node propose a block."""
         if command_id == "go.jump":
             return not self.has_class("-touched")
+        if command_id == "run.adopt":
+            return self.is_visiting and not self.run_shown.is_lesson
         if self.session is None or command_id != "do.mine":
             return True
         return self.session.simulation.world.consensus.rules.proposes_on_demand
@@ -402,12 +419,12 @@ class Program(BaseApp):
 
     @cached_property
     def saves(self) -> "Saves":
-        """The saved runs."""
+        """The saved runs. Whoever has opened them, their notices go to the screen."""
         from app.base.storage.saves import Saves
 
-        if self._open_saves:
-            return self._open_saves()
-        return Saves(get_saves(), get_shipped_saves(), self.show_notice)
+        saves = self._open_saves() if self._open_saves else Saves(get_saves(), get_shipped_saves())
+        saves.on_notice = partial(self.show_notice, severity="warning")
+        return saves
 
     # Looks ------------------------------------------------------------------------------------------------------------
 

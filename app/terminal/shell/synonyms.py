@@ -26,6 +26,7 @@ SYNONYMS: Final = {
     "Save the run": "save, export, keep, store, download, snapshot, save file, checkpoint",
     "Replay or open a run": "open, load, replay, scenario, saves, saved runs, open file, recording, watch again, "
     "examples, demo, recent, import run, restore run, rename run, delete run",
+    "Make this my network": "adopt, take over, continue this save, go on from here",
     "Back to my network": "home, leave the lesson, exit the lesson, quit the lesson, sandbox",
     "Let others join": "class, classroom, students, invite, host, serve, server, multiplayer, phones, teach, "
     "join code, api, share",

@@ -18,6 +18,7 @@ from app.terminal.shell.keys_in_force import find_key
 from app.terminal.timeline.bookmarks import build_share_dialog
 from app.terminal.timeline.follow import FollowPage, follow_transaction
 from app.terminal.timeline.key_card import build_key_card, build_last_card
+from app.terminal.timeline.own_run import adopt
 from app.terminal.timeline.switching import replay_under
 from app.terminal.views.wallet.accounts import get_coins
 from app.terminal.wallet_dialogs.holders import get_holders
@@ -244,7 +245,6 @@ class TourGuide:
         names = (STORY if number == 1 else f"{STORY} {number}" for number in count(1))
         name = next(name for name in names if name not in taken)
         session.own_from = 0  # the story is all of the run, for its author as for those who get its line
-        session.save.found_family(session.simulation)
         save_session(app.saves, session, name)
         self._remember("story", name)
         await replay_under(app, choose_rival(app.world))
@@ -262,6 +262,7 @@ class TourGuide:
         app = self._app
         self._remember("tour", "over")
         await app.push_screen_wait(build_share_dialog(app))
+        await adopt(app)
         app.run_shown.is_playing = True
         if app.wallets.throwaway is not None and await app.push_screen_wait(build_last_card()) == "keep":
             await make_wallet(app)

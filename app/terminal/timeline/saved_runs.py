@@ -10,24 +10,23 @@ from textual.theme import BUILTIN_THEMES
 from textual.widgets import OptionList
 
 from app.base.background import run_beside
-from app.base.commands import NOW_KEY
 from app.base.formatting import format_clock, format_span
 from app.base.models import Choice, WorkView
-from app.base.storage.errors import ExistingFile, MissingFile
+from app.base.storage.errors import MissingFile
 from app.base.storage.file_names import has_suffix
 from app.base.storage.import_export import read_path, read_text
-from app.base.storage.saves import LAST, SUFFIX, Saves, check_name, is_left
-from app.run.attacks import describe_attack
+from app.base.storage.saves import SUFFIX, Saves, check_name
 from app.run.blocks.heads import get_canonical
 from app.run.blocks.index import get_index
-from app.run.futures.branches import SUFFIX as FUTURE
 from app.run.futures.branches import compare, find_parting
+from app.run.names import name_run
 from app.run.protocols.presentation import get_presentation
-from app.run.save_state import link_save
-from app.run.saves.erasing import erase_save
-from app.run.saves.last_run import find_own, find_saved_futures, is_continued, is_own, open_source
+from app.run.saves.last_run import continue_state, find_saved_futures
+from app.run.saves.run_list import OPEN, RunList
 from app.run.saves.saving import propose_name, save_session
-from app.run.saves.starting import FILE, LIVE, Source, build_choices, parse_choice
+from app.run.saves.starting import FILE, LIVE, OWN, Source, parse_choice
+from app.run.saves.states import SavedState, find_state, list_states
+from app.run.saves.tidying import delete_run, rename_run
 from app.run.session import Session
 from app.run.sharing import is_line
 from app.terminal.shell.dialogs import ChoiceDialog, NameDialog, TextDialog
@@ -37,7 +36,6 @@ from app.terminal.shell.waiting import Cancelled, Wait
 from app.terminal.timeline.switching import compare_protocols
 from app.terminal.wallet_dialogs.holders import get_holders
 from app.terminal.wallet_dialogs.program import WalletProgram
-from app.timeline.race import name_protocol
 from app.timeline.slides import has_slides
 from chain.errors import ChainroomError
 
@@ -71,12 +69,15 @@ class OpenDialog(ChoiceDialog):
         )
         tooltip = "Open this recording paused and in presenter mode, to step through its captions."
         presenter = FormButton("Present", self._present, "f5", compact=True, tooltip=tooltip)
-        opener = FormButton("Open", self._get_key, compact=True, variant="primary", tooltip="Replay or continue it.")
-        self._own: dict[str, str] = {}
-        """The names of the user's saves, by the keys of their lines."""
+        opener = FormButton(
+            "Open",
+            lambda values: self._find_source(self._get_key(values)),
+            compact=True,
+            variant="primary",
+            tooltip="Replay or continue it.",
+        )
         choices = self._list_runs()
-        replayable = (choice.key for choice in choices if choice.is_possible and choice.key.startswith("save/"))
-        latest = next((key for key in replayable if key in self._own), "")
+        latest = self._runs.latest_named or "new/"
         hint = "type to search, or paste a moment or a file's path"
         super().__init__("Replay or open a run", choices, latest, hint=hint, others=[*own_buttons, presenter, opener])
 
@@ -85,23 +86,20 @@ class OpenDialog(ChoiceDialog):
         super().show_choices([choice._replace(is_possible=True) for choice in choices], current)
 
     def _list_runs(self) -> list[Choice]:
-        """Return the lines, without earlier states of runs that are listed or on screen."""
-        saves = self.app.saves
-        choices = build_choices(saves)
-        hidden = {f"{LIVE}/{LAST}"} if self.app.run_shown.save.changes_in_last is not None else set()
-        with suppress(ChainroomError):  # there may be no last run
-            last = saves.read(LAST)
-            left = [choice.key for choice in choices if choice.is_possible and is_left(choice.key)]
-            hidden |= {key for key in left if is_continued(saves, parse_choice(key).name, last)}
-        choices = [choice for choice in choices if choice.key not in hidden]
-        sources = {choice.key: parse_choice(choice.key) for choice in choices}
-        self._own = {
-            key: source.name
-            for key, source in sources.items()
-            if source.kind in (LIVE, "save") and saves.is_own(source.name)
-        }
-        following = [*choices[1:], Choice("", "")]
-        return [choice for choice, below in zip(choices, following, strict=True) if choice.key or below.key]
+        self._runs = RunList(self.app.saves, self.app.run_shown)
+        return self._runs.choices
+
+    def choose(self, key: str) -> None:
+        """Open a line's run."""
+        self.dismiss(self._find_source(key))
+
+    def _find_source(self, key: str | None) -> Source | None:
+        """The user's own run and that of a class open as they were left."""
+        waiting = [self._runs.own_id, *([self.app.class_run.tag.id] if self.app.class_run else [])]
+        for run_id in waiting:
+            if key is not None and key == self._runs.find_key(run_id):
+                return Source(OWN, run_id)
+        return parse_choice(key) if key else None
 
     def _get_key(self, _: Values) -> str | None:
         option = self._list.highlighted_option
@@ -116,10 +114,12 @@ class OpenDialog(ChoiceDialog):
 
     def _get_own_name(self) -> str:
         """Return the name of the highlighted save. Raises Refused if the line isn't one of the user's saves."""
-        key = self._get_key({})
-        if key not in self._own:
+        source = parse_choice(self._get_key({}) or "")
+        if source.kind == OPEN:
+            raise Refused("This run is open. Save it to give it a name, or leave it to delete it.")
+        if source.kind not in (LIVE, "save") or not self.app.saves.is_own(source.name):
             raise Refused("Only your own runs can be renamed or deleted.")
-        return self._own[key]
+        return source.name
 
     @on(OptionList.OptionHighlighted)
     def on_run_highlighted(self) -> None:
@@ -131,36 +131,21 @@ class OpenDialog(ChoiceDialog):
 
         def rename(new_name: str) -> None:
             if new_name != name:
-                self._rename(name, check_name(new_name))
+                rename_run(self.app.saves, name, check_name(new_name), _list_open(self.app))
+                self.show_choices(self._list_runs(), f"save/{check_name(new_name)}")
 
         self.app.push_screen(NameDialog("Rename the run", "", name, rename, "Rename"))
-
-    def _rename(self, name: str, new_name: str) -> None:
-        identity = self.app.saves.get_entry(name).identity
-        try:
-            self.app.saves.rename(name, new_name)
-        except ExistingFile:
-            raise ExistingFile(f"A run named {new_name} already exists. Choose another name.") from None
-        self._follow_change(identity, new_name)
 
     def _ask_to_delete(self) -> None:
         name = self._get_own_name()
 
         def delete(_: Values) -> bool:
-            identity = self.app.saves.get_entry(name).identity
-            erase_save(self.app.saves, name)
-            self._follow_change(identity, "")
+            _delete(self.app, name)
+            self.show_choices(self._list_runs(), "")
             return True
 
         lead = f"“{name}” will be deleted for good. Your wallet and your other runs stay as they are."
         self.app.push_screen(Dialog(Form("Delete the run?", lead, button="Delete", act=delete, variant="error")))
-
-    def _follow_change(self, identity: str, new_name: str) -> None:
-        """Update the list and the open futures after a save was renamed, or deleted."""
-        for future in self.app.futures:
-            future.save.rename(identity, new_name)
-        choices = self._list_runs()
-        self.show_choices(choices, next((key for key, own in self._own.items() if own == new_name), ""))
 
     def find(self, text: str) -> list[Choice]:
         """Return the matching runs, or the pasted moment, or what is in the file with this path."""
@@ -177,35 +162,27 @@ class OpenDialog(ChoiceDialog):
         return [*super().find(text), *files]  # a word that is searched for may be a file's name by chance
 
 
+def _list_open(app: WalletProgram) -> list[Session]:
+    """Return the open runs, beginning with the one on screen."""
+    return [app.run_shown, *app.futures, *filter(None, [app.class_run])]
+
+
+def _delete(app: WalletProgram, name: str) -> None:
+    """Delete a save. An automatic one stands for its run, which is closed too. Raises StorageError."""
+    run_id = delete_run(app.saves, name, _list_open(app))
+    app.futures = [future for future in app.futures if future.tag.id != run_id or future is app.session]
+
+
 def ask_open(app: WalletProgram) -> None:
     """Ask for a scenario or saved run and open it."""
-    app.push_screen(OpenDialog(), lambda key: _open(app, key) if key else None)
+    app.push_screen(OpenDialog(), lambda source: _open(app, source) if source else None)
 
 
-def _open(app: WalletProgram, key: str | Source) -> None:
-    if isinstance(key, Source):
-        app.open_run(key)
-    elif key == "new/":
+def _open(app: WalletProgram, source: Source) -> None:
+    if source.kind == "new":
         app.action_page("timeline.new_run:NewRunScreen")
-    else:
-        app.open_run(parse_choice(key))
-
-
-def open_own(app: WalletProgram) -> None:
-    """Return to the user's own network after a lesson, attack or replay, or to the moment before an attack on it."""
-    session = app.run_shown
-    if not is_own(session):
-        app.open_run(find_own(app.saves, session))
-    elif attacked_us := describe_attack(app.world, session.cursor_us).since_us:
-        session.is_playing = False
-        session.seek(attacked_us - 1)
-        way = f"Press {describe_way(app, 'run.branch')} to continue from here, or {NOW_KEY} to return to now."
-        app.show_notice(f"This is your network before the attack. {way}")
-        app.show()
-    elif session.is_visit:
-        app.open_run(find_own(app.saves, session))
-    else:  # perhaps because of a first press that took its time
-        app.show_notice(f"You are in your own network. Press {describe_way(app, 'run.open')} to open another run.")
+    elif source.kind != OPEN:
+        app.open_run(source)
 
 
 def ask_theme(app: WalletProgram) -> None:
@@ -234,20 +211,20 @@ MAX_SEARCHED = 1_000
 async def _open_saved_futures(app: WalletProgram) -> None:
     """Open the futures that were left before a restart, or before another run was opened. Raises Cancelled."""
     futures = app.futures
-    for name in find_saved_futures(app.saves, app.run_shown, futures):
+    if app.class_run and app.class_run not in futures and app.class_run.tag.family == app.run_shown.tag.family:
+        futures.append(app.class_run)  # its save may be behind
+    for state in find_saved_futures(app.saves, app.run_shown, futures):
         with app.waits.begin(WorkView("Opening the other futures")) as wait:
             try:
-                future = await run_beside(_continue_future, app.saves, name, wait)
+                future = await run_beside(_continue_future, app.saves, state, wait)
             except ChainroomError as error:
-                app.show_notice(f"The future {name} was not opened: {error}", "warning")
+                app.show_notice(f"The future {state.entry.name} was not opened: {error}", "warning")
             else:
                 futures.append(future)
 
 
-def _continue_future(saves: Saves, name: str, wait: Wait) -> Session:
-    future = open_source(Source(LIVE, name), saves, lambda percent: wait.report(percent / 100))
-    if name != LAST:
-        future.save.future = link_save(saves, name, saves.read(name))
+def _continue_future(saves: Saves, state: SavedState, wait: Wait) -> Session:
+    future = continue_state(saves, state, lambda percent: wait.report(percent / 100))
     future.is_playing = False
     get_index(future.simulation.world)
     return future
@@ -264,7 +241,10 @@ async def ask_future(app: WalletProgram) -> None:
         app.show_notice(f"There is only one future. To begin another, go back in time and press {way}.")
         return
     choices = [
-        Choice(str(index), _get_title(app, future), _describe(future)) for index, future in enumerate(app.futures)
+        Choice(
+            str(index), _get_title(app, future), ("on screen · " if future is app.session else "") + _describe(future)
+        )
+        for index, future in enumerate(app.futures)
     ]
     other = next(index for index, future in enumerate(app.futures) if future is not app.session)
     dialog = ChoiceDialog("Futures", choices, str(other))
@@ -297,23 +277,19 @@ async def _go(app: WalletProgram, future: Session) -> None:
 
 def _forget(app: WalletProgram, future: Session) -> None:
     """Remove a future and delete its save. Raises StorageError."""
-    link = future.save.future
-    if entry := app.saves.find_entry(link.identity, link.name):
-        erase_save(app.saves, entry.name)
     app.futures.remove(future)
+    if state := find_state(list_states(app.saves), future.tag.id):
+        _delete(app, state.entry.name)
 
 
 def _rename(app: WalletProgram, future: Session) -> None:
-    link = future.save.future
-
     def rename(name: str) -> None:
-        entry = app.saves.find_entry(link.identity, link.name)
-        if entry is None:
+        state = find_state(list_states(app.saves), future.tag.id)
+        if state is None:
             raise MissingFile("This future has no save.")
-        app.saves.rename(entry.name, name)
-        future.save.rename(link.identity, check_name(name))
+        rename_run(app.saves, state.entry.name, check_name(name), _list_open(app))
 
-    app.push_screen(NameDialog("Rename the future", "This also renames its save.", link.name, rename))
+    app.push_screen(NameDialog("Rename the future", "This also renames its save.", future.tag.save.name, rename))
 
 
 async def _compare(app: WalletProgram, future: Session) -> None:
@@ -330,9 +306,11 @@ async def _compare(app: WalletProgram, future: Session) -> None:
         lead += f" To compare like with like, let {late} run for another {format_span(ahead_us)} first."
     found = get_holders(app, one.simulation.world).search("", MAX_SEARCHED)
     accounts = [(holder.name, address) for address, holder in found]
-    rows = [("", _get_title(app, one), _get_title(app, other)), *compare((one, other), accounts)]
+    rows = [("", "on screen", "the other"), *compare((one, other), accounts)]
     text = "\n".join(f"{label[:20]:<20}  {left[:21]:>21}  {right[:21]:>21}" for label, left, right in rows)
-    app.push_screen(TextDialog("Two futures", lead, text, file_name="futures.txt"))
+    app.push_screen(
+        TextDialog("Two futures", f"The other one is {_get_title(app, other)}. {lead}", text, file_name="futures.txt")
+    )
 
 
 DEEDS = {"Go there": _go, "Compare": _compare, "Rename": _rename, "Delete": _forget}
@@ -341,17 +319,11 @@ DEEDS = {"Go there": _go, "Compare": _compare, "Rename": _rename, "Delete": _for
 def _get_title(app: WalletProgram, future: Session) -> str:
     if future.replay is not None:
         return "the recording"
-    protocols = [other.simulation.world.consensus.name for other in app.futures]
-    name = future.save.future.name
-    is_named = bool(name) and FUTURE not in name and not is_left(name)
-    if not is_named and protocols.count(future.simulation.world.consensus.name) == 1 < len(protocols):
-        scenario = future.simulation.scenario
-        return f"{scenario.title or scenario.name} under {name_protocol(future.simulation.world.consensus.name)}"
-    return name or ("on screen" if future is app.session else f"future {app.futures.index(future) + 1}")
+    namesakes = [other for other in app.futures if other.replay is None and name_run(other) == name_run(future)]
+    return name_run(future) + (f" ({namesakes.index(future) + 1})" if len(namesakes) > 1 else "")
 
 
 def _describe(future: Session) -> str:
     world = future.simulation.world
-    began = f"began at {format_clock(future.began_us)} · " if future.began_us else ""
     height = get_canonical(world, future.now_us).height
-    return f"{get_presentation(world).title} · {began}now {format_clock(future.now_us)} · block {height}"
+    return f"{get_presentation(world).title} · now {format_clock(future.now_us)} · block {height}"

@@ -106,9 +106,8 @@ async def replay_under(app: WalletProgram, protocol: str) -> None:
     finally:
         session.is_playing = was_playing
     app.action_go(app.get_view_name())  # open pages show blocks of this run
-    session.save.found_family(session.simulation)
     other = Session(switch.simulation, session.speed, is_playing=False, parent=session)
-    other.save.family = session.save.family
+    other.tag = session.tag.derive(is_switched=True)
     other.bookmarks.replace_all(session.bookmarks)
     if session.own_from == 0:  # otherwise its position is unknown, since commands may have been left out
         other.own_from = 0

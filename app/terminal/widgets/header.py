@@ -10,13 +10,17 @@ from textual.reactive import reactive
 
 from app.base.glyphs import FINAL, HEADS, OFFLINE, WAITING
 from app.base.models import HeaderView
-from app.base.text import clean
+from app.base.text import clean, cut
 from app.terminal.widgets.canvas import Canvas, CanvasWidget
 
 _NARROW: Final = 100
-"""Below this width, heights are abbreviated."""
+"""Below this width, time and heights are abbreviated."""
 _NARROWEST: Final = 72
-"""Below this width, the state is only a glyph."""
+"""Below this width, the state is only a glyph, and the run has no name."""
+_RUN_CELLS: Final = 24
+_LEAST_RUN_CELLS: Final = 7
+_MAIN_FACTS: Final = 3
+"""So many facts matter more than the heights in words, unless the window is narrow."""
 _STATES: Final = {
     "playing": (HEADS[0], "live", "bad"),
     "paused": (WAITING, "paused", "pending"),
@@ -29,7 +33,7 @@ _REPLAYING: Final = ("▸", "replaying", "good")
 
 
 class HeaderBar(CanvasWidget):
-    """``chainroom  Proof of Work · public · 24 nodes   height 812 · final 806   day 0  02:14:37.250   ● live``."""
+    """``chainroom  sandbox  Proof of Work · public · 24 nodes   height 812 · final 806   02:14:37.250   ● live``."""
 
     DEFAULT_CSS = "HeaderBar { height: 1; }"
     view = HeaderView()
@@ -42,16 +46,21 @@ class HeaderBar(CanvasWidget):
         self.redraw()
 
     def draw(self, canvas: Canvas) -> None:
-        """Draw state, time and heights from the right. The facts fill the remaining space."""
+        """Draw state, time and heights from the right. The name of the run and its facts fill the rest."""
         view = self.view
         glyph, word, tone = _REPLAYING if view.is_replay and view.state == "playing" else _STATES[view.state]
         end = canvas.width - 1
         parts = [
             (f"{glyph} {word}" if canvas.width >= _NARROWEST else glyph, tone),
-            (clean(view.moment, 24), "strong"),
+            (clean(view.clock if view.clock and canvas.width < _NARROW else view.moment, 24), "strong"),
         ]
         x = canvas.put(0, 0, f" {clean(view.name, 16)} ", "brand") + 1
         room = end - x - sum(cell_len(text) + 3 for text, _ in parts)
+        if view.run and canvas.width >= _NARROWEST:
+            run_cells = max(_LEAST_RUN_CELLS, min(_RUN_CELLS, room - self._measure_least()))
+            x_before = x
+            x = canvas.put(x, 0, cut(clean(view.run), run_cells), "strong") + 2
+            room -= x - x_before
         heights, first = self._choose_words(room, is_narrow=canvas.width < _NARROW)
         parts.append((heights, "final"))
         for text, colour in parts:
@@ -71,6 +80,11 @@ class HeaderBar(CanvasWidget):
     def choose(self, entity: str) -> bool:
         return self.post_message(self.ProtocolChosen())
 
+    def _measure_least(self) -> int:
+        """Return the room that the protocol and the heights need in their shortest forms, with their gaps."""
+        view = self.view
+        return cell_len(f"  {clean(view.short, 12)} ▾   #{view.height} {FINAL}{clean(view.final, 20)}")
+
     def _choose_words(self, room: int, *, is_narrow: bool) -> tuple[str, str]:
         """Return the heights and the first fact, in the longest form that fits."""
         view = self.view
@@ -82,7 +96,10 @@ class HeaderBar(CanvasWidget):
         brief = clean(view.short, 12) or first
         choices = [(middle, first), (middle, brief), (short, first), (short, brief), (short, "")]
         if not is_narrow:
-            choices = [(long, first), (long, brief), *choices]
+            main_cells = cell_len(" · ".join(view.facts[:_MAIN_FACTS]) + " ▾")
+            for heights in (long, middle, short):
+                if main_cells + cell_len(heights) + 3 <= room:
+                    return heights, first
         return next(
             (choice for choice in choices if cell_len(choice[0]) + cell_len(choice[1]) + 3 <= room), choices[-1]
         )

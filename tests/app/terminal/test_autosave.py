@@ -13,7 +13,8 @@ from textual.widgets import Input
 from app.base.storage.saves import LAST, Saves
 from app.run.saves import last_run
 from app.run.saves.journal import Journal
-from app.run.saves.starting import Source, build_choices, parse_choice, read_shipped_scenario
+from app.run.saves.run_list import RunList
+from app.run.saves.starting import Source, parse_choice, read_shipped_scenario
 from app.run.session import Session
 from app.terminal.application import ChainroomApp
 from app.terminal.shell.forms import Dialog
@@ -66,8 +67,9 @@ async def test_a_previous_run_can_be_resumed_from_the_list(start_still) -> None:
             before = app.run_shown
             app.open_run(parse_choice("scenario/quiet"))
             await app.wait_until(lambda before=before: app.run_shown is not before)
-        assert "Press O to return to your own network." in app.notices
-        (key,) = [choice.key for choice in build_choices(app.saves) if choice.title.endswith("1 bookmark")]
+        (key,) = [
+            choice.key for choice in RunList(app.saves, app.run_shown).choices if choice.more.endswith("1 bookmark")
+        ]
         app.open_run(parse_choice(key))
         await app.wait_until(lambda: [bookmark.name for bookmark in app.run_shown.bookmarks] == ["mine"])
         assert app.run_shown.replay is None
@@ -76,9 +78,9 @@ async def test_a_previous_run_can_be_resumed_from_the_list(start_still) -> None:
             before = app.run_shown
             app.open_run(parse_choice("scenario/quiet"))
             await app.wait_until(lambda before=before: app.run_shown is not before)
-        assert [choice.title[-11:] for choice in build_choices(app.saves) if "bookmark" in choice.title] == [
-            "2 bookmarks"
-        ]
+        assert [
+            choice.more[-11:] for choice in RunList(app.saves, app.run_shown).choices if "bookmark" in choice.more
+        ] == ["2 bookmarks"]
 
 
 def test_own_runs_are_listed_latest_first_and_recordings_by_name(tmp_path: Path) -> None:
@@ -87,7 +89,7 @@ def test_own_runs_are_listed_latest_first_and_recordings_by_name(tmp_path: Path)
     for folder in (saves, Saves(tmp_path / "shipped")):
         for age, name in enumerate(("early", "late")):
             os.utime(folder.write(name if folder is saves else f"{name} recording", run), (age, age))
-    titles = [choice.title for choice in build_choices(saves)]
+    titles = [choice.title for choice in RunList(saves, Session(build(read_shipped_scenario("quiet"), 3))).choices]
     assert [title for title in titles if title.startswith(("early", "late"))] == [
         "late",
         "early",
@@ -118,7 +120,7 @@ async def test_one_key_leads_back_from_a_recording_of_the_same_network(
         await pilot.press("O", "O")
         await app.wait_until(lambda: app.run_shown.replay is None)
         assert [bookmark.name for bookmark in app.run_shown.bookmarks] == ["early", "mine"]
-        assert "Opening your last run …" in app.notices
+        assert "Opening your network …" in app.notices
         assert len(opened) == 1  # a second press doesn't begin again
 
 
@@ -165,10 +167,10 @@ async def test_another_run_can_be_opened_at_any_moment(
         time.sleep(0.1)
         write(journal, line)
 
-    def keep_late(saves: Saves, document: dict, **how: bool) -> str:
+    def keep_late(saves: Saves, document: dict) -> str:
         saved.append(document)
         may_end.wait(60)
-        return keep(saves, document, **how)
+        return keep(saves, document)
 
     monkeypatch.setattr(Journal, "write", write_late)
     monkeypatch.setattr("app.terminal.autosave.keep_run", keep_late)

@@ -14,8 +14,9 @@ from app.run.payments.transaction_words import YOU
 from app.run.saves.last_run import build_document, continue_document
 from app.run.saves.saving import save_session
 from app.run.saves.starting import build_session, read_shipped_scenario
-from app.run.session import LESSON, Session
+from app.run.session import Session
 from app.run.sharing import write_line
+from app.run.tag import LESSON
 from app.timeline.captions import build_caption
 from app.timeline.timeline import get_timeline
 from app.views.network.node import build_events

@@ -32,7 +32,7 @@ async def test_both_futures_are_kept_and_can_be_compared(start_still):
         app.submit(StopNode(4))
         app.play(30)
         assert first.simulation.compute_digest() == digest
-        assert app.saves.read(first.save.future.name)["digest"] == digest
+        assert app.saves.read("classroom future 1")["digest"] == digest
         parting = find_parting(first, second)
         assert parting.time_us == 60 * SECOND
         assert "n04" in parting.reason
@@ -55,10 +55,10 @@ async def test_both_futures_are_kept_and_can_be_compared(start_still):
         await app.wait_until(lambda: bool(app.screen.query(TextArea)))
         text = app.screen.query_one(TextArea).text
         assert "height" in text
-        assert first.save.future.name in text
+        assert "The other one is classroom." in app.get_text()
         await pilot.press("escape", *in_menu("Futures"), "enter", "enter")
         await app.wait_until(lambda: app.run_shown is first)
-        assert app.saves.read(second.save.future.name)["digest"] == second.simulation.compute_digest()
+        assert app.saves.read("classroom future 2")["digest"] == second.simulation.compute_digest()
 
 
 async def test_one_key_jumps_to_the_moment_before_an_attack(start_still):
@@ -79,12 +79,10 @@ async def test_one_key_jumps_to_the_moment_before_an_attack(start_still):
 async def test_a_future_can_be_renamed_and_deleted(start_still):
     async with start_still(seconds=60) as (app, pilot):
         first, second = await begin_another(app, pilot, 30 * SECOND)
-        old = first.save.future.name
         await pilot.press(*in_menu("Futures"), "enter", "n")
         await pilot.press("ctrl+u", *"calm", "enter")
-        await app.wait_until(lambda: first.save.future.name == "calm")
+        await app.wait_until(lambda: first.tag.save.name == "calm")
         assert {entry.name for entry in app.saves.get_entries() if not entry.is_shipped} == {"calm"}
-        assert old != "calm"
         await pilot.press(*in_menu("Futures"), "enter", "x")
         await app.wait_until(lambda: app.futures == [second])
         assert not [entry for entry in app.saves.get_entries() if not entry.is_shipped]

@@ -161,7 +161,9 @@ async def test_a_click_on_the_protocol_replays_the_run_and_keeps_both(start_stil
         await pilot.press("escape")
         await app.wait_until(lambda: app.run_shown.is_playing)
         assert [future.simulation.world.consensus.name for future in app.futures] == ["proof-of-work", "tendermint"]
-        assert app.saves.read(first.save.future.name)["digest"] == first.simulation.compute_digest()
+        assert (
+            app.saves.read(f"{first.simulation.scenario.name} future 1")["digest"] == first.simulation.compute_digest()
+        )
         assert app.payments.compute_account(app.wallets.account.address).balance.spendable == 100 * COIN
 
         await pilot.press(*in_menu("Futures"), "enter", "c")

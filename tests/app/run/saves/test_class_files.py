@@ -10,7 +10,7 @@ from app.base.storage.database import get_lock_path
 from app.base.storage.paths import get_saves
 from app.base.storage.saves import Saves
 from app.run.saves.class_files import erase_files, find_class_files
-from app.run.session import LESSON
+from app.run.tag import LESSON
 
 OURS = "0000aaaa"
 THEIRS = "0000bbbb"

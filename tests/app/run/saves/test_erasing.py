@@ -6,12 +6,12 @@ from click.testing import CliRunner
 from app.base.storage.paths import get_cache, get_home, get_saves
 from app.base.storage.saves import Saves
 from app.cli.root import cli
-from app.run.snapshots import run_cache
 from app.run.saves.journal import Journal
 from app.run.saves.last_run import keep_run
-from app.run.snapshots.run_cache import cache_run
-from app.run.session import Session
 from app.run.saves.starting import read_shipped_scenario
+from app.run.session import Session
+from app.run.snapshots import run_cache
+from app.run.snapshots.run_cache import cache_run
 from chain.replay import record
 from chain.scenario import build
 from chain.simulation.commands import MineBlock, TakeNode

@@ -11,9 +11,10 @@ from pathlib import Path
 import pytest
 
 from app.run.saves.journal import Journal, take_abandoned
-from app.run.saves.last_run import build_document, get_notes
-from app.run.session import Session
+from app.run.saves.last_run import build_document
 from app.run.saves.starting import read_shipped_scenario
+from app.run.saves.states import get_notes
+from app.run.session import Session
 from chain.replay import iter_verification
 from chain.scenario import build
 from chain.simulation.commands import RequestCoins

@@ -11,8 +11,8 @@ from app.base.storage.paths import get_shipped_scenarios
 from app.base.storage.saves import BEFORE, LAST, Saves
 from app.run.saves import last_run
 from app.run.saves.last_run import build_document, continue_run, keep_run, open_session, update_save
-from app.run.session import Session
 from app.run.saves.starting import read_shipped_scenario
+from app.run.session import Session
 from chain.errors import InvalidReplay
 from chain.replay import Replay
 from chain.scenario import build, load_scenario

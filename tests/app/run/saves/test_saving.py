@@ -14,7 +14,6 @@ import click
 import pytest
 from click.testing import CliRunner
 from msgspec.structs import replace
-from tests.helpers.quiet_pilot import in_menu
 
 from app.base.storage.errors import ExistingFile
 from app.base.storage.paths import get_saves, get_shipped_saves
@@ -25,14 +24,15 @@ from app.cli.sources import link_source
 from app.run.saves.erasing import erase_save
 from app.run.saves.journal import take_abandoned
 from app.run.saves.last_run import build_document, choose_own, continue_run, keep_run, open_source
-from app.run.save_state import NO_LINK
 from app.run.saves.saving import keep_captions, propose_name, save_session
+from app.run.saves.starting import FILE, LIVE, Source, read_shipped_scenario
 from app.run.session import Session
-from app.run.saves.starting import FILE, LIVE, Source, is_automatic, read_shipped_scenario
+from app.run.tag import NO_LINK
 from app.terminal.autosave import Autosave
 from chain.replay import Bookmark, record
 from chain.scenario import apply_settings, build
 from chain.units import SECOND, TimeUs
+from tests.helpers.quiet_pilot import in_menu
 
 NAMES = ("Monday", "Tuesday", "demo")
 STEP_US = 10 * SECOND
@@ -103,8 +103,6 @@ class ModelRun:
     known_captions: dict[int, str] | None = None
     """Those of its save, when it last saw them."""
     is_replay: bool = False
-    updates_save: bool = False
-    """Whether leaving brings its save up to date."""
 
 
 class Desk:
@@ -144,8 +142,6 @@ class Desk:
 
     async def leave(self) -> None:
         assert await self.autosave.save_run() == ""
-        if self.run.updates_save and (name := self.find_own_name()):
-            self.keep_whole(name)
         if not self.run.is_replay:
             self.last = copy(self.run)
 
@@ -153,7 +149,13 @@ class Desk:
         self.autosave = Autosave(self.app)
         assert not any(run.problem for run in take_abandoned(self.saves.directory, partial(keep_run, self.saves)))
         self.show(continue_run(self.saves, ignore), copy(self.last))
-        self.run.updates_save = False
+        run = self.run
+        if run.save in self.expected.values() and run.save.end_us <= run.end_us:
+            known = sorted(run.known_captions.items())
+            own = sorted(run.captions.items())
+            if own[: len(known)] == known:
+                run.captions = run.save.captions | dict(own[len(known) :])
+                run.known_captions = run.save.captions
 
     async def wait(self) -> None:
         if not self.run.is_replay:
@@ -212,7 +214,6 @@ class Desk:
         save = self.expected[name]
         kind = self.dice.choice(["save", LIVE, FILE])
         run = ModelRun(save.end_us, save.captions, save, save.captions, is_replay=kind != LIVE)
-        run.updates_save = kind == LIVE
         if kind == FILE:
             name = str(self.saves.export(name, self.folder, overwrite=True))
             run.save = None
@@ -252,7 +253,7 @@ class Desk:
         await chosen()
 
     def check(self) -> None:
-        entries = [entry for entry in self.saves.get_own_entries() if not is_automatic(entry.name)]
+        entries = [entry for entry in self.saves.get_own_entries() if not entry.is_automatic]
         found = {entry.name: (entry.summary["end_us"], read_captions(self.saves, entry.name)) for entry in entries}
         assert found == {name: (save.end_us, save.captions) for name, save in self.expected.items()}
 
@@ -303,18 +304,6 @@ def test_a_save_of_an_earlier_release_is_known_after_a_restart_and_a_new_name(sa
     assert [write_caption(saves, session, text) for text in "AB"] == ["Tuesday", "Tuesday"]
 
 
-async def test_a_save_that_leaving_has_brought_up_to_date_is_known_after_a_restart(
-    saves: Saves, tmp_path: Path
-) -> None:
-    desk = Desk(saves, tmp_path, 0)
-    save_session(saves, desk.session, "Monday")
-    desk.show(open_source(Source(LIVE, "Monday"), saves, ignore), desk.run)
-    advance(desk.session, 2 * STEP_US)
-    assert write_caption(saves, desk.session, "A", 2 * STEP_US) == ""
-    await desk.restart()
-    assert write_caption(saves, desk.session, "B", 2 * STEP_US) == "Monday"
-
-
 def test_a_run_that_was_left_keeps_its_captions_and_its_save(saves: Saves) -> None:
     session = begin()
     write_caption(saves, session, "A")
@@ -324,7 +313,19 @@ def test_a_run_that_was_left_keeps_its_captions_and_its_save(saves: Saves) -> No
     restart(saves, Session(build(SMALL, 2)))
     left = saves.get_entry("before").name
     assert write_caption(saves, open_source(Source(LIVE, left), saves, ignore), "B") == "Monday"
-    assert read_captions(saves, left) == read_captions(saves, "Monday") == {0: "B"}
+    assert read_captions(saves, "Monday") == {0: "B"}
+    assert [bookmark.name for bookmark in open_source(Source(LIVE, left), saves, ignore).bookmarks] == ["B"]
+
+
+def test_a_caption_of_a_presented_automatic_save_reaches_its_run_and_that_run_s_save(saves: Saves) -> None:
+    session = begin()
+    write_caption(saves, session, "A")
+    save_session(saves, session, "Monday")
+    restart(saves, session)
+    presented = open_source(Source("save", LAST), saves, ignore)
+    restart(saves, Session(build(SMALL, 2)))
+    assert write_caption(saves, presented, "B") == saves.get_entry("before").name
+    assert read_captions(saves, "before") == read_captions(saves, "Monday") == {0: "B"}
 
 
 def test_a_served_run_still_belongs_to_its_save(saves: Saves) -> None:
@@ -337,7 +338,8 @@ def test_a_served_run_still_belongs_to_its_save(saves: Saves) -> None:
 
 
 def test_the_run_that_comes_back_after_a_lesson_belongs_to_its_save(saves: Saves) -> None:
-    save_session(saves, begin(), "Monday")
+    save_session(saves, session := begin(), "Monday")
+    restart(saves, session)
     restart(saves, Session(build(replace(SMALL, name="lesson-forks"), 1)))
     choose_own(saves)
     assert write_caption(saves, continue_run(saves, ignore), "A") == "Monday"

@@ -1,4 +1,4 @@
-"""The list of runs: starting points first, the user's saves to replay, rename and delete."""
+"""The list of runs: the own run first, then the user's saves to replay, rename and delete."""
 
 import shutil
 from pathlib import Path
@@ -8,7 +8,7 @@ from textual.widgets import Input
 
 from app.base.storage.paths import get_cache
 from app.course.catalogue import get_own
-from app.run.saves.starting import STARTING_POINTS, build_choices
+from app.run.saves.run_list import STARTING_POINTS, RunList
 from app.terminal.course.lesson import show_course
 from app.terminal.menu import build_palette
 from app.terminal.palette import list_offers
@@ -20,7 +20,12 @@ VIEWS = ("network",)
 
 async def test_saves_can_be_renamed_and_deleted_in_their_list(start_still: Any) -> None:
     async with start_still((80, 24), seconds=10) as (app, pilot):
-        assert [choice.key for choice in build_choices(app.saves)[1:7]] == ["new/", *STARTING_POINTS]
+        assert [choice.key for choice in RunList(app.saves, app.run_shown).choices[1:9]] == [
+            "open/",
+            "",
+            "new/",
+            *STARTING_POINTS,
+        ]
         await pilot.press("o", "down", "f8")
         await app.wait_until(lambda: "Only your own runs" in app.get_text())
 
