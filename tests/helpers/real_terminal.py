@@ -5,7 +5,7 @@ import re
 import signal
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -24,16 +24,24 @@ FRAME_END = b"\x1b[?2026l"
 class Terminal:
     """chainroom in a pseudo-terminal, with the screen that a user would see.
 
-    It is this checkout's, unless ``installed`` names a virtual environment with another.
+    It is this checkout's, unless ``installed`` names a virtual environment with another. A ``launcher`` is a command
+    that gets the program's command as its arguments.
     """
 
     def __init__(
-        self, home: Path, *arguments: str, columns: int = 120, rows: int = 36, installed: Path | None = None
+        self,
+        home: Path,
+        *arguments: str,
+        columns: int = 120,
+        rows: int = 36,
+        installed: Path | None = None,
+        launcher: Sequence[str] = (),
     ) -> None:
         environment = {**os.environ, "CHAINROOM_HOME": str(home), "TERM": "xterm-256color", "PYTHONWARNINGS": "error"}
         for name in ("NO_COLOR", "COLUMNS", "LINES"):  # the window reports its size
             environment.pop(name, None)
-        program, *before = [str(installed / "bin/chainroom")] if installed else [sys.executable, "-m", "app"]
+        command = [str(installed / "bin/chainroom")] if installed else [sys.executable, "-m", "app"]
+        program, *before = [*launcher, *command]
         if installed:
             environment.pop("PYTHONPATH", None)
         self.screen = pyte.Screen(columns, rows)
@@ -87,7 +95,7 @@ class Terminal:
                 return shown
         raise AssertionError(f"{problem}:\n" + "\n".join(self.screen.display))
 
-    def press(self, keys: str) -> None:
+    def press(self, keys: str | bytes) -> None:
         """Type."""
         self.process.send(keys)
 
@@ -115,7 +123,8 @@ class Terminal:
     def close(self) -> None:
         """Terminate the program if it is still running. pexpect alone gives up if that takes longer than a moment."""
         if self.process.isalive():
-            self.process.kill(signal.SIGKILL)
+            with suppress(OSError):  # it may just have ended
+                os.killpg(self.process.pid, signal.SIGKILL)  # its group, because of a launcher
             self.process.wait()
         self.process.close()
 

@@ -19,6 +19,7 @@ from rich.segment import Segment
 from textual import events
 from textual.app import App
 from textual.color import Color
+from textual.driver import Driver
 from textual.filter import LineFilter
 from textual.geometry import Offset
 from textual.notifications import Notification, Notify
@@ -132,6 +133,15 @@ class Program(BaseApp):
         """Problems of theme files, of which each is reported once."""
         self._cells: dict[int, list[Any]] = {}
         """What the terminal shows, by row."""
+
+    def get_driver_class(self) -> type[Driver]:
+        """Replace Textual's driver for Linux and macOS. Windows and a browser tab can't import it."""
+        chosen = super().get_driver_class()
+        if chosen.__name__ != "LinuxDriver":
+            return chosen
+        from app.terminal.shell.unix_driver import UnixDriver
+
+        return UnixDriver
 
     # Keys -------------------------------------------------------------------------------------------------------------
 

@@ -17,6 +17,13 @@ from app.terminal.widgets.internals import resume_terminal, suspend_process
 
 def follow_signals(app: App[None], leave: Callable[[int], object]) -> None:
     """Follow signals from now on. The program ends by ``leave``, which gets the signal's number."""
+    has_hung_up = False
+
+    def hang_up(number: int) -> None:
+        nonlocal has_hung_up
+        if not has_hung_up:  # the system, the shell and the driver may all send it, and each would restart the saving
+            has_hung_up = True
+            leave(number)
 
     def suspend(_: int) -> None:
         suspend_process(app)
@@ -25,7 +32,7 @@ def follow_signals(app: App[None], leave: Callable[[int], object]) -> None:
         if os.isatty(0):
             resume_terminal(app)
 
-    handlers = {"SIGTERM": leave, "SIGHUP": leave, "SIGTSTP": suspend, "SIGCONT": resume}
+    handlers = {"SIGTERM": leave, "SIGHUP": hang_up, "SIGTSTP": suspend, "SIGCONT": resume}
     for name, handler in handlers.items():
         with suppress(KeyError, RuntimeError):  # Windows, and a program run in a thread
             number = signal.Signals[name]

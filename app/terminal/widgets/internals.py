@@ -18,13 +18,14 @@ from rich.text import Text
 from textual._ansi_sequences import SYNC_END, SYNC_START
 from textual._compositor import ChopsUpdate, Compositor, CompositorUpdate
 from textual._context import active_message_pump
-from textual._xterm_parser import XTermParser
+from textual._xterm_parser import _MAX_SEQUENCE_SEARCH_THRESHOLD, XTermParser
 from textual.app import App
 from textual.binding import Binding
 from textual.containers import Vertical
 from textual.content import Content
 from textual.css.model import RuleSet
 from textual.dom import DOMNode
+from textual.driver import Driver
 from textual.geometry import Region
 from textual.keys import _character_to_key
 from textual.notifications import Notification
@@ -50,6 +51,8 @@ __all__ = [
 ]
 """Names that other modules import from here, besides those defined below."""
 MAX_STYLE_SHEETS: Final = 1024
+MAX_SEQUENCE_LENGTH: Final = _MAX_SEQUENCE_SEARCH_THRESHOLD
+"""``XTermParser`` reads a longer escape sequence as single keys."""
 
 # Text -----------------------------------------------------------------------------------------------------------------
 
@@ -274,6 +277,11 @@ def is_loop_idle() -> bool:
 
 
 # The terminal ---------------------------------------------------------------------------------------------------------
+
+
+def set_output(driver: Driver, output: object) -> None:
+    """Make a terminal's driver write to ``output``, which needs ``write`` and ``flush``."""
+    driver._file = output  # type: ignore[attr-defined]
 
 
 def suspend_process(app: App[Any]) -> None:

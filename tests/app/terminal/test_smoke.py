@@ -3,9 +3,11 @@
 import json
 import os
 import signal
+import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -22,8 +24,8 @@ def open_terminal(tmp_path: Path) -> Iterator[Open]:
     """``open_terminal("play", "classroom")`` starts chainroom with these arguments. It ends with the test."""
     with ExitStack() as stack:
 
-        def start(*arguments: str, **size: int) -> Terminal:
-            terminal = Terminal(tmp_path, *arguments, **size)
+        def start(*arguments: str, **options: Any) -> Terminal:
+            terminal = Terminal(tmp_path, *arguments, **options)
             stack.callback(terminal.close)
             return terminal
 
@@ -101,6 +103,48 @@ def test_a_run_resumes_after_the_program_is_terminated(open_terminal: Open, tmp_
     assert [bookmark["name"] for bookmark in run["bookmarks"]] == ["bookmark 1"]
     assert json.dumps(run).count('"mine-block"') == 3
     assert not read_journals(saves)
+
+
+def test_saves_and_leaves_when_the_window_closes_without_a_signal(open_terminal: Open, tmp_path: Path) -> None:
+    launcher = ("sh", "-c", 'trap "" HUP; "$@"; exit $?', "sh")
+    teacher = open_terminal("play", "classroom", launcher=launcher)
+    teacher.wait_for("miners at work")
+    teacher.press("z ")
+    teacher.wait_until(lambda _: "mine-block" in read_journals(tmp_path / "saves"), "the journal never had it")
+    projector = open_terminal("watch", launcher=launcher)
+    projector.wait_for("n00")
+    for terminal in (projector, teacher):
+        terminal.process.ptyproc.fileobj.close()
+        assert terminal.leave() == 129
+    assert b"mine-block" in (tmp_path / "saves/last.json").read_bytes()
+
+
+def test_only_keys_count_among_the_bytes_from_a_terminal(open_terminal: Open) -> None:
+    terminal = open_terminal("play", "classroom")
+    terminal.wait_for("miners at work")
+    terminal.press("\x1b[57410u")  # the keypad's slash, in kitty
+    terminal.wait_for("Type a height")
+    old_mouse_report = b"\x1b[MC\x84*"
+    answers = b"\x1b[?62;4c\x1b]11;rgb:00/00/00\x07"
+    terminal.press(b"caf" + old_mouse_report + answers + "é noir".encode("latin-1"))
+    terminal.wait_for("café noir")
+
+
+def test_a_failure_of_the_input_thread_is_reported_as_a_crash(open_terminal: Open) -> None:
+    with_bug = """
+import runpy, sys
+from textual._xterm_parser import XTermParser
+feed = XTermParser.feed
+XTermParser.feed = lambda parser, text: 1 / 0 if "!" in text else feed(parser, text)
+del sys.argv[:3]
+runpy.run_module("app", run_name="__main__")
+"""
+    terminal = open_terminal("play", "classroom", launcher=(sys.executable, "-c", with_bug))
+    terminal.wait_for("miners at work")
+    terminal.press("!")
+    assert terminal.leave() == 1
+    assert b"this is a bug" in terminal.raw
+    assert b"Traceback" not in terminal.raw
 
 
 def read_journals(saves: Path) -> str:

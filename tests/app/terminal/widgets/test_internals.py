@@ -141,9 +141,10 @@ def test_the_attributes_used_by_the_subclasses_still_exist() -> None:
 
 
 @pytest.mark.needs("signals")
-def test_the_driver_still_suspends_as_expected() -> None:
+def test_the_driver_still_writes_and_suspends_as_expected() -> None:
     from textual.drivers.linux_driver import LinuxDriver
 
+    assert "WriterThread(self._file)" in inspect.getsource(LinuxDriver.start_application_mode)
     assert "self._must_signal_resume = True" in inspect.getsource(LinuxDriver._sigtstp_application)
 
 
