@@ -7,6 +7,7 @@ import subprocess
 import sys
 import tarfile
 import tomllib
+import venv
 from importlib.metadata import packages_distributions
 from pathlib import Path
 from string import Template
@@ -31,6 +32,11 @@ IMPORT = re.compile(r"^ *(?:from (\w+)[\w.]* import |import (\w+)[\w.]*(?: as \w
 
 def read(name: str) -> str:
     return (ROOT / name).read_text(encoding="utf-8")
+
+
+def copy_script(name: str, project: Path) -> Path:
+    (project / name).parent.mkdir(parents=True, exist_ok=True)
+    return shutil.copy(ROOT / name, project / name)
 
 
 def test_every_imported_package_is_declared() -> None:
@@ -71,7 +77,7 @@ import collections, pathlib, runpy, subprocess, sys
 sys.version_info = collections.namedtuple("Version", "major minor micro")(3, 10, 13)
 runpy.run_path(sys.argv[1], run_name="__main__")
 """
-    command = [sys.executable, "-c", program, str(ROOT / script)]
+    command = [sys.executable, "-c", program, copy_script(script, tmp_path)]
     ended = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     [sentence] = ended.stderr.splitlines()
     assert ended.returncode == 1
@@ -90,12 +96,14 @@ def find_install_command(location: str) -> str:
 @pytest.mark.e2e
 @pytest.mark.needs("Unix shells")
 @pytest.mark.parametrize("location", ["start", "test", "page"])
-@pytest.mark.parametrize("is_working", [True, False])
+@pytest.mark.parametrize(
+    ("program", "is_working"), [("#!/bin/sh", True), ("#!/removed/python", False), ("#!/bin/sh\nexit 1", False)]
+)
 def test_a_failed_install_command_keeps_an_installation_that_works_and_replaces_any_other(
-    location: str, is_working: bool, tmp_path: Path
+    location: str, program: str, is_working: bool, tmp_path: Path
 ) -> None:
     scripts = {
-        ".venv/bin/chainroom": "#!/bin/sh" if is_working else "#!/removed/python",
+        ".venv/bin/chainroom": program,
         ".venv/bin/pip": "#!/bin/sh\nexit 1",
         "python3": f'#!/bin/sh\nexec "{sys.executable}" "$@"',
     }
@@ -103,13 +111,41 @@ def test_a_failed_install_command_keeps_an_installation_that_works_and_replaces_
     for name, text in scripts.items():
         (tmp_path / name).write_text(f"{text}\n")
         (tmp_path / name).chmod(0o755)
-    (tmp_path / "tools").mkdir()
-    shutil.copy(ROOT / "tools/prepare_venv.py", tmp_path / "tools")
+    copy_script("tools/prepare_venv.py", tmp_path)
     variables = os.environ | {"PATH": f"{tmp_path}:{os.defpath}", "PIP_NO_INDEX": "1"}
     ended = subprocess.run(["sh", "-c", find_install_command(location)], cwd=tmp_path, env=variables, check=False)
     assert ended.returncode != 0
     assert (tmp_path / ".venv/bin/chainroom").exists() == is_working
     assert (tmp_path / ".venv/pyvenv.cfg").exists() != is_working
+
+
+def test_the_install_command_stops_in_another_projects_folder(tmp_path: Path) -> None:
+    script = copy_script("tools/prepare_venv.py", tmp_path / "clone")
+    (tmp_path / ".venv/kept").mkdir(parents=True)
+    ended = subprocess.run([sys.executable, script], cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert ended.returncode == 1
+    assert "in chainroom's folder" in ended.stderr
+    assert (tmp_path / ".venv/kept").exists()
+
+
+@pytest.mark.e2e
+@pytest.mark.needs("Unix shells")
+@pytest.mark.parametrize("variable", ["VIRTUAL_ENV", "CONDA_PREFIX", "UV_PYTHON"])
+def test_the_test_command_leaves_an_active_environment_alone(variable: str, tmp_path: Path) -> None:
+    uv = pytest.importorskip("uv")
+    for name in (".venv", "other"):
+        venv.create(tmp_path / name, symlinks=True)
+    (tmp_path / ".venv/bin/uv").symlink_to(uv.find_uv_bin())
+    (tmp_path / "requirements.lock").touch()
+    wheel = "empty-1-py3-none-any.whl"  # stands in for the project, which needs a package index
+    with ZipFile(tmp_path / wheel, "w") as archive:
+        archive.writestr("empty-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: empty\nVersion: 1\n")
+        archive.writestr("empty-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\n")
+        archive.writestr("empty-1.dist-info/RECORD", "")
+    [step] = [step for step in find_install_command("test").split(" && ") if "uv pip" in step]
+    variables = {"PATH": os.defpath, "HOME": str(tmp_path), variable: str(tmp_path / "other")}
+    subprocess.run(["sh", "-c", step.replace("-e '.[test]'", wheel)], cwd=tmp_path, env=variables, check=True)
+    assert [path.parents[3].name for path in tmp_path.glob("*/lib/*/site-packages/empty-*")] == [".venv"]
 
 
 def test_the_notice_names_every_test_vector_and_only_files_that_exist() -> None:
