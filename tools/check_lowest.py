@@ -3,7 +3,8 @@
 usage: python tools/check_lowest.py [EXTRA ...]        such as fast; needs uv and the extra test
 
 Builds and installs chainroom with the lowest version of each dependency, for the Python that runs this script, and
-runs the commands of tools/main_commands.py. A bound is also too low if that version can't be installed from wheels.
+runs the commands of tools/main_commands.py and the short walks through the interface. A bound is also too low if that
+version can't be installed from wheels.
 """
 
 import json
@@ -18,7 +19,9 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 from packaging.version import Version
 
+PROJECT = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
 LOWEST = "--resolution=lowest-direct"
+WALKS = ("tests/app/terminal/test_walk.py", "tests/app/terminal/course/test_first_payment.py")
 
 
 def install(folder: Path, extras: list[str]) -> str:
@@ -36,8 +39,7 @@ def check_bounds(python: str, extras: list[str]) -> int:
     """Print the installed versions. Return 1 if one lies above its bound, which would then be untested."""
     listing = subprocess.check_output([sys.executable, "-m", "uv", "pip", "list", "--format=json", "--python", python])
     installed = {canonicalize_name(entry["name"]): Version(entry["version"]) for entry in json.loads(listing)}
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    lines = project["dependencies"] + [line for extra in extras for line in project["optional-dependencies"][extra]]
+    lines = PROJECT["dependencies"] + [line for extra in extras for line in PROJECT["optional-dependencies"][extra]]
     exit_code = 0
     for requirement in map(Requirement, lines):
         if requirement.marker and not requirement.marker.evaluate():
@@ -52,11 +54,18 @@ def check_bounds(python: str, extras: list[str]) -> int:
     return exit_code
 
 
+def check_walks(python: str) -> int:
+    """Add the packages for tests, and run the short walks."""
+    subprocess.run([*UV, "pip", "install", "--python", python, *PROJECT["optional-dependencies"]["test"]], check=True)
+    return subprocess.call([python, "-m", "pytest", "-m", "quick", *WALKS], cwd=ROOT)
+
+
 def main(extras: list[str]) -> int:
-    """Install and check; return 1 if anything fails."""
+    """Install and check; return 0 if nothing fails."""
     with TemporaryDirectory() as folder:
         python = install(Path(folder), extras)
-        return check_bounds(python, extras) | check_all((python,), {})
+        # The commands must work without the packages for tests, and the bounds must still hold with them.
+        return check_all((python,), {}) | check_walks(python) | check_bounds(python, extras)
 
 
 if __name__ == "__main__":
