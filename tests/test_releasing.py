@@ -56,6 +56,13 @@ def test_the_workflow_tests_the_oldest_and_the_newest_python_and_every_promise()
     assert 'run: python tools/check_installed.py tests -m "not quick" tests/released\n' in workflow
 
 
+def test_the_workflow_checks_the_source_as_the_local_script_does() -> None:
+    workflow = (ROOT / ".github/workflows/test.yml").read_text(encoding="utf-8")
+    checks = (ROOT / ".ci/run").read_text(encoding="utf-8").rpartition("\n\n")[2].replace("$bin/", "").splitlines()
+    assert "mypy" in checks
+    assert [check for check in checks if f"- run: {check}\n" not in workflow] == []
+
+
 def test_the_workflow_runs_the_walk_and_the_tests_that_cross_features() -> None:
     workflow = (ROOT / ".github/workflows/test.yml").read_text(encoding="utf-8")
     assert 'run: python tools/check_installed.py tests -m "crossing and not quick"\n' in workflow

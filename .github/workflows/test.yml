@@ -1,5 +1,5 @@
 # Builds the wheel and the sdist, and tests that wheel on three systems, with the oldest and the newest Python.
-# publish.yml runs this before it publishes.
+# Also checks the source. publish.yml runs this before it publishes.
 name: Test
 
 on:
@@ -11,6 +11,28 @@ permissions:
   contents: read
 
 jobs:
+  lint:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.11"
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "22"
+      - run: python -m pip install --constraint requirements.lock --editable '.[test,fast]'
+      - run: ruff check .
+      - run: ruff format --check .
+      - run: python tools/check_style.py
+      - run: mypy
+      - run: lint-imports
+      - run: npm ci --no-audit --no-fund
+      - run: npm run check
+
   build:
     runs-on: ubuntu-latest
     steps:
