@@ -10,6 +10,7 @@ from typing import NamedTuple
 import pytest
 
 from app.base.formatting import format_clock
+from app.run.blocks.known_chain import KnownChain
 from app.run.blocks.tree import build_tree
 from app.run.faults.syntax import add_faults
 from app.run.payments.transaction_view import TransactionViews
@@ -90,6 +91,9 @@ def check_moment(world, shown, answers):
         bytes.fromhex(block.block) for strip in shown["strips"].values() for block in strip if block.state == "stale"
     }
     assert not (lost | drawn_lost) & answers.followed
+    for node, finals in enumerate(answers.finals):
+        known = KnownChain(world, world.now_us, node)
+        assert {key for key in shown["blocks"] if known.get_status(world.tree[key]) == "final"} == finals
     for (node, payment), confirmations in shown["confirmations"].items():
         carriers = [world.tree.records[index] for index in world.transactions.get(payment).blocks]
         heights = [block.height for block in carriers if block.hash in answers.chains[node]]

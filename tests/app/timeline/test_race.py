@@ -6,6 +6,7 @@ import re
 from functools import cache
 
 import pytest
+from msgspec.structs import replace
 
 from app.run.address_holders import Holders
 from app.run.faults.syntax import parse_fault
@@ -22,11 +23,11 @@ from app.timeline.tour import choose_cut
 from chain.consensus.registry import PROTOCOLS
 from chain.ledger.actions import Transfer
 from chain.ledger.transaction import encode_transaction
-from chain.scenario import apply_settings, build
+from chain.scenario import EventParameters, apply_settings, build
 from chain.simulation import commands as c
 from chain.simulation.facts import is_included, is_never_final
 from chain.simulation.signer import Signer
-from chain.units import COIN, NEVER, SECOND
+from chain.units import COIN, NEVER, SECOND, Span
 
 USER = Signer(bytes(32))
 RIVALS = [name for name in PROTOCOLS if name != "proof-of-work"] if os.environ.get("CHAINROOM_FULL") else ["tendermint"]
@@ -74,10 +75,10 @@ def race(run, protocol="tendermint"):
     return compare(run, switch_to(run, protocol)).build_heat(0)
 
 
-def pay_during(protocol, seed, faults):
+def pay_during(protocol, seed, faults, events=()):
     """A small network in which the user pays Omar just after some faults have begun. Returns the payment's hash too."""
     scenario = apply_settings(read_shipped_scenario("sandbox"), ["traffic.rate_per_s=0", "network.nodes=6"])
-    run = build(set_protocol(scenario, protocol), seed)
+    run = build(replace(set_protocol(scenario, protocol), event=events), seed)
     run.submit(c.RequestCoins(0, USER.address, 100 * COIN))
     run.run_until("60s")
     for fault in faults:
@@ -171,6 +172,7 @@ def test_a_refused_payment_has_its_reason():
 
 
 @pytest.mark.statistics
+@pytest.mark.crossing
 @pytest.mark.parametrize("seed", SEEDS)
 def test_a_verdict_is_what_happens_when_each_lane_is_played_on(seed):
     first, payment = pay_during(NAMES[seed % len(NAMES)], seed, draw_faults(seed))
@@ -208,6 +210,12 @@ def test_a_payment_that_is_final_on_one_side_is_followed_until_the_cut_ends():
     mining = race(run).lanes[0]
     assert list_stages(mining)[:4] == ["waiting", "in a block", "final", "in a block"]
     assert mining.cuts[0].until_us == 360 * SECOND
+
+
+def test_a_payment_is_followed_until_the_scenario_heals_the_cut():
+    healing = EventParameters(Span(1800 * SECOND), c.Heal())
+    run, _ = pay_during("proof-of-work", 4, ["partition half"], events=(healing,))
+    assert [lane.cuts[0].until_us for lane in race(run).lanes] == [1800 * SECOND] * 2
 
 
 def test_the_larger_side_of_a_lasting_cut_does_not_speak_for_the_network():
