@@ -3,7 +3,7 @@
 ::
 
     python tools/exam_odds.py exam-foundations [--seeds 100]
-    python tools/exam_odds.py exam-foundations-refund
+    python tools/exam_odds.py exam-foundations-refunds
 
 Guessing answers at random among what the figure offers. A recipe is a rule that needs no understanding, such as “the
 third”, “the two with the smallest number”, “the longest label”, “half-way along the slider” or “the first number in the
