@@ -5,12 +5,14 @@ run was opened, so the run that was opened last is the class as it is now. Class
 are ordered by the times of their saves.
 """
 
+from collections import Counter
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from app.run.payments.gifts import can_get_gift
 from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.saves import LAST, SaveDocument, Saves
 from app.run.bookmarks import Bookmarks
@@ -21,9 +23,9 @@ from chain.errors import ChainroomError, CommandRefused, InvalidReplay, InvalidS
 from chain.replay import read
 from chain.rules_version import RULES_VERSION
 from chain.scenario import Scenario, apply_settings, build, convert_scenario
-from chain.simulation.commands import TakeNode
+from chain.simulation.commands import RequestCoins, TakeNode
 from chain.simulation.simulation import Simulation
-from chain.units import Span
+from chain.units import Address, Span
 
 
 class ClassRun(NamedTuple):
@@ -188,8 +190,17 @@ def _rebuild(run: Simulation, setting: str) -> Simulation:
     end_us = run.now_us
     scenario = apply_settings(run.scenario, [setting])
     larger = build(scenario, run.seed, rules_version=run.rules_version)
+    members = {entry.command.address for entry in run.log if isinstance(entry.command, TakeNode)}
+    requests = Counter[Address]()
     for entry in [*run.log]:
         larger.run_until(Span(entry.time_us))
+        if isinstance(entry.command, RequestCoins) and entry.command.address in members:
+            address = Address(entry.command.address)
+            earlier = requests[address]
+            requests[address] += 1
+            is_repair = earlier > 0 and not can_get_gift(run.world, address, larger.now_us, among_first=earlier)
+            if is_repair and can_get_gift(larger.world, address, larger.now_us):  # nothing was lost in this network
+                continue
         with suppress(CommandRefused, InvalidTransaction):  # other nodes find the blocks, at other times
             larger.submit(entry.command)
     larger.run_until(Span(end_us))

@@ -15,8 +15,9 @@ from typing import Any, Final, NamedTuple
 from msgspec.structs import replace
 
 from app.base.formatting import plural
-from app.run.blocks.heads import get_canonical, get_finalized, get_node_head
-from app.run.blocks.index import get_including_block, get_index
+from app.run.blocks.heads import get_node_head
+from app.run.blocks.index import get_index
+from app.run.payments.gifts import can_get_gift, get_settled
 from app.run.saves.journal import NotStored
 from app.run.session import Session
 from app.server.authentication import Authenticator, Grant
@@ -78,20 +79,6 @@ def _send_gift(session: Session, node: int, address: Address) -> None:
             return
 
 
-def _can_get_gift(world: World, address: Address, final: BlockRecord) -> bool:
-    """Return whether a payment of the faucet to an account is in the chain, or can still get in after a block."""
-    faucet = world.faucet.address
-    next_nonce = world.ledger.state(final.hash).get_account(faucet).nonce
-    expired_us = final.published_us - world.ledger.parameters.expiry_us
-    head = get_canonical(world, world.now_us)
-    payments = get_index(world).get_payments(address, world.now_us)
-    for gift in (payment for payment in payments if payment.signed.sender == faucet):
-        is_open = gift.signed.transaction.nonce >= next_nonce and gift.submitted_us > expired_us
-        if is_open or get_including_block(world, gift, world.now_us, head) is not None:
-            return True
-    return False
-
-
 def _is_agreed(world: World, block: BlockRecord) -> bool:
     """Return whether all nodes that are switched on have a block in their chain."""
     online = (NodeId(node) for node in range(world.node_count) if world.network.links.is_online(node, world.now_us))
@@ -114,7 +101,7 @@ class Members:
         self._devices = notes.devices
         """Identifies the device from which each owner joined. It can join again if the response was lost."""
         self._names: tuple[object, dict[bytes, str]] = (None, {})
-        self._checked_final: BlockRecord | None = None
+        self._checked_block: BlockRecord | None = None
         self._wallets = self._guess_wallets() if notes.wallets is None else set(notes.wallets)
         self.codes = JoinCodes(access, controls, self._salt)
         self.waiting = WaitingRoom()
@@ -254,19 +241,18 @@ class Members:
     def repeat_lost_gifts(self) -> None:
         """Send the first coins again to those whom they can no longer reach.
 
-        In a split, the faucet can sign one nonce on both sides, and only one of these gifts survives. Which one is
-        certain only once all nodes build on the same final block.
+        Which gifts a split has undone is known only once all nodes build on the same settled block.
         """
         session = self.host.session
         world = self.host.world
         if not world.tables.owners or not session.is_at_work or session.is_busy:
             return
-        final = get_finalized(world, world.now_us)
-        if final is self._checked_final:
+        settled = get_settled(world, world.now_us)
+        if settled is self._checked_block:
             return
-        self._checked_final = final
-        owed = [owner for owner in world.tables.owners.values() if not _can_get_gift(world, owner.address, final)]
-        if not owed or not _is_agreed(world, final):
+        self._checked_block = settled
+        owed = [owner for owner in world.tables.owners.values() if not can_get_gift(world, owner.address, world.now_us)]
+        if not owed or not _is_agreed(world, settled):
             return
         commands = (entry.command for entry in session.simulation.log)
         tries = Counter(command.address for command in commands if isinstance(command, RequestCoins))
