@@ -79,11 +79,6 @@ def find_entries(entries: Iterable[MenuEntry], text: str) -> list[MenuEntry]:
     return [*keyed, *found][:MAX_FOUND]
 
 
-def _names_command(menu: MenuEntry, text: str) -> bool:
-    """Return whether the title or the synonyms of a command have all words of a text."""
-    return bool(search(((entry, _get_terms(entry)._replace(text="")) for entry in list_commands([menu])), text))
-
-
 def _get_terms(entry: MenuEntry) -> Terms:
     synonyms = f"{SYNONYMS.get(entry.title, '')},{entry.words}"
     return Terms(entry.title, synonyms, entry.help.partition("\n")[0], entry.weight)
@@ -194,10 +189,11 @@ class MenuScreen(Modal[Act]):
         self._fit(2 if gap else 1)
 
     def _find(self, text: str) -> list[MenuEntry]:
-        """Search. The offers take a moment to read, so the short menu asks for them only if no command is meant."""
-        if len(text) < WORD_LETTERS or (self._has_groups and _names_command(self._menu, text)):
-            return find_entries([self._menu], text)
-        return find_entries([self._menu, *self._list_offers()], text)
+        """Search the commands and the offers. Only its whole title finds a group, or it would hide its commands."""
+        offers = self._list_offers() if len(text) >= WORD_LETTERS else []
+        groups = (entry for entry in iter_entries(self._menu) if entry.group)
+        named = [group for group in groups if group.title.casefold() == text.casefold()]
+        return [*named, *find_entries([self._menu, *offers], text)]
 
     def _fit(self, entry_rows: int) -> None:
         """Keep near the pointer. Only a long group moves the box, so the search field stays in place while typing."""
@@ -230,6 +226,8 @@ class MenuScreen(Modal[Act]):
     def _choose(self, entry: MenuEntry) -> None:
         if entry.group:
             self._trail.append(entry)
+            with self.field.prevent(Input.Changed):
+                self.field.clear()
             self._show()
         elif not entry.obstacle:
             self.dismiss(entry.act)
@@ -270,7 +268,8 @@ class MenuScreen(Modal[Act]):
         else:
             left = self._trail.pop()
             self._show()
-            self.options.highlighted = self.entries.index(left)
+            if left in self.entries:  # a search also opens groups further down
+                self.options.highlighted = self.entries.index(left)
 
     def on_click(self, event: events.Click) -> None:
         """Close on a click beside the menu."""

@@ -3,7 +3,7 @@
 from typing import Any
 
 from app.base.commands import COMMANDS, list_directions
-from app.terminal.menu import build_menu
+from app.terminal.menu import LENGTH, build_menu
 from app.terminal.palette import list_offers
 from app.terminal.shell.menu import MenuScreen, find_entries, iter_entries
 from app.terminal.shell.synonyms import SYNONYMS
@@ -94,6 +94,33 @@ async def test_the_right_command_comes_first(start_still: Any) -> None:
         assert wrong == {}
         titles = {way.title for spec in COMMANDS for way in list_directions(spec)}
         assert SYNONYMS.keys() - titles - {entry.title for entry in entries} == set()
+
+
+async def test_every_entry_is_found_by_its_title(start_still: Any) -> None:
+    async with start_still((80, 24), seconds=0) as (app, pilot):
+        entries = [*iter_entries(build_menu(app)), *list_offers(app)]
+        titles = {entry.title for entry in entries if entry.act or entry.group}
+        assert not [title for title in titles if title[0].isdigit()]  # a first digit chooses a line
+        await pilot.press("M")
+
+        def is_found(title: str) -> bool:
+            found = app.screen._find(title.removeprefix("Glossary: "))  # typing them all would take minutes
+            return title in [entry.title for entry in found[:LENGTH]]
+
+        assert [title for title in titles if not is_found(title)] == []
+
+
+async def test_a_title_finds_an_attack_and_opens_a_group(start_still: Any) -> None:
+    async with start_still((80, 24), seconds=0) as (app, pilot):
+        await pilot.press("M")
+        await pilot.type("take a payment back")
+        assert "Take a payment back" in app.get_text()
+        await pilot.press("escape")
+        await pilot.type("clock and timeline")
+        await pilot.press("enter")
+        assert "Go to the start" in app.get_text()
+        await pilot.press("escape")
+        assert "All commands" in app.get_text()
 
 
 async def test_says_why_not_and_what_to_do(start_still: Any) -> None:
