@@ -25,7 +25,7 @@ ADVICE: Final[Mapping[str, str]] = MappingProxyType(
         "access/send": f"press {name_keys('go.access', 'access.own')}, to allow your accounts to send; it takes effect "
         "with one of the next blocks. Then send again",
         "ledger/balance": f"send less (max sends everything), or press {name_keys('go.wallet', 'wallet.faucet')}, for "
-        "coins from the faucet",
+        "coins from the faucet (in a field, esc first)",
         "ledger/locked": "wait until that time: the account is locked before it",
         "ledger/nonce": "send it again: the wallet then uses the next nonce",
         "ledger/fee-cap": "choose a higher fee: fast",
@@ -36,7 +36,8 @@ ADVICE: Final[Mapping[str, str]] = MappingProxyType(
         "ledger/recipient": "check the address of the recipient",
         "mempool/full": "choose a higher fee, or wait until blocks have cleared the mempool",
         "mempool/known": "wait: the node already has it",
-        "mempool/replacement": f"offer a higher fee ({name_key('wallet.speed-up')}), or wait for the pending one",
+        "mempool/replacement": f"wait for the pending one, or select it in the wallet's history and press "
+        f"{name_key('wallet.speed-up')} to offer a higher fee",
         "node/online": f"start the node again on the network screen ({name_key('go.network')}), "
         "or send from another one",
     }

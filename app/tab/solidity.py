@@ -6,7 +6,7 @@ from typing import Any, Final
 
 import js
 
-from app.base.commands import name_key
+from app.base.commands import get_command
 from app.views.contracts.compiler import fail
 from app.views.contracts.solidity.packages import SITE_FILES, SOLC, NpmPackage
 from app.views.contracts.solidity.pragmas import Pragma
@@ -28,7 +28,7 @@ class TabToolchain:
         return PINNED
 
     def advise_other_compiler(self) -> str:
-        return f"compile it in Remix and paste its artifact after pressing {name_key('contracts.load')}"
+        return f"compile it in Remix and paste its artifact under “{get_command('contracts.load').title}” in the menu"
 
     def get_folder(self) -> None:
         return None

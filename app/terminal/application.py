@@ -25,7 +25,7 @@ from app.terminal.first_run import FirstRun
 from app.terminal.navigation import NavigableProgram
 from app.terminal.shell.bindings import get_bindings
 from app.terminal.shell.garbage_collection import calm_collector
-from app.terminal.shell.keys_in_force import find_key
+from app.terminal.shell.keys_in_force import describe_way, find_key
 from app.terminal.shell.program import find_page
 from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.signals import follow_signals
@@ -310,7 +310,12 @@ class ChainroomApp(NavigableProgram):
 
             lesson = build_column(self)
             reminder = build_reminder(session)
-        bars = build_bars(session, is_presenting=self.is_presenting, is_taught=lesson is not None)
+        bars = build_bars(
+            session,
+            is_presenting=self.is_presenting,
+            is_taught=lesson is not None,
+            name_way=partial(describe_way, self),
+        )
         screen.show_invitation(None if self.tour is None else self.tour.build_invitation())
         screen.show_bars(bars, lesson, reminder)
 

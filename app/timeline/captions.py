@@ -1,7 +1,7 @@
 """Captions: one plain sentence about the latest event, for an audience."""
 
 from bisect import bisect_right
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from itertools import islice
 from typing import Final, NamedTuple
 
@@ -28,10 +28,6 @@ from chain.simulation.world import World
 from chain.units import NEVER, SECOND, TimeUs
 
 NOTHING: Final = (-1, "")
-
-WAY_BACK: Final = (
-    f"Press {name_key('run.own')} to see your network before the attack, or {name_key('do.fault')} to end it."
-)
 
 HOW_TO_STEP: Final = (
     f"{name_key('run.next-caption')} plays to the next caption, and {name_key('run.next-caption-back')} goes back."
@@ -82,8 +78,13 @@ def number_slide(session: Session) -> str:
     return f"{count_reached(session, slides) + session.is_on_way}/{len(slides)}"
 
 
-def build_view(session: Session, *, is_presenting: bool, is_taught: bool) -> CaptionView:
-    """Return the content of the caption bar, if there is any. Notes are hidden from audiences."""
+def build_view(
+    session: Session, *, is_presenting: bool, is_taught: bool, name_way: Callable[[str], str] = name_key
+) -> CaptionView:
+    """Return the content of the caption bar, if there is any. Notes are hidden from audiences.
+
+    ``name_way`` says what to press for a command on the screen that has the bar.
+    """
     if session.away:
         return CaptionView(session.away)
     note = "" if is_presenting or is_taught else build_note(session)
@@ -94,7 +95,11 @@ def build_view(session: Session, *, is_presenting: bool, is_taught: bool) -> Cap
     from app.run.attacks import describe_attack
 
     is_over = not is_taught and is_own(session) and describe_attack(session.simulation.world, session.cursor_us).is_over
-    return CaptionView(build_caption(session), WAY_BACK if is_over else "")
+    return CaptionView(build_caption(session), _describe_way_back(name_way) if is_over else "")
+
+
+def _describe_way_back(name_way: Callable[[str], str]) -> str:
+    return f"Press {name_way('run.own')} to see your network before the attack, or {name_way('do.fault')} to end it."
 
 
 def _describe_start(session: Session) -> str:

@@ -1,6 +1,7 @@
 """Content of the header and the transport bar: run, cursor position and timeline marks."""
 
 import re
+from collections.abc import Callable
 from typing import Final, NamedTuple
 
 from app.base.formatting import format_clock
@@ -133,9 +134,9 @@ def build_transport(session: Session) -> TransportView:
     )
 
 
-def build_bars(session: Session, *, is_presenting: bool, is_taught: bool) -> Bars:
+def build_bars(session: Session, *, is_presenting: bool, is_taught: bool, name_way: Callable[[str], str]) -> Bars:
     """Return the header, the transport bar and the captions."""
-    caption = build_view(session, is_presenting=is_presenting, is_taught=is_taught)
+    caption = build_view(session, is_presenting=is_presenting, is_taught=is_taught, name_way=name_way)
     return Bars(build_header(session), build_transport(session), caption)
 
 

@@ -347,7 +347,7 @@ Of floor(N/2) + 1 consecutive blocks, a signer may sign only one. So a minority 
 votes: clique/vote
 A signer votes in the blocks it signs: the nonce says whether to add or drop, the beneficiary says whom. A vote passes
 with more than half of the signers and takes effect in the next block.
-Press {name_key("consensus.change")} on a node below to let the signers vote.
+On the Consensus page, select a node and press {name_key("consensus.change")} to let the signers vote.
 
 checkpoint: clique/checkpoint-signers
 At regular intervals, a block lists all signers and clears the pending votes, so that a node can sync from there

@@ -20,15 +20,14 @@ from app.course.view import RECORDED, ResultView, StepView, describe_step, descr
 from app.run.session import Asked, Session
 from app.terminal.course.attempt import Attempt, get_attempt
 from app.terminal.shell.accessibility import takes_letters
+from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.program import Program
 from app.terminal.views.explorer.tampering import TamperPage
 from app.terminal.widgets.keys import build_key_link
 
 COLUMNS: Final = 24
 """Width of the column, in cells."""
-LESSON, ANSWER, PLAYGROUND, OWN, PAUSE = (
-    get_key(get_command(name)) for name in ("go.lesson", "go.answer", "go.playground", "run.own", "run.pause")
-)
+LESSON, ANSWER, OWN, PAUSE = (get_key(get_command(name)) for name in ("go.lesson", "go.answer", "run.own", "run.pause"))
 OFFER: Final = "$accent"
 """The style of lines that begin with a key."""
 BUTTON: Final = "bold reverse $accent"
@@ -152,7 +151,7 @@ def _build_step(app: Program, attempt: Attempt, index: int) -> list[Part]:
     text = step.text if step.button or is_on_its_page else _describe_way(lesson, step)
     task = step.task
     if not step.button and step.goal.get("page", "tamper") != "tamper":
-        task = f"Press {PLAYGROUND}. {task}"
+        task = f"Press {describe_way(app, 'go.playground')}. {task}"
     parts = [(text, PROSE), (task, "bold")]
     if view.setback:
         parts = [(task, "bold"), mark_setback(view)]

@@ -12,7 +12,19 @@ from textual.dom import DOMNode
 from textual.keys import key_to_character
 from textual.screen import Screen
 
-from app.base.commands import COMMANDS, GLOBAL, KINDS, MENU, CommandSpec, format_key, get_command, list_ids, name_entry
+from app.base.commands import (
+    COMMANDS,
+    GLOBAL,
+    KINDS,
+    MENU,
+    RUN,
+    CommandSpec,
+    format_key,
+    get_command,
+    list_ids,
+    name_entry,
+    name_key,
+)
 from app.base.entities import Entity
 from app.terminal.shell.accessibility import takes_letters
 from app.terminal.widgets.internals import list_bindings
@@ -163,6 +175,15 @@ def find_key(screen: Screen[Any], command_id: str) -> str:
 
 
 def describe_way(app: "Program", command_id: str) -> str:
-    """Return what follows "press" for a command on the top page: its key, or else the way through the menu."""
-    page = next(screen for screen in reversed(app.screen_stack) if not screen.is_modal)
-    return find_key(page, command_id) or name_entry(get_command(command_id).title, find_key(page, MENU))
+    """Return what follows "press" on the top page, for a global command or one of a numbered view."""
+    return _describe_way([screen for screen in app.screen_stack if not screen.is_modal], get_command(command_id))
+
+
+def _describe_way(pages: list[Screen[Any]], spec: CommandSpec) -> str:
+    *below, page = pages
+    bound = {binding.id for node in list_nodes(page) for binding in list_bindings(node)}
+    if spec.id in bound and (key := find_key(page, spec.id)):
+        return key
+    if spec.scope == RUN and below and "go.back" not in bound:  # as in a lesson, whose menu can't do it either
+        return f"{name_key('go.back')}, then {_describe_way(below, spec)}"
+    return name_entry(spec.title, find_key(page, MENU))

@@ -75,7 +75,9 @@ class KeyMaking(CanvasWidget):
     def toggle(self, _: Values) -> None:
         """Reveal or mask the rest of the secrets. Raises Refused in presenter mode."""
         if self.app.is_presenting:
-            raise Refused(f"Presenter mode hides secrets. Press {name_key('app.presenter')} to leave it.")
+            raise Refused(
+                f"Presenter mode hides secrets. To leave it, close this and press {name_key('app.presenter')}."
+            )
         self._is_revealed = not self._is_revealed
         self.refresh()
 

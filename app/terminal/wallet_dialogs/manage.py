@@ -7,7 +7,6 @@ from pathlib import Path
 from typing import Final
 
 from app.base.background import run_beside
-from app.base.commands import name_key
 from app.base.formatting import plural
 from app.base.models import Choice
 from app.base.storage.accounts import WalletAccount
@@ -18,6 +17,7 @@ from app.base.storage.wallet_files import name_twins
 from app.base.text import clean
 from app.terminal.shell.dialogs import ChoiceDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
+from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.wallet_dialogs.create import CreateWallet
 from app.terminal.wallet_dialogs.dialogs import UnlockDialog
 from app.terminal.wallet_dialogs.program import WalletProgram
@@ -50,7 +50,9 @@ def need_wallet(app: WalletProgram) -> WalletAccount:
         raise MissingFile(OF_LESSON)
     account = need_account(app)
     if app.wallets.throwaway is not None:
-        raise MissingFile(f"Your throwaway account isn't stored. Press {name_key('wallet.make')} to keep it first.")
+        raise MissingFile(
+            f"Your throwaway account isn't stored. Press {describe_way(app, 'wallet.make')} to keep it first."
+        )
     return account
 
 
@@ -59,7 +61,8 @@ async def make_wallet(app: WalletProgram) -> None:
     is_new = app.wallets.throwaway is None
     if app.wallets.problem:
         raise ChainroomError(
-            f"The wallet file can't be read. Press {name_key('wallet.restore')} to restore its keys from the phrase."
+            "The wallet file can't be read. "
+            f"Press {describe_way(app, 'wallet.restore')} to restore its keys from the phrase."
         )
     account = await app.push_screen_wait(CreateWallet(app.wallets))
     if isinstance(account, WalletAccount):
@@ -113,9 +116,9 @@ async def restore_wallet(app: WalletProgram) -> None:
         note = f" It shows the same coins as {clean(twins)}, because it has the same account." if twins else ""
         restored = f"{clean(account.label, 40)} is restored, and the wallet is unlocked.{note}"
         if dialog.found:
-            way_on = f"Press {name_key('wallet.next')} for the next account."
+            way_on = f"Press {describe_way(app, 'wallet.next')} for the next account."
         else:
-            way_on = f"Press {name_key('wallet.add')} to get back those from other runs, in their order."
+            way_on = f"Press {describe_way(app, 'wallet.add')} to get back those from other runs, in their order."
         app.show_notice(f"{restored} {describe_found(dialog.found)} {way_on}")
 
 
@@ -141,8 +144,8 @@ async def switch_wallet(app: WalletProgram) -> None:
     here = app.wallets.keystore.path
     if len(entries) < 2:
         raise ChainroomError(
-            f"There is only one wallet. Press {name_key('wallet.make')} to make another, "
-            f"or {name_key('wallet.restore')} to restore one."
+            f"There is only one wallet. Press {describe_way(app, 'wallet.make')} to make another, "
+            f"or {describe_way(app, 'wallet.restore')} to restore one."
         )
     items = []
     for entry in entries:
@@ -240,7 +243,8 @@ async def show_addresses(app: WalletProgram) -> None:
     check_available()
     if app.is_presenting:
         raise ChainroomError(
-            f"Everyone sees this screen. Press {name_key('app.presenter')} to leave presenter mode, then try again."
+            "Everyone sees this screen. "
+            f"Press {describe_way(app, 'app.presenter')} to leave presenter mode, then try again."
         )
 
     def compute(password: Secret[str]) -> str:
@@ -286,7 +290,9 @@ async def import_key_file(app: WalletProgram) -> None:
 
     def restore(values: Values) -> None:
         app.wallets.import_file(read_path(values["path"]))
-        app.show_notice(f"The wallet is restored. Press {name_key('wallet.lock')} to unlock it with its password.")
+        app.show_notice(
+            f"The wallet is restored. Press {describe_way(app, 'wallet.lock')} to unlock it with its password."
+        )
 
     lead = "Enter a file from 'Copy the key file' or 'chainroom wallet export'. It becomes another wallet."
     field = Field("path", "file", "", "such as ~/wallet-copy.json")

@@ -23,6 +23,7 @@ from app.run.payments.payment import Payment
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.dialogs import SUBMIT_KEY, ChoiceDialog, TextDialog, build_save_dialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Refused, Values
+from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.program import find_page
 from app.terminal.wallet_dialogs.dialogs import (
     QUICK_GAS,
@@ -106,7 +107,9 @@ def submit(app: WalletProgram, signed: SignedTransaction) -> None:
             "warning",
         )
     elif not app.payments.session.is_playing:
-        app.show_notice(f"The clock is stopped, so the payment waits. Press {name_key('run.pause')} to start it.")
+        app.show_notice(
+            f"The clock is stopped, so the payment waits. Press {describe_way(app, 'run.pause')} to start it."
+        )
     elif app.payments.session.is_lesson:
         app.run_worker(_watch_spread(app, signed))
 

@@ -67,7 +67,9 @@ class WordGrid(CanvasWidget):
     def toggle(self, _: Values) -> None:
         """Reveal or mask the words. Raises Refused in presenter mode."""
         if self.app.is_presenting:
-            raise Refused(f"Presenter mode hides secrets. Press {name_key('app.presenter')} to leave it.")
+            raise Refused(
+                f"Presenter mode hides secrets. To leave it, close this and press {name_key('app.presenter')}."
+            )
         self.reveal(is_revealed=not self.is_revealed)
 
     def reveal(self, *, is_revealed: bool) -> None:

@@ -1,8 +1,10 @@
 """The dialog that ``?`` opens: what happened, in plain words, then the numbers, the rule and its source."""
 
+from collections.abc import Collection
 from typing import Any
 
 from rich.text import Text
+from textual import events
 from textual.app import ComposeResult
 from textual.containers import VerticalScroll
 from textual.widgets import Static
@@ -31,12 +33,18 @@ class ExplanationModal(Modal[None]):
         bind("right", "read_more", "why.more", "Open the manual's page about it"),
     ]
 
-    def __init__(self, why: Explanation, *, source: str = "", page: str = "", **options: Any) -> None:
-        """``source`` is the rule's meaning and reference, ``page`` the manual's page that says more."""
+    def __init__(
+        self, why: Explanation, *, source: str = "", page: str = "", keys_below: Collection[str] = (), **options: Any
+    ) -> None:
+        """``source`` is the rule's meaning and reference, ``page`` the manual's page that says more.
+
+        ``keys_below`` are the keys of the commands on the screen below.
+        """
         super().__init__(**options)
         self.why = why
         self.source = source
         self.page = page
+        self._keys_below = keys_below
 
     def compose(self) -> ComposeResult:
         with VerticalScroll() as box:
@@ -51,6 +59,12 @@ class ExplanationModal(Modal[None]):
                 yield Static(self._build_numbers())
             if self.why.rule:
                 yield Static(Text(f"rule  {clean(self.why.rule, 60)}\n{clean(self.source, 1500)}"), classes="why--rule")
+
+    def on_key(self, event: events.Key) -> None:
+        """Pass a command's key on to the page below, since explanations say what to press there."""
+        if event.is_printable and event.key in self._keys_below and event.key not in self.active_bindings:
+            event.stop()
+            self.action_press(event.key)
 
     async def action_read_more(self) -> None:
         """Open the manual, if it has a page about this."""

@@ -4,7 +4,7 @@ from bisect import bisect_right
 from collections.abc import Sequence
 from typing import Any, Final, NamedTuple
 
-from app.base.commands import name_key
+from app.base.commands import get_command, name_entry
 from app.base.entities import Entity
 from app.base.formatting import format_amount, format_bytes, format_clock, format_coins, name_node, plural, shorten_hash
 from app.base.models import Cell, Column, Explanation, NamedValue, Table, Tone
@@ -182,7 +182,7 @@ def _explain_balance(world: World, address: Address, at_us: TimeUs) -> Explanati
     text = (
         f"The account's balance after block #{head.height}, the canonical head at {format_clock(at_us)}. Pending "
         "payments do not count, and those in the newest blocks can still be undone. "
-        f"Press {name_key('page.proof')} for a proof."
+        f"Press {name_entry(get_command('page.proof').title)} for a proof."
     )
     return Explanation("Balance", "ledger/account", numbers, text)
 

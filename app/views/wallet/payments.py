@@ -148,7 +148,8 @@ class Payments:
             return ""
         if balance.incoming:
             return "Your coins for the fee arrive with the next block."
-        return f"This account has no coins for the fee. To get some, press {name_keys('go.wallet', 'wallet.faucet')}."
+        way = name_keys("go.wallet", "wallet.faucet")
+        return f"This account has no coins for the fee. To get some, leave the form and press {way}."
 
     # Preparing -------------------------------------------------------------------------------------------------------
 

@@ -64,7 +64,7 @@ from chain.units import COIN_DECIMALS, SECOND, Address, NodeId
 
 NO_ACCOUNT = (
     "A call needs an account to sign and pay for it. "
-    f"Add one under “from”, or press {name_keys('go.wallet', 'wallet.faucet')}."
+    f"Add one under “from”, or leave the form and press {name_keys('go.wallet', 'wallet.faucet')}."
 )
 TRY_LATER = "What to do: change your input or, as the call reads the time, try another under “when”."
 ONLY_TRY = "Not sent: only Try can run at a later time. Clear “when” to send the call now."

@@ -6,7 +6,6 @@ Attacks that do not fit this run open another.
 import re
 from typing import Final
 
-from app.base.commands import name_key
 from app.base.formatting import to_sentence
 from app.base.models import Choice
 from app.run.attacks import NETWORK_ATTACKS, double_spend, list_attacks
@@ -16,6 +15,7 @@ from app.run.saves.starting import describe_scenario, parse_choice
 from app.run.session import SPEEDS
 from app.terminal.shell.dialogs import ChoiceDialog
 from app.terminal.shell.forms import Dialog, Field, Form, Refused, Values
+from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.program import Program, find_page
 from app.terminal.wallet_dialogs.program import WalletProgram
 from app.timeline.locations import OVERVIEW
@@ -136,7 +136,7 @@ def _ask_contract_attack(app: Program, attacks: list[Exploit]) -> None:
                 _show_attack(app, found[attack])
             elif attack.title == title:
                 app.show_notice(
-                    f"This attack happens {attack.due}. Press {name_key('run.faster')} to get there faster."
+                    f"This attack happens {attack.due}. Press {describe_way(app, 'run.faster')} to get there faster."
                 )
 
     app.push_screen(ChoiceDialog("Attacks on contracts", choices), open_chosen)

@@ -17,6 +17,7 @@ from app.run.advice import explain_mistake
 from app.terminal.shell.clipboard import copy_text
 from app.terminal.shell.dialogs import ChoiceDialog, TextDialog
 from app.terminal.shell.forms import Dialog, Field, Form, FormButton, Values
+from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.wallet_dialogs.dialogs import AccountDialog
 from app.terminal.wallet_dialogs.holders import get_holders, write_account
 from app.terminal.wallet_dialogs.manage import OF_LESSON, need_account, need_wallet, unlock
@@ -34,7 +35,7 @@ async def add_account(app: WalletProgram) -> None:
     """Add the phrase's next account, or a watch-only address. A throwaway account gets another one beside it."""
     if app.wallets.throwaway is not None and app.lesson_account is None:
         account = app.wallets.add_throwaway()
-        app.show_notice(f"{account.label} is selected. Press {name_key('wallet.faucet')} for coins.")
+        app.show_notice(f"{account.label} is selected. Press {describe_way(app, 'wallet.faucet')} for coins.")
         return
     need_wallet(app)
     if await unlock(app, "Unlock the wallet to derive a new account."):

@@ -29,6 +29,7 @@ from app.run.protocols.finality import get_promise
 from app.run.session import Session
 from app.terminal.figures.wallet import DIGITS, count_large
 from app.terminal.shell.bindings import get_bindings
+from app.terminal.shell.keys_in_force import describe_way
 from app.terminal.shell.panels import Panel, Panels
 from app.terminal.shell.view import View
 from app.terminal.views.wallet.accounts import get_coins
@@ -279,7 +280,7 @@ class WalletView(Panels, View):
             if wallets.has_timed_out:
                 self.app.show_notice(
                     "The wallet locked itself after a time without input. "
-                    f"Press {name_key('wallet.lock')} to unlock it."
+                    f"Press {describe_way(self.app, 'wallet.lock')} to unlock it."
                 )
 
     def _show_account(self, session: Session, account: WalletAccount, view: AccountView, holders: Holders) -> None:

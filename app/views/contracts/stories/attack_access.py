@@ -20,7 +20,7 @@ ATTACKS: Final = (
         stop=Breakpoint("open_purse", "set_up", "self.owner = owner"),
         clue=(
             "The function does not check the caller. "
-            f"Press {name_key('debugger.write')} to see the write that makes a stranger the owner."
+            f"In the debugger, press {name_key('debugger.write')} to see the write that makes a stranger the owner."
         ),
         due_us=TAKEN_US,
         repair="Repaired in access_fix.vy: `def __init__():` sets the owner once and for all.",
