@@ -12,7 +12,7 @@ from typing import Final, NamedTuple
 import msgspec
 from msgspec.structs import replace
 
-from app.base.storage.saves import SaveDocument, fit_name, make_identity
+from app.base.storage.saves import SaveDocument, fit_name, is_automatic_name, make_identity
 
 TAG: Final = "tag"
 """Highlight kind that keeps a ``RunTag``."""
@@ -112,7 +112,7 @@ def read_tag(document: SaveDocument) -> RunTag:
     run_id = hashlib.sha256(content.encode()).hexdigest()[:16]
     tag = RunTag(run_id, family=read_highlight(document, FAMILY), is_visit=is_experiment(scenario))
     match read_highlight(document, ORIGIN).split(" ", 2):
-        case [identity, bookmarks_digest, name]:
+        case [identity, bookmarks_digest, name] if not is_automatic_name(name):
             tag.save = SaveLink(fit_name(name), identity, bookmarks_digest)
     return tag
 

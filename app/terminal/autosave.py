@@ -22,6 +22,7 @@ from app.run.saves.saving import keep_captions
 from app.run.session import Session
 from app.run.snapshots.run_cache import measure_work, take_snapshot
 from app.terminal.shell.program import Program
+from app.terminal.shell.run_screen import RunScreen
 from app.terminal.shell.waiting import Cancelled, Wait
 
 if TYPE_CHECKING:
@@ -133,6 +134,9 @@ class Autosave:
 
     async def save_run(self) -> str:
         """Save the run so that the next start continues it, and the futures that couldn't be saved before."""
+        for screen in self._app.screen_stack:
+            if isinstance(screen, RunScreen):
+                screen.release_clock()
         for future in self._unsaved[:]:
             document = build_document(future)
             if document is None or not await run_beside(keep_future, self._app.saves, document):

@@ -165,7 +165,7 @@ def is_left(name: str) -> bool:
     return _LEFT_AT.search(name) is not None
 
 
-def _has_automatic_name(name: str) -> bool:
+def is_automatic_name(name: str) -> bool:
     """Return whether a name is like those that the program gives. Earlier releases recorded nothing else."""
     return is_left(name) or re.search(rf"{FUTURE}\d+$", name) is not None
 
@@ -200,7 +200,7 @@ def get_other_tables(database: TinyDB) -> Tables:
 def read_entry(path: Path, name: str = "", *, is_shipped: bool = False) -> SaveEntry:
     """Return the summary of a file, even if it is damaged. ``name`` is by default that of the file."""
     name = name or remove_suffix(path.name, SUFFIX)
-    is_automatic = _has_automatic_name(name)
+    is_automatic = is_automatic_name(name)
     summary = {}
     failure = None
     identity = ""

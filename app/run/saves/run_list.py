@@ -142,7 +142,7 @@ def _describe_family(family: Sequence[_Run]) -> Iterator[Choice]:
         if run is not first:
             title = f"└ {difference if difference and _name(run) == _name(first) else title}"
         summary = summarize(run.document)
-        facts = (_describe_work(summary), name_time(run.document["end_us"]), run.protocol.replace("-", " "))
+        facts = (name_time(run.document["end_us"]), _describe_work(summary), run.protocol.replace("-", " "))
         if run.entry is None:
             yield Choice(run.key, title, _join("open now", *facts))
         else:

@@ -12,10 +12,10 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from app.run.payments.gifts import can_get_gift
 from app.base.storage.errors import MissingFile, StorageError, UnknownName
 from app.base.storage.saves import LAST, SaveDocument, Saves
 from app.run.bookmarks import Bookmarks
+from app.run.payments.gifts import can_get_gift
 from app.run.saves.class_stamp import ClassStamp, read_stamp
 from app.run.saves.last_run import CLASS_NODES, open_session, save_killed
 from app.run.saves.states import get_notes, read_run

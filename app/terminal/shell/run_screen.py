@@ -200,6 +200,9 @@ class RunScreen(Phased, BaseScreen):
             transport.show(transport.view._replace(work=work))
             self.show_hints()
 
+    def release_clock(self) -> None:
+        """Give the run the user's speed back, if this page has borrowed it."""
+
     def show_invitation(self, invitation: Invitation | None) -> None:
         """Show the tour's line, or remove it."""
         if invitation is None and self._invitation_bar is not None:

@@ -131,6 +131,10 @@ class FollowPage(RunScreen):
             self._pacer.move_to(self.app.session)
         self._pacer.release()
 
+    def release_clock(self) -> None:
+        """End the slow motion."""
+        self._pacer.release()
+
     def on_unmount(self) -> None:
         """Give the clock back."""
         self._pacer.release()

@@ -159,7 +159,12 @@ class OpenDialog(ChoiceDialog):
                     text = content
         if is_line(text):
             return [Choice(f"moment/{text.strip()}", "the moment you pasted", "It is recomputed and verified.")]
-        return [*super().find(text), *files]  # a word that is searched for may be a file's name by chance
+        lines = super().find(text)
+        if text.strip():  # a name means its scenario or save before the runs that are called after it
+            named = [line for line in lines if not line.key.startswith((f"{LIVE}/", f"{OPEN}/"))]
+            first = [line for line in named if line.title.casefold().startswith(text.strip().casefold())]
+            lines = [*first, *(line for line in lines if line not in first)]
+        return [*lines, *files]  # a word that is searched for may be a file's name by chance
 
 
 def _list_open(app: WalletProgram) -> list[Session]:

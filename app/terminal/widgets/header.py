@@ -101,7 +101,7 @@ class HeaderBar(CanvasWidget):
                 if main_cells + cell_len(heights) + 3 <= room:
                     return heights, first
         return next(
-            (choice for choice in choices if cell_len(choice[0]) + cell_len(choice[1]) + 3 <= room), choices[-1]
+            (choice for choice in choices if cell_len(choice[0]) + cell_len(f"{choice[1]} ▾") + 3 <= room), choices[-1]
         )
 
 

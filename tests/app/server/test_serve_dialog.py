@@ -48,7 +48,12 @@ async def test_a_class_is_paused_while_the_terminal_shows_something_else(
             assert not (await client.get("/class/me")).json()["is_playing"]
             assert not (await client.get("/run")).json()["is_playing"]
 
-            await pilot.press("O" if way == "recording" else "end")
+            teacher = {"Authorization": f"Bearer {room.members.issue_teacher_token()}"}
+            (warning,) = (await client.get("/class", headers=teacher)).json()["warnings"]
+            if way == "past":
+                assert warning in (await client.post("/class/past", json={"span": "1s"}, headers=teacher)).text
+                assert not program.session.bookmarks
+            await pilot.press(warning.split()[-2])  # the key that it names
             await wait_until(lambda: program.session is room.host.session and program.session.is_live)
             assert (await client.post("/class/me/payments", json=payment)).status_code == 201
             assert (await client.get("/class/me")).json()["is_playing"]

@@ -190,7 +190,7 @@ async def test_both_runs_are_futures_after_a_restart(tmp_path: Path, monkeypatch
         assert player.app.world.consensus.name == "tendermint"
         for other in ("proof-of-work", "tendermint"):
             await player.press(*in_menu("Futures"))
-            await player.see("Sandbox under Proof of Work", "Sandbox under Tendermint")
+            await player.see("Proof of Work · now", "sandbox under Tendermint")
             assert len(player.app.futures) == 2
             await player.press("enter", "enter")
             await player.until(lambda other=other: player.app.world.consensus.name == other, other)
@@ -215,4 +215,4 @@ async def test_a_locked_wallet_is_asked_before_it_signs_again(start_still: Any, 
         await pilot.press("w")
         await app.wait_until(lambda: "Maya signed it" in app.get_text())
         await pilot.press(*in_menu("Futures"))
-        await app.wait_until(lambda: " under Proof of Work" in app.get_text())
+        await app.wait_until(lambda: "Proof of Work · now" in app.get_text())

@@ -15,6 +15,7 @@ from app.run.saves.last_run import build_document
 from app.run.saves.starting import read_shipped_scenario
 from app.run.saves.states import get_notes
 from app.run.session import Session
+from app.run.tag import read_tag
 from chain.replay import iter_verification
 from chain.scenario import build
 from chain.simulation.commands import RequestCoins
@@ -75,7 +76,8 @@ def test_the_journal_restores_the_same_document_as_a_save(tmp_path: Path, sessio
     assert not take(tmp_path / "saves"), "it is still being written"
     abandon(journal)
     [document] = take(tmp_path / "saves")
-    assert document == {key: value for key, value in expected.items() if key != "highlights"}
+    assert document | {"highlights": ()} == expected | {"highlights": ()}
+    assert read_tag(document).id == session.tag.id
     deque(iter_verification(document))
     assert not list((tmp_path / "saves").iterdir())
 
