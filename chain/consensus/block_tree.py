@@ -25,7 +25,11 @@ Nodes = npt.NDArray[np.intp]
 
 @dataclass(slots=True, eq=False)
 class BlockRecord:
-    """A published block, with its arrival and finality at each node. It belongs to one run, and equals only itself."""
+    """A published block, with its arrival and finality at each node.
+
+    Records of the same block are equal, also in different runs, where their times and indices may differ. Whatever
+    depends on those has to compare with ``is``.
+    """
 
     index: int
     """Position in order of publication; genesis is 0."""
@@ -54,6 +58,12 @@ class BlockRecord:
     """The child each node prefers (-1: the first it received), with the time of each change; None if never set."""
     shortcut: "BlockRecord | None" = None
     """An ancestor by way of which any other is found in logarithmic time."""
+
+    def __eq__(self, other: object) -> bool:
+        return self.hash == other.hash if isinstance(other, BlockRecord) else NotImplemented
+
+    def __hash__(self) -> int:
+        return hash(self.hash)
 
     def __repr__(self) -> str:
         return (

@@ -85,13 +85,21 @@ def test_a_block_is_known_once_its_parent_is() -> None:
     assert get_heads(entries, 90)[1] == made["b"].hash
 
 
-def test_a_block_of_another_run_is_another_record():
-    runs = [build(read_shipped_scenario("classroom"), 7) for _ in range(2)]
-    for run in runs:
-        run.run_until(60 * SECOND)
-    one, other = (run.world.get_canonical() for run in runs)
-    assert one.hash == other.hash
-    assert one != other
+def test_a_block_equals_itself_in_a_copy_that_has_run_on():
+    run = build(read_shipped_scenario("classroom"), 7)
+    run.run_until(60 * SECOND)
+    head = run.world.get_canonical()
+    copy = run.copy()
+    copy.run_until(90 * SECOND)
+    assert copy.world.tree.records.index(head) == head.index
+    assert head in set(copy.world.tree.iter_branch(copy.world.get_canonical()))
+    assert head not in (head.parent, head.hash, None)
+
+
+def test_comparing_blocks_walks_no_chain():
+    names = ["g", *map(str, range(1, 2001))]
+    tree, _ = grow([(name, parent, int(name), 0, (0, 0, 0)) for parent, name in pairwise(names)])
+    assert tree.freeze()().records[-1] == tree.records[-1]
 
 
 def test_an_ancestor_is_found_without_walking_the_chain_also_in_a_copy(monkeypatch: pytest.MonkeyPatch) -> None:
