@@ -238,8 +238,9 @@ async def _set_higher_nonce(caller: Caller, address: Address, nonce: int) -> boo
 
 
 async def _add_balance(caller: Caller, address: Address, wei: int) -> bool:
+    tip = await caller.service.wait_for_tip(caller.node)  # its payments count too
     reader = caller.read_chain()
-    balance = reader.ledger.state(reader.head.hash).get_account(address).balance + wei // reader.wei
+    balance = reader.ledger.state(tip.hash).get_account(address).balance + wei // reader.wei
     return await _set(caller, address=address, balance=balance)
 
 

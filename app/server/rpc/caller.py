@@ -14,6 +14,7 @@ from functools import partial
 from secrets import token_bytes
 from typing import Any, Final, NamedTuple, TypeVar
 
+from app.run.blocks.heads import get_node_tip
 from app.run.engine_thread import run_in_turns
 from app.run.faults.liveness import get_interval_us
 from app.run.session import SLICE_EVENTS, Session
@@ -22,6 +23,7 @@ from app.server.host import SessionHost
 from app.server.rpc.chain_reader import ChainReader
 from app.server.rpc.chains import Startup
 from app.server.rpc.values import TOO_MUCH, RpcError
+from chain.consensus.block_tree import BlockRecord
 from chain.errors import ChainroomError, CommandRefused
 from chain.simulation.commands import DropTransactions, MineBlock, SetAccount, SetNextBlock
 from chain.simulation.simulation import Simulation
@@ -35,7 +37,11 @@ SNAPSHOTS_US: Final = 10_000
 ARRIVAL_US: Final = 50_000
 """Time in which a block reaches all nodes of a dev chain."""
 DECISION_US: Final = 5 * SECOND
-"""Time after which a block that a node has not adopted is no longer waited for."""
+"""Time in which a network that works delivers a block and votes on it."""
+DECISION_BLOCKS: Final = 10
+"""Block intervals that a change of state waits beyond that, since a block may need successors to be accepted."""
+STEP_US: Final = 10_000
+"""How often it looks at the chain meanwhile."""
 
 
 class RunSnapshot(NamedTuple):
@@ -185,12 +191,55 @@ class Service:
         return found
 
     async def change_state(self, node: int, *commands: SetAccount | SetNextBlock) -> None:
-        """Change the state after a node's head. A block that is on its way would undo that, so it arrives first."""
-        newest = self.host.world.tree.records[-1]
-        until_us = newest.published_us + DECISION_US if self.keys and not self.is_by_hand else 0
-        while self.host.now_us < until_us and self.read_chain(node).head.height < newest.height:
-            await self.pass_time(self.host.now_us + ARRIVAL_US)
-        await self.host.submit(*commands)
+        """Change the state after a node's tip, and wait until that block is accepted, so that clients see the change.
+
+        Raises RpcError, and as ``SessionHost.submit`` does.
+        """
+        while commands:
+            tip = await self.wait_for_tip(node)
+            await self.host.submit(*commands)
+            if not await self._is_rejected(node, tip):
+                return
+
+    async def wait_for_tip(self, node: int) -> BlockRecord:
+        """Return the block that a node builds on, once no other is on its way that would undo a change to its state.
+
+        A halted chain keeps the tip that it has. Raises RpcError if the chain grows without such a moment.
+        """
+        await self.host.settle()
+        first = self._get_tip(node)
+        is_calm = await self._wait_until(lambda: not self._expects_block(node))
+        tip = self._get_tip(node)
+        if not is_calm and tip.height > first.height + 1:
+            raise RpcError("the state can't be changed: a block above this node's head is always on its way already")
+        return tip
+
+    def _get_tip(self, node: int) -> BlockRecord:
+        return get_node_tip(self.host.world, node, self.host.now_us)
+
+    def _expects_block(self, node: int) -> bool:
+        tip = self._get_tip(node)
+        now_us = self.host.now_us
+        for record in self.host.world.tree.records[tip.index + 1 :]:
+            known_us = record.get_known_us(node)
+            is_arriving = now_us < known_us <= now_us + DECISION_US
+            awaits_votes = known_us <= now_us and record.height > tip.height and not self.is_by_hand
+            if is_arriving or awaits_votes:
+                return True
+        return False
+
+    async def _is_rejected(self, node: int, block: BlockRecord) -> bool:
+        """Wait for a node's decision on a block, and return whether it has accepted another one instead."""
+        is_decided = await self._wait_until(lambda: self.read_chain(node).head.height >= block.height)
+        return is_decided and self.read_chain(node).head.get_ancestor(block.height) != block
+
+    async def _wait_until(self, holds: Callable[[], bool]) -> bool:
+        """Let a dev chain run until a condition holds, and return whether it does. Other runs keep their own time."""
+        until_us = self.host.now_us + DECISION_US + DECISION_BLOCKS * (get_interval_us(self.host.world) or 0)
+        while self.keys and self.host.now_us < until_us and not holds():
+            await self.pass_time(self.host.now_us + STEP_US)
+            self._rest()
+        return holds()
 
     async def automine(self, node: int) -> None:
         """If automine is on, mine until no transaction is ready. One that waits for an earlier nonce gets no block.

@@ -1,5 +1,7 @@
 """A development chain confirms payments under every protocol, and its methods either work or change nothing."""
 
+from pathlib import Path
+
 import httpx2
 import pytest
 
@@ -20,10 +22,14 @@ from chain.units import MILLISECOND, SECOND
 pytestmark = pytest.mark.crossing
 
 STARTER = str(get_shipped_manual() / "starter.py")
+FILES = Path(__file__).parents[3] / "protocol_files"
 MINED = ("ghost", "proof-of-work")
 SHOP = "0x" + "77" * 20
 PAYMENT = {"to": SHOP, "value": "0x1"}
 every_protocol = pytest.mark.parametrize("protocol", [*PROTOCOLS, pytest.param(STARTER, id="file")])
+agreeing_protocols = pytest.mark.parametrize(
+    "protocol", [*PROTOCOLS, *(pytest.param(str(FILES / f"{name}.py"), id=name) for name in ("pbft", "simplex"))]
+)
 
 
 class DevChain:
@@ -46,6 +52,13 @@ class DevChain:
     def wait(self, span_us):
         self.host.session.simulation.run_until(self.host.now_us + span_us)
         self.host.session.go_live()
+
+    async def publish_block(self):
+        """Go on until a block has just been published."""
+        count = len(self.host.world.tree)
+        await self.ask("evm_mine")
+        while len(self.host.world.tree) == count:
+            self.wait(2 * MILLISECOND)
 
 
 @every_protocol
@@ -76,14 +89,47 @@ async def test_mining_on_request_works_or_changes_nothing(tmp_path, protocol, re
         assert chain.host.session.simulation.compute_digest() == before
 
 
-@pytest.mark.parametrize("protocol", [name for name in PROTOCOLS if name not in MINED])
-async def test_a_block_on_its_way_does_not_undo_a_change_of_state(tmp_path, protocol):
+@agreeing_protocols
+@pytest.mark.parametrize("node", [0, 1])
+async def test_a_confirmed_change_of_state_shows_at_once_and_stays(tmp_path, protocol, node):
     chain = DevChain(tmp_path, protocol, "consensus.interval=1s")
-    records = chain.host.world.tree.records
-    while records[-1].height < 2:
-        chain.wait(5 * MILLISECOND)
-    await chain.ask("anvil_setBalance", SHOP, "0x5")
+    word = "0x" + "05" * 32
+    changes = [
+        ("anvil_setBalance", "eth_getBalance", [], "0x5"),
+        ("anvil_addBalance", "eth_getBalance", [], "0x5"),
+        ("hardhat_setNonce", "eth_getTransactionCount", [], "0x5"),
+        ("anvil_setCode", "eth_getCode", [], "0x6005"),
+        ("anvil_setStorageAt", "eth_getStorageAt", ["0x1"], word),
+    ]
+    expected = []
+    for number, (setter, getter, slot, value) in enumerate(changes * 2):
+        await chain.publish_block()
+        chain.wait(number**2 * MILLISECOND)
+        location = [f"0x{0xABC000 + number:040x}", *slot]
+        assert await chain.ask(setter, *location, value, node=node) is True
+        assert await chain.ask(getter, *location, node=node) == value
+        expected.append((getter, location, value))
+    chain.wait(6 * SECOND)
+    for getter, location, value in expected:
+        assert await chain.ask(getter, *location) == value
+
+
+async def test_a_change_that_the_next_block_would_undo_is_refused(tmp_path):
+    chain = DevChain(tmp_path, str(FILES / "jolteon.py"), "consensus.interval=1s")  # its head is its final block
     chain.wait(3 * SECOND)
+    assert "always on its way" in (await chain.ask("anvil_setBalance", SHOP, "0x5"))["message"]
+    assert await chain.ask("eth_getBalance", SHOP) == "0x0"
+
+
+@agreeing_protocols
+async def test_adding_to_a_balance_keeps_a_payment_that_is_on_its_way(tmp_path, protocol):
+    chain = DevChain(tmp_path, protocol, "consensus.interval=1s")
+    await chain.ask("eth_sendTransaction", PAYMENT)
+    while not chain.host.world.tree.records[-1].block.transactions:
+        await chain.publish_block()
+    for _ in range(2):
+        await chain.ask("anvil_addBalance", SHOP, "0x2", node=3)
+    chain.wait(6 * SECOND)
     assert await chain.ask("eth_getBalance", SHOP) == "0x5"
 
 
