@@ -6,7 +6,9 @@ carry no ID, only tags: digests of it that differ from one assignment to the nex
 
 import re
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from decimal import Decimal
+from functools import partial
 from typing import Final, NamedTuple
 
 from app.base.storage.list_table import ListRow, ListTable
@@ -27,6 +29,8 @@ CLASS: Final = re.compile(r"\d{1,2} ?[^\W\d_]{1,3}\d?")
 """Such as ``7b``."""
 WHOLE_NUMBER: Final = re.compile(r"(\d+)[.,]00?")
 """Such as ``1001.0``, which a spreadsheet has made of the ID 1001."""
+GROUPED_NUMBER: Final = re.compile(r"\d{1,3}([,. '’]\d{3})+")
+SCIENTIFIC_NUMBER: Final = re.compile(r"\d([.,]\d+)?[eE]\+?\d\d?")
 TAG_LETTERS: Final = 6
 
 
@@ -46,6 +50,8 @@ class Member(NamedTuple):
     """Whether only the order of the list tells them from a namesake."""
     numbers: tuple[str, ...] = ()
     """Their IDs with any leading zeros, even if only those tell them from a classmate's."""
+    other_keys: tuple[str, ...] = ()
+    """What the tags of a link may stand for that was given out earlier."""
 
     def assign(self, code: str) -> Student:
         """Return the student as their personal link has them."""
@@ -69,17 +75,31 @@ def list_members(
     table: ListTable, heading: ListRow | None, rows: Sequence[ListRow], names: Sequence[str], numbered: Sequence[str]
 ) -> tuple[Member, ...]:
     """Return the student in each row."""
+    read = partial(_read_members, table, heading, rows, names, numbered)
+    # Up to 0.6.1, IDs were read as written. And a spreadsheet may have formatted them since the links were made.
+    readings = zip(read(_drop_decimals), read(str), read(_drop_formatting), strict=True)
+    return tuple(member._replace(other_keys=written.keys + plain.keys) for member, written, plain in readings)
+
+
+def _read_members(
+    table: ListTable,
+    heading: ListRow | None,
+    rows: Sequence[ListRow],
+    names: Sequence[str],
+    numbered: Sequence[str],
+    read_id: Callable[[str], str],
+) -> tuple[Member, ...]:
     titles = [re.sub("([a-z])([A-Z])", r"\1 \2", cell).replace("_", " ") for cell in heading.cells] if heading else []
     shared = {column for column, title in enumerate(titles) if SHARED_HEADING.search(title.casefold())}
-    columns = [column for column in _find_id_columns(titles, rows) if column not in shared]
+    columns = [column for column in _find_id_columns(titles, rows, read_id) if column not in shared]
     lines = table.text.splitlines()
     members = []
     for row, name, unique in zip(rows, names, numbered, strict=True):
         cells = [cell for cell in map(row.get, columns) if any(map(str.isalnum, cell)) and "@" not in cell]
-        numbers = tuple(map(_drop_decimals, cells))
+        numbers = tuple(map(read_id, cells))
         written = " ".join(lines[row.line - 1 : row.last_line])  # cells have lost “<ana@example.org>”
         emails = [email for email in _find_emails(written) if email not in map(row.get, shared)]
-        ids = tuple(dict.fromkeys((*numbers, *emails, *cells)))  # up to 0.6.1, links kept the decimals
+        ids = tuple(dict.fromkeys((*numbers, *emails, *cells)))
         members.append(Member(name, name, unique, keys=(*numbers[:1], *emails[:1]), ids=ids, numbers=numbers))
     return _distinguish(_drop_shared_keys(members), rows)
 
@@ -88,16 +108,23 @@ def _drop_decimals(cell: str) -> str:
     return number[1] if (number := WHOLE_NUMBER.fullmatch(cell)) else cell
 
 
+def _drop_formatting(cell: str) -> str:
+    """Return ``20,261,001`` or ``2.0261001E+07`` as plain digits."""
+    if SCIENTIFIC_NUMBER.fullmatch(cell):
+        return f"{Decimal(cell.replace(',', '.')):.0f}"
+    return re.sub(r"\D", "", cell) if GROUPED_NUMBER.fullmatch(cell) else _drop_decimals(cell)
+
+
 def _find_emails(text: str) -> list[str]:
     return [word for word in re.split(r"[\s<>\",;|]+", text) if "@" in word[1:-1]]
 
 
-def _find_id_columns(titles: Sequence[str], rows: Sequence[ListRow]) -> list[int]:
+def _find_id_columns(titles: Sequence[str], rows: Sequence[ListRow], read_id: Callable[[str], str]) -> list[int]:
     """Return the columns with IDs. Without such a heading, those in which everyone has another long number."""
     if headed := [column for column, title in enumerate(titles) if ID_HEADING.search(title.casefold())]:
         return headed
-    width = max(len(row.cells) for row in rows)
-    columns = [[_drop_decimals(row.get(column)) for row in rows] for column in range(width)]
+    width = min(len(row.cells) for row in rows)
+    columns = [[read_id(row.get(column)) for row in rows] for column in range(width)]
     return [
         column
         for column, cells in enumerate(columns)

@@ -113,7 +113,7 @@ class Roster:
         return next((member for member in self.members if member.numbered.casefold() == name.casefold()), None)
 
     def _compute_all_tags(self, code: str) -> dict[Member, set[str]]:
-        return {member: {compute_tag(code, key) for key in member.ids} for member in self.members}
+        return {member: {compute_tag(code, key) for key in member.ids + member.other_keys} for member in self.members}
 
     def _list_tagged(self, author: Student) -> list[Member]:
         """Another export of the class may have only one of a student's keys, or none. The name then has to fit too."""

@@ -145,6 +145,28 @@ def test_a_link_that_was_made_with_the_decimals_keeps_its_mark() -> None:
     assert read_marks() == {"1002.0": "1"}
 
 
+@pytest.mark.parametrize("heading", ["Name,Matr,Class", ""])
+@pytest.mark.parametrize(
+    ("second_class", "key", "name"),
+    [("7b", "Ana Ruiz (7b)", "Ana Ruiz"), ("7a", "Ana Ruiz (2)", "Ana Ruiz 2"), ("7b", "1003", "Ana Ruiz")],
+    ids=["0.6.1 by class", "0.6.1 by position", "0.6.2"],
+)
+def test_a_namesakes_link_of_any_release_keeps_its_mark(heading: str, second_class: str, key: str, name: str) -> None:
+    rows = ["Ana Ruiz,1001.0,7a", "Ben Ode,1002.0,7a", f"Ana Ruiz,1003.0,{second_class}"]
+    link = f"set={EXAM.name}&code=k7-{compute_tag('k7', key)}&student={name}"
+    grade({"a.zip": sit(link)}, write_list(rows, heading))
+    assert read_marks() == {"1003.0": "1"}
+
+
+@pytest.mark.parametrize("heading", ["Name,ID", "Name,Matr"])
+@pytest.mark.parametrize("form", ["1,00{}", "1.00{}", "1 00{}", "1.00{}E+03"])
+def test_a_link_keeps_its_mark_after_a_spreadsheet_has_formatted_the_ids(heading: str, form: str) -> None:
+    link = assign(write_list(ROWS, heading))[1]
+    rows = [f'{row.partition(",")[0]},"{form.format(number)}"' for number, row in enumerate(ROWS, 1)]
+    grade({"a.zip": sit(link)}, write_list(rows, heading))
+    assert read_marks() == {form.format(2): "1"}
+
+
 def test_namesakes_who_type_the_same_are_asked_about_apart() -> None:
     link = enter("Anna Schmidt")
     files = {"a.zip": sit(link), "b.zip": sit(link, right=(), wrong=(FIRST,))}
