@@ -77,7 +77,7 @@ class Comparison:
             self._running = self._build(self.protocol)
         try:
             if self._running.run_until(self.until_us, max_events):
-                self.refusals += _describe_refusals(self._running)
+                self.refusals += describe_refusals(self._running)
                 self.scores.append(compute_score(self._running))
                 self._running = None
         except InvalidProtocol:
@@ -93,7 +93,8 @@ class Comparison:
             raise InvalidScenario(f"{error.thing} under {protocol}", error.value, error.allowed) from None
 
 
-def _describe_refusals(simulation: Simulation) -> list[str]:
+def describe_refusals(simulation: Simulation) -> list[str]:
+    """Return a sentence for each event of its scenario that a run has refused."""
     protocol = simulation.world.consensus.name
     refused = (record for record in simulation.history.records if record.kind == "refused-command")
     return [f"{protocol} ran without the event at {format_time(record.time_us)}: {record.detail}" for record in refused]

@@ -14,7 +14,7 @@ import msgspec
 from chain.consensus.file_loading import call_with_files
 from chain.consensus.registry import list_files
 from chain.errors import ChainroomError
-from chain.lab.compare import compute_score
+from chain.lab.compare import compute_score, describe_refusals
 from chain.lab.spawning import find_obstacle
 from chain.rules_version import RULES_VERSION
 from chain.scenario import Scenario, apply_settings, build, to_table
@@ -48,6 +48,13 @@ class Trial(NamedTuple):
         return names | {"seed": self.seed} | origin
 
 
+class TrialResult(NamedTuple):
+    """The row of a run, and a sentence for each event of the scenario that it has refused."""
+
+    row: Row
+    refusals: list[str]
+
+
 def compute_scenario_hash(scenario: Scenario) -> str:
     """Return a hash of all values that affect a run, so not of its name, description, seed and length."""
     shown = ("name", "title", "description", "view", "seed", "until")
@@ -66,10 +73,11 @@ def build_trials(scenario: Scenario, varied: Varied, seeds: int, until_us: TimeU
 
 def run_trial(trial: Trial) -> Row:
     """Return the row of a run: its key and its scoreboard values (docs/experiments.md)."""
-    return _compute_row(trial, _measures)
+    return compute_result(trial).row
 
 
-def _compute_row(trial: Trial, measures: Sequence[Measure]) -> Row:
+def compute_result(trial: Trial, measures: Sequence[Measure] = _measures) -> TrialResult:
+    """Execute a run, and measure it."""
     scenario = apply_settings(trial.scenario, dict(trial.settings))
     simulation = build(scenario, trial.seed)
     simulation.run_until(trial.until_us)
@@ -82,7 +90,18 @@ def _compute_row(trial: Trial, measures: Sequence[Measure]) -> Row:
     for measure in measures:
         found = measure(simulation)
         row |= found if isinstance(found, Mapping) else {getattr(measure, "__name__", "measure"): found}
-    return row
+    return TrialResult(row, describe_refusals(simulation))
+
+
+def list_refusals(results: Sequence[TrialResult], varied: Varied) -> list[str]:
+    """Return each refusal once, with the varied settings that all of its runs have in common."""
+    keys = [key for key in varied if key != "consensus.protocol"]  # the sentence names it
+    notes = []
+    for refusal in sorted({refusal for result in results for refusal in result.refusals}):
+        first, *others = (result.row for result in results if refusal in result.refusals)
+        common = [f"{key}={first[key]}" for key in keys if all(row[key] == first[key] for row in others)]
+        notes.append(f"with {', '.join(common)}, {refusal}" if common else refusal)
+    return notes
 
 
 def list_flat_keys(rows: Sequence[Row], columns: Sequence[str], varied: Varied) -> list[str]:
@@ -101,29 +120,32 @@ def run_sweep(
 ) -> list[Row]:
     """Run all trials on all cores, with progress on a terminal. Return the rows in order.
 
+    Refused events are named on standard error.
     Raises InvalidScenario, and ChainroomError if a worker process is killed.
     """
     trials = build_trials(scenario, varied, seeds, until)
-    rows: list[Row] = []
-    for row in _run_trials(trials, [measure] if measure else []):
-        rows.append(row)
+    results: list[TrialResult] = []
+    for result in _run_trials(trials, [measure] if measure else []):
+        results.append(result)
         if sys.stderr and sys.stderr.isatty():
-            end = "\n" if len(rows) == len(trials) else ""
-            print(f"\r{len(rows)} of {len(trials)} runs", end=end, file=sys.stderr, flush=True)
-    return rows
+            end = "\n" if len(results) == len(trials) else ""
+            print(f"\r{len(results)} of {len(trials)} runs", end=end, file=sys.stderr, flush=True)
+    for refusal in list_refusals(results, varied):
+        print(f"note: {refusal}", file=sys.stderr)
+    return [result.row for result in results]
 
 
-def _run_trials(trials: list[Trial], measures: list[Measure]) -> Iterator[Row]:
+def _run_trials(trials: list[Trial], measures: list[Measure]) -> Iterator[TrialResult]:
     # forked processes know all that the caller has defined; other systems can't fork safely
     can_fork = sys.platform == "linux"
     if not can_fork and (obstacle := find_obstacle(measures[0] if measures else None)):
         print(f"This sweep runs on one core. To use all of them, {obstacle}", file=sys.stderr)
-        yield from (_compute_row(trial, measures) for trial in trials)
+        yield from (compute_result(trial, measures) for trial in trials)
         return
     context = get_context("fork" if can_fork else "spawn")
     try:
         with concurrent.futures.ProcessPoolExecutor(None, context, _add_measures, (measures,)) as pool:
-            yield from pool.map(partial(call_with_files, list_files(), run_trial), trials)
+            yield from pool.map(partial(call_with_files, list_files(), compute_result), trials)
     except concurrent.futures.BrokenExecutor:
         raise ChainroomError(WORKER_KILLED) from None
 

@@ -40,7 +40,17 @@ from chain.consensus.protocol_file import find_file_name
 from chain.errors import InvalidInput
 from chain.lab.compare import Comparison
 from chain.lab.futures import Future, open_run, run_future, summarize
-from chain.lab.sweep import PROVENANCE, Row, Trial, build_trials, list_flat_keys, run_trial
+from chain.lab.sweep import (
+    PROVENANCE,
+    Row,
+    Trial,
+    TrialResult,
+    build_trials,
+    compute_result,
+    list_flat_keys,
+    list_refusals,
+    run_trial,
+)
 from chain.replay import record
 from chain.scenario import apply_settings, build
 from chain.schema import suggest
@@ -187,10 +197,12 @@ def sweep_settings(
     combinations = [apply_settings(described, dict(trial.settings)) for trial in trials if trial.seed == 1]
     idle = note_idle_keys(settings, described, combinations, varied)
     try:
-        rows = fill_table(table, columns, trials, dask)
+        rows, computed = fill_table(table, columns, trials, dask)
     except WorkInterrupted as error:
         raise WorkInterrupted(f"{error} The same command continues the sweep in {table}.") from None
     print_text(f"{plural(len(rows), 'row')} in {table}")
+    for refusal in list_refusals(computed, varied):
+        note(refusal)
     results = dict.fromkeys(list_flat_keys(rows, columns, varied), "results")
     if (svg is not None or is_plot_chosen) and y not in (*varied, "seed"):
         results = dict.fromkeys(list_flat_keys(rows, [*varied, "seed", y], varied), y) | results
@@ -201,9 +213,12 @@ def sweep_settings(
         write_new(svg, draw_sweep(described.title, rows, list(varied), x, y).encode())
 
 
-def fill_table(path: Path, columns: list[str], trials: Sequence[Trial], dask: str) -> list[Row]:
+def fill_table(
+    path: Path, columns: list[str], trials: Sequence[Trial], dask: str
+) -> tuple[list[Row], list[TrialResult]]:
     """Run the trials that the file has no row for, and return the rows of all trials, which come first in the file.
 
+    Also return the results that tell which events were refused.
     A table of another scenario or release is renamed.
     """
     keys = {tuple(map(str, trial.get_key().values())): trial for trial in trials}
@@ -224,11 +239,31 @@ def fill_table(path: Path, columns: list[str], trials: Sequence[Trial], dask: st
         if earlier is not None:
             print_text(f"{path} had results of another scenario or release, which are now in {earlier.name}.")
         missing = [trial for name, trial in keys.items() if name not in rows]
+        results = _repeat_events([trial for name, trial in keys.items() if name in rows])
         with show_progress("running", len(missing)) as advance, path.open("a", encoding="utf-8", newline="") as file:
-            for number, row in enumerate(work_on(missing, run_trial, dask) if missing else (), 1):
+            for number, result in enumerate(work_on(missing, compute_result, dask) if missing else (), 1):
+                results.append(result)
+                row = result.row
                 csv.DictWriter(file, columns, lineterminator="\n").writerow(row)
                 file.flush()
                 rows[tuple(str(row[name]) for name in key)] = row
                 advance(number)
         write_table(path, columns, ({name: rows[name] for name in keys} | rows).values())
-    return [rows[name] for name in keys]
+    return [rows[name] for name in keys], results
+
+
+def _repeat_events(finished: Sequence[Trial]) -> list[TrialResult]:
+    """Run one seed of each combination up to its last event, since a table doesn't say which events were refused."""
+    shortened = []
+    for trial in (trial for trial in finished if trial.seed == 1):
+        events = apply_settings(trial.scenario, dict(trial.settings)).event
+        if times_us := [int(event.at) for event in events if int(event.at) <= trial.until_us]:
+            shortened.append(trial._replace(until_us=TimeUs(max(times_us))))
+    if not shortened:
+        return []
+    results = []
+    with show_progress("checking events", len(shortened)) as advance:
+        for result in work_on(shortened, compute_result):
+            results.append(result)
+            advance(len(results))
+    return results

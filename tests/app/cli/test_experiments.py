@@ -282,6 +282,15 @@ def test_a_comparison_names_each_event_that_a_protocol_refused(chainroom, tmp_pa
     assert len(json.loads(result.stdout)) == 2
 
 
+def test_a_sweep_names_a_refused_event_once_also_when_it_is_continued(chainroom, tmp_path):
+    scenario = tmp_path / "liar.toml"
+    scenario.write_text('[[event]]\nat = "5s"\ncommand = "turn-byzantine"\nnode = 2\nbehaviour = "equivocating"\n')
+    options = ["--vary", "consensus.protocol=raft,tendermint", "--until", "10s", "--seeds", 2]
+    for _ in range(2):
+        (note,) = chainroom("lab", "sweep", scenario, *options, "--csv", tmp_path / "table.csv").stderr.splitlines()
+        assert note.startswith("note: raft ran without the event at ")
+
+
 def test_run_repeats_a_row_of_a_sweep(chainroom, tmp_path):
     table = tmp_path / "table.csv"
     chainroom("lab", "sweep", "classroom", "--vary", "network.degree=3", "--seeds", 1, "--until", "30s", "--csv", table)

@@ -54,3 +54,11 @@ def end_process(_: Simulation) -> None:
 def test_explains_a_killed_worker() -> None:
     with pytest.raises(ChainroomError, match="A worker process was ended from outside"):
         run_sweep(SCENARIO, {}, 1, "1s", end_process)
+
+
+def test_names_a_refused_event_with_the_settings_of_its_runs(capsys: pytest.CaptureFixture[str]) -> None:
+    scenario = load_scenario('[[event]]\nat = "1s"\ncommand = "cut-link"\nnode = 0\nother = 3\n', "cut")
+    ring = apply_settings(scenario, {"network.topology": "ring", "network.degree": 2})
+    run_sweep(ring, {"network.nodes": [4, 8]}, 2, "2s")
+    (note,) = capsys.readouterr().err.splitlines()
+    assert note.startswith("note: with network.nodes=8, proof-of-work ran without the event at ")
