@@ -139,17 +139,20 @@ def _list_marks(sheet: _Sheet, column: MarkColumn) -> dict[str, float]:
 def _fill_column(sheet: _Sheet, column: MarkColumn, index: int | None, points: float | None) -> list[str]:
     """Write a column, without ``index`` as a new one. Return what the teacher should know."""
     title = column.headings[0]
+    advice = ""
     if index is None:
         index = sheet.add_column(title)
         points = points or DEFAULT_POINTS
         if sheet.points_row:
             sheet.set(sheet.points_row, index, sheet.format_number(points))
+        elif points != DEFAULT_POINTS:  # which Moodle gives to a new item
+            advice = ". Set that maximum in your gradebook before you import the column"
         where = f"The new column “{title}” has"
     else:
         points = points or _find_points(sheet, index)
         where = f"The column “{sheet.titles[index]}” has"
     content = "the count so far" if column.lessons else "the marks"
-    notes = [f"{where} {content}, out of {sheet.format_number(points)}"]
+    notes = [f"{where} {content}, out of {sheet.format_number(points)}{advice}"]
     replaced = []
     for student, percent in _list_marks(sheet, column).items():
         row = sheet.rows[student]

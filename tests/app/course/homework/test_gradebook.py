@@ -121,3 +121,9 @@ def test_links_come_back_in_the_list() -> None:
     CliRunner().invoke(cli, "lesson assign forks --class class.csv --site https://a.org/x --csv links.csv --code k7")
     link = f"https://a.org/x/#lesson=forks&code=k7-{compute_tag('k7', 'a@example.org')}&student=Ana%20Ruiz"
     assert Path("links.csv").read_text("utf-8") == f"Name;Mail;Link\nAna Ruiz;a@example.org;{link}\n"
+
+
+@pytest.mark.parametrize("points", ["8", "100"])
+def test_says_to_set_a_maximum_that_a_new_column_cannot_carry(points: str) -> None:
+    result = grade_class(choose(LISTS["Moodle's gradebook without the item"], 0), "--points", points)
+    assert ("Set that maximum" in result.output) == (points != "100")
