@@ -217,15 +217,17 @@ class Platform:
         zipfile.ZipFile(io.BytesIO(content)).extractall(self.other.folder)
         (self.other.folder / "scorm12.js").write_bytes(runtime)
 
-    async def launch(self, mode: str = "normal", credit: str = "", *, has_storage: bool = True) -> FrameLocator:
-        """Open the package on a device that has never seen it."""
+    async def launch(
+        self, mode: str = "normal", credit: str = "", *, has_storage: bool = True, is_new_tab: bool = False
+    ) -> FrameLocator:
+        """Open the package on a device that has never seen it, or else in a new tab."""
         if mode == "normal" and self.kept.get(STATUS) == "completed":
             mode = "review"
         credit = credit or ("credit" if mode == "normal" else "no-credit")
         self.is_graded = (mode, credit) == ("normal", "credit")
         given = self.kept | {"cmi.core.lesson_mode": mode, "cmi.core.credit": credit}
         (self.other.folder / "lms.html").write_text(PLATFORM.replace("KEPT", json.dumps(given)), encoding="utf-8")
-        self.page = await self.open_page(DESKTOP)
+        self.page = await (self.page.context.new_page() if is_new_tab else self.open_page(DESKTOP))
         if not has_storage:
             await deny_storage(self.page)
         await self.page.goto(f"{self.other.url}lms.html")
@@ -388,6 +390,85 @@ async def test_leaving_while_the_connection_is_probed_keeps_the_result(reporting
         await report(reporting, LAST_ANSWER | {"state": "1.2;75", "percent": 75})
     await reporting.leave()
     assert (reporting.kept[STATUS], reporting.kept["cmi.core.score.raw"]) == ("completed", "75")
+
+
+async def expect_stop(page: Page) -> None:
+    player = page.frame_locator("#course")
+    await expect(player.get_by_role("alert")).to_contain_text("reload the whole page")
+    await expect(player.locator("iframe")).to_be_hidden()
+
+
+@pytest.mark.parametrize("mode", ["normal", "browse"])
+async def test_a_page_from_the_history_writes_nothing_until_it_is_reloaded(reporting: Platform, mode) -> None:
+    frame = await reporting.launch(mode)
+    page = reporting.page
+    await page.goto(f"{reporting.other.url}site/")
+    await page.go_back()
+    await expect_stop(page)
+    assert await page.evaluate("[written, API.isInitialized()]") == [[], False]
+    await page.reload()
+    await start(frame)
+
+
+async def test_a_page_that_the_browser_has_kept_alive_asks_for_a_reload(reporting: Platform) -> None:
+    await reporting.launch()
+    for event in ("pagehide", "pageshow"):
+        await reporting.page.frames[1].evaluate(
+            f"dispatchEvent(new PageTransitionEvent('{event}', {{persisted: true}}))"
+        )
+    await expect_stop(reporting.page)
+
+
+async def test_a_tab_writes_nothing_once_another_has_gone_on(reporting: Platform) -> None:
+    await reporting.launch()
+    old = reporting.page
+    await old.evaluate("written = []")
+    await reporting.launch(is_new_tab=True)
+    await report(reporting, LAST_ANSWER)
+    await expect_stop(old)
+    await old.frames[2].evaluate("fields => report(fields)", LAST_ANSWER | {"state": "1.2;old"})
+    # As in Moodle, a frame that loads again gets the values of the page around it.
+    await old.evaluate("() => { API.LMSInitialize = () => 'true'; }")
+    await old.frames[1].goto(old.frames[1].url)
+    await expect_stop(old)
+    assert await old.evaluate("[written, API.isTerminated()]") == [[], False]
+
+
+@pytest.mark.parametrize("student", [STUDENT, "s-7"], ids=["second attempt", "classmate"])
+async def test_another_attempt_in_the_same_browser_starts_empty(reporting: Platform, student) -> None:
+    await reporting.launch()
+    await report(reporting, LAST_ANSWER)
+    first = reporting.page
+    reporting.kept["cmi.core.student_id"] = student
+    await reporting.launch(is_new_tab=True)
+    await reporting.page.frames[2].wait_for_function("window.resumed === ''")
+    await report(reporting, LAST_ANSWER | {"state": "1.2;new"})
+    assert await reporting.page.evaluate("committed['cmi.suspend_data']") == "1.2;new"
+    if student != STUDENT:
+        reporting.page = first
+        await report(reporting, LAST_ANSWER | {"state": "1.2;more"})
+
+
+@pytest.mark.parametrize("call", ["LMSInitialize", "LMSGetValue"])
+async def test_an_exception_of_the_platform_asks_for_a_reload(reporting: Platform, call) -> None:
+    await reporting.launch()
+    page = reporting.page
+    await page.evaluate("call => { API.LMSInitialize = () => 'true'; API[call] = () => { throw TypeError(); }; }", call)
+    await page.frames[1].goto(page.frames[1].url)
+    await expect_stop(page)
+
+
+async def test_entering_a_finished_set_repairs_its_status(host: Host, other: Host, open_page, runtime) -> None:
+    exam = build_set(["exam-short-path"])
+    state = ";".join([f"1.{exam.revision}", *(f"{task.name}:1:1:::r" for task in exam.lessons)])
+    platform = Platform(other, open_page)
+    platform.upload(build_package(host.url, exam).content, runtime)
+    platform.kept |= {STATUS: "incomplete", "cmi.suspend_data": state, "cmi.core.score.raw": "100"}
+    frame = await platform.launch()
+    await expect(frame.locator("#score")).to_be_visible()
+    await platform.page.wait_for_function("committed[STATUS] === 'completed'")
+    await platform.leave()
+    assert (platform.kept["cmi.suspend_data"], platform.kept["cmi.core.score.raw"]) == (state, "100")
 
 
 async def test_a_package_without_a_platform_says_that_nothing_is_graded(host: Host, other: Host, desktop: Page) -> None:

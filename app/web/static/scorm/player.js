@@ -7,13 +7,27 @@ const PATIENCE_MS = 20_000;
 const NO_PLATFORM = "No learning platform answers, so your work is not graded. Open these lessons from your course.";
 const NOT_STORED = "Your course has not stored your latest progress. Check your connection, and keep this page open.";
 const NO_CREDIT = "Your course has opened this only for a look, so nothing that you do here is stored or graded.";
+const HOW_TO_GO_ON = "To go on, reload the whole page, or open these lessons from your course again.";
+const OUTDATED = `This page may not have your latest progress, so it has stopped. ${HOW_TO_GO_ON}`;
+const PLATFORM_FAILED = `Your course could not start these lessons. ${HOW_TO_GO_ON}`;
 const PREVIEW_STUDENT = "preview";
 const RETRY_MS = 10_000;
 
 const frame = /** @type {HTMLIFrameElement} */ (document.getElementById("lessons"));
 const site = new URL(frame.dataset.address ?? "");
 const openedMs = Date.now();
-const api = findApi(window) ?? findApi(window.top?.opener) ?? findApi(window.opener);
+const platform = findPlatform(window) ?? findPlatform(window.top?.opener) ?? findPlatform(window.opener);
+const api = platform?.API;
+/** Moodle writes the stored values into its page, so they are as old as that page. */
+const valuesReadMs = platform?.performance.timeOrigin;
+/** The progress that the platform has given to this page. */
+let given = "";
+/** The key under which this browser notes when one of its tabs last stored this student's progress. */
+let noteKey = "";
+/** Whether the platform takes the set for unfinished. */
+let isUnfinished = false;
+/** Whether this page has stopped for good. It then calls the platform no more. */
+let isStopped = false;
 /** The text from which the lessons go on. */
 let suspended = "";
 /** @type {Record<string, string>} All that the platform should hold, by the names of its elements. */
@@ -27,22 +41,64 @@ let canProbe = false;
 let retryTimer = 0;
 
 function showProblem(text) {
+  if (isStopped) return;
   /** @type {HTMLElement} */ (document.getElementById("problem")).textContent = text;
 }
 
-/** The platform offers its API in a window around this one, or around the one that has opened it. */
-function findApi(view) {
+function stopWith(problem) {
+  showProblem(problem);
+  isStopped = true;
+  frame.hidden = true;
+}
+
+/** Return the window with the platform's API. It is around this one, or around the one that has opened it. */
+function findPlatform(view) {
   if (!view) return null;
   try {
-    if (view.API) return view.API;
+    if (view.API) return view;
   } catch {
     // a window of another origin
   }
-  return view.parent === view ? null : findApi(view.parent);
+  return view.parent === view ? null : findPlatform(view.parent);
 }
 
 const isTrue = (answer) => String(answer) === "true";
 const getValue = (name) => String(api.LMSGetValue(name) ?? "");
+
+/** After Back or Forward, and in a restored tab, a browser shows its old copy of the platform's page. */
+const isFromHistory = () => platform?.performance.getEntriesByType("navigation")[0]?.type === "back_forward";
+
+/** Return a number that stands for a text (FNV-1a), so that a shared browser holds nobody's ID or results. */
+function computeChecksum(text) {
+  return [...text].reduce((sum, letter) => Math.imul(sum ^ letter.codePointAt(0), 0x01000193) >>> 0, 0x811c9dc5);
+}
+
+/** The note is never resumed from, so a new attempt starts empty. */
+function tellOtherTabs() {
+  const progress = wanted["cmi.suspend_data"];
+  try {
+    if (progress) localStorage.setItem(noteKey, JSON.stringify({ atMs: Date.now(), sum: computeChecksum(progress) }));
+  } catch {
+    // the browser denies storage
+  }
+}
+
+/** Return whether other progress has been stored since the platform's page was loaded. */
+function isOvertaken() {
+  try {
+    const { atMs, sum } = JSON.parse(localStorage.getItem(noteKey) ?? "{}");
+    const isNewer = valuesReadMs < atMs && atMs <= Date.now(); // a clock that was set back must lock nobody out
+    return isNewer && sum !== computeChecksum(wanted["cmi.suspend_data"] ?? given);
+  } catch {
+    return false;
+  }
+}
+
+/** Stop if this page would overwrite newer progress. Return whether it may go on. */
+function confirmCurrent() {
+  if (isOvertaken()) stopWith(OUTDATED);
+  return !isStopped;
+}
 
 /** Return the time since the page was opened as a CMITimespan, `HH:MM:SS`. */
 function writeSessionTime() {
@@ -89,19 +145,25 @@ function commitStandIns() {
 
 function store() {
   const isStored = (!isInDoubt || commitStandIns()) && commit(wanted);
+  tellOtherTabs();
   if (!isStored) return doubt();
   isInDoubt = false;
   clearTimeout(retryTimer);
   showProblem("");
-  if (canProbe) probe()?.catch(() => canProbe && doubt()); // without a connection, Moodle reports success
+  if (canProbe) probe()?.catch(doubt); // without a connection, Moodle reports success
 }
 
 function doubt() {
+  if (!confirmCurrent()) return;
   if (!isInDoubt) commitStandIns(); // so that leaving the page sends everything
   isInDoubt = true;
   showProblem(NOT_STORED);
   clearTimeout(retryTimer);
-  retryTimer = setTimeout(store, RETRY_MS);
+  retryTimer = setTimeout(retry, RETRY_MS);
+}
+
+function retry() {
+  if (isInDoubt && confirmCurrent()) store();
 }
 
 const probe = () => window.fetch?.("player.js", { method: "HEAD", cache: "no-store" });
@@ -117,7 +179,10 @@ function listObjectives({ lessons_percent: lessons, exam_percent: exam }) {
 }
 
 function keep(report) {
+  const correctsStatus = report.is_complete && isUnfinished;
+  if ((report.state === suspended && !correctsStatus) || !confirmCurrent()) return;
   suspended = report.state;
+  isUnfinished = !report.is_complete;
   if (!isGraded) return;
   if (report.state.length > MAX_SUSPEND_LETTERS) return showProblem(NOT_STORED);
   const { score = report.percent } = report; // a site of 0.6.0 sends only the latter
@@ -132,8 +197,11 @@ function keep(report) {
 /** Begin the session, and return its student; empty if that fails. Unreadable progress must not be overwritten. */
 function connect() {
   if (!api || !isTrue(api.LMSInitialize(""))) return "";
-  const kept = getValue("cmi.suspend_data").trim();
+  given = getValue("cmi.suspend_data").trim();
   if (Number(api.LMSGetLastError()) !== 0) return "";
+  noteKey = `chainroom-scorm-${computeChecksum(`${site.href} ${getStudent()}`)}`;
+  if (!confirmCurrent()) return "";
+  addEventListener("storage", confirmCurrent);
   addEventListener("pagehide", finish, { once: true });
   const mode = getValue("cmi.core.lesson_mode"); // optional, so it may be empty
   isGraded = !["browse", "review"].includes(mode) && getValue("cmi.core.credit") !== "no-credit";
@@ -143,12 +211,13 @@ function connect() {
   else if (status === "not attempted") commit({ "cmi.core.lesson_status": "browsed" });
   // With the student's own numbers, a preview would be a free try at the exam.
   if (!isGraded && mode !== "review") return PREVIEW_STUDENT;
-  suspended = kept;
+  suspended = given;
   return getStudent();
 }
 
 function beginStoring(status) {
   const isNew = ["not attempted", "browsed"].includes(status);
+  isUnfinished = isNew || status === "incomplete";
   // Without "suspend", a platform may drop the progress.
   Object.assign(wanted, { "cmi.core.exit": "suspend" }, isNew && { "cmi.core.lesson_status": "incomplete" });
   isInDoubt = !commit(wanted);
@@ -156,7 +225,7 @@ function beginStoring(status) {
     () => (canProbe = true),
     () => {},
   );
-  addEventListener("online", () => isInDoubt && store());
+  addEventListener("online", retry);
 }
 
 /** Return whom the lessons' numbers are drawn for. Unlike a name, the identifier is unique and stays the same. */
@@ -166,13 +235,14 @@ function getStudent() {
 }
 
 function finish() {
-  canProbe = false; // leaving aborts a probe, which is no outage
+  if (!confirmCurrent()) return; // finishing stores values too
+  stopWith(OUTDATED); // Back may bring this very page to life again
+  if (isInDoubt) tellOtherTabs();
   if (isGraded) api.LMSSetValue("cmi.core.session_time", writeSessionTime());
   api.LMSFinish("");
 }
 
-function openLessons() {
-  const student = connect();
+function openLessons(student) {
   const whyUngraded = student ? NO_CREDIT : NO_PLATFORM;
   const usualProblem = isGraded ? "" : whyUngraded;
   const unreachable = `The lessons don't load from ${site.origin}${site.pathname}. Check your connection, or tell your teacher.`;
@@ -184,10 +254,20 @@ function openLessons() {
       showProblem(usualProblem);
       const resume = { source: "chainroom", version: 1, type: "resume", state: suspended };
       if (student) frame.contentWindow?.postMessage(resume, site.origin);
-    } else if (data.type === "suspend" && data.state !== suspended) keep(data);
+    } else if (data.type === "suspend") keep(data);
   });
   showProblem(usualProblem);
   frame.src = student ? `${site.href}&student=${encodeURIComponent(student)}` : site.href;
 }
 
-openLessons();
+function begin() {
+  if (isFromHistory()) return stopWith(OUTDATED);
+  try {
+    const student = connect();
+    if (!isStopped) openLessons(student);
+  } catch {
+    stopWith(PLATFORM_FAILED); // Moodle throws if this frame loads a second time within its page
+  }
+}
+
+begin();

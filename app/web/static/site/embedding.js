@@ -63,7 +63,10 @@ function reportProgress({ page }, before) {
 /** @param {State} state */
 function reportSuspended({ page, hosted }, before) {
   const suspended = page.view?.suspended;
-  if (!hosted || !suspended || suspended === before.page.view?.suspended || suspended.state === hosted.state) return;
+  if (!hosted || !suspended || suspended === before.page.view?.suspended) return;
+  // A host may have the progress of a finished set without knowing that it is finished.
+  const opensComplete = suspended.is_complete && !before.page.view?.suspended;
+  if (suspended.state === hosted.state && !opensComplete) return;
   tellHost("suspend", suspended);
   store.update({ hosted: { ...hosted, state: suspended.state } });
 }
