@@ -27,7 +27,7 @@ from chain.consensus.block_tree import BlockRecord
 from chain.errors import ChainroomError, CommandRefused
 from chain.simulation.commands import DropTransactions, MineBlock, SetAccount, SetNextBlock
 from chain.simulation.simulation import Simulation
-from chain.units import SECOND, Address, TimeUs
+from chain.units import SECOND, Address, NodeId, TimeUs
 
 T = TypeVar("T")
 PATIENCE_S: Final = 10
@@ -221,7 +221,7 @@ class Service:
         tip = self._get_tip(node)
         now_us = self.host.now_us
         for record in self.host.world.tree.records[tip.index + 1 :]:
-            known_us = record.get_known_us(node)
+            known_us = record.get_known_us(NodeId(node))
             is_arriving = now_us < known_us <= now_us + DECISION_US
             awaits_votes = known_us <= now_us and record.height > tip.height and not self.is_by_hand
             if is_arriving or awaits_votes:
