@@ -18,8 +18,8 @@ ENCODINGS: Final = (
 SAMPLE_CHARACTERS: Final = 20_000
 CLEAR_LEAD: Final = 1.2
 """Factor by which another encoding has to be more likely than the most common one."""
-_PROSE_SIGNS: Final = re.compile(r"(?<![^\W\d])[€£¥§°×½„“‘«¿¡—]|[€£¥°ºª×½²³®™“”»…—](?![^\W\d])")
-"""Signs that can stand before a word, and those that can stand after one."""
+_PROSE_SIGNS: Final = re.compile(r"(?<![^\W\d])(?:[€£¥§°×½„“‘«¿¡—•©±]|µ(?=[a-zA-Z]?\b))|[€£¥°ºª×½²³®™“”»…—](?![^\W\d])")
+"""Signs that can stand before a word or a unit, and those that can stand after a word."""
 
 
 def rank_encodings(data: bytes, *, is_prose: bool) -> list[str]:
