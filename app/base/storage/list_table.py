@@ -25,6 +25,9 @@ UNICODE: Final = ("utf-8", "utf-16-le", "utf-16-be", "utf-32-le", "utf-32-be")
 DELIMITERS: Final = "\t;|,"
 """The comma is last, since it is also common inside cells."""
 SAMPLE_LINES: Final = 30
+MAX_COLUMNS: Final = 20_000
+"""More than the 16 384 of a spreadsheet, which may save them all."""
+_QUOTED: Final = re.compile(r'"[^"]*"')
 
 
 class WrittenRow(NamedTuple):
@@ -107,6 +110,8 @@ def parse_table(data: bytes, name: str, encoding: str = "") -> ListTable:
         raise StorageError(
             f"{name} has a cell of more than {csv.field_size_limit():,} characters. Remove that column"
         ) from None
+    if any(len(row.cells) > MAX_COLUMNS for row in rows):
+        raise StorageError(f"{name} has more than {MAX_COLUMNS:,} columns. Remove those that you don't need")
     return ListTable(text, encoding, delimiter, rows, notes)
 
 
@@ -131,24 +136,37 @@ def detect_encodings(data: bytes, *, is_prose: bool = False) -> list[str]:
     return [next(matching, UNICODE[0])]
 
 
-def split_table(text: str, is_expected: Callable[[list[str]], bool] = lambda _: False) -> tuple[str, list[WrittenRow]]:
-    """Return the delimiter and the rows. Raises csv.Error for a huge cell.
+def find_named_delimiter(text: str) -> str:
+    """Return the delimiter that a first line such as ``sep=;`` names; empty without such a line."""
+    named = re.fullmatch(r'"?sep=([^"])"?[;,\t]*', "".join(text.splitlines()[:1]).strip(), re.IGNORECASE)
+    return named[1] if named else ""
 
-    The delimiter is the one that gives the most lines the expected cells. If none does, it is the one that a first line
-    such as ``sep=;`` names, or else the one that is in the most lines.
+
+def choose_delimiter(text: str, is_expected: Callable[[list[str]], bool] = lambda _: False) -> str:
+    """Return the delimiter that gives the most lines the expected cells.
+
+    If none does, it is the one that the first line names, or else the one that is in the most lines.
     """
     lines = text.splitlines(keepends=True)
-    signs = DELIMITERS
-    named = re.fullmatch(r'"?sep=([^"])"?[;,\t]*', "".join(lines[:1]).strip(), re.IGNORECASE)
-    if named:
-        signs = named[1] + signs
-        lines[0] = "\n"
+    named = find_named_delimiter(text)
+    signs = named + DELIMITERS
     sample = [line[: csv.field_size_limit()] for line in lines[:SAMPLE_LINES]]
-    counts = {sign: sum(is_expected(split_rows(line, sign)[0].cells) for line in sample) for sign in signs}
+    counts = {
+        sign: sum(is_expected(split_rows(line, sign)[0].cells) for line in sample if sign in _QUOTED.sub("", line))
+        for sign in signs
+    }
     if not (named or any(counts.values())):
-        unquoted = re.sub(r'"[^"]*"', "", text).splitlines()
+        unquoted = _QUOTED.sub("", text).splitlines()
         counts = {sign: sum(sign in line for line in unquoted) for sign in signs}
-    delimiter = max(counts, key=counts.__getitem__) if named or any(counts.values()) else ","
+    return max(counts, key=counts.__getitem__) if named or any(counts.values()) else ","
+
+
+def split_table(text: str) -> tuple[str, list[WrittenRow]]:
+    """Return the delimiter and the rows. Raises csv.Error for a huge cell."""
+    delimiter = choose_delimiter(text)
+    lines = text.splitlines(keepends=True)
+    if find_named_delimiter(text):
+        lines[0] = "\n"
     return delimiter, split_rows("".join(lines), delimiter)
 
 

@@ -4,22 +4,30 @@ The recipient is an address or a known name. The memo is optional and can contai
 with ``#`` or ``sep=`` are left out. Under a heading, the columns can be in any order, and there can be others. A row is
 a heading only if it has a word for “amount”: any other one may be a payment with mistakes.
 
-The list has one delimiter. Since lines are also typed and pasted together, one that is no payment under that delimiter
-may have another.
+A list that can be read in two ways is refused, since a script pays without a review.
 """
 
 import csv
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from functools import cache, partial
-from itertools import takewhile
+from itertools import islice
 from typing import Final, NamedTuple
 
 from app.base.formatting import read_amount
-from app.base.storage.list_table import DELIMITERS, WrittenRow, split_rows, split_table
+from app.base.storage.list_table import MAX_COLUMNS, WrittenRow
 from app.base.text import clean
 from app.run.advice import explain_mistake
-from app.views.wallet.payment_columns import PaymentColumns, UnclearHeading, find_amounts, find_columns, is_heading
+from app.views.wallet.payment_columns import (
+    NUMBER,
+    Resolve,
+    PaymentColumns,
+    UnclearHeading,
+    find_amounts,
+    find_columns,
+    is_heading,
+)
+from app.views.wallet.payment_rows import join_lines, list_doubtful_lines, list_readings, read_rows
 from chain.errors import ChainroomError, InvalidInput
 from chain.ledger.actions import MAX_TRANSFERS, Transfer
 from chain.ledger.parameters import LedgerParameters
@@ -27,9 +35,11 @@ from chain.units import Address
 
 FindAddress = Callable[[str], Address]
 """Name or address → address; raises ChainroomError."""
-IsKnown = Callable[[str], bool]
-"""Whether a text is an address or a known name."""
 _AMOUNT_START: Final = re.compile(r"\D{0,4}\d")
+_AMOUNT_END: Final = re.compile(
+    r"(\d+|\d{3}\.\d+)(?=$| ?([€$£]|(cr|coins?|euros?|eur|usd)\b))|(\d\d\d?|\d{3}\.\d+)(?=\s)", re.I
+)
+"""What may be the rest of an amount after its comma: digits alone or with a unit; cents or thousands before a word."""
 _SEARCHED_CELLS: Final = 40
 """How many cells of a row are looked up as names before its columns are known."""
 
@@ -51,6 +61,14 @@ class ParsedPayments(NamedTuple):
         return sum(payment.amount for payment in self.payments)
 
 
+class _UnclearList(ChainroomError):
+    """A problem in one line that leaves the whole list in doubt."""
+
+    def __init__(self, line: int, reason: str) -> None:
+        super().__init__(f"line {line}: {reason}")
+        self.line = line
+
+
 class _Layout(NamedTuple):
     """Where the parts of a payment are in a row."""
 
@@ -59,6 +77,8 @@ class _Layout(NamedTuple):
     columns: PaymentColumns = PaymentColumns()
     width: int = 0
     """The number of the heading's cells, with the empty ones."""
+    delimiter: str = ""
+    """That of the heading."""
 
     @property
     def is_usual(self) -> bool:
@@ -73,62 +93,83 @@ class _Layout(NamedTuple):
     def pick(self, row: WrittenRow) -> list[str]:
         """Return the recipient, amount and memo of a row."""
         cells = row.cells + [""] * max(len(self.heading), 3)
-        has_untitled_columns = len(row.cells) == self.width > 3
-        if self.is_memo_last and not has_untitled_columns:
+        if self.is_memo_last and any(cells[3:]) and len(row.cells) != self.width:
             parts = row.cells if '"' in row.written else row.written.split(row.delimiter)  # that keeps the spaces
-            cells[2] = row.delimiter.join(parts[2:]).strip()
-        picked = ("" if column is None else cells[column] for column in self.columns)
-        return [" ".join(cell.rstrip(row.delimiter).rstrip().splitlines()) for cell in picked]
+            cells[2] = row.delimiter.join(parts[2:]).strip().rstrip(row.delimiter).rstrip()
+        return ["" if column is None else cells[column] for column in self.columns]
 
     def check_cells(self, row: WrittenRow) -> None:
         """Raise ChainroomError if a stray delimiter may have shifted the cells of a row, or cut its amount."""
-        if not (self.is_usual or self.is_memo_last) and any(row.cells[len(self.heading) :]):
+        fits = row.delimiter == self.delimiter and len(self.heading) <= len(row.cells) <= self.width
+        if not (fits or self.is_usual or self.is_memo_last) and any(row.cells[len(self.heading) :]):
             raise ChainroomError(f"it has more cells than the heading; put those with a “{row.delimiter}” in quotes")
-        _, column, memo = self.columns
-        amount, rest = [*row.cells[column:], "", ""][:2]
-        is_whole = re.fullmatch(r"\d[\d\s]*(\.\d{3})?", amount)
-        is_end = re.fullmatch(r"(\d+|\d{3}\.\d+)( ?CR)?", rest)  # 2,5 would pay 2, and 1,000.50 only 1
-        is_unnoticed = row.delimiter == "," and (self.is_usual or memo == column + 1)
-        if is_unnoticed and is_whole and is_end and f"{amount},{rest}" in row.written:
+        amount, rest = [*row.cells[self.columns.amount :], "", ""][:2]
+        is_whole = re.fullmatch(r"[+−]?\d[\d\s'’]*(\.\d{3})?", amount)
+        if row.delimiter != "," or not is_whole or f"{amount},{rest}" not in row.written:
+            return
+        if f", {amount},{rest}" in row.written:  # whoever typed this puts a space after a delimiter
+            end = _AMOUNT_END.match(rest) or re.match(r"\d+(?=\s)", rest)
+        else:
+            is_titled_number = len(row.cells) < len(self.heading) and re.match(r"\d{4}", rest)  # a year, or an ID
+            end = None if fits or is_titled_number else _AMOUNT_END.match(rest)
+        if end:
             raise ChainroomError(
-                f"in “{clean(row.written.strip(), 120)}”, {amount},{rest} could be one number. If it is, write it like "
-                "1000 or 2.5; if not, put a space after that comma"
+                f"in “{clean(join_lines(row.written).strip(), 120)}”, {amount},{end[0]} could be one number. If it is, "
+                "write it like 1000 or 2.5; if not, put a space after that comma"
             )
 
-    def describe(self) -> str:
-        """Say which columns are used."""
+    def describe(self, rows: list[WrittenRow]) -> str:
+        """Say which columns are used, and how to send another one."""
+        filled = {column for row in rows for column, cell in enumerate(row.cells[: max(self.width, 3)]) if cell}
+        names = {column: f"column {column + 1}" for column in {*filled, *self.columns[:2]}}
+        names |= {column: f"“{title}”" for column, title in enumerate(self.heading) if title}
         recipient, amount, memo = self.columns
-        text = f"Recipients are from “{self.heading[recipient]}”, amounts from “{self.heading[amount]}”"
-        if memo is not None and memo < len(self.heading):
-            text += f", memos from “{self.heading[memo]}”"
-        unused = [f"“{title}”" for column, title in enumerate(self.heading) if title and column not in self.columns]
-        return f"{text}. Not used: {', '.join(unused)}" if unused else text
+        text = f"Recipients are from {names[recipient]}, amounts from {names[amount]}"
+        if memo in names:
+            text += f", memos from {names[memo]}"
+        unused = [names[column] for column in sorted(names) if column not in self.columns]
+        if not unused:
+            return text
+        return f"{text}. Not used: {', '.join(unused)}. To send a column as the public memo, call only that one “memo”"
 
 
 def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameters) -> ParsedPayments:
     """Parse a text into payments and errors by line."""
-    is_known = cache(partial(_is_known, find_address=find_address))
     try:
-        rows = [row for row in _iter_rows(text, is_known) if any(cell.strip(" \t;,") for cell in row.cells)]
+        return _parse(text, find_address, ledger)
     except csv.Error:
         return ParsedPayments((), (f"a cell has more than {csv.field_size_limit():,} characters",))
+    except _UnclearList as error:
+        return ParsedPayments((), (str(error),), bad_line=error.line)
+
+
+def _parse(text: str, find_address: FindAddress, ledger: LedgerParameters) -> ParsedPayments:
+    resolve = cache(partial(_resolve, find_address=find_address))
+    rows = read_rows(text, lambda cells: _has_payment(cells, resolve) or is_heading(cells[:MAX_COLUMNS]))
+    for row in rows:
+        _check_row(row, resolve)
     layout = _Layout()
     notes: list[str] = []
-    heading = _find_heading(rows, is_known)
+    heading = _find_heading(rows, resolve)
     if heading is not None:
-        notes = [f"Left out line {row.line}, {_name_skipped(row)}" for row in rows if row.line < heading.line]
+        above = [row for row in rows if row.line < heading.line]
         rows = [row for row in rows if row.line > heading.line]
-        try:
-            layout = _read_layout(heading, rows, is_known)
-        except UnclearHeading as error:
-            return ParsedPayments((), (f"line {heading.line}: {error}",), bad_line=heading.line)
-        notes.append(f"Left out line {heading.line}, the heading. {layout.describe()}")
-    comments = {row.line for row in rows if _is_comment(row, layout, is_known)}
+        layout = _read_layout(heading, rows, resolve)
+        for row in above:
+            if _may_be_payment(row, layout, resolve) or _may_be_payment(row, _Layout(), resolve):
+                advice = "Move the heading to the top, or remove this line"
+                raise _UnclearList(
+                    row.line, f"it looks like a payment, but is above the heading in line {heading.line}. {advice}"
+                )
+        notes = [f"Left out line {row.line}, {_name_skipped(row)}" for row in above]
+        notes.append(f"Left out line {heading.line}, the heading. {layout.describe(rows)}")
+    comments = {row.line for row in rows if _is_comment(row, layout, resolve)}
     notes += [f"Left out line {line}, a comment" for line in sorted(comments)]
     rows = [row for row in rows if row.line not in comments]
     if len(rows) > MAX_TRANSFERS:
         return ParsedPayments((), (f"a transaction can have at most {MAX_TRANSFERS} payments, not {len(rows)}",))
-    rows = [_choose_reading(row, layout, is_known) for row in rows]
+    rows = [_choose_reading(row, layout, resolve) for row in rows]
+    notes += [f"Line {row.line} has a quoted cell of several lines" for row in rows if row.written.count("\n") > 1]
     has_commas = any(row.delimiter == ";" or "," in layout.pick(row)[1] for row in rows)  # ; goes with decimal commas
     payments: list[Transfer] = []
     problems: dict[int, str] = {}  # by line
@@ -138,63 +179,58 @@ def parse_payments(text: str, find_address: FindAddress, ledger: LedgerParameter
         except ChainroomError as error:
             is_first = heading is None and row is rows[0]
             may_be_heading = is_first and len(rows) > 1 and not re.search(r"\d", row.written)
-            advice = " (if this is a heading, begin it with #)" if may_be_heading else ""
+            advice = " (if this is a heading, begin it with #, or call a column “amount”)" if may_be_heading else ""
             problems[row.line] = f"line {row.line}: {explain_mistake(error, 40)}{advice}"
     return ParsedPayments(tuple(payments), tuple(problems.values()), tuple(notes), min(problems, default=0))
 
 
-def _iter_rows(text: str, is_known: IsKnown) -> Iterator[WrittenRow]:
-    """Yield the rows of a list. A stray quotation mark doesn't swallow the lines after it."""
-    delimiter, rows = split_table(text, lambda cells: _has_payment(cells, is_known) or is_heading(cells))
-    for row in rows:
-        numbered = enumerate(row.written.splitlines(keepends=True), row.line)
-        lines = [split_rows(line, delimiter, number)[0] for number, line in numbered]
-        whole_lines = (line for line in lines if _is_marked(line) or _is_payment(line, is_known))
-        is_stray = len(lines) > 1 and (row.written.count('"') % 2 or len([*whole_lines]) > 1)
-        yield from lines if is_stray else [row]
+def _check_row(row: WrittenRow, resolve: Resolve) -> None:
+    """Raise _UnclearList if a row is too wide, or may have swallowed a payment."""
+    if len(row.cells) > MAX_COLUMNS:
+        raise _UnclearList(row.line, f"a list can have at most {MAX_COLUMNS:,} columns, not {len(row.cells):,}")
+    for later in list_doubtful_lines(row):
+        if _is_payment(later, resolve) or (len(later.cells) > 1 and _may_be_payment(later, _Layout(), resolve)):
+            advice = "Remove the quotation marks, or join the lines"
+            raise _UnclearList(later.line, f"it could be a payment, or part of the quoted text above it. {advice}")
 
 
-def _list_readings(row: WrittenRow) -> list[WrittenRow]:
-    """Return a row, and what it would be with each other delimiter that it contains."""
-    others = (sign for sign in DELIMITERS if sign != row.delimiter and sign in row.written)
-    return [row, *(split_rows(row.written, sign, row.line)[0] for sign in others if len(row.written.splitlines()) == 1)]
-
-
-def _choose_reading(row: WrittenRow, layout: _Layout, is_known: IsKnown) -> WrittenRow:
+def _choose_reading(row: WrittenRow, layout: _Layout, resolve: Resolve) -> WrittenRow:
     """Return the first reading of a row that is most like a payment."""
 
     def rate(reading: WrittenRow) -> tuple[bool, bool]:
         recipient, amount, _ = layout.pick(reading)
-        return is_known(recipient), bool(_AMOUNT_START.match(amount))
+        return bool(resolve(recipient)), bool(_AMOUNT_START.match(amount))
 
-    return max(_list_readings(row), key=rate)
-
-
-def _has_payment(cells: list[str], is_known: IsKnown) -> bool:
-    return len(cells) > 1 and any(map(_AMOUNT_START.match, cells)) and any(map(is_known, cells[:_SEARCHED_CELLS]))
+    return max(list_readings(row), key=rate)
 
 
-def _is_payment(row: WrittenRow, is_known: IsKnown) -> bool:
-    return any(_has_payment(reading.cells, is_known) for reading in _list_readings(row))
+def _has_payment(cells: list[str], resolve: Resolve) -> bool:
+    return len(cells) > 1 and any(map(_AMOUNT_START.match, cells)) and any(map(resolve, cells[:_SEARCHED_CELLS]))
 
 
-def _find_heading(rows: list[WrittenRow], is_known: IsKnown) -> WrittenRow | None:
-    """Return the heading. Only comments and titles can be above it."""
+def _is_payment(row: WrittenRow, resolve: Resolve) -> bool:
+    return any(_has_payment(reading.cells, resolve) for reading in list_readings(row))
 
-    def is_title(row: WrittenRow) -> bool:
-        """Whether a row is no payment, not even one to a misspelled name."""
-        recipient, amount, _ = _Layout().pick(_choose_reading(row, _Layout(), is_known))
-        has_amount = recipient and re.fullmatch(r"\d+([.,]\d+)?( ?CR)?", amount)
-        return not is_known(recipient) and (_is_marked(row) or not has_amount)
 
-    top = list(takewhile(is_title, rows[:-1][:MAX_TRANSFERS]))
-    # Where the recipient is in a later column, payments look like titles too, and a memo may look like a heading.
-    unpaid = [row for row in top if not _is_payment(row, is_known)]
-    other_readings = [reading for row in unpaid for reading in _list_readings(row)[1:]]
-    heading = next(filter(_is_heading, [*top, *other_readings]), None)
+def _may_be_payment(row: WrittenRow, layout: _Layout, resolve: Resolve) -> bool:
+    """Return whether a row is a payment, even one with a mistake, and not a title such as “Total, 18”."""
+    reading = _choose_reading(row, layout, resolve)
+    recipient, amount, _ = layout.pick(reading)
+    if resolve(recipient):
+        return layout.columns.recipient == 0 or bool(NUMBER.fullmatch(amount))
+    is_label = _is_marked(row) or reading.cells[0].endswith(":") or find_amounts([recipient])
+    return bool(recipient and not is_label and re.fullmatch(r"\d+([.,]\d+)?( ?CR)?", amount))
+
+
+def _find_heading(rows: list[WrittenRow], resolve: Resolve) -> WrittenRow | None:
+    """Return the heading, also one that was sorted in among the payments."""
+    top = [row for row in rows[: MAX_TRANSFERS + 1] if not any(resolve(way.cells[0]) for way in list_readings(row))]
+    unpaid = [row for row in top if not _is_payment(row, resolve)]  # under another delimiter, a memo may be a title
+    other_readings = [reading for row in unpaid for reading in list_readings(row)[1:]]
+    heading = next(filter(_is_heading, [*top, *other_readings]), None) or next(filter(_names_amounts, unpaid), None)
     if heading is None:
         return None
-    readings = (reading for reading in _list_readings(heading) if len(reading.cells) > 1)
+    readings = (reading for reading in list_readings(heading) if len(reading.cells) > 1)
     return max((reading for reading in readings if find_amounts(_list_titles(reading))), key=_rate_heading)
 
 
@@ -211,17 +247,29 @@ def _is_heading(row: WrittenRow) -> bool:
     return (is_numbered or not _is_marked(row)) and is_heading(titles)
 
 
-def _read_layout(heading: WrittenRow, rows: list[WrittenRow], is_known: IsKnown) -> _Layout:
-    """Return the layout of the rows under a heading. Raises UnclearHeading."""
+def _names_amounts(row: WrittenRow) -> bool:
+    """Return whether a row is a heading but for the recipients, for which banks have many words."""
+    has_titles = len(_list_titles(row)) > 2 and not any(map(NUMBER.fullmatch, row.cells))
+    return has_titles and not _is_marked(row) and bool(find_amounts(_list_titles(row)))
 
-    def count_known(column: int) -> int:
-        return sum(is_known(row.cells[column]) for row in rows[:MAX_TRANSFERS] if column < len(row.cells))
+
+def _read_layout(heading: WrittenRow, rows: list[WrittenRow], resolve: Resolve) -> _Layout:
+    """Return the layout of the rows under a heading. Raises _UnclearList."""
+    unmarked = (row for row in rows if not _is_marked(row) or _is_payment(row, resolve))
+    table = [
+        max((reading.cells for reading in list_readings(row)), key=partial(_has_payment, resolve=resolve))
+        for row in islice(unmarked, MAX_TRANSFERS)
+    ]
+
+    def get_column(column: int) -> list[str]:
+        return [cells[column] if column < len(cells) else "" for cells in table]
 
     titles = _list_titles(heading)
-    columns = find_columns(titles, count_known)
-    if len(heading.cells) == 2 and columns[:2] == (0, 1):  # there is no other column, but a memo can be typed
-        return _Layout(tuple(titles))
-    return _Layout(tuple(titles), columns, len(heading.cells))
+    try:
+        columns = find_columns(titles, get_column, resolve)
+    except UnclearHeading as error:
+        raise _UnclearList(heading.line, str(error)) from None
+    return _Layout(tuple(titles), columns, len(heading.cells), heading.delimiter)
 
 
 def _list_titles(row: WrittenRow) -> list[str]:
@@ -240,27 +288,28 @@ def _name_skipped(row: WrittenRow) -> str:
     return "a comment" if _is_marked(row) else "above the heading"
 
 
-def _is_comment(row: WrittenRow, layout: _Layout, is_known: IsKnown) -> bool:
+def _is_comment(row: WrittenRow, layout: _Layout, resolve: Resolve) -> bool:
     """Return whether a row is a comment. A contact's name or another first cell can begin with # too."""
     if not _is_marked(row):
         return False
-    readings = _list_readings(row) if layout.is_usual else [row]
-    return not any(is_known(layout.pick(reading)[0]) for reading in readings)
+    if layout.columns.recipient and len(row.cells) == layout.width and NUMBER.fullmatch(layout.pick(row)[1]):
+        return False  # as in “#12, Omr, 5”, where the name is misspelled
+    readings = list_readings(row) if layout.is_usual else [row]
+    return not any(resolve(layout.pick(reading)[0]) for reading in readings)
 
 
-def _is_known(whom: str, find_address: FindAddress) -> bool:
+def _resolve(whom: str, find_address: FindAddress) -> Address | None:
     try:
-        find_address(whom)
+        return find_address(whom)
     except ChainroomError:
-        return False
-    return True
+        return None
 
 
 def _read_row(
     row: WrittenRow, layout: _Layout, find_address: FindAddress, ledger: LedgerParameters, *, has_commas: bool
 ) -> Transfer:
     recipient, amount, memo = layout.pick(row)
-    if len(row.cells) < 2 or not (_AMOUNT_START.match(amount) or _is_known(recipient, find_address)):
+    if len(row.cells) < 2 or not (_AMOUNT_START.match(amount) or _resolve(recipient, find_address)):
         raise InvalidInput("payment", "", "a recipient and an amount are needed")  # it may be a password
     layout.check_cells(row)
     if has_commas and re.fullmatch(r"\d{1,3}\.\d{3}", amount):

@@ -1,34 +1,41 @@
 """The heading of a list of payments, which says in which columns the recipients, amounts and memos are."""
 
 import re
-from collections.abc import Callable, Sequence
+import unicodedata
+from collections.abc import Callable, Mapping, Sequence
 from typing import Final, NamedTuple
 
 from app.base.storage.texts import fold_heading
+from app.views.wallet.memo_titles import BESIDE_MEMO, MEMO, REMARK, THIRD_MEMO
 from chain.errors import ChainroomError
+from chain.units import Address
 
+Resolve = Callable[[str], Address | None]
+"""Name or address → address, if it is known."""
+GetColumn = Callable[[int], list[str]]
+"""Position → the cells under the heading."""
 AMOUNT: Final = r"amounts?|amt|betrag|montant|importe|monto|importo|bedrag|belopp|beløp|beløb|kwota|částka|tutar"
 SUM: Final = (
-    r"sum|value|coins|cr|total|price|how much|summe|somme|cantidad|valor|quantia|summa|suma|összeg|miktar|jumlah|"
+    r"sum|value|coins|cr|total|how much|summe|somme|valor|quantia|summa|suma|összeg|jumlah|"
     r"số tiền|сумма|сума|ποσό|المبلغ|مبلغ|סכום"
 )
-UNSPACED_AMOUNT: Final = r"金額|金额|数量|금액|राशि"
-ADDRESS: Final = r"address(es)?|addr|wallet|account|adresse|konto|dirección|indirizzo|endereço|adres|адрес|地址|주소"
+FACTOR: Final = r"price|cantidad|miktar|数量"
+"""Beside an “Amount”, these are the price of one piece or the number of pieces."""
+UNSPACED_AMOUNT: Final = r"金額|金额|금액|राशि"
+ACCOUNT: Final = r"account|konto"
+"""In an export, this is where the money comes from."""
+ADDRESS: Final = rf"{ACCOUNT}|wallet|address(es)?|addr|adresse|dirección|indirizzo|endereço|adres|адрес|地址|주소"
 RECIPIENT: Final = (
     r"recipients?|to|payees?|receivers?|beneficiary|destination|empfänger(in)?|an|destinataire|bénéficiaire|"
     r"destinat[aá]rio|benefici[aá]rio|ontvanger|mottagare|odbiorca|příjemce|alıcı|получатель|宛先|收款人|받는 사람"
 )
 PERSON: Final = r"names?|who|whom|person|contact|student|employee|nom|nombre|nome|naam|namn|имя|名前|姓名|이름"
-MEMO: Final = (
-    r"memos?|message|reference|ref|purpose|verwendungszweck|zweck|betreff|nachricht|motif|libellé|référence|concepto|"
-    r"causale|omschrijving|tytuł|назначение|メモ|备注|메모"
-)
-REMARK: Final = r"notes?|comments?|description|reason|remarks?|details|text|for|notiz|kommentar|bemerkung|nota"
-THIRD_MEMO: Final = r"subject|label|what|why|referenz|beschreibung|grund|buchungstext|objet|communication|referencia"
-BESIDE_MEMO: Final = rf"number|no|nr|line|public|optional|{RECIPIENT}"
-"""These name a memo only where one is expected: in the last of three columns, as in “Reference number”."""
 FILLER: Final = r"pay|paid|payment|send|transfer|full|of|the|s|in|cr"
 """Words that don't change what a heading means, as in “Pay to”."""
+NUMBER: Final = re.compile(r"(?!\d+\.\d\d?\.\d)\W{0,2}([A-Z]{2,3} )?\d[\d\s.,'’]*(\W{1,2}|[^\W\d]{1,5})?")
+"""What may be meant as an amount, even with a sign or a unit that can't be paid. A date is not."""
+_WRITTEN_ADDRESS: Final = re.compile(r"\b(cr1|0x)\w{20}", re.IGNORECASE)
+_NAME: Final = re.compile(r"[^\W\d][^\d@]+")
 
 
 class PaymentColumns(NamedTuple):
@@ -54,41 +61,98 @@ def is_heading(cells: Sequence[str]) -> bool:
     return not has_numbers and (0 in amounts or bool(_find_recipients(cells)))
 
 
-def find_columns(cells: Sequence[str], count_known: Callable[[int], int]) -> PaymentColumns:
-    """Return the columns that a heading names. Raises UnclearHeading.
-
-    ``count_known`` tells how many known recipients a column has, since an “Address” may be a street.
-    """
-    amounts = find_amounts(cells)
-    recipients = _find_recipients(cells)
-    is_short = len(cells) <= 3
-    if is_short and 1 in amounts and (0 in recipients or not recipients):
-        third = [cell.replace(",", " ") for cell in cells[2:]]
-        is_memo = _find_named(third, f"{MEMO}|{REMARK}|{THIRD_MEMO}", BESIDE_MEMO)
-        return PaymentColumns(memo=2 if is_memo else None)
-    amount, *other_amounts = amounts
-    if other_amounts:
-        raise UnclearHeading(f"“{cells[amount]}” and “{cells[other_amounts[0]]}” could both be the amounts; rename one")
-    memos = _find_named(cells, MEMO) + _find_named(cells, REMARK)
-    unnamed = [column for column in range(len(cells)) if column not in (amount, *memos)]
-    if not recipients and len(unnamed) != 1:
-        recipients = _find_recipients([re.split("[,;]", cell)[0] for cell in cells])  # as in “Name, first name”
-        if not recipients:
-            raise UnclearHeading("no column is named for the recipients; call it “recipient”")
-    return PaymentColumns(max(recipients or unnamed, key=count_known), amount, next(iter(memos), None))
+def find_columns(titles: Sequence[str], get_column: GetColumn, resolve: Resolve) -> PaymentColumns:
+    """Return the columns that a heading names. Raises UnclearHeading."""
+    amount = _choose_amount(titles, get_column)
+    memos = _find_named(titles, MEMO) + _find_named(titles, REMARK)
+    if amount < 2 and len(titles) == 3 and _is_third_memo(titles[2]):
+        memos.append(2)
+    others = sorted(set(range(len(titles))) - {amount, *memos})
+    is_usual = amount == 1 and len(titles) <= 3
+    named = _find_recipients(titles)
+    if not named and (is_usual or len(others) == 1):
+        named = [0] if is_usual else others
+    named = named or _find_recipients([re.split("[,;]", title)[0] for title in titles])  # as in “Name, first name”
+    if not named:
+        raise UnclearHeading("no column is named for the recipients; call it “recipient”")
+    likely = _list_likely_recipients(titles, named, others, get_column, resolve)
+    if is_usual and 0 in named and any(map(resolve, get_column(0))):  # an address in third place may be a memo
+        likely = [0, *likely]
+    addresses = {column: [resolve(cell) or cell for cell in get_column(column)] for column in likely or named[:1]}
+    recipient = _get_only(titles, addresses, "recipients")
+    return PaymentColumns(recipient, amount, 2 if len(titles) == 2 else next(iter(memos), None))
 
 
 def find_amounts(cells: Sequence[str]) -> list[int]:
-    """Return the columns that are most clearly amounts: “Amount (CR)” before “Total”, and that before “Value date”."""
-    mention = rf"\b({AMOUNT}|{SUM})\b|{UNSPACED_AMOUNT}"
-    mentions = [column for column, cell in enumerate(cells) if re.search(mention, fold_heading(cell))]
-    return _find_named(cells, f"{AMOUNT}|{UNSPACED_AMOUNT}", "to") or _find_named(cells, SUM, "to") or mentions
+    """Return the columns that may be the amounts. A “Tax amount” is one only if no title is plainer."""
+    mention = re.compile(rf"\b({AMOUNT}|{SUM}|{FACTOR})\b|{UNSPACED_AMOUNT}|数量")
+    mentions = [column for column, cell in enumerate(cells) if mention.search(fold_heading(cell))]
+    if not mentions:
+        return []
+    plain = _find_named(cells, f"{AMOUNT}|{UNSPACED_AMOUNT}|{SUM}", f"{FACTOR}|to|due|owed")
+    if _find_named(cells, f"{AMOUNT}|{UNSPACED_AMOUNT}", "to"):
+        return plain
+    return sorted({*plain, *_find_named(cells, FACTOR)}) if plain else mentions
+
+
+def _choose_amount(titles: Sequence[str], get_column: GetColumn) -> int:
+    """Return the column of the amounts. Raises UnclearHeading."""
+    named = find_amounts(titles)
+    if any(re.search(r"\bCR\b", titles[column]) for column in named):  # then one in another currency is not meant
+        named = [column for column in named if not re.fullmatch(r"\w+ ?\(([A-Z]{3}|[€$£])\)", titles[column])] or named
+    likely = [column for column in named if any(map(NUMBER.fullmatch, get_column(column)))]
+    return _get_only(titles, {column: get_column(column) for column in likely or named[:1]}, "amounts")
+
+
+def _list_likely_recipients(
+    titles: Sequence[str], named: list[int], others: list[int], get_column: GetColumn, resolve: Resolve
+) -> list[int]:
+    """Return the columns that may be the recipients, judged by their cells too, since an “Address” may be a street."""
+
+    def select(columns: list[int], is_wanted: Callable[[str], object]) -> list[int]:
+        return [column for column in columns if any(map(is_wanted, get_column(column)))]
+
+    payees = select(_find_named(titles, RECIPIENT, PERSON), _NAME.fullmatch)
+    people = select(_find_named(titles, PERSON), _NAME.fullmatch)
+    written = select(named, _WRITTEN_ADDRESS.search)
+    likely = written or select(named, resolve)  # the name beside an address may be someone else's here
+    if not likely or likely[0] in _find_named(titles, RECIPIENT, f"{PERSON}|{ADDRESS}"):
+        return likely
+    # Unknown names may be misspelled, which must not send their coins to those in another column.
+    first = likely[0]
+    is_constant = len(set(get_column(first))) == 1
+    if first not in _find_named(titles, ACCOUNT):
+        return written or likely + payees + (people[:1] if is_constant and first in people else [])
+    # An account may be the sender's.
+    if written:
+        return written + select(payees, resolve) + [column for column in payees if is_constant and column > first]
+    untold = [column for column in others if not re.search(r"\b(from|sender|by)\b", fold_heading(titles[column]))]
+    return likely + payees + select(untold, resolve) + (people if is_constant else [])
+
+
+def _get_only(titles: Sequence[str], columns: Mapping[int, Sequence[object]], what: str) -> int:
+    """Return the fullest of some columns. Raises UnclearHeading if another one contradicts it."""
+    fullest = min(columns, key=lambda column: columns[column].count(""))
+    for column, values in columns.items():
+        if any(value not in ("", chosen) for value, chosen in zip(values, columns[fullest], strict=True)):
+            left, right = sorted((fullest, column))
+            raise UnclearHeading(f"“{titles[left]}” and “{titles[right]}” could both be the {what}; remove one")
+    return fullest
 
 
 def _find_recipients(cells: Sequence[str]) -> list[int]:
-    """Return the columns that may be recipients. Addresses come first, since a name may be someone else's here."""
-    addresses = _find_named(cells, ADDRESS, RECIPIENT)
-    return addresses + _find_named(cells, RECIPIENT, PERSON) + _find_named(cells, PERSON)
+    """Return the columns that are named like recipients."""
+    return _find_named(cells, RECIPIENT, PERSON) + _find_named(cells, PERSON) + _find_named(cells, ADDRESS, RECIPIENT)
+
+
+def _is_third_memo(title: str) -> bool:
+    words = _drop_accents(re.sub("[,#?°№&]", " ", title))
+    beside = _drop_accents(f"{BESIDE_MEMO}|{RECIPIENT}")
+    return bool(_find_named([words], _drop_accents(THIRD_MEMO).casefold(), beside))
+
+
+def _drop_accents(text: str) -> str:
+    return unicodedata.normalize("NFC", re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFD", text)))
 
 
 def _find_named(cells: Sequence[str], words: str, others: str = FILLER) -> list[int]:

@@ -319,14 +319,21 @@ def test_contacts_are_paid_by_name(
     do("labels", "import", labels)
     do("send", "faucet", "1", "--run", run, "--password-stdin", stdin=PASSWORD)
     assert "Faucet (address book)" in do("history", "--run", run)
-    payments.write_text("zoe, 2.5, lunch\nMain, 1")
+    payments.write_text("zoe, 2.5, lunch\nMain, 1\nZoe\u0308, 1")
     send = ("send", "--many", payments, "--run", run, "--password-stdin", "--json")
     assert json.loads(do(*send, stdin=PASSWORD))["to"][0] == TO
     for memo in ("4711", "à 5 €"):
         payments.write_text(f";May;\nName;Amount;Reference\nZoë;15;{memo}\n", encoding="cp1252")
         assert json.loads(do(*send, "--for", "1s", stdin=PASSWORD))["to"] == TO
         assert memo in [row["memo"] for row in json.loads(do("history", "--run", run, "--json"))]
+    for memo in ("• rent", "© 2026", "µ"):
+        payments.write_text(f"Nom;Montant;Commentaire\nMain;1;{memo}\n", encoding="cp1252")
+        do(*send, "--for", "1s", stdin=PASSWORD)
+        assert memo in [row["memo"] for row in json.loads(do("history", "--run", run, "--json"))]
     for line, reason in (
+        ("Account,Payee,Amount\nMain,Faucet,2", "“Account” and “Payee” could both be the recipients"),
+        ("Name;Price;Total\nMain;2;10", "“Price” and “Total” could both be the amounts"),
+        ("Books,Main,5\nMemo,Name,Amount\nRent,Main,7", "above the heading in line 2"),
         ("Fauset, 2.5", "line 1: Nobody has this name. Did you mean Faucet? Write lines such as"),
         ("Faucet, 1,000.50, rent", "in “Faucet, 1,000.50, rent”, 1,000.50 could be one number"),
         ("PK\3\4", "is not plain text"),

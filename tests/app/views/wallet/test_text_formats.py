@@ -259,12 +259,11 @@ def test_reads_payment_lists_saved_by_spreadsheets(text: str) -> None:
     [
         ("Bakery, 2, rent; May\nBakery; 2; a, b\nBakery\t2\tc|d", ["rent; May", "a, b", "c|d"]),
         ("to, amount\nBakery;2;rent\nBakery;2", ["rent", ""]),
-        ('Bakery, 2, "rent\nBakery, 2, nails of 5"\nBakery, 2, "open\n# end', ["rent", 'nails of 5"', "open"]),
+        ('Bakery, 2, "rent\nBakery, 2, 5" nails\nBakery, 2, "open\n# end', ["rent", '5" nails', "open"]),
         ("Bakery, 2, two  spaces <a@b.org>", ["two  spaces <a@b.org>"]),
         ('Bakery, 2, 4711\nBakery,"2",5\nBakery,2,02.03.2026', ["4711", "5", "02.03.2026"]),
         ("Name;Amount;Reference number\nBakery;2;4711", ["4711"]),
         ("Name;Amount;Email\nBakery;2;a@b.org", [""]),
-        ("Name;Amount;\nBakery;2;a@b.org", [""]),
         ("Name;Amount;Memo;\nBakery;2;rent;a@b.org", ["rent"]),
     ],
 )
@@ -287,8 +286,7 @@ def write_in_any_dialect(payments: list[tuple[str, str]], random: Random) -> str
         cells["Reference"] = memo.replace(" ", random.choice(" \n"))
         rows += [[cells[title] for title in titles], *[[]] * random.randrange(2)]
     width = len(titles) + random.randrange(3)
-    is_cut = delimiter == "," and any(memo.isdecimal() for _, memo in payments)  # unquoted, 15,4711 is ambiguous
-    quoting = csv.QUOTE_ALL if is_cut or random.randrange(2) else csv.QUOTE_MINIMAL
+    quoting = random.choice([csv.QUOTE_ALL, csv.QUOTE_MINIMAL])
     text = io.StringIO()
     text.write(random.choice(["", f"sep={delimiter}\n"]))
     writer = csv.writer(text, delimiter=delimiter, quoting=quoting, lineterminator=random.choice(["\n", "\r\n"]))
@@ -348,8 +346,8 @@ def test_columns_are_found_by_their_headings(text: str) -> None:
         ("a,amount,b,c\nBakery,1,x,y", "line 1: no column is named for the recipients"),
         ("memo,to,amount\nrent,Bakery,2,5", "line 2: "),
         ("to,amount,team,memo\nBakery,2,5,sales,rent", "line 2: it has more cells than the heading"),
-        ("id,to,amount,memo\n1,Bakery,2,5", "in “1,Bakery,2,5”, 2,5 could be one number"),
-        ("to,amount,email\nBakery,2,5", "could be one number"),
+        ("id,to,amount,memo,date\n1,Bakery,2,5", "in “1,Bakery,2,5”, 2,5 could be one number"),
+        ("to,amount,email\nBakery,2,5,a@b.org", "could be one number"),
         ("Bakry,2\nto,amount\nBakery,2", "line 1: "),
         ("Bakry,2,total\nBakery,2", "line 1: "),
     ],
