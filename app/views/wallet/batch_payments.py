@@ -20,8 +20,8 @@ from app.base.text import clean
 from app.run.advice import explain_mistake
 from app.views.wallet.payment_columns import (
     NUMBER,
-    Resolve,
     PaymentColumns,
+    Resolve,
     UnclearHeading,
     find_amounts,
     find_columns,
