@@ -114,6 +114,19 @@ async def test_a_confirmed_change_of_state_shows_at_once_and_stays(tmp_path, pro
         assert await chain.ask(getter, *location) == value
 
 
+async def test_a_change_shows_and_stays_where_a_block_is_final_only_after_its_child(tmp_path):
+    source = (FILES / "jolteon.py").read_text(encoding="utf-8")
+    tip = "max([view.latest_final(), *view.iter_known(view.latest_final())], key=lambda block: block.height)"
+    (tmp_path / "chained.py").write_text(source.replace("return view.latest_final()", f"return {tip}"), "utf-8")
+    chain = DevChain(tmp_path, str(tmp_path / "chained.py"), "consensus.interval=1s")
+    for balance in ("0x1", "0x2", "0x3"):
+        await chain.publish_block()
+        assert await chain.ask("anvil_setBalance", SHOP, balance) is True
+        assert await chain.ask("eth_getBalance", SHOP) == balance
+        chain.wait(3 * SECOND)
+        assert await chain.ask("eth_getBalance", SHOP) == balance
+
+
 async def test_a_change_that_the_next_block_would_undo_is_refused(tmp_path):
     chain = DevChain(tmp_path, str(FILES / "jolteon.py"), "consensus.interval=1s")  # its head is its final block
     chain.wait(3 * SECOND)
