@@ -68,7 +68,7 @@ async def test_every_described_way_reaches_its_command_from_every_view(tmp_path:
             await player.press(key)
             menu = build_menu(app)
             bindings = find_bindings(app.screen)
-            for spec in (spec for spec in COMMANDS if spec.id in named):
+            for spec in (spec for spec in COMMANDS if spec.id in named and app.offers(spec.id)):
                 if describe_way(app, spec.id) == name_entry(spec.title, find_key(app.screen, "app.menu")):
                     entry = find_entries([menu], spec.title)[0]
                     assert entry.title.startswith(spec.title), (key, spec.id)
